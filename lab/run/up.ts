@@ -20,6 +20,7 @@ import { applyPlan, secretsOf } from './apply-plan.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 
 const healthySnapshot = 'healthy';
+const syncLimitMs = 120_000;
 const healthTimeoutMs = 120_000;
 
 export interface UpOptions {
@@ -123,6 +124,10 @@ async function provision(
       unlessBroken(lab.broken, signal, (meanwhile) => applyPlan(lab, plan, inner, meanwhile)),
     );
     const health = await untilHealthy(spec, lab, true, progress, signal);
+    // The first fault may come within seconds. A node that loses power would lose what was just installed.
+    await Promise.all(
+      lab.machines.map((machine) => machine.exec('sync', { timeoutMs: syncLimitMs, signal })),
+    );
     const hasSnapshots = spec.provider.capabilities.has('snapshot');
     if (hasSnapshots) await lab.snapshot(healthySnapshot, progress, signal);
     await writeDescription(directory, {

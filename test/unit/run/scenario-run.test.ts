@@ -355,7 +355,10 @@ describe('a run of a scenario', () => {
 
   it('keeps the logs of the nodes that still answer when it broke', async () => {
     const { run } = rig({
-      shell: (node) => (node === 'nfs01' ? Promise.reject(new RigError('no route')) : { stdout: 'a log' }),
+      shell: (node, command) =>
+        node === 'nfs01' && command.includes('tail')
+          ? Promise.reject(new RigError('no route'))
+          : { stdout: 'a log' },
     });
     const { record, directory } = await run(scenario(() => Promise.reject(new RigError('it broke'))));
     expect(record.broken).to.equal('it broke');

@@ -18,7 +18,7 @@ import { attachTo, bringUp } from '../../../lab/run/up.ts';
 import type { Stack } from '../../../lab/stack.ts';
 import { pause } from '../../../lab/util/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
-import { fakeLab } from '../../fakes/lab.ts';
+import { fakeLab, type FakeMachine } from '../../fakes/lab.ts';
 import { fakeSpec, fakeStack, heardProgress } from '../../fakes/stack.ts';
 
 describe('bringing a lab up', () => {
@@ -64,6 +64,21 @@ describe('bringing a lab up', () => {
     const { up, asked } = await rig({ provider: { attach: () => Promise.resolve(lab()) } });
     expect((await up()).how).to.equal('attached');
     expect(asked).to.deep.equal(['attach']);
+  });
+
+  it('writes everything to the disks before it freezes a new lab', async () => {
+    const fake = fakeLab();
+    let lastCommands: unknown[] = [];
+    const snapshot = () => {
+      lastCommands = fake.lab.machines.map((machine) => (machine as FakeMachine).executed.at(-1)?.command);
+      return Promise.resolve();
+    };
+    const { up } = await rig({
+      known: false,
+      provider: { up: () => Promise.resolve({ ...fake.lab, snapshot }) },
+    });
+    await up();
+    expect(lastCommands).to.deep.equal(['sync', 'sync', 'sync', 'sync']);
   });
 
   it('restores it when it is dirty, when it must be pristine, and when it is not healthy', async () => {
