@@ -68,8 +68,8 @@ if (complete) {
   const beganMs = performance.now();
   await suite('commands on real machines', 'e2e');
   const tookMs = performance.now() - beganMs;
-  // The faults take a third longer than the commands. `performance.now()` counts from the start of this program.
-  if (performance.now() + 1.5 * tookMs < limitMs) await suite('every fault in a real cluster', 'contract');
+  // The faults take up to 1.7 times as long as the commands. `performance.now()` counts from the start of this program.
+  if (performance.now() + 2 * tookMs < limitMs) await suite('every fault in a real cluster', 'contract');
   else
     process.stdout.write('\n== every fault in a real cluster: left out, because too little time is left\n');
 }

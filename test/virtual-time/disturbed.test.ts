@@ -99,10 +99,12 @@ describe('a lab that is disturbed in the middle of a run', () => {
       const measures =
         saidBefore.includes('wait until it is healthy: done') && !said.includes('read the final state: done');
 
+      const limit = new AbortController();
       const { exitCode, signal } = await Promise.race([
         running,
-        pause(endLimitMs, undefined, hostClock).then(() => expect.fail(`the command goes on:\n${said}`)),
+        pause(endLimitMs, limit.signal, hostClock).then(() => expect.fail(`the command goes on:\n${said}`)),
       ]);
+      limit.abort();
       const endedMs = hostClock.nowMs();
       await waitFor(
         'all processes of the lab to end',
