@@ -77,9 +77,11 @@ const keptBytes = 2_000_000;
 /** Returns console output and log files of every node. The keys are paths below the folder of the run. */
 export async function keepLogs(lab: Lab, paths: readonly string[]): Promise<Map<string, string>> {
   const files = new Map<string, string>();
+  // Consoles are files of the host. The order in which they are read must not decide which guest is asked first.
+  for (const machine of lab.machines)
+    files.set(`nodes/${machine.name}/console.log`, await lab.console(machine.name, 2000));
   await Promise.all(
     lab.machines.map(async (machine) => {
-      files.set(`nodes/${machine.name}/console.log`, await lab.console(machine.name, 2000));
       for (const path of paths) {
         const name = `nodes/${machine.name}/${path.split('/').at(-1) ?? 'log'}`;
         try {

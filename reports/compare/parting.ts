@@ -1,3 +1,4 @@
+import { digestOf, eventKey } from '../../lab/results/digest.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 
 /** Where two runs in virtual time part. */
@@ -17,7 +18,8 @@ type Event = RunRecord['events'][number];
 export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical' | Parting | null {
   if (a?.accelerator !== 'virtual' || b?.accelerator !== 'virtual') return null;
   if (a.stack !== b.stack || a.scenario !== b.scenario) return null;
-  const [ofA, ofB] = [a, b].map(({ events }) => events.map((event) => ({ event, key: keyOf(event) })));
+  if (digestOf(a) === digestOf(b)) return 'identical';
+  const [ofA, ofB] = [a, b].map(({ events }) => events.map((event) => ({ event, key: eventKey(event) })));
   for (let i = 0; ; i++) {
     const [one, other] = [ofA?.[i], ofB?.[i]];
     if (one === undefined && other === undefined) break;
@@ -31,13 +33,7 @@ export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical'
       b: textB === null ? null : `${textB}${timeB ?? ''}`,
     };
   }
-  if (JSON.stringify(a.clients) === JSON.stringify(b.clients) && a.durationMs === b.durationMs)
-    return 'identical';
   return { atMs: Math.max(0, ...a.events.map(({ atMs }) => atMs)), a: null, b: null };
-}
-
-function keyOf({ atMs, kind, node, subject, text }: Event): string {
-  return JSON.stringify([atMs, kind, node, subject, text]);
 }
 
 function textOf(event: Event | undefined): string | null {

@@ -1,3 +1,4 @@
+import { digestOf } from '../../lab/results/digest.ts';
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
@@ -73,6 +74,8 @@ export interface RunComparison {
   versions: Difference[] | null;
   /** Where the runs part; null if they were not both in virtual time. */
   parting: 'identical' | Parting | null;
+  /** Hashes of all that happened; null for a run that was not in virtual time. */
+  digests: { a: string | null; b: string | null };
 }
 
 export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
@@ -101,7 +104,12 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
         ? []
         : versionsDiffering(versionsOf(a), versionsOf(b)),
     parting: partingOf(a.record, b.record),
+    digests: { a: virtualDigest(a), b: virtualDigest(b) },
   };
+}
+
+function virtualDigest({ record }: ComparedRun): string | null {
+  return record?.accelerator === 'virtual' ? digestOf(record) : null;
 }
 
 function versionsOf({ record }: ComparedRun): RunRecord['versions'] | undefined {

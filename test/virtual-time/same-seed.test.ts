@@ -1,27 +1,29 @@
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
+import type { RunComparison } from '../../reports/compare/runs.ts';
 import { lab, removeWorkFolder } from '../e2e/rig.ts';
 
-interface Comparison {
-  comparable: boolean;
-  windows: { stall: { difference: number | null }; phases: { differenceSeconds: number | null }[] }[];
-}
-
-async function planned(seed: number): Promise<void> {
+async function run(scenario: string, seed: number): Promise<void> {
   const chosen = ['--stack', 'heartbeat-sarge', '--name', 'virtual', '--time', 'virtual'];
-  const { status, stderr } = await lab('scenario', 'planned-switchover', ...chosen, '--seed', String(seed));
+  const { status, stderr } = await lab('scenario', scenario, ...chosen, '--seed', String(seed));
   expect(status, stderr).to.equal(0);
 }
 
-/** How much each stall and phase of the two newest runs differs, in seconds. */
-async function differences(): Promise<(number | null)[]> {
-  const { stdout, stderr } = await lab('compare', '--json');
-  expect(stderr).not.to.include('error:');
-  const { comparable, windows } = JSON.parse(stdout) as Comparison;
-  expect(comparable).to.equal(true);
-  return windows.flatMap(({ stall, phases }) => [
-    stall.difference,
-    ...phases.map(({ differenceSeconds }) => differenceSeconds),
-  ]);
+async function expectNewestTwo(expected: 'the same' | 'different'): Promise<void> {
+  const { digests, parting } = JSON.parse((await lab('compare', '--json')).stdout) as RunComparison;
+  process.stdout.write(`      ${JSON.stringify(digests)}\n`);
+  expect([digests.a, digests.b]).not.to.include(null);
+  expect(digests.a === digests.b ? 'the same' : 'different', JSON.stringify(parting)).to.equal(expected);
+}
+
+async function onBusyHost(work: () => Promise<void>): Promise<void> {
+  const loop = new Worker('for (;;);', { eval: true });
+  try {
+    await work();
+  } finally {
+    await loop.terminate();
+  }
 }
 
 describe('a scenario in virtual time', () => {
@@ -30,23 +32,28 @@ describe('a scenario in virtual time', () => {
     removeWorkFolder();
   });
 
-  it('has the same stalls and phases, to the millisecond, if it is repeated with the same seed', async () => {
-    await planned(7);
-    await planned(7);
-    const found = await differences();
-    expect(found.length).to.be.greaterThan(6);
-    expect(new Set(found)).to.deep.equal(new Set([0]));
+  it('has another digest each time if the clock of the host leaks in', async () => {
+    const leaking = join(import.meta.dirname, 'host-time-leak.ts');
+    await run(leaking, 7);
+    await run(leaking, 7);
+    await expectNewestTwo('different');
   });
 
-  it('has the same ones on a cluster that was built anew', async () => {
+  it('has the same digest with the same seed, also on a busy host', async () => {
+    await run('planned-switchover', 7);
+    await onBusyHost(() => run('planned-switchover', 7));
+    await expectNewestTwo('the same');
+  });
+
+  it('has the same digest on a cluster that was built again', async () => {
     await lab('down', 'virtual', '--purge');
-    await planned(7);
-    expect(new Set(await differences())).to.deep.equal(new Set([0]));
+    await run('planned-switchover', 7);
+    await expectNewestTwo('the same');
   });
 
-  it('has others with another seed', async () => {
-    await planned(8);
-    expect((await differences()).some((seconds) => seconds !== 0)).to.equal(true);
+  it('has another digest with another seed', async () => {
+    await run('planned-switchover', 8);
+    await expectNewestTwo('different');
   });
 
   it('is identical when it is replayed, also with its frames', async () => {

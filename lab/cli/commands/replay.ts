@@ -54,7 +54,7 @@ export function defineReplay(program: Program, context: CliContext): void {
       if (!replay.isSameLab)
         tell(
           context,
-          `note: the cluster of ${record.id} is gone; another one has other secrets, so the run will be similar, but not the same`,
+          `note: the cluster of ${record.id} is gone; the run will only be the same if this host still has the same build of the system image`,
         );
       if (untilMs === undefined) await replayAll(context, options, record, replay);
       else await replayUntil(context, options, record, replay, untilMs);

@@ -70,6 +70,11 @@ describe('two runs side by side', () => {
     expect(shown(of({ events: later }))).to.include(`at ${((atMs + 0.001) / 1000).toFixed(6)} s`);
     expect(compareRuns(of({}), of({ events: events.slice(0, 2) })).parting).to.include({ b: null });
     expect(compareRuns(of({}), of({ durationMs: 1 })).parting).to.include({ a: null, b: null });
+    const { digests } = compareRuns(of({}), of({ id: 'again', startedAt: '2030-01-01T00:00:00.000Z' }));
+    expect(digests.a)
+      .to.match(/^[0-9a-f]{16}$/)
+      .and.equal(digests.b);
+    expect(compareRuns(of({}), of({ events: later })).digests.b).not.to.equal(digests.a);
     expect(compareRuns(asIs, asIs).parting).to.equal(null);
   });
 
