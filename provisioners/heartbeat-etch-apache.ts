@@ -20,6 +20,7 @@ import { parseMailLine } from './parts/guest/mail.ts';
 import { redundant } from './parts/cluster/servers.ts';
 import { versionsOf } from './parts/guest/versions.ts';
 import { systemOf } from './parts/guest/system.ts';
+import { safeguarded } from './parts/heartbeat/safeguards.ts';
 
 /** Apache on DRBD, moved by heartbeat over a crossed cable: "Serveur Linux haute disponibilité" of 2007. */
 export const heartbeatEtchApache: Stack = {
@@ -33,6 +34,7 @@ export const heartbeatEtchApache: Stack = {
   },
   editions: ['current', 'period'],
   settings,
+  recommended: safeguarded,
   validate,
   topology,
   platform: (edition, values) => (edition === 'period' ? debianEtch : systemOf(values)),

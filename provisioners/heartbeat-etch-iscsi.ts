@@ -11,7 +11,13 @@ import { readBack } from './heartbeat-etch-iscsi/read-back.ts';
 import { active } from './heartbeat-etch-iscsi/server-state.ts';
 import { settings, validate } from './heartbeat-etch-iscsi/settings.ts';
 import { budget, patience, phases, timing } from './heartbeat-etch-iscsi/takeover.ts';
-import { drbdAnatomy, heartbeatAnatomy, heartbeatDaemon, mountsAgain } from './parts/heartbeat/anatomy.ts';
+import {
+  drbdAnatomy,
+  heartbeatAnatomy,
+  heartbeatDaemon,
+  heartbeatPaths,
+  mountsAgain,
+} from './parts/heartbeat/anatomy.ts';
 import { iscsiPort, parseInitiatorLine } from './parts/iscsi/iscsi-initiator.ts';
 import { clientsOf } from '../lab/machines/topology.ts';
 import { clientMonitors, serverMonitors } from './parts/cluster/monitors.ts';
@@ -21,6 +27,7 @@ import { followLogs } from './parts/guest/logging.ts';
 import { redundant } from './parts/cluster/servers.ts';
 import { versionsOf } from './parts/guest/versions.ts';
 import { systemOf } from './parts/guest/system.ts';
+import { safeguarded } from './parts/heartbeat/safeguards.ts';
 
 /** NFS and iSCSI on DRBD over LVM, moved by heartbeat: "Building up a High-Available Server-environment" of 2007. */
 export const heartbeatEtchIscsi: Stack = {
@@ -34,6 +41,7 @@ export const heartbeatEtchIscsi: Stack = {
   },
   editions: ['current', 'period'],
   settings,
+  recommended: safeguarded,
   validate,
   topology,
   platform: (edition, values) => (edition === 'period' ? debianEtch : systemOf(values)),
@@ -48,7 +56,7 @@ export const heartbeatEtchIscsi: Stack = {
       ? undefined
       : {
           ...heartbeatAnatomy(values),
-          networks: { service: 'cluster', replication: 'cluster', heartbeat: ['cluster'] },
+          networks: { service: 'cluster', replication: 'cluster', ...heartbeatPaths(values, 'cluster') },
           daemons: [heartbeatDaemon, { process: 'tgtd', service: 'tgt' }],
           replication: drbdAnatomy(layout),
           clientReturns: mountsAgain((client) => clientStartCommand(client, values)),

@@ -10,7 +10,7 @@ import { readBack } from './heartbeat-lenny-vm/read-back.ts';
 import { active } from './heartbeat-lenny-vm/server-state.ts';
 import { settings, validate } from './heartbeat-lenny-vm/settings.ts';
 import { budget, patience, phases, timing } from './heartbeat-lenny-vm/takeover.ts';
-import { drbdAnatomy, heartbeatAnatomy, heartbeatDaemon } from './parts/heartbeat/anatomy.ts';
+import { drbdAnatomy, heartbeatAnatomy, heartbeatDaemon, heartbeatPaths } from './parts/heartbeat/anatomy.ts';
 import { serverMonitors } from './parts/cluster/monitors.ts';
 import { parseHeartbeatLine } from './parts/heartbeat/heartbeat-log.ts';
 import { haresourcesTimers } from './parts/heartbeat/haresources-timing.ts';
@@ -19,6 +19,7 @@ import { redundant } from './parts/cluster/servers.ts';
 import { versionsOf } from './parts/guest/versions.ts';
 import { consoleLog, consoleTag } from './parts/vm/vm-host.ts';
 import { systemOf } from './parts/guest/system.ts';
+import { safeguarded } from './parts/heartbeat/safeguards.ts';
 
 /** Virtual machines on DRBD, moved by heartbeat over a cable: "Redundante Servervirtualisierung" of 2009. */
 export const heartbeatLennyVm: Stack = {
@@ -32,6 +33,7 @@ export const heartbeatLennyVm: Stack = {
   },
   editions: ['current', 'period'],
   settings,
+  recommended: safeguarded,
   validate,
   topology,
   platform: (edition, values) => (edition === 'period' ? debianLenny : systemOf(values)),
@@ -45,7 +47,7 @@ export const heartbeatLennyVm: Stack = {
       ? undefined
       : {
           ...heartbeatAnatomy(values),
-          networks: { service: 'cluster', replication: 'crossover', heartbeat: ['crossover'] },
+          networks: { service: 'cluster', replication: 'crossover', ...heartbeatPaths(values, 'crossover') },
           daemons: [heartbeatDaemon],
           replication: drbdAnatomy(layout),
         },

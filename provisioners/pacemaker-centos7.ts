@@ -6,6 +6,7 @@ import { errataOf } from './parts/errata.ts';
 import { health } from './pacemaker-centos7/health.ts';
 import { layout, recordsDirectory, replicated, topology } from './pacemaker-centos7/layout.ts';
 import { periodPlan } from './pacemaker-centos7/period.ts';
+import { nfsVersion, recommended } from './pacemaker-centos7/safeguards.ts';
 import { active } from './pacemaker-centos7/server-state.ts';
 import { fences, settings, validate } from './pacemaker-centos7/settings.ts';
 import { budget, patience, phases, timing } from './pacemaker-centos7/takeover.ts';
@@ -23,9 +24,10 @@ import { agentMonitorCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { readBack } from './parts/cluster/read-back.ts';
 import { clientMonitors, serverMonitors } from './parts/cluster/monitors.ts';
 import { parsePacemakerLine } from './parts/pacemaker/pacemaker-log.ts';
-import { redundant } from './parts/cluster/servers.ts';
+import { redundant, serverNames } from './parts/cluster/servers.ts';
 import { versionsOf } from './parts/guest/versions.ts';
 import { systemOf } from './parts/guest/system.ts';
+import { graceWatch } from './parts/nfs/nfs-grace.ts';
 
 /** NFS on DRBD, moved by Pacemaker: an article on CentOS 7 of 2016. */
 export const pacemakerCentos7: Stack = {
@@ -39,6 +41,7 @@ export const pacemakerCentos7: Stack = {
   },
   editions: ['current', 'period'],
   settings,
+  recommended,
   validate,
   needs: (values) => (fences(values) ? [{ capability: 'fence', setting: 'fencing=host' }] : []),
   topology,
@@ -70,7 +73,8 @@ export const pacemakerCentos7: Stack = {
   health,
   active,
   redundant,
-  monitors: (lab) => [
+  monitors: (lab, values) => [
+    ...(nfsVersion(values) === '3' ? [] : serverNames(lab).map(graceWatch)),
     ...serverMonitors(lab, [layout.clusterLog], parsePacemakerLine),
     ...clientMonitors(lab),
   ],

@@ -10,7 +10,27 @@ export const impliedSettings: Settings = {
   'heartbeat.ipfail': false,
 };
 
-/** Adds the settings that were left out, for comparisons. */
+/**
+ * The same for settings that other stacks have always had. The key is a setting that only this stack has, so that its variants are
+ * recognised, too.
+ */
+const impliedBeside: Readonly<Record<string, Settings>> = {
+  nfsserver: { 'fencing.delay': 0, portblock: false, nfsdcld: false, 'nfs.version': '3' },
+  'iscsi.ha': { 'heartbeat.media': 'eth' },
+  'vm.autostart': { 'heartbeat.media': 'eth' },
+};
+
+function impliedFor(settings: Settings): Settings {
+  const own = Object.entries(impliedBeside).find(([name]) => name in settings)?.[1];
+  return { ...impliedSettings, ...own };
+}
+
+/** Adds the settings that were left out. */
 export function withImplied(settings: Settings): Settings {
-  return { ...impliedSettings, ...settings };
+  return { ...impliedFor(settings), ...settings };
+}
+
+export function withoutImplied(settings: Settings): Settings {
+  const implied = impliedFor(settings);
+  return Object.fromEntries(Object.entries(settings).filter(([name, value]) => implied[name] !== value));
 }

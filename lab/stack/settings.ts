@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import { didYouMean } from '../util/did-you-mean.ts';
-import { impliedSettings } from '../results/implied-settings.ts';
+import { withoutImplied } from '../results/implied-settings.ts';
 import { settingsCommand } from './settings-command.ts';
 import type { Edition } from '../plans/plan.ts';
 import type { Setting, Settings, Stack } from '../stack.ts';
@@ -37,9 +37,7 @@ export function resolveSettings(
       valueOf(setting, isAdvised ? stack.recommended : undefined),
     ]),
   );
-  const settings = Object.fromEntries(
-    Object.entries(all).filter(([name, value]) => impliedSettings[name] !== value),
-  );
+  const settings = withoutImplied(all);
   const broken = stack.validate(settings);
   if (broken.length > 0) throw new UsageError(broken.join('\n'), seeSettings(stack));
   return settings;

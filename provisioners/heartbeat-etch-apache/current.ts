@@ -22,6 +22,7 @@ import { apacheResourceScript, apacheSite } from '../parts/web/apache.ts';
 import { section } from './article.ts';
 import { layout, serviceAddresses, topology } from './layout.ts';
 import { systemTitle } from '../parts/guest/system.ts';
+import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
 
 const machines = topology('current');
 const all = machines.nodes.map((node) => node.name);
@@ -59,7 +60,13 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
         title: 'DRBD resource',
         articleSection: section.drbdSetup,
         text: 'As in the article, DRBD uses the crossover cable and keeps its meta-data on the device.',
-        steps: [drbdResourceStep(machines, settings, layout, { network: 'crossover', init: {} })],
+        steps: [
+          drbdResourceStep(machines, settings, layout, {
+            network: 'crossover',
+            init: {},
+            ...dopdFencing(settings),
+          }),
+        ],
       },
       {
         title: 'First start of DRBD',
@@ -153,6 +160,7 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
     steps: [
       packages(servers, ['heartbeat']),
       wholeMessagesStep(servers),
+      ...dopdSteps(servers, settings),
       authKeysStep(servers, secrets),
       file(
         servers,
@@ -174,6 +182,7 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
         '/etc/ha.d/ha.cf',
         haCf({
           ...timesOf(settings),
+          more: safeguardLines(settings, machines),
           interfaces: [serial ? nic : layout.crossoverNic],
           ...(serial ? { serial: { device: layout.serialPort, baud: layout.baud } } : {}),
           nodes: servers,

@@ -9,6 +9,7 @@ import {
   keepaliveSetting,
   probeIntervalSetting,
   protocolSetting,
+  recommendedSetting,
   resyncRateSetting,
   sizeSetting,
   warntimeSetting,
@@ -17,6 +18,7 @@ import { brokenMedia, mediaSetting } from '../parts/heartbeat/heartbeat-media.ts
 import { fileSystemOptions, secondsBetween } from '../parts/guest/setting-values.ts';
 import { layout } from './layout.ts';
 import { systemSetting } from '../parts/guest/system.ts';
+import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 
 /** A client has 1024 file descriptors. */
 const requestsUnderWay = 500;
@@ -56,6 +58,8 @@ export const settings: readonly Setting[] = [
     defaults: { period: 100, current: 200 },
   },
   systemSetting,
+  ...safeguardSettings,
+  recommendedSetting,
 ];
 
 /** Rules between settings. */
@@ -64,6 +68,7 @@ export function validate(values: Settings): string[] {
     (1000 * numberSetting(values, 'http.timeoutSeconds')) / numberSetting(values, 'probe.intervalMs');
   return [
     ...brokenTimes(values),
+    ...brokenSafeguards(values),
     ...brokenMedia(values, layout.baud),
     ...(underWay > requestsUnderWay
       ? [

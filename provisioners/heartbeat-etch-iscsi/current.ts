@@ -27,6 +27,8 @@ import { clientSections } from './current-clients.ts';
 import { layout, lowerDevice, lunFiles, topology } from './layout.ts';
 import { bondOptions, mysqlOptions, targetOf } from './settings.ts';
 import { systemTitle } from '../parts/guest/system.ts';
+import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
+import { serialOption } from '../parts/heartbeat/heartbeat-media.ts';
 
 const machines = topology('current');
 const all = machines.nodes.map((node) => node.name);
@@ -80,6 +82,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
             metaDisk: '/dev/loop1',
             init: { inconsistentCommand: 'halt -f -f' },
             activityLogExtents: 257,
+            ...dopdFencing(settings),
           }),
         ],
       },
@@ -230,7 +233,17 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
     text: 'Both servers have the same files.',
     steps: [
       packages(servers, ['heartbeat']),
-      file(servers, '/etc/ha.d/ha.cf', haCf({ ...timesOf(settings), interfaces: [nic], nodes: servers })),
+      file(
+        servers,
+        '/etc/ha.d/ha.cf',
+        haCf({
+          ...timesOf(settings),
+          ...serialOption(settings),
+          more: safeguardLines(settings, machines),
+          interfaces: [nic],
+          nodes: servers,
+        }),
+      ),
       file(
         servers,
         '/etc/ha.d/haresources',
@@ -243,6 +256,7 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
         ]),
         { why: 'The order is that of the article. ext4 replaces ext3, which the kernel no longer has.' },
       ),
+      ...dopdSteps(servers, settings),
       authKeysStep(servers, secrets),
       nfsResourceStep(servers),
       ...startClusterSteps(servers),

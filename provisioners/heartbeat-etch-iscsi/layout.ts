@@ -3,6 +3,8 @@ import type { Edition } from '../../lab/plans/plan.ts';
 import { common, fourMachines, node } from '../parts/cluster/machines.ts';
 import type { ReplicatedFileSystem } from '../parts/cluster/replicas.ts';
 import { firstExtentMib, volumePath } from '../parts/cluster/lvm.ts';
+import { withSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import type { Settings } from '../../lab/stack.ts';
 
 type Node = Topology['nodes'][number];
 
@@ -53,8 +55,8 @@ function periodServer(name: string, address: string, replication: string): Node 
   };
 }
 
-export function topology(edition: Edition): Topology {
-  return edition === 'period' ? period : current;
+export function topology(edition: Edition, settings?: Settings): Topology {
+  return edition === 'period' ? period : withSerialLine(current, settings);
 }
 
 /** Names and paths of the current edition. */

@@ -11,6 +11,7 @@ import {
   keepaliveSetting,
   probeIntervalSetting,
   protocolSetting,
+  recommendedSetting,
   resyncRateSetting,
   sizeSetting,
   warntimeSetting,
@@ -26,6 +27,8 @@ import {
 } from '../parts/guest/setting-values.ts';
 import { layout, lunFiles } from './layout.ts';
 import { systemSetting } from '../parts/guest/system.ts';
+import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
+import { addedMediaSetting, brokenMedia, defaultBaud } from '../parts/heartbeat/heartbeat-media.ts';
 
 const leftOut = ' The article does not set it; the period edition writes it only if you change it.';
 const openIscsi = ' The default is that of open-iscsi.';
@@ -118,6 +121,9 @@ export const settings: readonly Setting[] = [
   },
   probeIntervalSetting,
   systemSetting,
+  addedMediaSetting,
+  ...safeguardSettings,
+  recommendedSetting,
 ];
 
 function milliseconds(name: string, description: string, value: number, min: number): Setting {
@@ -148,7 +154,7 @@ function seconds(
 /** Rules between settings. */
 export function validate(values: Settings): string[] {
   const value = (name: string): number => numberSetting(values, name);
-  const broken = brokenTimes(values);
+  const broken = [...brokenTimes(values), ...brokenMedia(values, defaultBaud), ...brokenSafeguards(values)];
   const miimon = value('bond.miimon');
   for (const delay of ['bond.updelay', 'bond.downdelay'])
     if (value(delay) % miimon !== 0)

@@ -8,6 +8,7 @@ import { initiatorTerms, initiatorTiming, soonerLoggedIn } from '../parts/iscsi/
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { budgetOf, sum } from '../parts/cluster/takeover.ts';
 import { initiatorTimes } from './settings.ts';
+import { defaultBaud, serialLineTerms, serialLineTimers } from '../parts/heartbeat/heartbeat-media.ts';
 
 const moving: Advice = {
   change: 'iscsi.ha=on: the target moves with the service, so clients need not wait for the failed server',
@@ -44,6 +45,7 @@ export function budget(takeover: Takeover, settings: Settings): Budget {
   );
   return budgetOf([
     ...away,
+    ...(takeover.cause === 'node-lost' ? serialLineTerms(settings, defaultBaud) : []),
     ...initiatorTerms(sum(away), initiatorTimes(settings), takeover.emulated),
     ...(flagSetting(settings, 'iscsi.ha')
       ? []
@@ -61,7 +63,7 @@ export function budget(takeover: Takeover, settings: Settings): Budget {
 /** Without iscsi.ha no timer of the cluster ends the stall: the clients wait for a server that nobody replaces. */
 export function timing(takeover: Takeover, settings: Settings): Timing {
   const clients = initiatorTiming(initiatorTimes(settings), takeover.emulated);
-  const timing = haresourcesTiming(takeover, settings, clients);
+  const timing = haresourcesTiming(takeover, settings, clients, serialLineTimers(settings, defaultBaud));
   return flagSetting(settings, 'iscsi.ha') ? timing : { timers: [], clients, settings: [] };
 }
 

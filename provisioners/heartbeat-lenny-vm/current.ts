@@ -19,6 +19,8 @@ import { section } from './article.ts';
 import { vmSection } from './current-vm.ts';
 import { layout, topology } from './layout.ts';
 import { systemTitle } from '../parts/guest/system.ts';
+import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
+import { serialOption } from '../parts/heartbeat/heartbeat-media.ts';
 
 const machines = topology('current');
 const all = machines.nodes.map((node) => node.name);
@@ -52,7 +54,11 @@ export function currentPlan(settings: Settings): Plan {
         steps: [
           packages(servers, ['drbd-utils']),
           run(servers, 'Load the module', ['modprobe drbd']),
-          drbdResourceStep(machines, settings, layout, { network: 'crossover', init: {} }),
+          drbdResourceStep(machines, settings, layout, {
+            network: 'crossover',
+            init: {},
+            ...dopdFencing(settings),
+          }),
           ...firstStart(servers, resource),
         ],
       },
@@ -92,6 +98,8 @@ function heartbeat(settings: Settings): PlanSection {
           '/etc/ha.d/ha.cf',
           haCf({
             ...timesOf(settings),
+            ...serialOption(settings),
+            more: safeguardLines(settings, machines),
             peer: { nic: crossoverNic, address: addressOn(machines, peerOf(name), 'crossover') },
             nodes: servers,
           }),
@@ -110,6 +118,7 @@ function heartbeat(settings: Settings): PlanSection {
           why: 'ext4 replaces ext3, which the kernel no longer has. The resource vm, which starts and stops the virtual machine, is missing in the article.',
         },
       ),
+      ...dopdSteps(servers, settings),
       file(servers, '/etc/ha.d/authkeys', crcAuthKeys, {
         mode: 0o600,
         why: 'As in the article, crc is only a checksum and authenticates nothing. That is acceptable on a cable between two servers.',

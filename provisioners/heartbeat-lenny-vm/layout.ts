@@ -3,6 +3,8 @@ import type { Edition } from '../../lab/plans/plan.ts';
 import { common, fourMachines, nic, node } from '../parts/cluster/machines.ts';
 import type { Guest } from '../parts/vm/vm-guest.ts';
 import type { WebService } from '../parts/web/web-clients.ts';
+import { withSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import type { Settings } from '../../lab/stack.ts';
 
 const current = fourMachines('the clients of the virtual machine', {
   cidr: '192.168.1.0/24',
@@ -38,8 +40,8 @@ const period = Topology.parse({
   serviceAddresses: [{ address: '192.168.0.20/24', network: 'lan' }],
 });
 
-export function topology(edition: Edition): Topology {
-  return edition === 'period' ? period : current;
+export function topology(edition: Edition, settings?: Settings): Topology {
+  return edition === 'period' ? period : withSerialLine(current, settings);
 }
 
 /** Names and paths of the current edition. */

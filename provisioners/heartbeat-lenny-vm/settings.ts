@@ -9,6 +9,7 @@ import {
   keepaliveSetting,
   probeIntervalSetting,
   protocolSetting,
+  recommendedSetting,
   sizeSetting,
   warntimeSetting,
 } from '../parts/cluster/cluster-settings.ts';
@@ -19,6 +20,8 @@ import {
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
+import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
+import { addedMediaSetting, brokenMedia, defaultBaud } from '../parts/heartbeat/heartbeat-media.ts';
 
 /** A client has 1024 file descriptors. */
 const requestsUnderWay = 500;
@@ -84,6 +87,9 @@ export const settings: readonly Setting[] = [
     defaults: { period: 250, current: 250 },
   },
   systemSetting,
+  addedMediaSetting,
+  ...safeguardSettings,
+  recommendedSetting,
 ];
 
 function noted(setting: Setting): Setting {
@@ -97,6 +103,8 @@ export function validate(values: Settings): string[] {
   const size = numberSetting(values, 'drbd.size');
   return [
     ...brokenTimes(values),
+    ...brokenMedia(values, defaultBaud),
+    ...brokenSafeguards(values),
     ...(underWay > requestsUnderWay
       ? [
           contradiction(values, 'http.timeoutSeconds', 'probe.intervalMs') +

@@ -7,6 +7,7 @@ import { haresourcesTiming } from '../parts/heartbeat/haresources-timing.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { budgetOf } from '../parts/cluster/takeover.ts';
 import { soonerGivenUp, webClientTerms, webClientTiming, webGovernedBy } from '../parts/web/web-patience.ts';
+import { defaultBaud, serialLineTerms, serialLineTimers } from '../parts/heartbeat/heartbeat-media.ts';
 
 /**
  * Seconds from the start of the virtual machine to its first answer: kernel, check of the file system, server. In emulated nodes
@@ -53,6 +54,7 @@ export function budget(takeover: Takeover, settings: Settings): Budget {
   const stop = numberSetting(settings, 'vm.stopSeconds');
   return budgetOf([
     ...awayTerms(takeover, settings, { starts: ['promote', 'mount', 'address'] }),
+    ...(takeover.cause === 'node-lost' ? serialLineTerms(settings, defaultBaud) : []),
     ...(takeover.cause === 'planned'
       ? [
           {
@@ -77,7 +79,12 @@ export function budget(takeover: Takeover, settings: Settings): Budget {
 
 /** Booting the virtual machine and stopping it are work, no timers: vm.stopSeconds ends only one that hangs. */
 export function timing(takeover: Takeover, settings: Settings): Timing {
-  return haresourcesTiming(takeover, settings, webClientTiming(settings));
+  return haresourcesTiming(
+    takeover,
+    settings,
+    webClientTiming(settings),
+    serialLineTimers(settings, defaultBaud),
+  );
 }
 
 export function patience(settings: Settings): Patience {

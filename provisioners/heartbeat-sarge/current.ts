@@ -1,7 +1,7 @@
 import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
-import { addressOn, clientsOf, serversOf } from '../../lab/machines/topology.ts';
+import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
 import { metaDiskMib } from '../parts/cluster/drbd.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
@@ -16,7 +16,7 @@ import {
   timesOf,
 } from '../parts/heartbeat/heartbeat-steps.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
-import { dopdRightsStep, hasDopd, outdatesPeer, safeguardLines } from '../parts/heartbeat/safeguards.ts';
+import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
 import { haCf, haResources } from '../parts/heartbeat/heartbeat.ts';
 import { nfsFstabLine, nfsMountOptions } from '../parts/nfs/nfs-client.ts';
 import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
@@ -76,7 +76,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
           packages(servers, ['drbd-utils']),
           drbdResourceStep(machines, settings, layout, {
             metaDisk: '/dev/loop1',
-            ...(hasDopd(settings) ? { fencing: 'resource-only', fencingHandlers: outdatesPeer } : {}),
+            ...dopdFencing(settings),
             init: { inconsistentCommand: 'halt -f -f' },
             activityLogExtents: 257,
           }),
@@ -146,7 +146,7 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
           interfaces: [layout.nic],
           ...(serial ? { serial: { device: layout.serialPort, baud: layout.baud } } : {}),
           nodes: servers,
-          more: safeguardLines(settings, addressOn(machines, clients[0] ?? '', 'cluster')),
+          more: safeguardLines(settings, machines),
         }),
       ),
       file(
@@ -160,7 +160,7 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
         ]),
         { why: 'The order is that of the article. ext4 replaces ext3, which the kernel no longer has.' },
       ),
-      ...(hasDopd(settings) ? [dopdRightsStep(servers)] : []),
+      ...dopdSteps(servers, settings),
       authKeysStep(servers, secrets),
       nfsResourceStep(servers),
       ...startClusterSteps(servers),

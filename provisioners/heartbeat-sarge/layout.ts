@@ -1,7 +1,12 @@
-import { Topology, serversOf } from '../../lab/machines/topology.ts';
+import { Topology } from '../../lab/machines/topology.ts';
 import type { Edition } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { hasSerialLine, serialPort } from '../parts/heartbeat/heartbeat-media.ts';
+import {
+  defaultBaud,
+  hasSerialLine,
+  serialPort,
+  withSerialLine,
+} from '../parts/heartbeat/heartbeat-media.ts';
 import { common, fourMachines, nic, node } from '../parts/cluster/machines.ts';
 import type { Replicated } from '../parts/cluster/read-back.ts';
 
@@ -19,12 +24,8 @@ const period = Topology.parse({
   serviceAddresses: [{ address: '192.168.0.174/24', network: 'lan' }],
 });
 
-/** With heartbeat.media=eth+serial, a null-modem cable connects the second serial ports of the servers. */
 export function topology(edition: Edition, settings?: Settings): Topology {
-  const machines = edition === 'period' ? period : current;
-  if (settings === undefined || !hasSerialLine(settings)) return machines;
-  const [one = '', other = ''] = serversOf(machines).map((server) => server.name);
-  return { ...machines, serialLines: [{ between: [one, other] }] };
+  return withSerialLine(edition === 'period' ? period : current, settings);
 }
 
 /** Names and paths of the current edition. */
@@ -41,8 +42,7 @@ export const layout = {
   /** Folder of the writers, below the export. */
   recordsFolder: 'lab',
   serialPort,
-  /** Of the serial line: heartbeat's own default. */
-  baud: 19_200,
+  baud: defaultBaud,
   haLog: '/var/log/ha-log',
 } as const;
 

@@ -14,7 +14,7 @@ import {
   warntimeSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import { brokenMedia, mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
-import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
+import { brokenSafeguards, safeguarded, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
 import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 import {
@@ -73,12 +73,9 @@ export const settings: readonly Setting[] = [
   recommendedSetting,
 ];
 
-/** Against a split brain, old data, a second outage at the failback, and long waits for locks. */
+/** Also against long waits for locks. */
 export const recommended: Settings = {
-  'heartbeat.media': 'eth+serial',
-  'heartbeat.dopd': true,
-  'heartbeat.ipfail': true,
-  autoFailback: false,
+  ...safeguarded,
   'nfs.leaseTime': 30,
   'nfs.graceTime': 30,
 };

@@ -7,11 +7,13 @@ import { fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
 import { mendAgent } from '../parts/pacemaker/nfsserver-agent.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
 import { idleCommand, loadConfigurationStep, membersStep } from '../parts/pacemaker/pacemaker-steps.ts';
-import { file, run, wait } from '../parts/guest/steps.ts';
+import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
+import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
 import { clusterConfiguration, firstPlace } from './resources.ts';
 import { fences } from './settings.ts';
+import { hasPortblock } from './safeguards.ts';
 
 const machines = topology('current');
 const servers = serversOf(machines).map((node) => node.name);
@@ -25,7 +27,13 @@ const standbys = servers.filter((name) => name !== first);
 
 /** Corosync, the agent, Pacemaker. */
 export function clusterSections(settings: Settings): PlanSection[] {
-  return [corosync(settings), agent(), ...(fences(settings) ? [fencing()] : []), pacemaker(settings)];
+  return [
+    corosync(settings),
+    agent(),
+    ...(fences(settings) ? [fencing()] : []),
+    ...(hasPortblock(settings) ? [portblock()] : []),
+    pacemaker(settings),
+  ];
 }
 
 function corosync(settings: Settings): PlanSection {
@@ -80,6 +88,14 @@ function fencing(): PlanSection {
     title: 'Fencing',
     text: 'This is not in the article. Before a server takes over, the host switches the lost server off and on, so that it can no longer write. Each server reaches the host through a port that needs no network.',
     steps: fenceAgentSteps(servers),
+  };
+}
+
+function portblock(): PlanSection {
+  return {
+    title: 'Closing the port of NFS',
+    text: 'This is not in the article. While the service moves, clients get no answer instead of an error.',
+    steps: [packages(servers, ['iptables']), portblockStep(servers)],
   };
 }
 

@@ -8,6 +8,7 @@ import { run } from '../parts/guest/steps.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
 import { drbdFencing } from './settings.ts';
+import { hasNfsdcld, hasPortblock } from './safeguards.ts';
 
 const machines = topology('current');
 const servers = serversOf(machines).map((node) => node.name);
@@ -45,6 +46,8 @@ export function drbdSection(settings: Settings): PlanSection {
           `mkdir -p ${layout.exported}/${layout.recordsFolder} ${layout.infoDirectory}/sm ${layout.infoDirectory}/sm.bak`,
           `touch ${layout.infoDirectory}/state`,
           `chown -R statd ${layout.infoDirectory}/sm ${layout.infoDirectory}/sm.bak ${layout.infoDirectory}/state`,
+          ...(hasNfsdcld(settings) ? [`mkdir -p ${layout.clientsDirectory}`] : []),
+          ...(hasPortblock(settings) ? [`mkdir -p ${layout.connectionsDirectory}`] : []),
           `umount ${mountPoint}`,
           `drbdadm secondary ${resource}`,
         ],

@@ -1,4 +1,4 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
+import type { Plan, PlanSection, PlanStep } from '../../lab/plans/plan.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
@@ -7,6 +7,7 @@ import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
 import { nfsMountOptions } from '../parts/nfs/nfs-client.ts';
 import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
+import { nfs4ServerSteps } from '../parts/nfs/nfs-v4-server.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { section } from './article.ts';
 import { clusterSections } from './current-cluster.ts';
@@ -14,6 +15,8 @@ import { drbdSection } from './current-drbd.ts';
 import { layout, topology } from './layout.ts';
 import { fences } from './settings.ts';
 import { systemTitle } from '../parts/guest/system.ts';
+import { hasNfsdcld, hasPortblock, nfs4State, nfsVersion } from './safeguards.ts';
+import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 
 const machines = topology('current');
 const all = machines.nodes.map((node) => node.name);
@@ -50,7 +53,7 @@ export function currentPlan(settings: Settings): Plan {
         ],
       },
       timeSection(machines, layout.clusterLog),
-      softwareSection(unusedNfsUnits(settings)),
+      softwareSection(settings),
       drbdSection(settings),
       ...clusterSections(settings),
       clientsSection(settings),
@@ -70,7 +73,7 @@ export function currentPlan(settings: Settings): Plan {
   });
 }
 
-function softwareSection(unusedUnits: readonly string[]): PlanSection {
+function softwareSection(settings: Settings): PlanSection {
   return {
     title: 'Software',
     articleSection: section.packages,
@@ -86,36 +89,51 @@ function softwareSection(unusedUnits: readonly string[]): PlanSection {
         'nfs-common',
         'xfsprogs',
       ]),
-      run(
-        servers,
-        'Stop NFS, and do not start it at boot',
-        [
-          [
-            'systemctl disable --no-reload nfs-server.service nfs-client.target nfs-blkmap.service',
-            ...unusedUnits,
-          ].join(' '),
-          'systemctl mask --no-reload nfsdcld.service',
-          'systemctl daemon-reload',
-          [
-            'systemctl stop nfs-server.service nfs-client.target nfs-blkmap.service nfsdcld.service rpc-statd.service rpc-statd-notify.service',
-            ...unusedUnits,
-          ].join(' '),
-        ],
-        {
-          why: 'Pacemaker starts NFS. nfsdcld serves only NFSv4 clients; it would keep a file in /var/lib/nfs open, so that the resource agent could not unmount it.',
-        },
-      ),
-      run(servers, 'Start rpcbind, now and at every boot', ['systemctl enable --now rpcbind.service'], {
-        why: 'On Debian the resource agent starts statd without the rpcbind that it needs.',
-      }),
+      ...(hasNfsdcld(settings)
+        ? nfs4ServerSteps(servers, settings, {
+            scope: `nfs.${machines.domain}`,
+            clientsDirectory: layout.clientsDirectory,
+            state: nfs4State,
+          })
+        : nfsServerSteps(unusedNfsUnits(settings))),
     ],
   };
 }
 
+function nfsServerSteps(unusedUnits: readonly string[]): PlanStep[] {
+  return [
+    run(
+      servers,
+      'Stop NFS, and do not start it at boot',
+      [
+        [
+          'systemctl disable --no-reload nfs-server.service nfs-client.target nfs-blkmap.service',
+          ...unusedUnits,
+        ].join(' '),
+        'systemctl mask --no-reload nfsdcld.service',
+        'systemctl daemon-reload',
+        [
+          'systemctl stop nfs-server.service nfs-client.target nfs-blkmap.service nfsdcld.service rpc-statd.service rpc-statd-notify.service',
+          ...unusedUnits,
+        ].join(' '),
+      ],
+      {
+        why: 'Pacemaker starts NFS. nfsdcld serves only NFSv4 clients; it would keep a file in /var/lib/nfs open, so that the resource agent could not unmount it.',
+      },
+    ),
+    run(servers, 'Start rpcbind, now and at every boot', ['systemctl enable --now rpcbind.service'], {
+      why: 'On Debian the resource agent starts statd without the rpcbind that it needs.',
+    }),
+  ];
+}
+
 /** Returns the command that mounts the export on a client, unless it is mounted. */
 export function clientMountCommand(settings: Settings): string {
-  const { clientMountPoint, exported, serviceName } = layout;
-  const options = nfsMountOptions('3', textSetting(settings, 'nfs.mountOptions'));
+  const { clientMountPoint, serviceName } = layout;
+  const version = nfsVersion(settings);
+  // With fsid=root, the export is the root of NFSv4.
+  const exported = version === '3' ? layout.exported : '/';
+  const options = nfsMountOptions(version, textSetting(settings, 'nfs.mountOptions'));
   return `mountpoint -q ${clientMountPoint} || mount -t nfs ${serviceName}:${exported} ${clientMountPoint} -o ${options}`;
 }
 
@@ -124,11 +142,11 @@ function clientsSection(settings: Settings): PlanSection {
   return {
     title: 'Clients',
     articleSection: section.clients,
-    text: 'This is a soft mount: if the server does not respond in time, an operation fails with an I/O error.',
+    text: 'The article has a soft mount: if the server does not respond in time, an operation fails with an I/O error.',
     steps: [
       packages(clients, ['nfs-common']),
       run(clients, 'Mount the export', [clientMountCommand(settings)], {
-        why: 'The clients of the article fall back to NFSv3, because with fsid=root the path does not exist in NFSv4. Here vers=3 is explicit.',
+        why: 'The clients of the article fall back to NFSv3, because with fsid=root the path does not exist in NFSv4. Here the version is explicit.',
         timeoutMs: 180_000,
       }),
       wait(
@@ -136,6 +154,7 @@ function clientsSection(settings: Settings): PlanSection {
         'the mount to respond',
         `ls -d ${mountPoint}/${layout.recordsFolder} && grep ' ${mountPoint} nfs' /proc/mounts`,
       ),
+      ...(hasPortblock(settings) ? [connectionsListedStep(layout.preferred, clients, layout)] : []),
     ],
   };
 }

@@ -6,6 +6,7 @@ import { clientsMounted } from '../parts/nfs/nfs-mount-health.ts';
 import { serversHealth } from '../parts/pacemaker/service-health.ts';
 import { layout, recordsDirectory } from './layout.ts';
 import { isIdle, look } from './server-state.ts';
+import { nfsVersion } from './safeguards.ts';
 
 /** Every condition of a healthy lab. */
 export async function health(
@@ -32,7 +33,7 @@ export async function health(
 function mountOf(settings: Settings): Parameters<typeof clientsMounted>[1] {
   return {
     mountPoint: layout.clientMountPoint,
-    version: '3',
+    version: nfsVersion(settings),
     options: textSetting(settings, 'nfs.mountOptions'),
   };
 }

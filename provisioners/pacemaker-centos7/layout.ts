@@ -19,6 +19,10 @@ export const layout = {
   mountPoint: '/drbd/nfs',
   exported: '/drbd/nfs/nfsroot',
   infoDirectory: '/drbd/nfs/var-lib-nfs',
+  /** With nfsdcld=on: who may reclaim locks after a takeover. */
+  clientsDirectory: '/drbd/nfs/nfs/nfsdcld',
+  /** With portblock=on: TCP connections that the next server resets. */
+  connectionsDirectory: '/drbd/nfs/nfs/connections',
   /** Where the clients mount the export. */
   clientMountPoint: '/mnt',
   /** Folder of the writers, below the export; not the article's. */

@@ -8,8 +8,10 @@ import type {
   Resource,
 } from '../parts/pacemaker/pacemaker-cib.ts';
 import { fenceDevices, quorumPolicy } from '../parts/pacemaker/fencing.ts';
+import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-agent.ts';
 import { layout } from './layout.ts';
 import { fences } from './settings.ts';
+import { fencingDelaySeconds, hasNfsdcld, hasPortblock } from './safeguards.ts';
 
 /** Id of the constraint that brings the service up on the first server, and is deleted then. */
 export const firstPlace = 'first-place';
@@ -23,10 +25,12 @@ export function clusterConfiguration(
   const fenced = fences(settings)
     ? fenceDevices(nodes.map(({ name }) => name))
     : { resources: [], constraints: [] };
+  const delay = fencingDelaySeconds(settings);
   return {
     properties: {
       'stonith-enabled': String(fences(settings)),
       'no-quorum-policy': quorumPolicy(fences(settings)),
+      ...(delay > 0 ? { 'priority-fencing-delay': `${delay}s` } : {}),
       'start-failure-is-fatal': 'false',
       'load-threshold': `${numberSetting(settings, 'loadThreshold')}%`,
     },
@@ -64,12 +68,14 @@ export function clusterConfiguration(
 export function groupOrder(settings: Settings): string[] {
   const exports = { agent: ['nfsserver', 'exportfs'], cloned: [], 'cloned-subdir': ['exportfs'] };
   const moving = exports[textSetting(settings, 'nfsserver') as keyof typeof exports];
-  return textSetting(settings, 'order') === 'article' ? ['fs', 'vip', ...moving] : ['fs', ...moving, 'vip'];
+  const members =
+    textSetting(settings, 'order') === 'article' ? ['fs', 'vip', ...moving] : ['fs', ...moving, 'vip'];
+  return hasPortblock(settings) ? ['block', ...members, 'unblock'] : members;
 }
 
 /** The group, and what runs on both servers beside it. */
 function inGroups(settings: Settings): { resources: Resource[]; constraints: Constraint[] } {
-  const all = [fs(settings), vip(settings), nfsserver(settings), exportfs(settings)];
+  const all = [fs(settings), vip(settings), nfsserver(settings), exportfs(settings), ...portblocks(settings)];
   const group: Resource = {
     kind: 'group',
     id: 'group-nfs',
@@ -108,7 +114,12 @@ function drbd(settings: Settings): Resource {
   return {
     kind: 'clone',
     id: 'drbd-master',
-    meta: { promotable: 'true', notify: 'true' },
+    // The fencing delay spares the server whose resources have the higher priority.
+    meta: {
+      promotable: 'true',
+      notify: 'true',
+      ...(fencingDelaySeconds(settings) > 0 ? { priority: '1' } : {}),
+    },
     of: {
       kind: 'primitive',
       id: 'drbd',
@@ -147,9 +158,15 @@ function vip(settings: Settings): Primitive {
   });
 }
 
+function portblocks(settings: Settings): Primitive[] {
+  return Object.entries(portblockParams(layout)).map(([id, params]) =>
+    primitive(id, portblockAgent, { params, operations: [...startStop(60), watched(settings, 60)] }),
+  );
+}
+
 function nfsserver(settings: Settings): Primitive {
   return primitive('nfsserver', 'ocf:heartbeat:nfsserver', {
-    params: { nfs_shared_infodir: layout.infoDirectory },
+    params: hasNfsdcld(settings) ? { nfsv4_only: 'true' } : { nfs_shared_infodir: layout.infoDirectory },
     operations: [
       { name: 'start', interval: 0, timeout: numberSetting(settings, 'nfsserver.startTimeout') },
       { name: 'stop', interval: 0, timeout: numberSetting(settings, 'nfsserver.stopTimeout') },

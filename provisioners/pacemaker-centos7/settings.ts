@@ -16,6 +16,7 @@ import {
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
+import { brokenSafeguards, nfsVersion, safeguardSettings } from './safeguards.ts';
 
 /** Uses the value of the article in both editions. */
 function both<T>(value: T): { period: T; current: T } {
@@ -182,7 +183,7 @@ export const settings: readonly Setting[] = [
   {
     name: 'nfs.mountOptions',
     description:
-      'Options with which the clients mount the export (nfs(5)). The current edition adds vers=3. ' +
+      'Options with which the clients mount the export (nfs(5)). The current edition adds the version. ' +
       softMeaning,
     defaults: both('rw,rsize=8192,wsize=8192,soft,intr,timeo=20,retrans=3'),
     schema: mountOptions,
@@ -197,6 +198,7 @@ export const settings: readonly Setting[] = [
     schema: millisecondsBetween(10, 60_000),
   },
   systemSetting,
+  ...safeguardSettings,
 ];
 
 export function fences(values: Settings): boolean {
@@ -219,6 +221,7 @@ export function validate(values: Settings): string[] {
           'drbd.fencing=resource-and-stonith needs fencing=host: otherwise writes would wait for ever after a failure',
         ]
       : []),
-    ...brokenMountOptions(textSetting(values, 'nfs.mountOptions'), '3'),
+    ...brokenMountOptions(textSetting(values, 'nfs.mountOptions'), nfsVersion(values)),
+    ...brokenSafeguards(values),
   ];
 }

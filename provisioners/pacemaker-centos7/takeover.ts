@@ -1,3 +1,4 @@
+import { resetByServer } from '../../lab/results/client-timers.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
 import type { PhaseName } from '../../lab/results/phases.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
@@ -13,8 +14,10 @@ import {
 } from '../parts/pacemaker/pacemaker-takeover.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { budgetOf, patienceFor, sum } from '../parts/cluster/takeover.ts';
+import { backWithGrace } from '../parts/nfs/nfs-grace.ts';
 import { groupOrder } from './resources.ts';
 import { fences } from './settings.ts';
+import { fencingDelaySeconds, hasPortblock, nfs4State, nfsVersion } from './safeguards.ts';
 
 /** DRBD where nothing says otherwise: 1.6 MB/s, as the article's own status shows (1,720 K/sec). */
 const ownResyncMib = 1.6;
@@ -31,6 +34,7 @@ const phaseOf: Readonly<Record<string, PhaseName>> = {
 function clusterOf(settings: Settings): PacemakerCluster {
   return {
     fences: fences(settings),
+    fencingDelaySeconds: fencingDelaySeconds(settings),
     starts: groupOrder(settings).flatMap((member) => phaseOf[member] ?? []),
   };
 }
@@ -39,13 +43,25 @@ function clusterOf(settings: Settings): PacemakerCluster {
 export function phases(takeover: Takeover, settings: Settings): PhaseMarker[] {
   const on = takeover.to;
   const cluster = clusterOf(settings);
+  const mount = mountOf(settings);
+  const endOf = (name: PhaseName): string | undefined => {
+    if (hasPortblock(settings) && name === cluster.starts.at(-1)) return 'unblock';
+    return name === 'serve' ? 'nfsserver' : undefined;
+  };
+  const reconnect = phase('reconnect', {
+    governedBy: hasPortblock(settings) ? resetByServer : reconnectGovernedBy(mount),
+  });
   return [
     ...takeoverBegins(takeover, settings, cluster),
     phase('promote', { on }),
-    ...cluster.starts.map((name) =>
-      phase(name, { on, ...(name === 'serve' ? { ends: [['resource-started', 'nfsserver']] } : {}) }),
-    ),
-    phase('reconnect', { governedBy: reconnectGovernedBy(mountOf(settings)) }),
+    ...cluster.starts.map((name) => {
+      const resource = endOf(name);
+      return phase(name, {
+        on,
+        ...(resource === undefined ? {} : { ends: [['resource-started', resource]] }),
+      });
+    }),
+    ...(mount.state === undefined ? [reconnect] : backWithGrace(on, mount.state, reconnect)),
   ];
 }
 
@@ -56,7 +72,10 @@ export function budget(takeover: Takeover, settings: Settings): Budget {
 }
 
 function mountOf(settings: Settings): NfsMount {
-  return { options: textSetting(settings, 'nfs.mountOptions') };
+  return {
+    options: textSetting(settings, 'nfs.mountOptions'),
+    state: nfsVersion(settings) === '3' ? undefined : nfs4State,
+  };
 }
 
 export function timing(takeover: Takeover, settings: Settings): Timing {

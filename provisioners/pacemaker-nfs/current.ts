@@ -1,5 +1,5 @@
 import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
@@ -10,10 +10,12 @@ import { hostsFile } from '../parts/guest/hosts.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 import { nfsMountOptions } from '../parts/nfs/nfs-client.ts';
-import { nfsScopeDropIn, unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
+import { nfs4ServerSteps } from '../parts/nfs/nfs-v4-server.ts';
 import { clusterSections } from './current-cluster.ts';
 import { layout, machines } from './layout.ts';
 import { drbdFencing, fences } from './settings.ts';
+import { clientState } from './takeover.ts';
+import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 
 const all = machines.nodes.map((node) => node.name);
 const servers = serversOf(machines).map((node) => node.name);
@@ -61,62 +63,18 @@ export function currentPlan(settings: Settings): Plan {
 }
 
 function nfsSection(settings: Settings): PlanSection {
-  const unwanted = 'rpc-statd.service rpc-statd-notify.service rpcbind.service rpcbind.socket';
-  const idle = [
-    'nfs-server.service nfs-client.target nfs-blkmap.service nfsdcld.service',
-    ...unusedNfsUnits(settings),
-  ].join(' ');
-  const initScript = '/etc/init.d/nfs-kernel-server';
   return {
     title: 'NFS server',
     text: 'Only NFSv4.2, which needs no other daemons for locks and mounts. Pacemaker starts it on the active server.',
     steps: [
       packages(servers, ['nfs-kernel-server', 'nfs-common']),
-      run(servers, 'Stop NFS, and do not start it at boot', [
-        `systemctl disable --no-reload ${idle}`,
-        `systemctl mask --no-reload ${unwanted}`,
-        `systemctl daemon-reload`,
-        `systemctl stop ${idle} ${unwanted}`,
-      ]),
-      file(servers, '/etc/nfs.conf.d/lab.conf', nfsConf(settings), {
-        why: 'nfsdcld records which clients may reclaim their locks. The next server needs this record.',
+      ...nfs4ServerSteps(servers, settings, {
+        scope: `nfs.${machines.domain}`,
+        clientsDirectory: layout.clientsDirectory,
+        state: clientState(settings),
       }),
-      file(
-        servers,
-        '/etc/systemd/system/nfs-server.service.d/lab.conf',
-        nfsScopeDropIn(`nfs.${machines.domain}`),
-        {
-          why: 'After a failover, clients reclaim their locks only if the server has the same name as before.',
-        },
-      ),
-      run(
-        servers,
-        'Let Pacemaker control NFS through systemd',
-        [
-          `dpkg-statoverride --list ${initScript} || dpkg-statoverride --update --add root root 0644 ${initScript}`,
-          'systemctl daemon-reload',
-        ],
-        {
-          why: 'While the init script is executable, the resource agent prefers it. It leaves nfsdcld running, so that the replicated disk cannot be unmounted.',
-        },
-      ),
     ],
   };
-}
-
-/** nfs.conf(5). */
-function nfsConf(settings: Settings): string {
-  return [
-    '[nfsd]',
-    'threads=8',
-    'vers3=n',
-    `lease-time=${numberSetting(settings, 'nfs.leaseTime')}`,
-    `grace-time=${numberSetting(settings, 'nfs.graceTime')}`,
-    '',
-    '[nfsdcld]',
-    `storagedir=${layout.clientsDirectory}`,
-    '',
-  ].join('\n');
 }
 
 function drbdSection(settings: Settings): PlanSection {
@@ -164,6 +122,7 @@ function clientsSection(settings: Settings): PlanSection {
         'the mount to respond',
         `ls -d ${mountPoint}/${layout.recordsFolder} && grep ' ${mountPoint} nfs' /proc/mounts`,
       ),
+      connectionsListedStep(layout.preferred, clients, layout),
     ],
   };
 }

@@ -8,7 +8,7 @@ import type {
   Primitive,
   Resource,
 } from '../parts/pacemaker/pacemaker-cib.ts';
-import { portblockAgent } from '../parts/pacemaker/portblock-agent.ts';
+import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-agent.ts';
 import { layout, machines } from './layout.ts';
 import { fences } from './settings.ts';
 
@@ -84,7 +84,7 @@ const service: Resource = {
   kind: 'group',
   id: 'group-nfs',
   members: [
-    member('block', portblockAgent, { ...port(), action: 'block' }),
+    member('block', portblockAgent, portblockParams(layout).block),
     member('fs', 'ocf:heartbeat:Filesystem', {
       device: layout.device,
       directory: layout.mountPoint,
@@ -98,12 +98,7 @@ const service: Resource = {
       directory: layout.exported,
       fsid: '1',
     }),
-    member('unblock', portblockAgent, {
-      ...port(),
-      action: 'unblock',
-      tickle_dir: layout.connectionsDirectory,
-      reset_local_on_unblock_stop: 'true',
-    }),
+    member('unblock', portblockAgent, portblockParams(layout).unblock),
   ],
 };
 
@@ -120,10 +115,6 @@ const ping: Resource = {
     actions(5),
   ),
 };
-
-function port(): Record<string, string> {
-  return { protocol: 'tcp', portno: '2049', ip: layout.service };
-}
 
 function member(id: string, agent: string, params: Primitive['params']): Primitive {
   return primitive(id, agent, params, actions(10));

@@ -8,16 +8,11 @@ import {
 } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
 import type { DrbdFencing } from '../parts/cluster/drbd.ts';
-import {
-  millisecondsBetween,
-  mountOptions,
-  oneOf,
-  softMeaning,
-  wholeSecondsBetween,
-} from '../parts/guest/setting-values.ts';
+import { millisecondsBetween, mountOptions, oneOf, softMeaning } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
 import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
+import { fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 
 /** There is no period edition; settings need a value for it all the same. */
 function always<T>(value: T): { period: T; current: T } {
@@ -42,15 +37,7 @@ export const settings: readonly Setting[] = [
     defaults: always('host'),
     schema: oneOf('host', 'none'),
   },
-  {
-    name: 'fencing.delay',
-    description:
-      'How long the standby waits before it fences the active server. If the servers lose each other, the active one is ' +
-      'then faster and survives. Each crash of the active server takes this much longer.',
-    unit: 's',
-    defaults: always(3),
-    schema: wholeSecondsBetween(0, 60),
-  },
+  fencingDelaySetting(3),
   {
     name: 'drbd.fencing',
     description:

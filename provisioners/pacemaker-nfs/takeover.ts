@@ -1,3 +1,4 @@
+import { resetByServer } from '../../lab/results/client-timers.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
@@ -46,11 +47,7 @@ export function phases(takeover: Takeover, settings: Settings): PhaseMarker[] {
     phase('serve', { on, ends: [['resource-started', 'nfsserver']] }),
     // The port opens last.
     phase('export', { on, ends: [['resource-started', 'unblock']] }),
-    ...backWithGrace(
-      on,
-      clientState(settings),
-      phase('reconnect', { governedBy: 'the new server, which resets the TCP connections of the clients' }),
-    ),
+    ...backWithGrace(on, clientState(settings), phase('reconnect', { governedBy: resetByServer })),
   ];
 }
 

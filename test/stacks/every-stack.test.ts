@@ -4,5 +4,6 @@ import { stackSurvives } from './stack-survives.ts';
 
 for (const { name } of stacks) stackSurvives(name);
 stackSurvives('pacemaker-centos7', { settings: ['fencing=host'], phases: ['detect', 'fence', 'promote'] });
+stackSurvives('pacemaker-centos7', { settings: ['recommended=on'], phases: ['detect', 'fence', 'export'] });
 
 after(removeWorkFolder);

@@ -31,7 +31,7 @@ export function stackSurvives(
       expect(health).not.to.be.empty;
     });
 
-    const fails = failedChecks[stack] ?? [];
+    const fails = settings.includes('recommended=on') ? [] : (failedChecks[stack] ?? []);
     const verdict = fails.length === 0 ? 'passes' : 'fails';
     it(`${verdict} hard-halt; the phases of the stall add up to it, and how it was detected was seen`, async () => {
       const run = await soundRun('hard-halt', stack, settings);

@@ -1,5 +1,6 @@
+import { serversOf, type Topology } from '../../../lab/machines/topology.ts';
 import type { Timing } from '../../../lab/stack/prediction.ts';
-import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Budget, Setting, Settings } from '../../../lab/stack.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { printOutput } from '../guest/sections.ts';
@@ -7,6 +8,9 @@ import { oneOf } from '../guest/setting-values.ts';
 
 /** The second serial port; the first one is the console. */
 export const serialPort = '/dev/ttyS1';
+
+/** The default of heartbeat. */
+export const defaultBaud = 19_200;
 
 /** About 200 bytes with the signature; each byte takes ten bits on the line. */
 const heartbeatBits = 200 * 10;
@@ -21,7 +25,25 @@ export function mediaSetting(description: string): Setting {
 }
 
 export function hasSerialLine(settings: Settings): boolean {
-  return textSetting(settings, 'heartbeat.media') === 'eth+serial';
+  return settings['heartbeat.media'] === 'eth+serial';
+}
+
+/** For stacks whose article has no serial line. */
+export const addedMediaSetting = mediaSetting(
+  'Connections that heartbeat uses. eth: one network, as in the article. eth+serial: also a serial line, so that a failure of ' +
+    'that network does not cause a split brain. The period edition ignores it.',
+);
+
+/** With heartbeat.media=eth+serial, a null-modem cable connects the second serial ports of the servers. */
+export function withSerialLine(machines: Topology, settings: Settings = {}): Topology {
+  if (!hasSerialLine(settings)) return machines;
+  const [one = '', other = ''] = serversOf(machines).map((server) => server.name);
+  return { ...machines, serialLines: [{ between: [one, other] }] };
+}
+
+/** Returns the option of `haCf` for that cable. */
+export function serialOption(settings: Settings): { serial?: { device: string; baud: number } } {
+  return hasSerialLine(settings) ? { serial: { device: serialPort, baud: defaultBaud } } : {};
 }
 
 /** Returns the time that a heartbeat takes on the serial line, in seconds. */

@@ -1,3 +1,4 @@
+import { addressOn, clientsOf, type Topology } from '../../../lab/machines/topology.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
@@ -28,11 +29,19 @@ export const safeguardSettings: readonly Setting[] = [
   },
 ];
 
-export function hasDopd(settings: Settings): boolean {
+/** Against a split brain, old data, a server without clients, and a second outage at the failback. */
+export const safeguarded: Settings = {
+  'heartbeat.media': 'eth+serial',
+  'heartbeat.dopd': true,
+  'heartbeat.ipfail': true,
+  autoFailback: false,
+};
+
+function hasDopd(settings: Settings): boolean {
   return settings['heartbeat.dopd'] === true;
 }
 
-export function hasIpfail(settings: Settings): boolean {
+function hasIpfail(settings: Settings): boolean {
   return settings['heartbeat.ipfail'] === true;
 }
 
@@ -48,8 +57,9 @@ export function brokenSafeguards(settings: Settings): string[] {
     );
 }
 
-/** Lines of ha.cf. @param pinged address of a machine that both servers can reach */
-export function safeguardLines(settings: Settings, pinged: string): string[] {
+/** Lines of ha.cf. ipfail pings the first client. */
+export function safeguardLines(settings: Settings, machines: Topology): string[] {
+  const pinged = addressOn(machines, clientsOf(machines)[0]?.name ?? '', 'cluster');
   return [
     ...(hasIpfail(settings) ? [`ping ${pinged}`, `respawn hacluster ${programs}/ipfail`] : []),
     ...(hasDopd(settings)
@@ -58,18 +68,24 @@ export function safeguardLines(settings: Settings, pinged: string): string[] {
   ];
 }
 
-/** Asks dopd on the other server to mark its replica as outdated. */
-export const outdatesPeer = { 'fence-peer': `${programs}/drbd-peer-outdater -t 5` } as const;
+/** Returns the options with which DRBD asks dopd on the other server to mark its replica as outdated. */
+export function dopdFencing(settings: Settings): {
+  fencing?: 'resource-only';
+  fencingHandlers?: { 'fence-peer': string };
+} {
+  if (!hasDopd(settings)) return {};
+  return {
+    fencing: 'resource-only',
+    fencingHandlers: { 'fence-peer': `${programs}/drbd-peer-outdater -t 5` },
+  };
+}
 
 /** dopd runs as hacluster, and has to change the state of DRBD. */
-export function dopdRightsStep(servers: readonly string[]): PlanStep {
-  const tools = ['/usr/lib/drbd/drbdsetup-84', '/usr/sbin/drbdsetup', '/usr/sbin/drbdmeta'];
-  return run(
-    servers,
-    'Let heartbeat mark a replica as outdated',
-    tools.map(
-      (tool) =>
-        `dpkg-statoverride --list ${tool} >/dev/null || dpkg-statoverride --update --add root haclient 4750 ${tool}`,
-    ),
+export function dopdSteps(servers: readonly string[], settings: Settings): PlanStep[] {
+  if (!hasDopd(settings)) return [];
+  const commands = ['/usr/lib/drbd/drbdsetup-84', '/usr/sbin/drbdsetup', '/usr/sbin/drbdmeta'].map(
+    (tool) =>
+      `dpkg-statoverride --list ${tool} >/dev/null || dpkg-statoverride --update --add root haclient 4750 ${tool}`,
   );
+  return [run(servers, 'Let heartbeat mark a replica as outdated', commands)];
 }

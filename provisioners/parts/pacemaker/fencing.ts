@@ -3,6 +3,8 @@ import type { PlanStep } from '../../../lab/plans/plan.ts';
 import { fenceAgent, fenceAgentPath } from './fence-agent.ts';
 import type { Constraint, Primitive } from './pacemaker-cib.ts';
 import { file, run } from '../guest/steps.ts';
+import { wholeSecondsBetween } from '../guest/setting-values.ts';
+import type { Setting } from '../../../lab/stack.ts';
 
 /** The agent on every server, and the proof that the host answers it. */
 export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
@@ -52,4 +54,16 @@ export function fenceDevices(servers: readonly string[]): {
  */
 export function quorumPolicy(fenced: boolean): 'ignore' | 'stop' {
   return fenced ? 'stop' : 'ignore';
+}
+
+export function fencingDelaySetting(seconds: number): Setting {
+  return {
+    name: 'fencing.delay',
+    description:
+      'How long the standby waits before it fences the active server. If the servers lose each other, the active one is ' +
+      'then faster and survives. Each crash of the active server takes this much longer.',
+    unit: 's',
+    defaults: { period: seconds, current: seconds },
+    schema: wholeSecondsBetween(0, 60),
+  };
 }

@@ -1,7 +1,13 @@
-import { run } from '../guest/steps.ts';
+import { run, wait } from '../guest/steps.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 
 const agents = '/usr/lib/ocf/resource.d';
+
+interface Blocked {
+  /** The service address. */
+  service: string;
+  connectionsDirectory: string;
+}
 
 /** The corrected copy. */
 export const portblockAgent = 'ocf:lab:portblock';
@@ -22,5 +28,39 @@ export function portblockStep(servers: readonly string[]): PlanStep {
     {
       why: 'The packaged agent does not recognise the rules of iptables 1.8.9, and would leave the port closed.',
     },
+  );
+}
+
+/**
+ * Returns the parameters of the first and the last member of a group. They keep the port of NFS closed while the others start and
+ * stop, and then reset the TCP connections that the previous server has listed in `connectionsDirectory`.
+ */
+export function portblockParams({
+  service,
+  connectionsDirectory,
+}: Blocked): Record<'block' | 'unblock', Record<string, string>> {
+  const port = { protocol: 'tcp', portno: '2049', ip: service };
+  return {
+    block: { ...port, action: 'block' },
+    unblock: {
+      ...port,
+      action: 'unblock',
+      tickle_dir: connectionsDirectory,
+      reset_local_on_unblock_stop: 'true',
+    },
+  };
+}
+
+/** The agent lists the connections only when it is monitored. A server that fails earlier leaves none to reset. */
+export function connectionsListedStep(
+  server: string,
+  clients: readonly string[],
+  { service, connectionsDirectory }: Blocked,
+): PlanStep {
+  const list = `${connectionsDirectory}/${service}`;
+  return wait(
+    [server],
+    'portblock to list the connections of the clients',
+    `cat ${list} && [ "$(wc -l < ${list})" -ge ${clients.length} ]`,
   );
 }

@@ -1,0 +1,16 @@
+/** The timers that can end the wait of an NFS client, as the phase `reconnect` names them. */
+export const clientTimers = {
+  retransmission: 'the back-off of TCP, which only portblock ends',
+  connecting: 'the back-off of TCP for a new connection',
+  refused: 'a fixed pause of 3 s after a refused connection',
+  silence: (timeo: string) => `timeo=${timeo}: the lost server had the request`,
+  gaveUp: (timeo: string) => `timeo=${timeo} and retrans: the client connected anew`,
+} as const;
+
+/** What governs that phase with portblock. */
+export const resetByServer = 'the new server, which resets the TCP connections of the clients';
+
+/** Whether the client came back at a time of its own, and not as soon as the service did. */
+export function isClientTimer(governedBy = ''): boolean {
+  return /back-off of TCP|^timeo=/.test(governedBy) || governedBy === clientTimers.refused;
+}
