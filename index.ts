@@ -19,6 +19,7 @@ export { redundancyRestored } from './lab/checks/redundancy-restored.ts';
 export { replicasIdentical } from './lab/checks/replicas-identical.ts';
 export { serviceOnExpectedNode } from './lab/checks/service-on-expected-node.ts';
 export { stallWithinBudget } from './lab/checks/stall-within-budget.ts';
+export { activeServerSurvives } from './lab/checks/active-server-survives.ts';
 export { twoActiveSeen } from './lab/checks/two-active-seen.ts';
 
 export { clockJump } from './lab/faults/clock-jump.ts';

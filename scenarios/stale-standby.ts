@@ -1,6 +1,7 @@
 import { portCut } from '../lab/faults/port-cut.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
+import type { Scenario, Stage } from '../lab/scenario.ts';
+import { NotRecoveredError } from '../lab/util/errors.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
@@ -11,6 +12,8 @@ const aheadMs = 5000;
 const withoutPowerMs = 60_000;
 /** Allowance for its boot and the start of the service, on an emulated machine. */
 const bootMs = 120_000;
+/** An operator watches this long whether the service starts after that boot. */
+const operatorWaitsMs = 30_000;
 
 export const staleStandby: Scenario = {
   name: 'stale-standby',
@@ -44,6 +47,7 @@ export const staleStandby: Scenario = {
         await stage.observe(withoutPowerMs);
         await stage.heal(plug, server);
         await stage.heal(cut, standby);
+        await restartAbandonedService(stage, server);
         await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + outageMs });
         await stage.caughtUp();
       },
@@ -55,3 +59,18 @@ export const staleStandby: Scenario = {
 
   checks: usualChecks,
 };
+
+/** heartbeat does not try again after DRBD has refused an outdated replica. Without a failback, only an operator starts the service. */
+async function restartAbandonedService(stage: Stage, server: string): Promise<void> {
+  const { clusterService, moves } = stage.anatomy();
+  if (clusterService !== 'heartbeat' || stage.failsBack) return;
+  try {
+    await stage.clientsWrite({ timeoutMs: operatorWaitsMs });
+  } catch (error) {
+    if (!(error instanceof NotRecoveredError)) throw error;
+    await stage.order({
+      ...moves.takeover(server, stage.peerOf(server)),
+      title: 'heartbeat has given up, so an operator starts the service',
+    });
+  }
+}

@@ -7,6 +7,7 @@ import { pacemakerNfs } from '../../provisioners/pacemaker-nfs.ts';
 import { bothServersDown } from '../../scenarios/both-servers-down.ts';
 import { clientReboot } from '../../scenarios/client-reboot.ts';
 import { clockJumpScenario } from '../../scenarios/clock-jump.ts';
+import { fencingRace } from '../../scenarios/fencing-race.ts';
 import { clusterLinkCut } from '../../scenarios/cluster-link-cut.ts';
 import { degradedBoot } from '../../scenarios/degraded-boot.ts';
 import { diskErrorScenario } from '../../scenarios/disk-error.ts';
@@ -69,6 +70,7 @@ export const scenarios: readonly Scenario[] = [
   lossyReplication,
   resyncUnderLoad,
   clusterLinkCut,
+  fencingRace,
   splitBrain,
   oneWayCut,
   freezeAndThaw,

@@ -111,8 +111,8 @@ describe('scenarios that make no sense', () => {
   };
   const elsewhere = ['kill-corosync', 'hang-corosync', 'kill-pacemakerd', 'kill-apache', 'kill-tgtd'];
 
-  it('are those that kill what the stack does not have', () => {
-    expect(refused({})).to.have.all.keys(elsewhere);
+  it('are those that need what the stack does not have', () => {
+    expect(refused({})).to.have.all.keys(...elsewhere, 'fencing-race');
     expect(refused({})['kill-tgtd']).to.equal('fake-stack does not run tgtd');
   });
 
@@ -125,7 +125,7 @@ describe('scenarios that make no sense', () => {
 
   it('are a split brain where a serial line joins the servers', () => {
     const networks = { ...fakeAnatomy.networks, serialLine: true };
-    expect(refused({ networks })).to.have.all.keys(...elsewhere, 'split-brain');
+    expect(refused({ networks })).to.have.all.keys(...elsewhere, 'split-brain', 'fencing-race');
   });
 
   it('are none of those that every stack can have', () => {
@@ -135,7 +135,9 @@ describe('scenarios that make no sense', () => {
         .filter((each) => each.unsuited?.({ stack, edition: 'current', settings }) !== undefined)
         .map(({ name }) => name);
       const fenced = stack.anatomy('current', settings)?.fences === true;
-      const expected = fenced ? /^(?:(?:kill|hang)-|split-brain$|degraded-boot$)/ : /^(?:kill|hang)-/;
+      const expected = fenced
+        ? /^(?:(?:kill|hang)-|split-brain$|degraded-boot$)/
+        : /^(?:(?:kill|hang)-|fencing-race$)/;
       for (const name of names) expect(name, stack.name).to.match(expected);
     }
   });

@@ -1,0 +1,52 @@
+import { partition } from '../lab/faults/partition.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { activeServerSurvives } from '../lab/checks/active-server-survives.ts';
+import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { writersRecover } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+export const fencingRace: Scenario = {
+  name: 'fencing-race',
+  title: 'The servers lose each other, and each tries to fence the other',
+  question: 'Does the healthy active server win, so that the service stays where it is?',
+  needs: ['network-rules'],
+  unsuited: unsuitedWhere(({ fences }) => (fences ? undefined : 'this cluster has no fencing')),
+
+  async run(stage) {
+    const { networks, replication } = stage.anatomy();
+    const server = await stage.active();
+    const standby = stage.peerOf(server);
+    const cut = partition({
+      networks: [...new Set([...networks.heartbeat, networks.replication])],
+      peer: standby,
+    });
+    await stage.baseline(3000);
+    await stage.window(
+      {
+        name: 'cut',
+        title: `${server} and ${standby} cannot hear each other`,
+        from: server,
+        cause: 'none',
+        // Writes wait until DRBD has given up the standby, and until that is fenced.
+        outageMs: Math.max(replication.silenceMs, stage.detectionMs),
+        outageEnds: 'replication-lost',
+      },
+      async () => {
+        await stage.inject(cut, server);
+        await stage.observe(2 * stage.detectionMs);
+        await stage.clientsWrite();
+      },
+    );
+    await stage.window(
+      { name: 'return', title: 'the network works again', from: server, cause: 'none' },
+      async () => {
+        await stage.heal(cut, server);
+        await stage.redundant();
+        await stage.settled();
+        await writersRecover(stage);
+      },
+    );
+  },
+
+  checks: [activeServerSurvives, ...usualChecks],
+};

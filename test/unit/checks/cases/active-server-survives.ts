@@ -1,0 +1,27 @@
+import { exampleRecord } from '../../../fixtures/record.ts';
+import type { CheckCases } from '../check-cases.ts';
+
+const race = (...fenced: string[]) =>
+  exampleRecord({
+    tenures: [{ of: 'replica', node: 'nfs01', fromMs: 0, toMs: 20_000 }],
+    events: fenced.map((subject) => ({
+      atMs: 20_000,
+      uncertaintyMs: 0,
+      source: 'fabric',
+      kind: 'fenced',
+      subject,
+      text: '',
+    })),
+  });
+
+export const cases: CheckCases = {
+  passes: [{ what: 'a fenced standby', record: race('nfs02') }],
+  condemns: [
+    { what: 'a fenced active server', record: race('nfs01') },
+    { what: 'servers that fence each other', record: race('nfs02', 'nfs01') },
+  ],
+  leavesUnknown: [
+    { what: 'no fencing', record: race() },
+    { what: 'no primary', record: exampleRecord({ tenures: [] }) },
+  ],
+};
