@@ -31,19 +31,20 @@ export async function withWorkFolder<T>(work: (folder: string) => Promise<T>): P
 export async function lab(
   folder: string,
   args: readonly string[],
-): Promise<{ seconds: number; stdout: string }> {
+  env: Readonly<Record<string, string>> = {},
+): Promise<{ seconds: number; stdout: string; stderr: string }> {
   const startedMs = hostClock.nowMs();
   const result = await execa(process.execPath, [command, ...args], {
     cwd: folder,
-    env: { LAB_PROVIDER: 'qemu' },
+    env: { LAB_PROVIDER: 'qemu', ...env },
     reject: false,
     stdin: 'ignore',
-    timeout: 20 * 60_000,
+    timeout: 60 * 60_000,
     maxBuffer: 100_000_000,
   });
   if (result.exitCode !== 0)
     process.stderr.write(`lab ${args.join(' ')}: ${String(result.exitCode)}\n${result.stderr}\n`);
-  return { seconds: (hostClock.nowMs() - startedMs) / 1000, stdout: result.stdout };
+  return { seconds: (hostClock.nowMs() - startedMs) / 1000, stdout: result.stdout, stderr: result.stderr };
 }
 
 /** Times of the whole command, as a user waits for it. */
@@ -115,7 +116,7 @@ export async function benchStallMeter(): Promise<BenchRow[]> {
   });
 }
 
-function timed(what: string, seconds: readonly number[], goalSeconds: number): BenchRow {
+export function timed(what: string, seconds: readonly number[], goalSeconds: number): BenchRow {
   const sorted = [...seconds].sort((a, b) => a - b);
   const spread =
     sorted.length === 1

@@ -1,3 +1,4 @@
+import { benchAdvice } from './advice.ts';
 import { benchFabric } from './fabric.ts';
 import { benchImage } from './image.ts';
 import { benchJudgement } from './judgement.ts';
@@ -6,12 +7,16 @@ import { benchNight } from './night.ts';
 import type { BenchRow } from './row.ts';
 import { benchStore } from './store.ts';
 import { benchVagrant } from './vagrant.ts';
+import { benchFirstCommand, benchVirtualTime } from './virtual-time.ts';
 
 /** `npm run bench [-- part ...]`. Measure on a host that does nothing else: two heavy things at once make both lie. */
 const parts: Readonly<Record<string, () => Promise<BenchRow[]>>> = {
   fabric: benchFabric,
   'stall-meter': benchStallMeter,
   labs: benchLabs,
+  'virtual-time': benchVirtualTime,
+  'first-command': benchFirstCommand,
+  advice: benchAdvice,
   image: benchImage,
   night: benchNight,
   store: benchStore,

@@ -116,16 +116,50 @@ export function shorterGrace(settings: Settings): Tuning | undefined {
   };
 }
 
+/** Returns the version of NFS whose grace period ends early; undefined if the clients use NFSv4 or the stack has no such choice. */
+export function newerNfs(settings: Settings): Tuning | undefined {
+  if (settings['nfs.version'] !== '3') return undefined;
+  return {
+    setting: 'nfs.version',
+    from: '3',
+    to: '4.2',
+    set: ['nfs.version=4.2'],
+    reason: 'an NFSv3 server cannot tell when all clients have reclaimed their locks',
+    risk: 'if one client does not return, the others cannot open files until the grace period is over',
+    source: 'RFC 8881, 8.4.2.1',
+  };
+}
+
+/** Returns the order of the group in which no client reaches a server without the export; undefined if none can. */
+export function addressLast(settings: Settings): Tuning | undefined {
+  if (settings['order'] !== 'article' || settings['nfsserver'] === 'cloned' || settings['portblock'] === true)
+    return undefined;
+  return {
+    setting: 'order',
+    from: 'article',
+    to: 'export-before-address',
+    set: ['order=export-before-address'],
+    reason: 'writes failed with EACCES, because the address starts before the export and stops after it',
+    risk: 'the stall is longer, because clients wait for the back-off of TCP, and a soft mount may give up',
+    source: 'SUSE, Highly Available NFS Storage with DRBD and Pacemaker',
+  };
+}
+
+/** Returns `timeo` of the clients in tenths of a second; undefined if they do not mount NFS. */
+export function timeoOf(settings: Settings): number | undefined {
+  const options = settings['nfs.mountOptions'];
+  return typeof options === 'string' ? Number(/(?:^|,)timeo=(\d+)/.exec(options)?.[1] ?? 600) : undefined;
+}
+
 const shortTimeoSeconds = 10;
 
 /** Returns a shorter time after which an NFS client repeats a request, with the times at which it then does. */
 export function soonerRepeated(
   settings: Settings,
 ): (Tuning & { timeoSeconds: number; repeatedAfterSeconds: number[] }) | undefined {
-  const options = settings['nfs.mountOptions'];
-  if (typeof options !== 'string') return undefined;
-  const timeo = Number(/(?:^|,)timeo=(\d+)/.exec(options)?.[1] ?? 600);
+  const timeo = timeoOf(settings) ?? 0;
   if (timeo <= 10 * shortTimeoSeconds) return undefined;
+  const options = String(settings['nfs.mountOptions']);
   const others = options.split(',').filter((option) => option !== '' && !option.startsWith('timeo='));
   const to = String(10 * shortTimeoSeconds);
   return {

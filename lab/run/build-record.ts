@@ -22,6 +22,7 @@ import { takeoverSeen } from '../analysis/observed-takeover.ts';
 import { predictWindow } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';
 import type { OpenedWindow, StageResult } from './stage.ts';
+import { withDecidingTimer } from '../analysis/deciding-timer.ts';
 import { explainByRetries } from '../analysis/client-retries.ts';
 import { outagePhases, replicationOutage, resyncPhases, undisturbedBudget } from '../analysis/outage.ts';
 import type { EventKind } from '../results/event-kinds.ts';
@@ -57,7 +58,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
   const measured = stage.windows.map((window) =>
     explainByRetries(
       {
-        ...measureWindow(window, data, seen, spec),
+        ...withDecidingTimer(measureWindow(window, data, seen, spec), seen),
         prediction: predictWindow(window, kind, material.earlier),
       },
       seen,

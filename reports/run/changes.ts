@@ -1,7 +1,10 @@
 import { longestLockWait, type LockWait } from '../../lab/results/lock-wait.ts';
 import { phaseFacts, phaseLabel } from '../../lab/results/phases.ts';
-import type { Phase, RunRecord, Window } from '../../lab/results/record.ts';
+import type { ClientResult, Phase, RunRecord, Window } from '../../lab/results/record.ts';
+import { trialOf, type Trial } from '../../lab/results/trials.ts';
 import {
+  addressLast,
+  newerNfs,
   noFailback,
   shorterDetections,
   shorterGrace,
@@ -38,6 +41,8 @@ export interface Change {
   savesLockSeconds: number;
   /** The window with that stall; null if only file locks gain. */
   window: string | null;
+  /** The runs that tested this advice; null if none did. */
+  trial: Trial | null;
 }
 
 /** Phases that no setting shortens, by label. */
@@ -79,12 +84,23 @@ export function changesOf(record: Changeable): Change[] {
     }
   const wait = longestLockWait(record);
   if (wait !== undefined) for (const change of lockChanges(wait, record)) add(change);
+  for (const change of errorChanges(record)) add(change);
   return [...changes.values()].sort(
     (a, b) => (b.savesSeconds ?? 0) - (a.savesSeconds ?? 0) || b.savesLockSeconds - a.savesLockSeconds,
   );
 }
 
-type Changeable = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events'>;
+type Changeable = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events'> & {
+  clients?: readonly Pick<ClientResult, 'errors'>[];
+};
+
+/** What prevents failed writes. It need not shorten the stall. */
+function errorChanges({ clients = [], settings, windows }: Changeable): Change[] {
+  const tuning = clients.some(({ errors }) => 'EACCES' in errors) ? addressLast(settings) : undefined;
+  const phase = windows.flatMap(({ phases }) => phases).find(({ name }) => name === 'export');
+  if (tuning === undefined || phase === undefined) return [];
+  return [{ ...tuned({ tuning, savesSeconds: 0 }, phase, null), savesSeconds: null }];
+}
 
 /** Returns the phases that no setting shortens, or that are short already. */
 export function ungovernedIn(record: Changeable): Ungoverned {
@@ -178,6 +194,7 @@ const untuned = {
   savesSeconds: null,
   savesLockSeconds: 0,
   window: null,
+  trial: null,
 };
 
 /** @param window whose stall becomes shorter; null if only file locks gain */
@@ -196,6 +213,7 @@ function tuned({ tuning, savesSeconds }: Gain, phase: Phase, window: string | nu
     savesSeconds: window === null ? 0 : savesSeconds,
     savesLockSeconds: window === null ? savesSeconds : 0,
     window,
+    trial: trialOf(tuning) ?? null,
   };
 }
 
@@ -217,6 +235,12 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Chang
     const savesSeconds = sum(graces.map((grace) => Math.max(0, (grace.seconds ?? 0) - Number(shorter.to))));
     if (savesSeconds >= leastGainSeconds)
       changes.push(tuned({ tuning: shorter, savesSeconds }, longest, null));
+  }
+  const newer = newerNfs(settings);
+  if (longest !== undefined && newer !== undefined) {
+    // Locks are then back as soon as writes are.
+    const savesSeconds = seconds - Math.max(...windows.map(({ stallSeconds }) => stallSeconds ?? 0));
+    if (savesSeconds >= leastGainSeconds) changes.push(tuned({ tuning: newer, savesSeconds }, longest, null));
   }
   return changes;
 }

@@ -1,3 +1,4 @@
+import { isClientTimer } from '../../lab/results/client-timers.ts';
 import type { Phase, RunRecord, Window } from '../../lab/results/record.ts';
 import type { Detection } from '../../lab/results/tuning.ts';
 
@@ -41,8 +42,7 @@ export function savedByDetection(
   const detectSeconds = detect.seconds ?? 0;
   const reconnect = window.phases.find(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;
-  const retries =
-    reconnect?.governedBy?.includes('back-off of TCP') === true ? retriesIn(window, events) : [];
+  const retries = isClientTimer(reconnect?.governedBy) ? retriesIn(window, events) : [];
   const startMs = window.stalls.find(({ client }) => client === window.worst)?.startMs ?? window.startMs;
   // The stall began after the fault, with the first write that was due.
   const lateSeconds = Math.min(Math.max(0, startMs - window.startMs) / 1000, leastSeconds);

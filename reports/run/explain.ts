@@ -1,3 +1,5 @@
+import { isClientTimer } from '../../lab/results/client-timers.ts';
+import { timeoOf } from '../../lab/results/tuning.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { changesOf, ungovernedIn } from './changes.ts';
@@ -99,8 +101,8 @@ function ineffectiveIn(record: RunRecord): Explanation['ineffective'] {
   );
   const [value] = failovers.flatMap(({ phases, stallSeconds }) => {
     const { governedBy = '' } = phases.find(({ name }) => name === 'reconnect') ?? {};
-    const timeo = /^timeo=(\d+)/.exec(governedBy)?.[1];
-    return timeo !== undefined && (stallSeconds ?? 0) < Number(timeo) / 10 ? [timeo] : [];
+    const timeo = isClientTimer(governedBy) ? timeoOf(record.settings) : undefined;
+    return timeo !== undefined && (stallSeconds ?? 0) < timeo / 10 ? [String(timeo)] : [];
   });
   return value === undefined
     ? []

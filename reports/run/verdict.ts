@@ -128,7 +128,7 @@ function splitSentence(record: RunRecord): string {
 export function preventionSentence(record: RunRecord): string {
   return splitSeconds(record) === 0 || isFenced(record)
     ? ''
-    : 'Fencing prevents two active servers: --stack pacemaker-centos7 --set fencing=host --set drbd.fencing=resource-and-stonith';
+    : 'Fencing prevents two active servers: --stack pacemaker-nfs';
 }
 
 function splitSeconds({ tenures }: RunRecord): number {

@@ -13,6 +13,7 @@ import { style } from '../shared/html-style.ts';
 import { h, htmlText, raw } from '../shared/html.ts';
 import type { Content, Html } from '../shared/html.ts';
 import { reasonsOf, runsSentence, worstVerdict, type ListedRun } from './listed-run.ts';
+import { trialSentence } from '../run/trial-sentence.ts';
 
 const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
@@ -98,6 +99,7 @@ function changeSection(runs: readonly ListedRun[]): Html {
       reason: capitalised(own[0]?.reason ?? ''),
       risk: capitalised(own[0]?.risk ?? ''),
       change: h`<code>${option}</code>`,
+      tested: own[0] === undefined ? '' : trialSentence(own[0]),
     })),
   )}</section>`;
 }

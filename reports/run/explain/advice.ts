@@ -3,6 +3,7 @@ import { counted } from '../../../lab/util/counted.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
 import { changesOf, ungovernedIn } from '../changes.ts';
 import { listed } from './words.ts';
+import { trialSentence } from '../trial-sentence.ts';
 
 /** What could be changed to shorten the stalls of some windows. */
 export function adviceSentences(
@@ -10,9 +11,9 @@ export function adviceSentences(
 ): string[] {
   const { phases, seconds } = ungovernedIn(record);
   return [
-    ...changesOf(record).map(({ phase, change, savesSeconds, risk, source }) => {
+    ...changesOf(record).map(({ phase, change, savesSeconds, risk, source, trial }) => {
       const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
-      return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}).`;
+      return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${trialSentence({ trial, change })}`;
     }),
     ...(phases.length === 0 ? [] : [`No setting shortens ${listed(phases)} (${shortSeconds(seconds)}).`]),
   ];

@@ -41,7 +41,9 @@ export function partsOf(
     const words = inWords(part, event);
     if (isUndivided(window))
       return { ...words, sentence: `The service did not have to move; ${causeOf(window, faults)}.` };
-    return part.name === 'reconnect' ? { ...words, note: attemptNote(window, events) || words.note } : words;
+    if (part.name !== 'reconnect') return words;
+    const notes = [attemptNote(window, events), words.note];
+    return { ...words, note: notes.filter((note) => note !== '').join('; ') };
   });
 }
 

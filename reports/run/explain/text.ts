@@ -8,6 +8,7 @@ import { hanging, painter, verdictStyle, wrap } from '../../shared/terminal-text
 import type { Paint } from '../../shared/terminal-text.ts';
 import type { ExplainedPart } from './parts.ts';
 import { listed } from './words.ts';
+import { trialSentence } from '../trial-sentence.ts';
 
 interface Layout {
   width: number;
@@ -151,11 +152,11 @@ function changeLines(explanation: Explanation, width: number): string[] {
   const named = [
     ...ofStalls.map((change) =>
       change.setting === null
-        ? { name: change.phase, value: '', effect: `${change.change}. ${capitalised(change.risk)}.` }
+        ? { name: change.phase, value: '', effect: `${change.change}. ${caveats(change)}` }
         : {
             name: change.setting,
             value: `${change.from ?? ''} -> ${change.to ?? ''}`,
-            effect: `${gainOf(change, change.savesSeconds ?? 0)} ${capitalised(change.risk)}.`,
+            effect: `${change.savesSeconds === null ? `${change.reason}.` : gainOf(change, change.savesSeconds)} ${caveats(change)}`,
           },
     ),
     ...ineffective.map(({ setting, value, why }) => ({ name: setting, value, effect: `${why}.` })),
@@ -190,6 +191,10 @@ function changeLines(explanation: Explanation, width: number): string[] {
   ];
 }
 
+function caveats({ risk, ...change }: Change): string {
+  return `${capitalised(risk)}. ${trialSentence(change)}`;
+}
+
 /** `saves about 7 s, with keepalive=1.` */
 function gainOf({ change }: Change, seconds: number): string {
   const others = change.split(' ').slice(1);
@@ -207,7 +212,7 @@ function lockLines({ locking, changes }: Explanation, layout: Layout): string[] 
   const gains = changes
     .filter(({ savesLockSeconds }) => savesLockSeconds > 0)
     .map((change) => {
-      const risk = change.savesSeconds === 0 ? ` ${capitalised(change.risk)}.` : '';
+      const risk = change.savesSeconds === 0 ? ` ${caveats(change)}` : '';
       return `${change.setting ?? ''}=${change.to ?? ''} ${gainOf(change, change.savesLockSeconds)}${risk}`;
     });
   return titled(

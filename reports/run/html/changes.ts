@@ -7,6 +7,7 @@ import { changesOf, ungovernedIn, type Change } from '../changes.ts';
 import { listed } from '../explain/words.ts';
 import { preventionSentence } from '../verdict.ts';
 import { unbroken } from './head.ts';
+import { trialSentence } from '../trial-sentence.ts';
 
 /** What could be changed: seconds saved, reason, risk and the option that does it. */
 export function changeSection(record: RunRecord): Html {
@@ -34,14 +35,15 @@ interface ChangeRow {
   reason: Content;
   risk: Content;
   change: Content;
+  tested: string;
 }
 
 /** A table of changes; on a narrow screen, a list. */
 export function changeTable(rows: readonly ChangeRow[]): Html {
   return h`<table class="changes"><thead><tr><th scope="col" class="num">Saves</th><th scope="col">Because</th><th scope="col">Risk</th><th scope="col">Change</th></tr></thead>
 <tbody>${rows.map(
-    ({ saves, reason, risk, change }) =>
-      h`<tr><td class="num">${saves}</td><th scope="row">${reason}</th><td>${risk}</td><td>${change}</td></tr>
+    ({ saves, reason, risk, change, tested }) =>
+      h`<tr><td class="num">${saves}</td><th scope="row">${reason}</th><td>${risk}. ${unbroken(tested)}</td><td>${change}</td></tr>
 `,
   )}</tbody></table>`;
 }
@@ -56,5 +58,6 @@ function rowOf(change: Change): ChangeRow {
     reason: h`${capitalised(reason)} <code>${setting === null ? governedBy : `${setting}=${from ?? ''}`}</code>`,
     risk: unbroken(capitalised(risk)),
     change: option === null ? change.change : h`<code>${option}</code>`,
+    tested: trialSentence(change),
   };
 }

@@ -56,7 +56,7 @@ describe('what could be changed', () => {
   it('is a failback that is not needed, but no move that an operator ordered', () => {
     expect(listed(kept('schema-2-hard-halt'))).to.deep.include(['--set autoFailback=off', 19]);
     const switched = changesOf(kept('schema-5-virtual-time')).map(({ setting }) => setting);
-    expect(switched).to.deep.equal(['nfs.graceTime']);
+    expect(switched).to.deep.equal(['nfs.version', 'nfs.graceTime']);
   });
 
   it('is timeo, where a client waited for all of it', () => {
@@ -81,13 +81,18 @@ describe('what could be changed', () => {
       ),
     }));
     expect(changesOf({ ...record, windows })).to.have.length(1);
-    expect(changesOf({ ...record, windows })[0]).to.include({ change: 'a faster thaw', option: null });
+    expect(changesOf({ ...record, windows })[0]).to.include({
+      change: 'a faster thaw',
+      option: null,
+      trial: null,
+    });
     expect(ungovernedIn({ ...record, windows }).phases).not.to.include('thaw');
   });
 
   it('has what shortens the time without file locks', () => {
-    const [change, ...others] = changesOf(kept('schema-5-virtual-time'));
+    const [version, change, ...others] = changesOf(kept('schema-5-virtual-time'));
     expect(others).to.be.empty;
+    expect(version).to.include({ option: '--set nfs.version=4.2', savesSeconds: 0 });
     expect(change).to.include({
       option: '--set nfs.graceTime=30 --set nfs.leaseTime=30',
       savesLockSeconds: 60,

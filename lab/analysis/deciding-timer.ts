@@ -1,0 +1,57 @@
+import { clientTimers, resetByServer } from '../results/client-timers.ts';
+import type { Window } from '../results/record.ts';
+import type { TimelineEvent } from '../results/timeline.ts';
+
+const segmentKinds = new Set([
+  'retransmission',
+  'request-unanswered',
+  'connection-attempt',
+  'connection-refused',
+]);
+/** Segments that follow each other within this time have the same cause. */
+const sameCauseMs = 100;
+
+/**
+ * A stack only knows which timers can end the wait of an NFS client. This names the one that did, from the segments of the client
+ * that waited longest. Without such segments, the phase stays as it is.
+ */
+export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'phases'>>(
+  window: W,
+  events: readonly TimelineEvent[],
+): W {
+  const stall = window.stalls.find(({ client }) => client === window.worst);
+  if (stall === undefined) return window;
+  const phases = window.phases.map((phase) => {
+    const { name, endMs, governedBy = '' } = phase;
+    const timeo = /^timeo=(\d+)/.exec(governedBy)?.[1];
+    if (name !== 'reconnect' || endMs === null || (timeo === undefined && governedBy !== resetByServer))
+      return phase;
+    const segments = events.filter(
+      ({ kind, subject, atMs }) =>
+        segmentKinds.has(kind) && subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
+    );
+    const first = segments.findLastIndex(
+      ({ atMs }, i) => atMs - (segments[i - 1]?.atMs ?? -Infinity) > sameCauseMs,
+    );
+    const cause = segments[first];
+    // The client was connected before the service was back.
+    if (cause === undefined || cause.atMs < (phase.startMs ?? Infinity)) return phase;
+    return { ...phase, governedBy: timerOf(cause, segments[first - 1], timeo) ?? governedBy };
+  });
+  return { ...window, phases };
+}
+
+function timerOf(
+  cause: TimelineEvent,
+  before: TimelineEvent | undefined,
+  timeo: string | undefined,
+): string | undefined {
+  if (cause.kind === 'retransmission') return clientTimers.retransmission;
+  if (cause.kind === 'connection-attempt') {
+    if (before?.kind === 'connection-refused') return clientTimers.refused;
+    if (before?.kind === 'connection-attempt') return clientTimers.connecting;
+    return before === undefined || timeo === undefined ? undefined : clientTimers.gaveUp(timeo);
+  }
+  // A reset out of nowhere answers a keep-alive of TCP, which the client sends after timeo and which is not recorded.
+  return timeo === undefined ? undefined : clientTimers.silence(timeo);
+}

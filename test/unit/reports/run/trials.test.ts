@@ -1,0 +1,82 @@
+import { expect } from 'chai';
+import { mean } from 'simple-statistics';
+import { meanOf, measures, readSeries, type SmallRecord } from '../../../../bench/advice/series.ts';
+import { trials, type Trial } from '../../../../lab/results/trials.ts';
+import { changesOf } from '../../../../reports/run/changes.ts';
+import { trialSentence } from '../../../../reports/run/trial-sentence.ts';
+
+/** Returns how the runs contradict the advice that `lab` gives for those before the change. */
+function contradictions(
+  { setting, set, measure }: Trial,
+  before: SmallRecord[],
+  after: SmallRecord[],
+): string[] {
+  const figures = after.map(measures[measure]);
+  const pairs = before.map((record, i) => ({
+    advice: changesOf(record).find((change) => change.setting === setting),
+    saved: measures[measure](record) - (figures[i] ?? Infinity),
+  }));
+  if (pairs.some(({ advice }) => advice === undefined)) return ['not advised'];
+  if (pairs.some(({ saved }) => saved <= 0)) return ['a run gained nothing'];
+  if (measure === 'EACCES errors') return figures.some((failed) => failed > 0) ? ['writes still fail'] : [];
+  // For some runs, another value is advised. An estimate is a mean over the moments of a fault.
+  const advised = pairs.filter(({ advice }) => advice?.change === set.join(' '));
+  if (advised.length === 0) return [];
+  const promised = mean(
+    advised.map(({ advice }) => advice?.[measure === 'stall' ? 'savesSeconds' : 'savesLockSeconds'] ?? 0),
+  );
+  const saved = mean(advised.map((pair) => pair.saved));
+  return saved >= 0.75 * promised && saved <= 2 * promised
+    ? []
+    : [`promised ${promised} s, saved ${saved} s`];
+}
+
+describe('advice', () => {
+  for (const trial of trials)
+    describe(trial.set.join(' '), () => {
+      const [before, after] = [readSeries({ ...trial, set: [] }), readSeries(trial)];
+
+      it('was tried at the same five moments before and after the change', () => {
+        for (const series of [before, after])
+          expect(series.map(({ blow }) => [blow?.seed, blow?.run])).to.deep.equal(
+            [1, 2, 3, 4, 5].map((run) => [1, run]),
+          );
+        const changed = Object.entries(after[0]?.settings ?? {}).filter(
+          ([name, value]) => before[0]?.settings[name] !== value,
+        );
+        expect(
+          changed.map(([name, value]) => `${name}=${value === false ? 'off' : String(value)}`),
+        ).to.have.members([...trial.set]);
+      });
+
+      it('quotes the means of these runs', () => {
+        const rounding = trial.measure === 'EACCES errors' ? 0.5 : 0.051;
+        expect(trial.before).to.be.closeTo(meanOf(before, trial.measure), rounding);
+        expect(trial.after).to.be.closeTo(meanOf(after, trial.measure), rounding);
+      });
+
+      it('holds in them, and would be contradicted by runs that gain nothing', () => {
+        expect(contradictions(trial, before, after)).to.deep.equal([]);
+        expect(contradictions(trial, before, before)).to.have.length(1);
+      });
+    });
+
+  it('is contradicted by runs that gain much less than it promises', () => {
+    const trial = trials[0] ?? expect.fail('no trial');
+    const after = readSeries(trial).map((record) => ({
+      ...record,
+      windows: record.windows.map((window) => ({ ...window, stallSeconds: 12 })),
+    }));
+    expect(contradictions(trial, readSeries({ ...trial, set: [] }), after)[0]).to.include('promised');
+  });
+
+  it('says whether it was tested', () => {
+    const [first] = readSeries({ stack: 'heartbeat-sarge', scenario: 'crash', set: [] }).flatMap(changesOf);
+    const trial = first?.trial ?? null;
+    expect(trialSentence({ trial, change: 'deadtime=5' })).to.equal(
+      'Tested on heartbeat-sarge: stall from 13.3 to 6.6 s.',
+    );
+    expect(trialSentence({ trial, change: 'deadtime=30' })).to.include('with deadtime=5:');
+    expect(trialSentence({ trial: null, change: 'a faster thaw' })).to.equal('Not tested.');
+  });
+});
