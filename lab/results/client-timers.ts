@@ -4,7 +4,7 @@ export const clientTimers = {
   connecting: 'the back-off of TCP for a new connection',
   refused: 'a fixed pause of 3 s after a refused connection',
   silence: (timeo: string) => `timeo=${timeo}: the lost server had the request`,
-  gaveUp: (timeo: string) => `timeo=${timeo} and retrans: the client connected anew`,
+  gaveUp: (timeo: string) => `timeo=${timeo} and retrans: the client opened a new connection`,
 } as const;
 
 /** What governs that phase with portblock. */

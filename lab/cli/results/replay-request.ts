@@ -18,7 +18,7 @@ export interface Replay extends RequestedLab {
   scenario: Scenario;
   /** Undefined: the fault comes at once. */
   repeat: Repeat | undefined;
-  /** False if the cluster was or has to be provisioned again, perhaps from another build of the image. */
+  /** False if the original cluster is gone. Its replacement may use another build of the image. */
   isSameLab: boolean;
 }
 
