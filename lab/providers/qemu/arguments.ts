@@ -90,6 +90,8 @@ export const kernelArguments = [
   'systemd.show_status=0',
   'init_on_alloc=0',
   'apparmor=0',
+  // Without AppArmor the kernel would start SELinux, which has no policy here.
+  'selinux=0',
   'audit=0',
   'cryptomgr.notests',
   'rodata=off',

@@ -35,6 +35,34 @@ export interface GuestFile {
   content: string;
 }
 
+/** Settings of sshd and systemd, in the image and in a prepared box alike. */
+export const daemonSettings: readonly GuestFile[] = [
+  {
+    path: 'etc/ssh/sshd_config.d/lab.conf',
+    mode: 0o644,
+    content: [
+      'HostKey /etc/ssh/ssh_host_ed25519_key',
+      'PermitRootLogin prohibit-password',
+      'PasswordAuthentication no',
+      'UsePAM no',
+      'UseDNS no',
+      'MaxSessions 100',
+      'MaxStartups 100',
+      '',
+    ].join('\n'),
+  },
+  {
+    path: 'etc/systemd/journald.conf.d/lab.conf',
+    mode: 0o644,
+    content: '[Journal]\nStorage=volatile\nRuntimeMaxUse=16M\nRateLimitIntervalSec=0\n',
+  },
+  {
+    path: 'etc/systemd/system.conf.d/lab.conf',
+    mode: 0o644,
+    content: '[Manager]\nDefaultTimeoutStopSec=20s\n',
+  },
+];
+
 /**
  * Returns the files of the image that come from no package. Each clone first replaces the two keys.
  * @param authorizedKey public key that may log in as root
@@ -48,31 +76,8 @@ export function guestFiles(authorizedKey: string, hostKey: string): GuestFile[] 
     { path: 'etc/network/interfaces', mode: 0o644, content: interfacesFile([]) },
     { path: 'root/.ssh/authorized_keys', mode: 0o600, content: `${authorizedKey}\n` },
     { path: 'etc/ssh/ssh_host_ed25519_key', mode: 0o600, content: hostKey },
-    {
-      path: 'etc/ssh/sshd_config.d/lab.conf',
-      mode: 0o644,
-      content: [
-        'HostKey /etc/ssh/ssh_host_ed25519_key',
-        'PermitRootLogin prohibit-password',
-        'PasswordAuthentication no',
-        'UsePAM no',
-        'UseDNS no',
-        'MaxSessions 100',
-        'MaxStartups 100',
-        '',
-      ].join('\n'),
-    },
+    ...daemonSettings,
     ...commandFiles(),
-    {
-      path: 'etc/systemd/journald.conf.d/lab.conf',
-      mode: 0o644,
-      content: '[Journal]\nStorage=volatile\nRuntimeMaxUse=16M\nRateLimitIntervalSec=0\n',
-    },
-    {
-      path: 'etc/systemd/system.conf.d/lab.conf',
-      mode: 0o644,
-      content: '[Manager]\nDefaultTimeoutStopSec=20s\n',
-    },
     {
       // At boot, drivers are only loaded for devices that a cluster uses. Asking for all devices takes seconds under emulation.
       path: 'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf',
@@ -130,6 +135,17 @@ export function interfacesFile(nics: readonly { name: string; address?: string |
 
 /** Runs once in the new image. */
 export function guestSetup(): string {
-  const values = { user: boxUser.name, userId: boxUser.id, ...bootFiles, ...bootCode };
+  const values = {
+    user: boxUser.name,
+    userId: boxUser.id,
+    ...bootFiles,
+    ...bootCode,
+    quietSystem: quietSystem(),
+  };
   return `${guestCommands(new URL('image-setup.sh', import.meta.url), values).join('\n')}\n`;
+}
+
+/** Returns the commands that switch off what would disturb a plan or a measurement. */
+export function quietSystem(): string {
+  return guestCommands(new URL('quiet-system.sh', import.meta.url)).join('\n');
 }

@@ -1,5 +1,5 @@
-# Runs once in the new image. Cluster services stay off until a plan enables them; timers and login prompts that only cost CPU time
-# are masked. root and the user of boxes have no password ('*'). They must not be locked ('!'): sshd runs without PAM and would
+# Runs once in the new image. root and the user of boxes have no password ('*'). They must not be locked ('!'): sshd
+# runs without PAM and would
 # refuse their keys too. GRUB's core image is built here, so that packing a box needs no GRUB on the host; (,msdos1) is the first
 # partition of the disk that it boots from.
 set -e
@@ -29,6 +29,8 @@ find /lib/modules -name '*.ko' -exec perl -e '
   }' {} +
 version=$(ls /lib/modules)
 update-initramfs -c -k "$version" >/dev/null
+# The kernel's package only makes this link with a ram disk of its own. A box boots by it.
+ln -sf "boot/initrd.img-$version" /initrd.img
 # The ram disk of the distribution runs udev first and is packed, which an emulated processor needs 3 of 10 s for. QEMU gets one that
 # only loads the drivers of its disk.
 tree=$(mktemp -d)
@@ -59,17 +61,7 @@ chmod 755 "$tree/init"
 (cd "$tree" && find . | cpio --quiet -H newc -o) >__initrd__
 rm -r "$tree"
 rm -f /etc/ssh/ssh_host_rsa_key* /etc/ssh/ssh_host_ecdsa_key* /etc/ssh/ssh_host_ed25519_key.pub
-for unit in nfs-server nfs-kernel-server nfs-client.target nfs-blkmap rpcbind rpcbind.socket chrony pacemaker corosync \
-            corosync-notifyd heartbeat apache2 apache-htcacheclean opensmtpd mariadb tgt open-iscsi iscsid iscsid.socket; do
-  systemctl disable "$unit" >/dev/null 2>&1 || true
-done
-for unit in getty@tty1.service serial-getty@ttyS0.service apt-daily.timer apt-daily-upgrade.timer e2scrub_all.timer \
-            e2scrub_reap.service fstrim.timer dpkg-db-backup.timer systemd-pstore.service logrotate.timer man-db.timer \
-            systemd-timesyncd.service systemd-random-seed.service grub-common.service systemd-logind.service \
-            lvm2-monitor.service systemd-binfmt.service proc-sys-fs-binfmt_misc.automount sys-kernel-tracing.mount \
-            sys-fs-fuse-connections.mount systemd-update-utmp.service systemd-update-utmp-runlevel.service; do
-  ln -sf /dev/null "/etc/systemd/system/$unit"
-done
+__quietSystem__
 # They look for encrypted disks, a console and the like at every reload of systemd.
 mkdir -p /etc/systemd/system-generators
 for name in cryptsetup getty gpt-auto hibernate-resume integritysetup rc-local run system-update veritysetup; do

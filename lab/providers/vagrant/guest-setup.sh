@@ -4,6 +4,8 @@ set -e
 umask 077
 mkdir -p /root/.ssh
 grep -qxF "$1" /root/.ssh/authorized_keys 2>/dev/null || printf '%s\n' "$1" >> /root/.ssh/authorized_keys
+# udev tries the new NICs before Vagrant has configured them, which leaves the system degraded.
+systemctl reset-failed 'ifup@*' 2>/dev/null || true
 [ "$2" = emulated ] || exit 0
 mkdir -p /etc/sysctl.d
 echo kernel.randomize_va_space=0 > /etc/sysctl.d/90-lab-emulated.conf

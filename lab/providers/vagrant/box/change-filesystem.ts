@@ -36,6 +36,22 @@ export async function extractFile(
   await debugfs(folder, [], disk, [`dump ${path} ${target}`], signal);
 }
 
+/** @throws HostError if an ext4 file system lacks one of these files */
+export async function ensureFiles(
+  folder: string,
+  disk: string,
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  await debugfs(
+    folder,
+    [],
+    disk,
+    paths.map((path) => `stat ${path}`),
+    signal,
+  );
+}
+
 function contentName(index: number): string {
   return String(index);
 }

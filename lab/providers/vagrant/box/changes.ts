@@ -68,13 +68,16 @@ export function boxChanges(hostName: string): BoxChanges {
   };
 }
 
+/** Links to the kernel and the ram disk. */
+export const bootLinks = { linux: '/vmlinuz', initrd: '/initrd.img' } as const;
+
 /**
  * No menu: one system, started at once. The last console is the one that programs write to; a machine without a serial port
  * falls back to the first, where it would otherwise have none and its init could not start.
  */
 function grubMenu(): string {
   const words = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments];
-  return `linux /vmlinuz ${words.join(' ')}\ninitrd /initrd.img\nboot\n`;
+  return `linux ${bootLinks.linux} ${words.join(' ')}\ninitrd ${bootLinks.initrd}\nboot\n`;
 }
 
 /** A power cut soon after the first boot can leave an empty file, so an empty one is replaced, and the key is synced at once. */

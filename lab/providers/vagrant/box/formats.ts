@@ -41,6 +41,8 @@ export function boxFormat(provider: BoxProvider, machineName: string, diskBytes:
         '  config.vm.provider :virtualbox do |virtualbox|',
         '    virtualbox.check_guest_additions = false',
         '    virtualbox.functional_vboxsf = false',
+        '    # The BIOS would search 29 empty ports at every boot.',
+        '    virtualbox.customize ["storagectl", :id, "--name", "SATA", "--portcount", "1"]',
         '  end',
       ]),
       'box.ovf': ovfDescriptor({ name: machineName, disk: vmdk, diskBytes, memoryMib: 512 }),

@@ -8,8 +8,8 @@ import { createGzip } from 'node:zlib';
 import { InterruptedError } from '../../../util/errors.ts';
 import type { Progress } from '../../../util/progress.ts';
 import { bootCode } from '../../qemu/image-content.ts';
-import { changeFileSystem, extractFile } from './change-filesystem.ts';
-import { boxChanges } from './changes.ts';
+import { changeFileSystem, ensureFiles, extractFile } from './change-filesystem.ts';
+import { bootLinks, boxChanges } from './changes.ts';
 import { boxFormat } from './formats.ts';
 import type { BoxProvider } from './formats.ts';
 import { beforeFirstPartition, firstSector, sectorBytes } from './partition.ts';
@@ -58,6 +58,7 @@ export async function packBox(packing: Packing, progress: Progress, signal: Abor
 /** @returns its size in bytes, whole GiB: vagrant-libvirt counts in these and would cut off the rest */
 async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal): Promise<number> {
   await runTool(['cp', '--sparse=always', '--reflink=auto', '--', image, partition], { cwd: work, signal });
+  await ensureFiles(work, partition, Object.values(bootLinks), signal);
   await changeFileSystem(work, partition, boxChanges(hostName), signal);
   await extractFile(work, partition, bootCode.sector, 'boot.img', signal);
   await extractFile(work, partition, bootCode.core, 'core.img', signal);

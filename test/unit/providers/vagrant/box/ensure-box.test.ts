@@ -108,16 +108,17 @@ describe('packing a box', () => {
       expect(await readdir(join(folder, 'boxes'))).to.deep.equal([]);
     }));
 
-  it('fails for an image without boot code, and leaves nothing', () =>
-    withTinyImage(
-      async (folder, image) => {
-        const error = await failureOf(packed(folder, image, 'libvirt'));
-        expect(error).to.be.instanceOf(HostError);
-        expect(error).to.have.property('message').that.contains('/boot/grub/core.img');
-        expect(await readdir(join(folder, 'boxes'))).to.deep.equal([]);
-      },
-      { without: ['boot/grub/core.img'] },
-    ));
+  for (const file of ['boot/grub/core.img', 'initrd.img'])
+    it(`fails for an image without ${file}, and leaves nothing`, () =>
+      withTinyImage(
+        async (folder, image) => {
+          const error = await failureOf(packed(folder, image, 'libvirt'));
+          expect(error).to.be.instanceOf(HostError);
+          expect(error).to.have.property('message').that.contains(file);
+          expect(await readdir(join(folder, 'boxes'))).to.deep.equal([]);
+        },
+        { without: [file] },
+      ));
 });
 
 describe('the name of a box', () => {

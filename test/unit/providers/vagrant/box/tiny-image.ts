@@ -20,6 +20,8 @@ const files: Readonly<Record<string, string | Buffer>> = {
   'etc/sudoers.d/README': '\n',
   'etc/systemd/system/default.target': '\n',
   'home/vagrant/.profile': '\n',
+  'initrd.img': 'ram disk',
+  vmlinuz: 'kernel',
   'root/.ssh/authorized_keys': 'KEY OF THE IMAGE\n',
 };
 
