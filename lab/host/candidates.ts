@@ -8,7 +8,19 @@ export interface Candidate {
   why: string;
   /** How to make it usable; empty if it is. */
   hint: string;
+  /** A machine has really started with it on this host. */
+  hasStarted?: boolean;
+  warning?: Warning | undefined;
 }
+
+/** Something on this host that may get in the way. */
+export interface Warning {
+  why: string;
+  hint: string;
+}
+
+export const kvmHint =
+  "KVM has the processor's virtualisation: run sudo modprobe -r kvm_intel kvm_amd, or use --provider qemu";
 
 export interface ProviderChoice {
   name: string;
@@ -16,10 +28,19 @@ export interface ProviderChoice {
   why: string;
 }
 
-/** The default provider: VirtualBox or libvirt if they work here, otherwise QEMU, which needs no Vagrant. */
-export function bestProvider(candidates: readonly Candidate[]): ProviderChoice {
-  const usable = candidates.find((candidate) => candidate.usable);
-  if (usable !== undefined) return { name: usable.name, why: `default; found ${usable.found.join(', ')}` };
-  const reasons = [...new Set(candidates.map(({ why }) => why))].join('; ');
+/** The default provider. On Linux it is QEMU, which needs no Vagrant, unless another one has proved itself here. */
+export function bestProvider(
+  candidates: readonly Candidate[],
+  platform: NodeJS.Platform = process.platform,
+): ProviderChoice {
+  if (platform !== 'linux') return { name: 'virtualbox', why: 'default; the other providers need Linux' };
+  const proven = candidates.find(({ usable, hasStarted }) => usable && hasStarted === true);
+  if (proven !== undefined) return { name: proven.name, why: `default; found ${proven.found.join(', ')}` };
+  const untried = candidates.find(({ usable }) => usable);
+  const reasons =
+    untried === undefined
+      ? [...new Set(candidates.map(({ why }) => why))].join('; ')
+      : (untried.warning?.why ??
+        `${untried.name} has not started a machine here yet: try --provider ${untried.name}`);
   return { name: 'qemu', why: `default; ${reasons}` };
 }

@@ -31,6 +31,7 @@ export interface Diagnosis {
 
 /** Draws conclusions from the findings. */
 export function diagnose(findings: Findings): Diagnosis {
+  if (findings.host.platform !== 'linux') return withoutLinux(findings);
   const rows = [
     row('Node.js', findings.nodeVersion, 'ok'),
     ...findings.requirements.map((each) => requirementRow(each, findings)),
@@ -42,12 +43,42 @@ export function diagnose(findings: Findings): Diagnosis {
     ...findings.candidates.map(candidateRow),
   ];
   const embeddedIsReady = rows.every((each) => each.verdict !== 'missing');
+  const usable = findings.candidates.find((candidate) => candidate.usable);
+  const best = bestProvider(findings.candidates, 'linux');
+  const needsFlag = !embeddedIsReady && best.name === 'qemu' && usable !== undefined;
   return {
-    rows,
-    ready: embeddedIsReady || findings.candidates.some((candidate) => candidate.usable),
+    rows: rows.map((each) =>
+      each.verdict === 'missing' && usable !== undefined ? { ...each, verdict: 'note' } : each,
+    ),
+    ready: embeddedIsReady || usable !== undefined,
     installable: findings.requirements.filter(isUnusable).map((each) => each.requirement),
-    provider: bestProvider(findings.candidates),
+    provider: needsFlag ? { name: usable.name, why: `give --provider ${usable.name} the first time` } : best,
     pace: paceOf(findings),
+  };
+}
+
+/** On macOS and Windows only VirtualBox counts. */
+function withoutLinux({ candidates, host, nodeVersion }: Findings): Diagnosis {
+  const virtualbox = candidates.filter(({ name }) => name === 'virtualbox');
+  const linux = host.platform === 'win32' ? 'WSL 2' : 'Linux';
+  return {
+    rows: [
+      row('Node.js', nodeVersion, 'ok'),
+      ...virtualbox.map((each): Diagnosed => ({
+        ...candidateRow(each),
+        ...(each.usable ? {} : { verdict: 'missing' }),
+      })),
+      row(
+        'provider qemu',
+        'needs Linux',
+        'note',
+        `for fencing, virtual time and replay, run lab in ${linux}`,
+      ),
+    ],
+    ready: virtualbox.some(({ usable }) => usable),
+    installable: [],
+    provider: bestProvider(candidates, host.platform),
+    pace: 'The first start downloads a public box and installs packages in it. Later clusters are clones of that.',
   };
 }
 
@@ -151,10 +182,13 @@ function kvmRow({ kvm, host }: Findings): Diagnosed {
 
 const candidateTitles = { virtualbox: 'VirtualBox with Vagrant', libvirt: 'libvirt with Vagrant' };
 
-function candidateRow({ name, usable, found, why, hint }: Candidate): Diagnosed {
+function candidateRow({ name, usable, found, why, hint, warning }: Candidate): Diagnosed {
   const what = candidateTitles[name];
   const seen = found.length === 0 ? 'not found' : found.join(', ');
-  return usable ? row(what, seen, 'ok') : row(what, seen, 'note', why, hint);
+  if (warning !== undefined && usable) return row(what, seen, 'note', warning.why, warning.hint);
+  return usable
+    ? row(what, seen, 'ok')
+    : row(what, seen, 'note', [why, warning?.why].filter(Boolean).join('; '), hint);
 }
 
 function acceleratorRow({ accelerator }: Findings): Diagnosed {

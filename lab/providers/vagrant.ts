@@ -14,6 +14,7 @@ import { openVagrantLab, type VagrantPlace } from './vagrant/lab.ts';
 import { makeMachines } from './vagrant/make.ts';
 import { machineId, readState } from './vagrant/state.ts';
 import { destroyMachines, madeMachines } from './vagrant/unmake.ts';
+import { rememberStart } from '../host/started.ts';
 
 export interface VagrantProviderOptions {
   /** Folder that holds the labs' folders. */
@@ -22,7 +23,7 @@ export interface VagrantProviderOptions {
   /** Whether the guests will run on software emulation. */
   emulated: (platform: Platform, progress: Progress, signal: AbortSignal) => Promise<boolean>;
   /** What the nodes are cloned from; known to Vagrant when this returns. */
-  box: (platform: Platform, progress: Progress, signal: AbortSignal) => Promise<Box>;
+  box: (platform: Platform, progress: Progress, signal: AbortSignal, emulated: boolean) => Promise<Box>;
 }
 
 /** Runs labs on machines that Vagrant makes. The hypervisor's own tool does what Vagrant cannot. */
@@ -95,12 +96,13 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
           destroyMachines(directory, { progress: inner, signal }),
         );
       await rememberLab({ directory, provider: hypervisor.name });
+      const isEmulated = await emulated(request.platform, progress, signal);
       await makeMachines({
         request,
         directory,
         hypervisor,
-        emulated: await emulated(request.platform, progress, signal),
-        box: await box(request.platform, progress, signal),
+        emulated: isEmulated,
+        box: await box(request.platform, progress, signal, isEmulated),
         progress,
         signal,
       });
@@ -110,6 +112,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
           `vagrant up succeeded, but machines are missing in ${directory}`,
           'run lab down --purge, then lab up',
         );
+      await rememberStart(hypervisor.name, process.env);
       return await opened(place, signal);
     },
     attach: async (request, _signal, { evenBroken = false } = {}) => {

@@ -37,7 +37,7 @@ export function defineDoctor(program: Program, context: CliContext): void {
       const options = command.optsWithGlobals();
       const progress = progressOf(context, options);
       try {
-        if (options.fix === true)
+        if (options.fix === true && process.platform === 'linux')
           await ensureHostPackages({
             host: thisHost(context.env),
             env: context.env,
@@ -124,6 +124,6 @@ function drawn({ host }: Findings, diagnosis: Diagnosis, lively: boolean): strin
     '',
     diagnosis.ready
       ? `Clusters can run here, with provider ${diagnosis.provider.name} (${diagnosis.provider.why}).\n${diagnosis.pace}`
-      : "Clusters cannot run here yet. Install what is missing, or run 'lab doctor --fix'.",
+      : `Clusters cannot run here yet. Install what is missing${host.platform === 'linux' ? ", or run 'lab doctor --fix'" : ''}.`,
   ].join('\n');
 }

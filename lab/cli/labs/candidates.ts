@@ -1,4 +1,6 @@
 import type { Candidate } from '../../host/candidates.ts';
+import { release } from 'node:os';
+import { kernelOfLastStart } from '../../host/started.ts';
 
 /**
  * The providers through Vagrant, the preferred one first. Without Vagrant that is known at once; with it, asking takes a few
@@ -15,6 +17,12 @@ export async function vagrantCandidates(env: NodeJS.ProcessEnv): Promise<Candida
     diagnoseLibvirt(path, vagrant),
   ]);
   const version = virtualbox.version === undefined ? [] : [`VirtualBox ${virtualbox.version}`];
+  const { findRivals, warningOf } = await import('../../providers/virtualbox/rivals.ts');
+  const rivals = await findRivals();
+  const startedUnder = await kernelOfLastStart('virtualbox', env);
+  // Some releases of VirtualBox get along with the KVM of some kernels.
+  if (!virtualbox.usable || startedUnder === release()) delete rivals.kvmModule;
+  const warning = warningOf(rivals);
   return [
     {
       name: 'virtualbox',
@@ -22,7 +30,9 @@ export async function vagrantCandidates(env: NodeJS.ProcessEnv): Promise<Candida
       found: [...vagrant.found, ...version],
       why: virtualbox.usable ? `Vagrant and VirtualBox answer` : virtualbox.why,
       hint: virtualbox.hint,
+      hasStarted: startedUnder !== undefined && warning === undefined,
+      warning,
     },
-    { name: 'libvirt', ...libvirt },
+    { name: 'libvirt', ...libvirt, hasStarted: (await kernelOfLastStart('libvirt', env)) !== undefined },
   ];
 }

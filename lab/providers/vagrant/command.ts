@@ -1,6 +1,7 @@
 import { HostError, RigError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { runProgram } from '../../util/run-program.ts';
+import { kvmHint } from '../../host/candidates.ts';
 
 /** One line of `vagrant --machine-readable`: what it is about, its kind, its fields. */
 export interface VagrantMessage {
@@ -16,6 +17,7 @@ export interface VagrantOptions {
   progress: Progress;
   signal?: AbortSignal;
   timeoutMs: number;
+  env?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -40,7 +42,7 @@ function unescape(field: string): string {
  */
 export async function vagrant(
   args: readonly string[],
-  { cwd, progress, signal, timeoutMs }: VagrantOptions,
+  { cwd, progress, signal, timeoutMs, env }: VagrantOptions,
 ): Promise<VagrantMessage[]> {
   const messages: VagrantMessage[] = [];
   const stray: string[] = [];
@@ -50,7 +52,7 @@ export async function vagrant(
     timeoutMs,
     endWith: 'INT',
     graceMs: 60_000,
-    env: { VAGRANT_CHECKPOINT_DISABLE: '1', VAGRANT_CWD: cwd, VAGRANT_NO_COLOR: '1' },
+    env: { VAGRANT_CHECKPOINT_DISABLE: '1', VAGRANT_CWD: cwd, VAGRANT_NO_COLOR: '1', ...env },
     onLine: (line) => {
       const message = parseMessage(line);
       if (message === undefined) {
@@ -102,6 +104,7 @@ const hints: readonly (readonly [RegExp, string])[] = [
     /VirtualBoxKernelModuleNotLoaded|complaining that the kernel module\s+is not loaded/,
     'run sudo modprobe vboxdrv; if the module does not exist, run sudo /sbin/vboxconfig',
   ],
+  [/VERR_VMX_IN_VMX_ROOT_MODE|VERR_SVM_IN_USE/, kvmHint],
   [
     /ProviderNotUsable|NoDefaultProvider|VBoxManageNotFound|VirtualBoxNotDetected|VirtualBoxInstallIncomplete/,
     'run lab doctor to see what is missing',
@@ -119,7 +122,7 @@ const hints: readonly (readonly [RegExp, string])[] = [
     'run vagrant box add yourself, or choose another box under boxes: in lab.yaml',
   ],
   [
-    /(Domain|VM)NameExists|domain about to create is already taken|another VM with that name already exists/,
+    /(Domain|VM)NameExists|domain about to create is already taken|another VM with that name already exists|machine with the name '.*' already exists|VERR_ALREADY_EXISTS/,
     'another folder or user has machines with these names; name this lab differently, e.g. --name lab2',
   ],
   [

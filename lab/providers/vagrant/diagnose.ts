@@ -16,12 +16,19 @@ export interface VagrantDiagnosis {
 /** The first release that was tried. */
 export const oldestVagrant = '2.3';
 
+export function vagrantInstallHint(platform: NodeJS.Platform): string {
+  const commands: Partial<Record<NodeJS.Platform, string>> = {
+    darwin: 'brew install --cask vagrant virtualbox',
+    win32: 'winget install Hashicorp.Vagrant Oracle.VirtualBox',
+  };
+  return `${commands[platform] ?? 'sudo apt-get install vagrant'}, or see https://www.vagrantup.com`;
+}
+
 /** Vagrant itself: there, and new enough. Takes Vagrant's own start, most of a second. */
 export async function diagnoseVagrant(path: string): Promise<VagrantDiagnosis & { version?: string }> {
   const program = findProgram('vagrant', path);
   const not = (why: string, hint: string): VagrantDiagnosis => ({ usable: false, found: [], why, hint });
-  if (program === undefined)
-    return not('Vagrant is not installed', 'sudo apt-get install vagrant, or see https://www.vagrantup.com');
+  if (program === undefined) return not('Vagrant is not installed', vagrantInstallHint(process.platform));
   const version = await versionIn(program, ['--version'], /^Vagrant (\S+)/m);
   if (version === undefined)
     return not(`${program} --version prints no version`, 'run vagrant --version to see the error');

@@ -1,7 +1,7 @@
 import { HostError, messageOf } from '../../util/errors.ts';
 import { moduleHint } from './refusal.ts';
 import { refusedBy } from './releases.ts';
-import { findVBoxManage, runVBoxManage } from './tools.ts';
+import { findVBoxManage, headlessOf, runVBoxManage } from './tools.ts';
 import { parseVersion } from './version.ts';
 
 export interface VirtualBoxDiagnosis {
@@ -39,6 +39,7 @@ export async function diagnoseVirtualbox(
   let stdout;
   try {
     stdout = await runVBoxManage(found, ['--version'], versionTimeoutMs);
+    if (judge(found, stdout, vagrant).usable) headlessOf(found);
   } catch (error) {
     const hint = error instanceof HostError ? error.hint : undefined;
     return {

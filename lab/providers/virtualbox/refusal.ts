@@ -1,4 +1,5 @@
 import { HostError, RigError, type LabError } from '../../util/errors.ts';
+import { kvmHint } from '../../host/candidates.ts';
 
 /** VBoxManage ended with an error. `what` is what lab can act upon; texts it does not know are `other`. */
 export class VBoxManageRefusal extends RigError {
@@ -75,6 +76,7 @@ export function refusalOf(command: string, stderr: string, status: number | unde
       `${message}: files of the machine are missing or damaged`,
       'run VBoxManage list vms and VBoxManage unregistervm UUID, then lab up',
     );
+  if (/VERR_VMX_IN_VMX_ROOT_MODE|VERR_SVM_IN_USE/.test(stderr)) return new HostError(message, kvmHint);
   if (modulePattern.test(stderr))
     return new HostError(`VirtualBox cannot run machines here: ${reason}`, moduleHint);
   const found = known.find(({ pattern }) => pattern.test(stderr));

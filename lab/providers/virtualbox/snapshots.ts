@@ -81,6 +81,8 @@ export async function restoreSnapshot(
       `${machines.map(({ node }) => node.name).join(', ')} have no common snapshot ${name}`,
       'run lab up to create the cluster again',
     );
+  // A restore begins with a power cut.
+  tools.ensureCanStartPaused();
   let apartMs = Infinity;
   for (let attempt = 1; attempt <= attempts && apartMs > instantMs; attempt++)
     apartMs = await bringBack(tools, machines, name, moment);

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { accessSync, constants, statSync } from 'node:fs';
-import { posix, win32 } from 'node:path';
+import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
+import { dirname, extname, join, posix, win32 } from 'node:path';
 import { HostError, RigError } from '../../util/errors.ts';
 import { runProgram } from '../../util/run-program.ts';
 import { refusalOf } from './refusal.ts';
@@ -20,6 +20,8 @@ export interface VirtualBoxTools {
    * machine came up is told by `failed`, which resolves with the process's words if it ends.
    */
   startPaused(id: string): Promise<StartingMachine>;
+  /** @throws HostError if the program for `startPaused` is missing */
+  ensureCanStartPaused(): void;
 }
 
 export interface StartingMachine {
@@ -50,7 +52,8 @@ export function installedTools(env: NodeJS.ProcessEnv): VirtualBoxTools {
       before = running.catch(() => undefined);
       return await running;
     },
-    startPaused: async (id) => await spawnHeadless(headlessBeside(program()), id),
+    startPaused: async (id) => await spawnHeadless(headlessOf(program()), id),
+    ensureCanStartPaused: () => void headlessOf(program()),
   };
 }
 
@@ -80,9 +83,20 @@ export function findVBoxManage(env: NodeJS.ProcessEnv, platform: NodeJS.Platform
   });
 }
 
-/** VBoxHeadless lies beside VBoxManage on every platform. */
-function headlessBeside(program: string): string {
-  return program.replace(/VBoxManage(\.exe)?$/i, 'VBoxHeadless$1');
+/**
+ * Returns VBoxHeadless, which lies beside VBoxManage, or beside the file that VBoxManage is a link to.
+ * @throws HostError if it is not there
+ */
+export function headlessOf(manage: string): string {
+  const places = [manage, realpathSync(manage)].map((file) =>
+    join(dirname(file), `VBoxHeadless${extname(manage)}`),
+  );
+  const found = places.find((file) => existsSync(file));
+  if (found !== undefined) return found;
+  throw new HostError(
+    `there is no VBoxHeadless beside ${manage}; restoring a cluster needs it`,
+    "put VirtualBox's own folder first in PATH",
+  );
 }
 
 /** Messages must be in English to be recognised; file names stay UTF-8. */

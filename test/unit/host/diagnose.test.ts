@@ -71,6 +71,20 @@ describe('the diagnosis of a host', () => {
     expect(rowOf(healthy, 'libvirt')).to.include({ verdict: 'note', follows: 'Vagrant is not installed' });
   });
 
+  for (const platform of ['darwin', 'win32'] as const)
+    it(`asks for nothing but VirtualBox on ${platform}`, () => {
+      const laptop = { ...without('mmdebstrap'), host: { ...healthy.host, platform } };
+      const missing = diagnose(laptop).rows.filter(({ verdict }) => verdict === 'missing');
+      expect(missing.map(({ what }) => what)).to.deep.equal(['VirtualBox with Vagrant']);
+      const warning = { why: 'Hyper-V is on', hint: 'turn it off' };
+      const installed = {
+        ...laptop,
+        candidates: healthy.candidates.map((each) => ({ ...each, usable: true, warning })),
+      };
+      expect([diagnose(laptop).ready, diagnose(installed).ready]).to.deep.equal([false, true]);
+      expect(rowOf(installed, 'VirtualBox')).to.include({ verdict: 'note', mend: 'turn it off' });
+    });
+
   it('is ready with libvirt alone, and takes it', () => {
     const libvirt = {
       name: 'libvirt' as const,

@@ -38,6 +38,7 @@ describe('the provider that is taken where nobody says', () => {
   const candidate = (name: Candidate['name'], usable: boolean): Candidate => ({
     name,
     usable,
+    hasStarted: true,
     found: ['Vagrant 2.3.4', `${name} 1`],
     why: usable ? 'it answers' : `no ${name}`,
     hint: '',
@@ -52,6 +53,17 @@ describe('the provider that is taken where nobody says', () => {
       'libvirt',
     );
   });
+
+  it('is the embedded one on Linux until another one has started a machine', () => {
+    const { name, why } = bestProvider([{ ...candidate('virtualbox', true), hasStarted: false }], 'linux');
+    expect(name).to.equal('qemu');
+    expect(why).to.contain('try --provider virtualbox');
+  });
+
+  for (const platform of ['darwin', 'win32'] as const)
+    it(`is VirtualBox on ${platform}, even before it is installed`, () => {
+      expect(bestProvider([candidate('virtualbox', false)], platform).name).to.equal('virtualbox');
+    });
 
   it('is the embedded one where none works, with every reason once', () => {
     expect(bestProvider([candidate('virtualbox', false), candidate('libvirt', false)])).to.deep.equal({
@@ -98,6 +110,7 @@ describe('the providers through Vagrant', () => {
         expect(without[0]?.why).to.include('VirtualBox is not installed');
         expect(without[1]?.found).to.deep.equal(['Vagrant 2.3.4', 'libvirt 9.0.0', 'vagrant-libvirt 0.11.2']);
 
+        await script('VBoxHeadless', '');
         await script('VBoxManage', "echo '7.0.20r163906'");
         const [virtualbox] = await found();
         expect(virtualbox).to.include({ name: 'virtualbox', usable: true });

@@ -104,6 +104,8 @@ describe('the diagnosis of VirtualBox', () => {
       const program = join(folder, 'VBoxManage');
       writeFileSync(program, '#!/bin/sh\n[ "$*" = --version ] && echo 7.0.20r163906\n');
       chmodSync(program, 0o755);
+      expect((await diagnoseVirtualbox({ PATH: folder }, '2.3.4')).why).to.contain('no VBoxHeadless');
+      writeFileSync(join(folder, 'VBoxHeadless'), '');
       expect(await diagnoseVirtualbox({ PATH: folder }, '2.3.4')).to.include({
         usable: true,
         found: program,

@@ -139,6 +139,7 @@ export function fakeVirtualBox(names: readonly string[] = ['nfs01', 'nfs02']): F
         else snapshot(machine, args);
         return '';
       },
+      ensureCanStartPaused: () => undefined,
       startPaused: (id) => {
         done.push(`start ${id} paused`);
         const words = fake.diesAtStart(id);

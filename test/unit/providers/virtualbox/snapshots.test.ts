@@ -199,6 +199,21 @@ describe('snapshots of VirtualBox machines', () => {
     expect(states(fake)).to.deep.equal(['running', 'running']);
   });
 
+  it('cut no power if the machines could not be started again', async () => {
+    const fake = fakeVirtualBox();
+    const hypervisor = virtualboxHypervisor({
+      ...fake.tools,
+      ensureCanStartPaused: () => {
+        throw new Error('no VBoxHeadless');
+      },
+    });
+    await hypervisor.takeSnapshot(fake.ids, 'healthy');
+    expect((await failureOf(hypervisor.restoreSnapshot(fake.ids, 'healthy'))).message).to.equal(
+      'no VBoxHeadless',
+    );
+    expect(done(fake, 'poweroff')).to.deep.equal([]);
+  });
+
   it('are not taken of a lab with a node off', async () => {
     const fake = fakeVirtualBox();
     fake.machine('nfs02').state = 'poweroff';
