@@ -181,7 +181,12 @@ function developmentIsInstalled(packageFolder) {
 function runNpm(packageFolder, parameters, logFile) {
   return new Promise((resolve) => {
     const log = openSync(logFile, 'w');
-    const npm = spawn('npm', parameters, { cwd: packageFolder, stdio: ['ignore', log, log] });
+    // On Windows, npm is a batch file.
+    const npm = spawn('npm', parameters, {
+      cwd: packageFolder,
+      shell: process.platform === 'win32',
+      stdio: ['ignore', log, log],
+    });
     closeSync(log);
     const stopTicker = showElapsed();
     let interruptedBy;

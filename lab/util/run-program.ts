@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { execa } from 'execa';
+import { execa, execaSync } from 'execa';
 import { HostError, InterruptedError } from './errors.ts';
 import { hostWork } from './lab-clock.ts';
 
@@ -47,6 +47,11 @@ export async function runProgram(
   const { timeoutMs, cwd, env, input, signal, endWith, graceMs = 5000, detaches = false, onLine } = options;
   if (signal?.aborted === true) throw new InterruptedError();
   const [file, ...words] = [...(endWith === undefined ? [] : diesWithParent(endWith)), program];
+  // Windows has no signals: execa, whose listener comes after this one, would end vagrant.exe and leave its Ruby running.
+  const endTree = (): void => {
+    execaSync('taskkill', ['/T', '/F', '/PID', String(running.pid)], { reject: false, timeout: graceMs });
+  };
+  if (process.platform === 'win32') signal?.addEventListener('abort', endTree);
   const running = execa(file, [...words, ...args], {
     all: true,
     reject: false,
@@ -63,7 +68,7 @@ export async function runProgram(
     if (onLine !== undefined) for await (const line of running.iterable({ from: 'all' })) onLine(line);
     return await running;
   };
-  const result = await hostWork(end());
+  const result = await hostWork(end().finally(() => signal?.removeEventListener('abort', endTree)));
   if (result.isCanceled || isAborted(signal)) throw new InterruptedError();
   const { exitCode: status, timedOut, stdout, stderr, all: output } = result;
   // With setpriv(1) before it, a program that is missing ends with 127 and a line of setpriv.
