@@ -1,23 +1,17 @@
 import type { Topology } from './lab/machines/topology.ts';
 import { addressOf } from './lab/machines/topology.ts';
-import type { Dialect } from './lab/vagrantfile/dialect.ts';
-import { libvirt } from './lab/vagrantfile/libvirt.ts';
+import { boxSource, defaultBootTimeoutSeconds } from './lab/vagrantfile/box.ts';
+import { dialects } from './lab/vagrantfile/dialects.ts';
 import { block } from './lab/vagrantfile/lines.ts';
 import { nicsInOrder } from './lab/vagrantfile/machine.ts';
 import { oldSshPreamble, oldSshSettings } from './lab/vagrantfile/old-ssh.ts';
-import { provisioners, provisioningPreamble, provisioningTrigger } from './lab/vagrantfile/provisioning.ts';
 import type { VagrantProvider, VagrantfileRequest } from './lab/vagrantfile/request.ts';
 import { rubyComment, rubyString } from './lab/vagrantfile/ruby.ts';
-import { virtualbox } from './lab/vagrantfile/virtualbox.ts';
 
-const dialects: Readonly<Record<VagrantProvider, Dialect>> = { virtualbox, libvirt };
 const providerTitles: Readonly<Record<VagrantProvider, string>> = {
   virtualbox: 'VirtualBox',
   libvirt: 'libvirt',
 };
-
-/** Machines answer within seconds on hardware; emulated ones take minutes to boot. */
-const defaultBootTimeoutSeconds = 600;
 
 /**
  * The text of a Vagrantfile that brings the nodes of a topology up, for Vagrant 2.3 and later. Pure: the same request gives
@@ -27,14 +21,12 @@ const defaultBootTimeoutSeconds = 600;
 export function vagrantfile(request: VagrantfileRequest): string {
   const { topology, provider, options = {} } = request;
   const dialect = dialects[provider];
-  const phases = options.provision ?? [];
   const lines = [
     '# -*- mode: ruby -*-',
     '# vi: set ft=ruby :',
     '',
     ...introduction(request),
     ...oldSshPreamble(request.platform),
-    ...provisioningPreamble(phases),
     '',
     ...block('Vagrant.configure("2") do |config|', [
       ...box(request),
@@ -45,14 +37,12 @@ export function vagrantfile(request: VagrantfileRequest): string {
       ...ssh(request),
       '',
       ...dialect.shared(request),
-      ...topology.nodes.flatMap((node, i) => [
+      ...topology.nodes.flatMap((node) => [
         '',
         ...block(`config.vm.define ${rubyString(node.name)} do |node|`, [
           `node.vm.hostname = ${rubyString(node.name)}`,
           ...nicsInOrder(node).flatMap((nic) => dialect.nic(request, nic)),
           ...dialect.machine(request, node),
-          ...provisioners(phases, node.name),
-          ...(i === topology.nodes.length - 1 ? provisioningTrigger(request, phases) : []),
         ]),
       ]),
     ]),
@@ -83,17 +73,9 @@ function serviceAddresses(topology: Topology): string[] {
 }
 
 function box({ box }: VagrantfileRequest): string[] {
-  const { name, version, url, checksum } = box;
   return [
-    `config.vm.box = ${rubyString(name)}`,
-    ...(version === undefined ? [] : [`config.vm.box_version = ${rubyString(version)}`]),
-    ...(url === undefined ? [] : [`config.vm.box_url = ${rubyString(url)}`]),
-    ...(checksum === undefined
-      ? []
-      : [
-          `config.vm.box_download_checksum_type = ${rubyString(checksum.type)}`,
-          `config.vm.box_download_checksum = ${rubyString(checksum.value)}`,
-        ]),
+    `config.vm.box = ${rubyString(box.name)}`,
+    ...boxSource(box),
     ...rubyComment('Keep the version of the box, so that results stay comparable.'),
     'config.vm.box_check_update = false',
   ];

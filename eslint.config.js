@@ -25,7 +25,8 @@ export const mayImport = {
   'lab/host': 'lab/providers/qemu/versions.ts lab/util',
   'lab/fabric': 'lab/machines lab/util',
   'lab/stack': 'lab/plans lab/provider.ts lab/results lab/stack.ts lab/util',
-  'lab/vagrantfile': 'lab/machines lab/plans lab/platforms lab/providers/qemu/versions.ts lab/util',
+  'lab/vagrantfile':
+    'lab/fabric lab/machines lab/plans lab/platforms lab/providers/qemu/versions.ts lab/stack lab/stack.ts lab/util',
   'Vagrantfile.ts': 'lab/machines lab/vagrantfile',
 
   // what the package exports

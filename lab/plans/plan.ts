@@ -30,6 +30,13 @@ interface StepBase {
   nodes: readonly string[];
   /** Why, where the reader would wonder. */
   why?: string;
+  /**
+   * Commands to run instead on a machine that replaces another one in a standalone cluster. By default it does the step, unless that
+   * is a command or a wait for only one of the servers: those create the cluster and its data.
+   */
+  onReplacement?: readonly string[];
+  /** Only measurements need it, so a standalone cluster leaves it out. */
+  forMeasuring?: true;
 }
 
 export interface PackagesStep extends StepBase {

@@ -22,6 +22,10 @@ export const Box = strictShape({
     type: oneOf(['md5', 'sha1', 'sha256', 'sha384', 'sha512']),
     value: z.string().regex(/^[0-9a-f]{32,128}$/, 'lower-case hexadecimal digits'),
   }).optional(),
+  prepare: z
+    .boolean()
+    .optional()
+    .describe('false: use the box as it is. Default: install the packages of all stacks in a copy, once'),
 });
 export type Box = z.infer<typeof Box>;
 

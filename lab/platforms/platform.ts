@@ -18,9 +18,18 @@ export interface Platform {
   };
   /** A public Vagrant box of it; absent where only a user's own box can serve. */
   box?: Box;
+  /** The public box for VirtualBox, if it is another one. */
+  virtualboxBox?: Box;
   /** Devices that its kernel has drivers for; absent means virtio. */
   nicModel?: 'virtio' | 'e1000';
   diskBus?: 'virtio' | 'ide';
   /** Old servers speak old algorithms only; absent means the library's defaults. */
   ssh?: { kex?: readonly string[]; serverHostKey?: readonly string[]; cipher?: readonly string[] };
+}
+
+export function publicBox(
+  { box, virtualboxBox }: Pick<Platform, 'box' | 'virtualboxBox'>,
+  provider: string,
+): Box | undefined {
+  return provider === 'virtualbox' ? (virtualboxBox ?? box) : box;
 }

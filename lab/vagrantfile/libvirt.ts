@@ -10,25 +10,25 @@ import { rubyComment, rubyString } from './ruby.ts';
 export const defaultManagementCidr = '192.168.124.0/24';
 
 export const libvirt: Dialect = {
-  shared: (request) => [
+  receiver: 'libvirt',
+  devices,
+  networkOptions:
+    '{ libvirt__network_name: network, **isolated, **(shared ? { libvirt__forward_mode: "none" } : {}) }',
+
+  shared: (request, chosen) => [
     ...xmlPreamble(request),
     ...segment,
-    '',
     ...reconnect(request),
     ...block('config.vm.provider "libvirt" do |libvirt|', [
-      ...rubyComment(
-        `Domains are called ${machineName(request.lab, request.topology.nodes[0]?.name ?? 'node')} and so on.`,
-      ),
       `libvirt.default_prefix = ${rubyString(machineName(request.lab, ''))}`,
       ...processor(request.options?.accelerator),
-      ...sharedSize(request.topology, 'libvirt'),
+      ...sharedSize(request.topology, 'libvirt', chosen),
       `libvirt.nic_model_type = ${rubyString(request.platform.nicModel ?? 'virtio')}`,
       `libvirt.disk_bus = ${rubyString(request.platform.diskBus ?? 'virtio')}`,
       "# Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.",
       'libvirt.disk_driver cache: "unsafe"',
-      '# The machines need no screen.',
-      'libvirt.graphics_type = "none"',
-      'libvirt.video_type = "none"',
+      `libvirt.graphics_type = ${chosen === undefined ? '' : `${chosen.hasScreen} ? "vnc" : `}"none"`,
+      ...(chosen === undefined ? ['libvirt.video_type = "none"'] : []),
       'libvirt.usb_controller model: "none"',
       'libvirt.random model: "random"',
       ...management(request),
@@ -42,39 +42,36 @@ export const libvirt: Dialect = {
   ],
 
   machine: (request, node) => {
-    const own = [
-      ...ownSize(request.topology, node, 'libvirt'),
-      ...(node.disks ?? []).map((disk) => storage(request, disk)),
-      ...console(request, node),
-      ...cable(request, node),
-    ];
+    const own = [...ownSize(request.topology, node, 'libvirt'), ...devices(request, node)];
     return own.length === 0 ? [] : block('node.vm.provider "libvirt" do |libvirt|', own);
   },
 };
 
+function devices(request: VagrantfileRequest, node: Node): string[] {
+  return [
+    ...(node.disks ?? []).map((disk) => storage(request, disk)),
+    ...console(request, node),
+    ...cable(request, node),
+  ];
+}
+
 /** One Ethernet segment for each network: a bridge of its own, over which promiscuous NICs get everything anyway. */
 const segment = [
-  '# The host has no address in these networks, so that several labs can use the same addresses.',
-  'isolated = {',
-  ...indented([
-    'libvirt__forward_mode: "veryisolated",',
-    'libvirt__dhcp_enabled: false,',
-    '# There are no loops, and spanning tree would block a newly connected cable for seconds.',
-    'libvirt__bridge_stp: false',
-  ]),
-  '}',
+  '# Without the host in them, labs can use the same addresses. Spanning tree would block a new cable for seconds.',
+  'isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }',
 ];
 
 function processor(accelerator: 'kvm' | 'tcg' | undefined): string[] {
-  const kvm = ['libvirt.driver = "kvm"', 'libvirt.cpu_mode = "host-passthrough"'];
-  const emulated = [
-    '# Without KVM, CPU-bound work takes several times as long.',
-    'libvirt.driver = "qemu"',
-    'libvirt.cpu_mode = "custom"',
-    'libvirt.cpu_model = "qemu64"',
-  ];
+  const kvm = ['libvirt.driver, libvirt.cpu_mode = "kvm", "host-passthrough"'];
+  const emulated = ['libvirt.driver, libvirt.cpu_mode, libvirt.cpu_model = "qemu", "custom", "qemu64"'];
   if (accelerator !== undefined) return accelerator === 'kvm' ? kvm : emulated;
-  return ['if File.exist?("/dev/kvm")', ...indented(kvm), 'else', ...indented(emulated), 'end'];
+  return [
+    'if File.exist?("/dev/kvm") && ENV["LAB_KVM"] != "off"',
+    ...indented(kvm),
+    'else',
+    ...indented(emulated),
+    'end',
+  ];
 }
 
 /** eth0, over which Vagrant reaches the machines. */

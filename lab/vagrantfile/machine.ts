@@ -5,6 +5,7 @@ import { addressOf, prefixOf } from '../machines/topology.ts';
 import { plain } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyString } from './ruby.ts';
+import type { ChosenHardware } from './dialect.ts';
 
 /**
  * A node's NICs in the order in which its machine gets them, eth1 first: a guest numbers them as it finds them.
@@ -30,13 +31,15 @@ export function addressing(nic: Nic): string {
 }
 
 /** 24 -> 255.255.255.0 */
-function netmaskOf(prefix: number): string {
+export function netmaskOf(prefix: number): string {
   const bits = prefix === 0 ? 0 : (0xffffffff << (32 - prefix)) >>> 0;
   return [24, 16, 8, 0].map((shift) => String((bits >>> shift) & 0xff)).join('.');
 }
 
 /** Returns memory and processors for all machines if they are the same; otherwise each machine sets its own. */
-export function sharedSize(topology: Topology, receiver: string): string[] {
+export function sharedSize(topology: Topology, receiver: string, chosen?: ChosenHardware): string[] {
+  if (chosen !== undefined)
+    return [`${receiver}.memory = ${chosen.memory}`, `${receiver}.cpus = ${chosen.cpus}`];
   const [first] = topology.nodes;
   return first !== undefined && isUniform(topology) ? size(first, receiver) : [];
 }

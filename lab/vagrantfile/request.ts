@@ -29,17 +29,4 @@ export interface VagrantfileOptions {
   internet?: boolean;
   /** Address range of the management network of labs without a way out. */
   managementCidr?: string;
-  /** What is run on the nodes once all of them are up, in this order. Absent or empty: nothing. */
-  provision?: readonly ProvisionPhase[];
 }
-
-/** A part of the provisioning in which no node needs what another one does in the same part. */
-export interface ProvisionPhase {
-  /** Name of its provisioners, as `vagrant provision --provision-with` takes it; each phase has its own. */
-  name: string;
-  /** By node, in the order in which they are run. */
-  scripts: ReadonlyMap<string, ProvisionScript>;
-}
-
-/** A script, or the name of a file that holds it, relative to the Vagrantfile. */
-export type ProvisionScript = { text: string } | { path: string };

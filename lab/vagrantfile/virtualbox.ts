@@ -10,12 +10,19 @@ import { rubyComment, rubyString } from './ruby.ts';
 const nicTypes = { virtio: 'virtio', e1000: '82540EM' } as const;
 
 export const virtualbox: Dialect = {
-  shared: ({ platform, topology }) =>
+  receiver: 'vb',
+  devices,
+  networkOptions: 'shared ? {} : { virtualbox__intnet: network }',
+
+  shared: ({ platform, topology }, chosen) =>
     block('config.vm.provider "virtualbox" do |vb|', [
       '# The machines share the disk of the box; each stores only its changes.',
       'vb.linked_clone = true',
-      ...sharedSize(topology, 'vb'),
+      ...sharedSize(topology, 'vb', chosen),
+      ...(chosen === undefined ? [] : [`vb.gui = ${chosen.hasScreen}`]),
       `vb.default_nic_type = ${rubyString(nicTypes[platform.nicModel ?? 'virtio'])}`,
+      '# That does not reach the first adapter. With two drivers, eth0 would be whichever loads first.',
+      customize('--nictype1', rubyString(nicTypes[platform.nicModel ?? 'virtio'])),
       '# Guest additions are only needed for shared folders.',
       'vb.check_guest_additions = false',
     ]),
@@ -30,45 +37,38 @@ export const virtualbox: Dialect = {
     block('node.vm.provider "virtualbox" do |vb|', [
       `vb.name = ${rubyString(machineName(request.lab, node.name))}`,
       ...ownSize(request.topology, node, 'vb'),
-      ...disks(node),
-      ...promiscuity(node),
-      ...console(request, node),
-      ...cable(request, node),
+      ...devices(request, node, rubyString(node.name)),
     ]),
 };
+
+function devices(request: VagrantfileRequest, node: Node, name: string): string[] {
+  return [...disks(node, name), ...promiscuity(node), ...console(request, node), ...cable(request, node)];
+}
 
 /**
  * A controller of their own, since every box calls its own in another way. Vagrant's disks would need its experimental
  * features, which a Vagrantfile cannot turn on, and lose their names with the first snapshot.
  */
-function disks(node: Node): string[] {
-  const controller = ['"--storagectl"', '"Disks"'];
-  return (node.disks ?? []).flatMap((disk, i) => [
-    `disk = File.join(__dir__, ${rubyString(plain(`${node.name}-${disk.name}.vdi`))})`,
-    ...block('unless File.exist?(disk)', [
-      ...(i === 0
-        ? [
-            manage(
-              'storagectl',
-              ':id',
-              '"--name"',
-              '"Disks"',
-              '"--add"',
-              '"scsi"',
-              '"--controller"',
-              '"LSILogic"',
-            ),
-          ]
-        : []),
-      manage('createmedium', '"disk"', '"--filename"', 'disk', '"--size"', `"${disk.sizeMib}"`),
-      manage(
-        'storageattach',
-        ':id',
-        ...controller,
-        ...['"--port"', `"${i}"`, '"--type"', '"hdd"', '"--medium"', 'disk'],
-      ),
+function disks({ name: node, disks = [] }: Node, name: string): string[] {
+  if (disks.length === 0) return [];
+  const words = (text: string): string[] => text.split(' ').map(rubyString);
+  const controller = manage('storagectl', ':id', ...words('--name Disks --add scsi --controller LSILogic'));
+  return [
+    `created = File.exist?(File.join(__dir__, ".vagrant", "machines", ${name}, "virtualbox", "id"))`,
+    ...disks.flatMap((disk, i) => [
+      `disk = File.join(__dir__, ${rubyString(plain(`${node}-${disk.name}.vdi`))})`,
+      `${manage('createmedium', ...words('disk --filename'), 'disk', ...words(`--size ${disk.sizeMib}`))} unless File.exist?(disk)`,
+      ...block('unless created && File.exist?(disk)', [
+        ...(i === 0 ? [controller] : []),
+        manage(
+          'storageattach',
+          ':id',
+          ...words(`--storagectl Disks --port ${i} --type hdd --medium`),
+          'disk',
+        ),
+      ]),
     ]),
-  ]);
+  ];
 }
 
 /** Adapter 1 is Vagrant's own, so eth1 is adapter 2. */

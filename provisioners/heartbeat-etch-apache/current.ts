@@ -235,6 +235,7 @@ function apache(): PlanSection {
         [mailHost],
         'the alert about the takeover',
         `ls -l /var/mail; grep -a '^Subject: .* Takeover in progress ' ${mailbox}`,
+        { onReplacement: [] },
       ),
     ],
   };

@@ -19,14 +19,13 @@ export function diskOf(name: string, ha: boolean): string {
   return diskPath(portal(ha), firstLun + lunOf(clients, name));
 }
 
-/** After a boot of a client: the login, which is by hand, and both mounts. */
+/** After a boot of a client: the login, which is by hand, and both mounts. It can be repeated. */
 export function clientStartCommand(client: string, settings: Settings): string {
   const ha = flagSetting(settings, 'iscsi.ha');
   return [
-    loginCommand(portal(ha)),
+    `{ iscsiadm -m session || ${loginCommand(portal(ha))}; }`,
     awaitDisk(diskOf(client, ha)),
-    `mount ${clientMountPoint}`,
-    `mount ${nfsMountPoint}`,
+    ...[clientMountPoint, nfsMountPoint].map((folder) => `{ mountpoint -q ${folder} || mount ${folder}; }`),
   ].join(' && ');
 }
 
@@ -39,6 +38,12 @@ function initiator(settings: Settings): PlanSection {
   const ha = flagSetting(settings, 'iscsi.ha');
   const at = portal(ha);
   const [own = '', other = ''] = clients;
+  const mountLun = (name: string): string[] => [
+    `mkdir -p ${clientMountPoint}`,
+    `sed -i '\\# ${clientMountPoint} ext4 #d' /etc/fstab`,
+    `echo '${diskOf(name, ha)} ${clientMountPoint} ext4 noauto,_netdev 0 0' >> /etc/fstab`,
+    `mount ${clientMountPoint}`,
+  ];
   return {
     title: 'iSCSI clients',
     articleSection: section.initiator,
@@ -67,13 +72,15 @@ function initiator(settings: Settings): PlanSection {
           [
             awaitDisk(diskOf(name, ha)),
             `mkfs.ext4 -q -F -b 4096 -m 0 -J size=4 -E nodiscard,lazy_itable_init=0,lazy_journal_init=0 ${diskOf(name, ha)}`,
-            `mkdir -p ${clientMountPoint}`,
-            `sed -i '\\# ${clientMountPoint} ext4 #d' /etc/fstab`,
-            `echo '${diskOf(name, ha)} ${clientMountPoint} ext4 noauto,_netdev 0 0' >> /etc/fstab`,
-            `mount ${clientMountPoint}`,
+            ...mountLun(name),
           ],
           {
             why: 'The path identifies the LUN; names such as sda can change. With noauto, the disk is mounted by hand after the login, as in the article.',
+            onReplacement: [
+              awaitDisk(diskOf(name, ha)),
+              `blkid -p ${diskOf(name, ha)} || mkfs.ext4 -q ${diskOf(name, ha)}`,
+              ...mountLun(name),
+            ],
           },
         ),
       ),

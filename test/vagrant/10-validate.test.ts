@@ -5,7 +5,7 @@ import type { VagrantProvider } from '../../lab/vagrantfile/request.ts';
 import { vagrantfile } from '../../Vagrantfile.ts';
 import {
   everythingRequest,
-  standaloneRequest,
+  standaloneFiles,
   stackRequest,
   vagrantProviders,
 } from '../fixtures/vagrant-labs.ts';
@@ -48,23 +48,19 @@ for (const provider of vagrantProviders)
         });
 
         it(`finds no fault with ${stack.name}, ${edition} edition, standing alone`, async () => {
-          const { request, scripts } = standaloneRequest(stack, edition, provider);
-          await expectValid(provider, vagrantfile(request), scripts);
+          const [first, ...scripts] = standaloneFiles(stack, edition, provider, {
+            realDisks: edition === 'current',
+          });
+          await expectValid(provider, first?.text ?? '', scripts);
         });
       }
 
     it('finds no fault with a lab that has everything', async () => {
-      await expectValid(provider, vagrantfile(everythingRequest(provider)), [
-        { path: 'scripts/02-serve-nfs01.sh', text: '#!/bin/sh\n' },
-      ]);
+      await expectValid(provider, vagrantfile(everythingRequest(provider)));
     });
 
     it('runs none of the texts in a lab, whatever they hold', async () => {
       const request = everythingRequest(provider);
-      const scripts = new Map(hostile.map((text, i) => [`node${i}`, { text }]));
-      const nodes = request.topology.nodes
-        .slice(0, 1)
-        .flatMap((node) => [...scripts.keys()].map((name) => ({ ...node, name })));
       await expectValid(
         provider,
         vagrantfile({
@@ -75,14 +71,11 @@ for (const provider of vagrantProviders)
               ...network,
               purpose: hostile[i] ?? '',
             })),
-            nodes,
-            serialLines: [],
           },
           box: { name: 'odd', url: hostile.join('') },
           platform: { ...request.platform, title: hostile.join(' ') },
           options: {
             consoleDirectory: hostile.join('').replaceAll('\0', ''),
-            provision: [{ name: '01', scripts }],
           },
         }),
       );

@@ -1,16 +1,15 @@
 import { expect } from 'chai';
-import { readFile } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { stacks } from '../../lab/cli/registry.ts';
-import type { ProvisionPhase } from '../../lab/vagrantfile/request.ts';
-import { vagrantfile } from '../../Vagrantfile.ts';
-import { everythingRequest, standaloneRequest } from '../fixtures/vagrant-labs.ts';
+import type { StandaloneCluster } from '../../lab/vagrantfile/standalone.ts';
+import { heartbeatSarge } from '../../provisioners/heartbeat-sarge.ts';
+import { standaloneFiles } from '../fixtures/vagrant-labs.ts';
 import { inVagrantFolder } from './vagrant.ts';
 import type { VagrantFolder } from './vagrant.ts';
 
 /**
  * A provider whose machines are there as soon as they are asked for, and which brings them up side by side as libvirt does;
- * what is uploaded to one as a script goes to a log, and fails where it says so and no file `mended` is there.
+ * each function that is called on one goes to a log, and fails if $FAIL names it.
  */
 const noMachines = `
 class NoMachines < Vagrant.plugin("2", :provider)
@@ -36,7 +35,6 @@ class NoMachines < Vagrant.plugin("2", :provider)
     def call(env)
       machine = env[:machine]
       machine.id ||= machine.name.to_s + "-made"
-      File.open(machine.env.root_path.join("log"), "a") { |log| log.puts("up " + machine.name.to_s) }
       @app.call(env)
     end
   end
@@ -49,15 +47,16 @@ class NoCommunication < Vagrant.plugin("2", :communicator)
   def wait_for_ready(timeout) = true
   def reset! = nil
   def test(*, **) = true
-  def sudo(*, **) = 0
   def execute(*, **) = 0
 
-  def upload(from, to)
-    root = @machine.env.root_path
-    script = File.read(from)
-    raise Vagrant::Errors::CommunicatorNotFound, comm: "broken" if script.include?("FAIL") && !root.join("mended").file?
+  def sudo(script, **)
+    function = script[/^(.*)\\nsync -f/, 1] or return 0
+    call = [@machine.name, function].join(" ")
+    return 1 if ENV["FAIL"] == call
 
-    File.open(root.join("log"), "a") { |log| log.puts(@machine.name.to_s + ": " + script.lines.last.strip) }
+    @machine.env.root_path.join(@machine.name.to_s + ".sh").write(script)
+    @machine.env.root_path.join("log").write(call + "\\n", mode: "a")
+    0
   end
 end
 
@@ -70,92 +69,86 @@ end
 Vagrant.configure("2") { |config| config.vm.communicator = "nothing" }
 `;
 
-async function up(folder: VagrantFolder): Promise<{ status: number; output: string }> {
-  return await folder.vagrant(['up', '--provider=nothing']);
+/** Runs `vagrant up`, and returns the stages that it ran, as "nfs01 set_up_drbd". */
+async function up(folder: VagrantFolder, env: NodeJS.ProcessEnv = {}, ...words: string[]) {
+  await folder.write('log', '');
+  const ended = await folder.vagrant(['up', '--provider=nothing', ...words], env);
+  const calls = (await read(folder, 'log')).split('\n').filter((line) => /^\w+ (?!after_)/.test(line));
+  return { ...ended, calls, machines: [...new Set(calls.map((call) => call.split(' ')[0]))].sort() };
 }
 
-async function logOf(folder: VagrantFolder): Promise<string[]> {
-  const text = await readFile(join(folder.directory, 'log'), 'utf8');
-  return text.trimEnd().split('\n');
-}
+const read = (folder: VagrantFolder, file: string) => readFile(join(folder.directory, file), 'utf8');
+const forget = (folder: VagrantFolder, path: string) =>
+  rm(join(folder.directory, '.vagrant', path), { recursive: true });
 
-const says = (text: string) => ({ text: `#!/bin/sh\necho ${text}\n` });
-const phases: readonly ProvisionPhase[] = [
-  {
-    name: '01-first',
-    scripts: new Map([
-      ['sv01', says('1')],
-      ['nfs02', says('1')],
-    ]),
-  },
-  {
-    name: '02-second',
-    scripts: new Map([
-      ['nfs01', says('2')],
-      ['nfs02', says('2 FAIL')],
-    ]),
-  },
-  { name: '03-third', scripts: new Map([['sv01', says('3')]]) },
-];
-const machinesUp = ['up sv01', 'up nfs01', 'up nfs02'];
-const built = ['sv01: echo 1', 'nfs02: echo 1', 'nfs01: echo 2', 'nfs02: echo 2 FAIL', 'sv01: echo 3'];
-
-async function inLab(work: (folder: VagrantFolder) => Promise<void>): Promise<void> {
-  const request = everythingRequest('libvirt');
+async function inLab(
+  work: (folder: VagrantFolder) => Promise<void>,
+  more: Partial<StandaloneCluster> = {},
+): Promise<void> {
   await inVagrantFolder(async (folder) => {
     await folder.writeHome(noMachines);
-    await folder.write('Vagrantfile', vagrantfile({ ...request, options: { provision: phases } }));
+    for (const { path, text } of standaloneFiles(heartbeatSarge, 'current', 'virtualbox', more))
+      await folder.write(path, text);
     await work(folder);
   });
 }
 
-describe('vagrant up of a Vagrantfile that stands alone', () => {
-  it('provisions phase by phase when all machines are up, and once', () =>
-    inLab(async (folder) => {
-      await folder.write('mended', '');
-      const first = await up(folder);
-      expect(first.status, first.output).to.equal(0);
-      expect(await logOf(folder)).to.deep.equal([...machinesUp, ...built]);
-      const second = await up(folder);
-      expect(second.status, second.output).to.equal(0);
-      expect(await logOf(folder)).to.deep.equal([...machinesUp, ...built, ...machinesUp]);
-    }));
+async function expectRefusal(folder: VagrantFolder, env: NodeJS.ProcessEnv, reason: string): Promise<void> {
+  const { status, output, calls } = await up(folder, env);
+  expect(output).to.contain(reason).and.contain('hint: ');
+  expect([status, calls]).to.deep.equal([1, []]);
+}
 
-  it('goes on where it broke off', () =>
+describe('vagrant up of a standalone cluster, on imitated machines', () => {
+  it('provisions once, and not with --no-provision, also from a single file', () =>
+    inLab(
+      async (folder) => {
+        expect(await up(folder, {}, '--no-provision')).to.deep.include({ status: 0, calls: [] });
+        expect((await up(folder)).machines).to.deep.equal(['nfs01', 'nfs02', 'sv01', 'sv02']);
+        expect(await read(folder, 'nfs02.sh')).to.match(/1 sha1 [0-9a-f]{32}/);
+        expect(await up(folder)).to.deep.include({ status: 0, calls: [] });
+      },
+      { oneFile: true },
+    ));
+
+  it('continues with the stage that failed', () =>
     inLab(async (folder) => {
-      const broken = await up(folder);
-      expect(broken.status).to.not.equal(0);
-      expect(await logOf(folder)).to.deep.equal([...machinesUp, ...built.slice(0, 3)]);
-      await folder.write('mended', '');
+      const broken = await up(folder, { FAIL: 'nfs02 set_up_drbd' });
+      expect(broken.output).to.contain('set_up_drbd failed on nfs02');
+      expect([broken.status, broken.calls.at(-1)]).to.deep.equal([1, 'nfs01 set_up_drbd']);
       const mended = await up(folder);
-      expect(mended.status, mended.output).to.equal(0);
-      expect(await logOf(folder)).to.deep.equal([
-        ...machinesUp,
-        ...built.slice(0, 3),
-        ...machinesUp,
-        ...built.slice(3),
-      ]);
+      expect([mended.status, mended.calls[0]]).to.deep.equal([0, 'nfs02 set_up_drbd']);
     }));
 
-  it('says what is missing when only the last machine is asked for', () =>
+  it('remembers the environment, adds a client, and refuses another network', () =>
     inLab(async (folder) => {
-      const { status, output } = await folder.vagrant(['up', 'nfs02', '--provider=nothing']);
-      expect(status, output).to.equal(0);
-      expect(output).to.contain('the cluster is built when these are up, too: sv01, nfs01');
-      expect(await logOf(folder)).to.deep.equal(['up nfs02']);
+      const first = await up(folder, { LAB_SERVERS: 'a,b', LAB_CLIENTS: '1', LAB_NETWORK: '10.1.2' });
+      expect(first.machines, first.output).to.deep.equal(['a', 'b', 'sv01']);
+      expect(await read(folder, 'b.sh')).to.contain('a IPaddr::10.1.2.20/24');
+      await expectRefusal(folder, { LAB_NETWORK: '10.1.3' }, 'built with network 10.1.2, not 10.1.3');
+      expect((await up(folder, { LAB_CLIENTS: '3' })).machines).to.deep.equal(['sv02', 'sv03']);
     }));
 
-  for (const stack of stacks)
-    it(`hands every script of ${stack.name} to its node`, async () => {
-      const { request, scripts } = standaloneRequest(stack, 'current', 'virtualbox');
-      await inVagrantFolder(async (folder) => {
-        await folder.writeHome(noMachines);
-        await folder.write('Vagrantfile', vagrantfile(request));
-        for (const { path, text } of scripts) await folder.write(path, text);
-        const { status, output } = await up(folder);
-        expect(status, output).to.equal(0);
-        const steps = (await logOf(folder)).filter((line) => !line.startsWith('up '));
-        expect(steps).to.have.length(scripts.length);
-      });
-    });
+  it('refuses invalid variables', () =>
+    inLab(async (folder) => {
+      await expectRefusal(folder, { LAB_MEMORY: '1G' }, 'LAB_MEMORY cannot be "1G"');
+      await expectRefusal(folder, { LAB_SERVERS: 'sv01,b' }, 'the same name');
+    }));
+
+  it('reads a script that an editor has saved with CRLF and a byte order mark', () =>
+    inLab(async (folder) => {
+      const path = 'scripts/server.sh';
+      await folder.write(path, `\ufeff${(await read(folder, path)).replaceAll('\n', '\r\n')}`);
+      await up(folder);
+      expect(await read(folder, 'nfs01.sh')).to.not.match(/[\r\ufeff]/);
+    }));
+
+  it('refuses to build a new cluster around old machines', () =>
+    inLab(async (folder) => {
+      await up(folder);
+      for (const server of ['nfs01', 'nfs02']) await forget(folder, `machines/${server}`);
+      await expectRefusal(folder, {}, 'servers that are gone');
+      await forget(folder, 'cluster.json');
+      await expectRefusal(folder, {}, 'another Vagrantfile created');
+    }));
 });

@@ -7,10 +7,8 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Platform } from '../../platforms/platform.ts';
 import { providerCapabilities } from '../../providers/capabilities.ts';
-import { secretsOf } from '../../run/apply-plan.ts';
 import type { VagrantProvider } from '../../vagrantfile/request.ts';
 import { boxFor, configFile, readConfig } from '../labs/config.ts';
-import type { LabConfig } from '../labs/config.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
@@ -18,8 +16,8 @@ import { print, printJson } from '../output.ts';
 import type { Program } from '../program.ts';
 import type { PlanRequest } from '../labs/request.ts';
 import { checkedName, planRequest } from '../labs/request.ts';
-import { scriptsAsFiles, standalonePhases } from '../../vagrantfile/standalone.ts';
-import type { VagrantFolderFile } from '../../vagrantfile/standalone.ts';
+import { standaloneFolder } from '../../vagrantfile/standalone.ts';
+import type { StandaloneCluster, VagrantFolderFile } from '../../vagrantfile/standalone.ts';
 import { writeOut } from '../files/write-out.ts';
 
 const vagrantProviders: readonly VagrantProvider[] = ['virtualbox', 'libvirt'];
@@ -41,7 +39,16 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
     .option('--box <name>', 'Vagrant box (default: from lab.yaml, then the public box of the system)')
     .option('--box-version <version>', 'version of the box, e.g. 12.20240905.1 or "~> 12.0"')
     .option('--box-url <url>', 'address of the box, if it is not in the public catalogue')
-    .option('--standalone', "include provisioning and passwords, so that 'vagrant up' builds the cluster")
+    .option('--standalone', "include provisioning, so that 'vagrant up' builds the cluster")
+    .option('--memory <mib>', 'standalone: memory of each machine')
+    .option('--cpus <n>', 'standalone: processors of each machine')
+    .option('--clients <n>', 'standalone: number of clients (default: 2)')
+    .option('--client-prefix <text>', "standalone: start of the clients' names (default: sv)")
+    .option('--servers <one,other>', 'standalone: names of the servers (default: nfs01,nfs02)')
+    .option('--network <a.b.c>', 'standalone: address range, a /24 (default: 192.168.33)')
+    .option('--host-access', 'standalone: let this host reach the service')
+    .option('--console', 'standalone: give each machine a screen')
+    .option('--disk', 'standalone: real disks for DRBD instead of loop devices')
     .option('--out <dir>', 'write to this folder instead of standard output')
     .option('--force', 'with --out: overwrite existing files')
     .addHelpText(
@@ -67,16 +74,14 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
       const files = vagrantFolder(request, {
         name: checkedName(options.name ?? request.stack.name),
         provider,
-        box: chosenBox(options, platform, config),
-        standalone: options.standalone === true,
-        inFiles: options.out !== undefined,
+        box: chosenBox(options, platform, boxFor(platform, config, provider)),
+        standalone: standaloneOf(options),
       });
       if (options.out !== undefined) {
-        const mode = options.standalone === true ? 0o600 : 0o644;
         const folder = resolve(context.cwd, options.out);
         await writeOut(
           folder,
-          files.map((file) => ({ ...file, mode })),
+          files.map((file) => ({ ...file, mode: 0o644 })),
           { force: options.force === true },
         );
         const written = files.map(({ path }) => join(folder, path));
@@ -91,31 +96,52 @@ interface FolderOptions {
   name: string;
   provider: VagrantProvider;
   box: Box;
-  standalone: boolean;
-  /** Scripts in files of their own, not in the Vagrantfile. */
-  inFiles: boolean;
+  standalone: Pick<StandaloneCluster, 'chosen' | 'realDisks' | 'oneFile'> | undefined;
+}
+
+type StandaloneFlags = Partial<
+  Record<'memory' | 'cpus' | 'clients' | 'clientPrefix' | 'servers' | 'network' | 'out', string | undefined> &
+    Record<'standalone' | 'hostAccess' | 'console' | 'disk', true | undefined>
+>;
+
+/** @throws UsageError for a flag that needs --standalone */
+function standaloneOf(flags: StandaloneFlags): FolderOptions['standalone'] {
+  const { memory, cpus, clients, servers, network, disk } = flags;
+  const chosen = {
+    ...{ memory, cpus, clients, servers, network: network?.replace(/\.0\/24$/, '') },
+    client_prefix: flags.clientPrefix,
+    host_access: flags.hostAccess && 'on',
+    console: flags.console && 'on',
+  };
+  if (flags.standalone === true)
+    return { chosen, realDisks: disk === true, oneFile: flags.out === undefined };
+  const [name] = Object.entries({ ...chosen, disk }).find(([, value]) => value !== undefined) ?? [];
+  if (name === undefined) return undefined;
+  throw new UsageError(
+    `--${name.replace('_', '-')} only applies to a standalone cluster`,
+    'add --standalone',
+  );
 }
 
 /** The Vagrantfile, and what it needs beside it. */
 function vagrantFolder(
   { stack, edition, settings }: PlanRequest,
-  { name, provider, box, standalone, inFiles }: FolderOptions,
+  { name, provider, box, standalone }: FolderOptions,
 ): VagrantFolderFile[] {
-  ensureAble({ name: provider, capabilities: providerCapabilities[provider] }, stack, settings);
+  const anatomy = stack.anatomy(edition, settings);
+  const capabilities = new Set(providerCapabilities[provider]);
+  // A standalone cluster brings its own power switch.
+  if (standalone !== undefined && anatomy?.fences === true) capabilities.add('fence');
+  ensureAble({ name: provider, capabilities }, stack, settings);
   const platform = stack.platform(edition, settings);
-  const inline = standalone
-    ? standalonePhases(stack.plan(edition, settings, secretsOf(stack.secretNames)))
-    : [];
-  const { phases, files } = inFiles ? scriptsAsFiles(inline) : { phases: inline, files: [] };
-  const text = vagrantfile({
-    lab: name,
-    topology: stack.topology(edition, settings),
-    platform,
-    provider,
-    box,
-    options: { provision: phases },
+  const request = { lab: name, topology: stack.topology(edition, settings), platform, provider, box };
+  if (standalone === undefined) return [{ path: 'Vagrantfile', text: vagrantfile(request) }];
+  return standaloneFolder(request, {
+    plan: (secrets) => stack.plan(edition, settings, secrets),
+    secretNames: stack.secretNames,
+    anatomy,
+    ...standalone,
   });
-  return [{ path: 'Vagrantfile', text }, ...files];
 }
 
 function checkedProvider(given: string | undefined): VagrantProvider {
@@ -131,9 +157,9 @@ function checkedProvider(given: string | undefined): VagrantProvider {
 }
 
 /** @throws UsageError if no box is given and the platform has no public one */
-function chosenBox(options: BoxOptions, platform: Platform, config: LabConfig): Box {
+function chosenBox(options: BoxOptions, platform: Platform, usual: Box | undefined): Box {
   const { box: name, boxVersion: version, boxUrl: url } = options;
-  const known = name === undefined ? boxFor(platform, config) : { name };
+  const known = name === undefined ? usual : { name };
   if (known === undefined)
     throw new UsageError(
       `there is no public Vagrant box of ${platform.title}`,
@@ -142,6 +168,8 @@ function chosenBox(options: BoxOptions, platform: Platform, config: LabConfig): 
   if (version === undefined && url === undefined) return parseBox(known, '--box');
   // A checksum is that of one file.
   const { checksum: _checksum, ...rest } = known;
+  // Vagrant refuses a version for a plain file, so the pin of a public box does not apply to another address.
+  if (known === platform.virtualboxBox) delete rest.version;
   return parseBox(
     { ...rest, ...(version === undefined ? {} : { version }), ...(url === undefined ? {} : { url }) },
     '--box',

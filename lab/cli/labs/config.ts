@@ -6,7 +6,7 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { PackageSource } from '../../platforms/package-source.ts';
 import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
-import type { Platform } from '../../platforms/platform.ts';
+import { publicBox, type Platform } from '../../platforms/platform.ts';
 import type { LineOf } from '../../util/yaml.ts';
 import { readYaml, yamlComplaint } from '../../util/yaml.ts';
 import { platforms } from '../registry.ts';
@@ -74,18 +74,18 @@ export function parseConfig(text: string): LabConfig {
 
 /** The box of lab.yaml for this platform, else its public one; undefined where there is neither. */
 export function boxFor(
-  platform: Pick<Platform, 'name' | 'box'>,
+  platform: Pick<Platform, 'name' | 'box' | 'virtualboxBox'>,
   config: Pick<LabConfig, 'boxes'>,
+  provider: string,
 ): Box | undefined {
   const { boxes = {} } = config;
-  return Object.hasOwn(boxes, platform.name) ? boxes[platform.name] : platform.box;
+  return Object.hasOwn(boxes, platform.name) ? boxes[platform.name] : publicBox(platform, provider);
 }
 
-/** What lab.yaml has for providers. A box packed from the cached image is preferred to the public one. */
+/** What lab.yaml has for providers. */
 export function providerSettings(config: LabConfig): Omit<ProviderOptions, 'home'> {
   return {
-    boxFor: (platform) =>
-      platform.image === undefined ? boxFor(platform, config) : config.boxes?.[platform.name],
+    boxFor: (platform) => config.boxes?.[platform.name],
     packages: config.image ?? {},
     virtualTime: config.virtualTime,
   };

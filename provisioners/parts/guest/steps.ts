@@ -2,9 +2,7 @@ import type { FileStep, PlanStep, RunStep, WaitStep } from '../../../lab/plans/p
 
 /** Steps of a plan from few words. Paths, commands and packages are the stack's own; values in them are validated settings. */
 
-interface Extra {
-  why?: string;
-}
+type Extra = Pick<PlanStep, 'why' | 'onReplacement' | 'forMeasuring'>;
 
 export function run(
   nodes: readonly string[],

@@ -62,6 +62,7 @@ export function nfsStateSteps(
 ): PlanStep[] {
   const [first = '', second = ''] = servers;
   const { title = 'Create the export and move /var/lib/nfs', commands = [], ...limit } = further;
+  const link = ['rm -rf /var/lib/nfs', `ln -s ${mountPoint}/nfs /var/lib/nfs`];
   return [
     run(servers, `Create ${mountPoint}`, [`mkdir -p ${mountPoint}`]),
     run(
@@ -76,12 +77,9 @@ export function nfsStateSteps(
         `umount ${mountPoint}`,
         `drbdadm secondary ${resource}`,
       ],
-      { why: 'mv keeps the owner of the files, as which statd runs.', ...limit },
+      { why: 'mv keeps the owner of the files, as which statd runs.', onReplacement: link, ...limit },
     ),
-    run([second], 'Link /var/lib/nfs to the same place', [
-      'rm -rf /var/lib/nfs',
-      `ln -s ${mountPoint}/nfs /var/lib/nfs`,
-    ]),
+    run([second], 'Link /var/lib/nfs to the same place', link, { onReplacement: link }),
   ];
 }
 

@@ -8,15 +8,16 @@ import type { Setting } from '../../../lab/stack.ts';
 
 /** The agent on every server, and the proof that the host answers it. */
 export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
+  const proof = [`test -c ${fenceDevice}`, `${fenceAgentPath} -o list`];
   return [
     file(servers, fenceAgentPath, fenceAgent(), {
       mode: 0o755,
       why: 'Pacemaker finds its agents by their names, fence_*, in this folder.',
     }),
-    run(servers, 'Ask the host for the servers that it can power off', [
-      `test -c ${fenceDevice}`,
-      `${fenceAgentPath} -o list`,
-    ]),
+    run(servers, 'Ask the host for the servers that it can power off', proof, {
+      // In a running cluster, Pacemaker has already tried the agents that were missing until now.
+      onReplacement: [...proof, 'crm_resource --cleanup'],
+    }),
   ];
 }
 

@@ -6,7 +6,7 @@ export function membersStep(servers: readonly string[]): WaitStep {
   return wait(
     servers,
     'both servers to be online',
-    `crm_mon -1; crm_mon -1 | grep -q 'Online: \\[ ${servers.join(' ')} \\]'`,
+    `crm_mon -1; crm_mon -1 | grep -q 'Online: \\[ ${servers.map(() => '[^ ]*').join(' ')} \\]'`,
   );
 }
 

@@ -62,5 +62,6 @@ export function connectionsListedStep(
     [server],
     'portblock to list the connections of the clients',
     `cat ${list} && [ "$(wc -l < ${list})" -ge ${clients.length} ]`,
+    { forMeasuring: true },
   );
 }

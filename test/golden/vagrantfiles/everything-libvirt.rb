@@ -8,11 +8,6 @@
 # Network bonded, 192.168.77.0/24: two links that the servers bond.
 # Address 10.20.0.20 on lan is the service address. The cluster sets it on the active server.
 
-# Machines start one after another, in the order below. Steps on one machine need earlier steps on
-# others, so the cluster is built when all machines are up: the trigger of the last one runs the
-# provisioners, phase by phase.
-ENV["VAGRANT_NO_PARALLEL"] = "yes"
-
 Vagrant.configure("2") do |config|
   config.vm.box = "example.org/odd_box-1.0"
   config.vm.box_version = "~> 1.2, != 1.2.3"
@@ -31,31 +26,20 @@ Vagrant.configure("2") do |config|
   # The plugin does not escape paths in XML.
   require "cgi"
 
-  # The host has no address in these networks, so that several labs can use the same addresses.
-  isolated = {
-    libvirt__forward_mode: "veryisolated",
-    libvirt__dhcp_enabled: false,
-    # There are no loops, and spanning tree would block a newly connected cable for seconds.
-    libvirt__bridge_stp: false
-  }
-
+  # Without the host in them, labs can use the same addresses. Spanning tree would block a new cable for seconds.
+  isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }
   # QEMU 9.2 renamed the option that connects a serial cable again.
   qemu = IO.popen("qemu-system-x86_64 --version 2>&1", &:read)[/version ([0-9.]+)/, 1]
   renamed = qemu.nil? || Gem::Version.new(qemu) >= Gem::Version.new("9.2")
   reconnect = renamed ? "reconnect-ms=1000" : "reconnect=1"
 
   config.vm.provider "libvirt" do |libvirt|
-    # Domains are called everything-sv01 and so on.
     libvirt.default_prefix = "everything-"
-    # Without KVM, CPU-bound work takes several times as long.
-    libvirt.driver = "qemu"
-    libvirt.cpu_mode = "custom"
-    libvirt.cpu_model = "qemu64"
+    libvirt.driver, libvirt.cpu_mode, libvirt.cpu_model = "qemu", "custom", "qemu64"
     libvirt.nic_model_type = "virtio"
     libvirt.disk_bus = "virtio"
     # Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.
     libvirt.disk_driver cache: "unsafe"
-    # The machines need no screen.
     libvirt.graphics_type = "none"
     libvirt.video_type = "none"
     libvirt.usb_controller model: "none"
@@ -79,11 +63,6 @@ Vagrant.configure("2") do |config|
       console = "/var/tmp/lab/everything/nodes/sv01/console.log"
       libvirt.serial type: "file", source: { path: CGI.escapeHTML(console) }
     end
-
-    node.vm.provision "01-greet", type: "shell", run: "never", inline: <<~'SCRIPT'
-      #!/bin/sh
-      echo 'hello from #{here}' > /etc/motd
-    SCRIPT
   end
 
   config.vm.define "nfs01" do |node|
@@ -114,18 +93,6 @@ Vagrant.configure("2") do |config|
       libvirt.qemuargs value: "-device"
       libvirt.qemuargs value: "isa-serial,chardev=cable,index=1"
     end
-
-    node.vm.provision "01-greet", type: "shell", run: "never", inline: <<~'SCRIPT_'
-      #!/bin/sh
-      	if true; then
-      		echo "$HOSTNAME"
-      	fi
-
-      cat <<SCRIPT
-        text
-      SCRIPT
-    SCRIPT_
-    node.vm.provision "02-serve", type: "shell", run: "never", path: "scripts/02-serve-nfs01.sh"
   end
 
   config.vm.define "nfs02" do |node|
@@ -154,41 +121,6 @@ Vagrant.configure("2") do |config|
       libvirt.qemuargs value: "socket,id=cable,host=127.0.0.1,port=20034," + reconnect
       libvirt.qemuargs value: "-device"
       libvirt.qemuargs value: "isa-serial,chardev=cable,index=1"
-    end
-
-    node.vm.provision "01-greet", type: "shell", run: "never", inline: "  echo all indented\n"
-
-    node.trigger.after :up do |trigger|
-      trigger.name = "Build the cluster"
-      trigger.ruby do |env, machine|
-        machines = ["sv01", "nfs01", "nfs02"].to_h do |name|
-          [name, env.machine(name.to_sym, machine.provider_name)]
-        end
-        missing = machines.reject { |_, each| each.state.id == :running }.keys
-        unless missing.empty?
-          machine.ui.warn("the cluster is built when these machines are up too: " + missing.join(", "))
-          next
-        end
-
-        # Finished steps are stored with the ids of the machines, and run again on new machines.
-        journal = machine.data_dir.join("provisioned")
-        done = journal.file? ? journal.readlines(chomp: true) : []
-        identity = machines.values.map(&:id).join(" ")
-        done = [identity] unless done.first == identity
-        [
-          ["01-greet", ["sv01", "nfs01", "nfs02"]],
-          ["02-serve", ["nfs01"]],
-        ].each do |phase, names|
-          names.each do |name|
-            step = [phase, name].join(" ")
-            next if done.include?(step)
-
-            machines[name].action(:provision, provision_types: [phase.to_sym])
-            done << step
-            journal.write(done.join("\n"))
-          end
-        end
-      end
     end
   end
 end

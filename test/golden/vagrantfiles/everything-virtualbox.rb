@@ -8,11 +8,6 @@
 # Network bonded, 192.168.77.0/24: two links that the servers bond.
 # Address 10.20.0.20 on lan is the service address. The cluster sets it on the active server.
 
-# Machines start one after another, in the order below. Steps on one machine need earlier steps on
-# others, so the cluster is built when all machines are up: the trigger of the last one runs the
-# provisioners, phase by phase.
-ENV["VAGRANT_NO_PARALLEL"] = "yes"
-
 Vagrant.configure("2") do |config|
   config.vm.box = "example.org/odd_box-1.0"
   config.vm.box_version = "~> 1.2, != 1.2.3"
@@ -32,6 +27,8 @@ Vagrant.configure("2") do |config|
     # The machines share the disk of the box; each stores only its changes.
     vb.linked_clone = true
     vb.default_nic_type = "virtio"
+    # That does not reach the first adapter. With two drivers, eth0 would be whichever loads first.
+    vb.customize ["modifyvm", :id, "--nictype1", "virtio"]
     # Guest additions are only needed for shared folders.
     vb.check_guest_additions = false
   end
@@ -49,11 +46,6 @@ Vagrant.configure("2") do |config|
       console = "/var/tmp/lab/everything/nodes/sv01/console.log"
       vb.customize ["modifyvm", :id, "--uart1", "0x3F8", "4", "--uartmode1", "file", console]
     end
-
-    node.vm.provision "01-greet", type: "shell", run: "never", inline: <<~'SCRIPT'
-      #!/bin/sh
-      echo 'hello from #{here}' > /etc/motd
-    SCRIPT
   end
 
   config.vm.define "nfs01" do |node|
@@ -74,15 +66,16 @@ Vagrant.configure("2") do |config|
       vb.name = "everything-nfs01"
       vb.memory = 1024
       vb.cpus = 2
+      created = File.exist?(File.join(__dir__, ".vagrant", "machines", "nfs01", "virtualbox", "id"))
       disk = File.join(__dir__, "nfs01-data.vdi")
-      unless File.exist?(disk)
+      vb.customize ["createmedium", "disk", "--filename", disk, "--size", "2048"] unless File.exist?(disk)
+      unless created && File.exist?(disk)
         vb.customize ["storagectl", :id, "--name", "Disks", "--add", "scsi", "--controller", "LSILogic"]
-        vb.customize ["createmedium", "disk", "--filename", disk, "--size", "2048"]
         vb.customize ["storageattach", :id, "--storagectl", "Disks", "--port", "0", "--type", "hdd", "--medium", disk]
       end
       disk = File.join(__dir__, "nfs01-meta.vdi")
-      unless File.exist?(disk)
-        vb.customize ["createmedium", "disk", "--filename", disk, "--size", "150"]
+      vb.customize ["createmedium", "disk", "--filename", disk, "--size", "150"] unless File.exist?(disk)
+      unless created && File.exist?(disk)
         vb.customize ["storageattach", :id, "--storagectl", "Disks", "--port", "1", "--type", "hdd", "--medium", disk]
       end
       # eth1 also receives frames for other machines.
@@ -97,18 +90,6 @@ Vagrant.configure("2") do |config|
       cable = "\\\\.\\pipe\\everything-nfs01-nfs02" if Vagrant::Util::Platform.windows?
       vb.customize ["modifyvm", :id, "--uart2", "0x2F8", "3", "--uartmode2", "server", cable]
     end
-
-    node.vm.provision "01-greet", type: "shell", run: "never", inline: <<~'SCRIPT_'
-      #!/bin/sh
-      	if true; then
-      		echo "$HOSTNAME"
-      	fi
-
-      cat <<SCRIPT
-        text
-      SCRIPT
-    SCRIPT_
-    node.vm.provision "02-serve", type: "shell", run: "never", path: "scripts/02-serve-nfs01.sh"
   end
 
   config.vm.define "nfs02" do |node|
@@ -129,10 +110,11 @@ Vagrant.configure("2") do |config|
       vb.name = "everything-nfs02"
       vb.memory = 1024
       vb.cpus = 2
+      created = File.exist?(File.join(__dir__, ".vagrant", "machines", "nfs02", "virtualbox", "id"))
       disk = File.join(__dir__, "nfs02-data.vdi")
-      unless File.exist?(disk)
+      vb.customize ["createmedium", "disk", "--filename", disk, "--size", "2048"] unless File.exist?(disk)
+      unless created && File.exist?(disk)
         vb.customize ["storagectl", :id, "--name", "Disks", "--add", "scsi", "--controller", "LSILogic"]
-        vb.customize ["createmedium", "disk", "--filename", disk, "--size", "2048"]
         vb.customize ["storageattach", :id, "--storagectl", "Disks", "--port", "0", "--type", "hdd", "--medium", disk]
       end
       # eth1 also receives frames for other machines.
@@ -144,41 +126,6 @@ Vagrant.configure("2") do |config|
       cable = File.join(__dir__, "nfs01-nfs02.serial")
       cable = "\\\\.\\pipe\\everything-nfs01-nfs02" if Vagrant::Util::Platform.windows?
       vb.customize ["modifyvm", :id, "--uart2", "0x2F8", "3", "--uartmode2", "client", cable]
-    end
-
-    node.vm.provision "01-greet", type: "shell", run: "never", inline: "  echo all indented\n"
-
-    node.trigger.after :up do |trigger|
-      trigger.name = "Build the cluster"
-      trigger.ruby do |env, machine|
-        machines = ["sv01", "nfs01", "nfs02"].to_h do |name|
-          [name, env.machine(name.to_sym, machine.provider_name)]
-        end
-        missing = machines.reject { |_, each| each.state.id == :running }.keys
-        unless missing.empty?
-          machine.ui.warn("the cluster is built when these machines are up too: " + missing.join(", "))
-          next
-        end
-
-        # Finished steps are stored with the ids of the machines, and run again on new machines.
-        journal = machine.data_dir.join("provisioned")
-        done = journal.file? ? journal.readlines(chomp: true) : []
-        identity = machines.values.map(&:id).join(" ")
-        done = [identity] unless done.first == identity
-        [
-          ["01-greet", ["sv01", "nfs01", "nfs02"]],
-          ["02-serve", ["nfs01"]],
-        ].each do |phase, names|
-          names.each do |name|
-            step = [phase, name].join(" ")
-            next if done.include?(step)
-
-            machines[name].action(:provision, provision_types: [phase.to_sym])
-            done << step
-            journal.write(done.join("\n"))
-          end
-        end
-      end
     end
   end
 end

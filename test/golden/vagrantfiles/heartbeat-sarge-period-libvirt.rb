@@ -36,25 +36,14 @@ Vagrant.configure("2") do |config|
     "-o", "Ciphers=+aes128-ctr,aes128-cbc,3des-cbc",
   ]
 
-  # The host has no address in these networks, so that several labs can use the same addresses.
-  isolated = {
-    libvirt__forward_mode: "veryisolated",
-    libvirt__dhcp_enabled: false,
-    # There are no loops, and spanning tree would block a newly connected cable for seconds.
-    libvirt__bridge_stp: false
-  }
-
+  # Without the host in them, labs can use the same addresses. Spanning tree would block a new cable for seconds.
+  isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }
   config.vm.provider "libvirt" do |libvirt|
-    # Domains are called heartbeat-sarge-client and so on.
     libvirt.default_prefix = "heartbeat-sarge-"
-    if File.exist?("/dev/kvm")
-      libvirt.driver = "kvm"
-      libvirt.cpu_mode = "host-passthrough"
+    if File.exist?("/dev/kvm") && ENV["LAB_KVM"] != "off"
+      libvirt.driver, libvirt.cpu_mode = "kvm", "host-passthrough"
     else
-      # Without KVM, CPU-bound work takes several times as long.
-      libvirt.driver = "qemu"
-      libvirt.cpu_mode = "custom"
-      libvirt.cpu_model = "qemu64"
+      libvirt.driver, libvirt.cpu_mode, libvirt.cpu_model = "qemu", "custom", "qemu64"
     end
     libvirt.memory = 512
     libvirt.cpus = 1
@@ -62,7 +51,6 @@ Vagrant.configure("2") do |config|
     libvirt.disk_bus = "ide"
     # Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.
     libvirt.disk_driver cache: "unsafe"
-    # The machines need no screen.
     libvirt.graphics_type = "none"
     libvirt.video_type = "none"
     libvirt.usb_controller model: "none"

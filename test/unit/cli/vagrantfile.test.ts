@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { readFile, readdir, stat, writeFile } from 'node:fs/promises';
+import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inFolder, runLab } from './run-lab.ts';
 
@@ -14,7 +14,7 @@ describe('lab vagrantfile', () => {
   it('prints a Vagrantfile for VirtualBox, with the public box', () =>
     inFolder(async (folder) => {
       const text = await printed(folder, []);
-      expect(text).to.contain('config.vm.box = "debian/bookworm64"');
+      expect(text).to.contain('config.vm.box = "bento/debian-12"');
       expect(text).to.contain('vb.name = "heartbeat-sarge-nfs02"');
       expect(text).to.not.contain('provision');
     }));
@@ -66,30 +66,43 @@ describe('lab vagrantfile', () => {
       expect(result.files).to.have.length(1);
     }));
 
-  it('writes scripts beside a Vagrantfile that stands alone, with secrets that only their owner can read', () =>
+  it('writes one script for each role beside a standalone Vagrantfile', () =>
     inFolder(async (folder) => {
       const out = join(folder, 'with space');
       const stdout = await printed(folder, ['--standalone', '--out', out]);
       const scripts = await readdir(join(out, 'scripts'));
-      expect(stdout.trim().split('\n').sort()).to.deep.equal(
-        [join(out, 'Vagrantfile'), ...scripts.map((name) => join(out, 'scripts', name))].sort(),
-      );
-      const vagrantfile = await readFile(join(out, 'Vagrantfile'), 'utf8');
-      for (const name of scripts) {
-        expect(vagrantfile).to.contain(`path: "scripts/${name}"`);
-        expect((await stat(join(out, 'scripts', name))).mode & 0o777).to.equal(0o600);
-      }
-      const texts = await Promise.all(scripts.map((name) => readFile(join(out, 'scripts', name), 'utf8')));
-      expect(texts.filter((text) => /^1 sha1 [0-9a-f]{32}$/m.test(text))).to.have.length(2);
+      expect(scripts).to.have.members(['common.sh', 'server.sh', 'client.sh']);
+      expect(stdout.trim().split('\n')).to.have.members([
+        join(out, 'Vagrantfile'),
+        ...scripts.map((name) => join(out, 'scripts', name)),
+      ]);
     }));
 
-  it('puts the scripts into the Vagrantfile when it is printed, with fresh secrets each time', () =>
+  it('puts the scripts into the Vagrantfile when it is printed, and flags into its defaults', () =>
     inFolder(async (folder) => {
-      const one = await printed(folder, ['--standalone']);
-      expect(one).to.contain("inline: <<~'SCRIPT'");
-      expect(one).to.not.contain('path:');
-      expect(await printed(folder, ['--standalone'])).to.not.equal(one);
+      const text = await printed(folder, ['--standalone', '--memory', '1024', '--host-access']);
+      expect(text).to.contain(`SCRIPTS["server.sh"] = <<~'SCRIPT'`);
+      expect(text)
+        .to.match(/"memory" +=> \["1024"/)
+        .and.match(/"network" +=> \["192.168.56"/);
     }));
+
+  for (const [words, message] of [
+    ['heartbeat-sarge --cpus 2', '--cpus only applies to a standalone cluster'],
+    ['heartbeat-sarge --standalone --memory 1G', '--memory cannot be'],
+    ['heartbeat-sarge --standalone --network 192.168.256', '--network cannot be'],
+    ['heartbeat-sarge --standalone --servers a,sv03', 'two machines would be called sv03'],
+    ['heartbeat-sarge --standalone --edition period --box a/b --clients 3', 'has fixed machines'],
+    ['heartbeat-sarge --standalone --edition period --box a/b --disk', 'no loop devices'],
+    ['heartbeat-etch-iscsi --standalone --clients 3', '1 to 2'],
+    ['pacemaker-nfs --standalone --network 192.168.34.0/24', 'but not 192.168.34'],
+  ] as const)
+    it(`refuses ${words}`, () =>
+      inFolder(async (folder) => {
+        const { code, stderr } = await runLab(folder, ['vagrantfile', ...words.split(' ')]);
+        expect(stderr).to.contain(message);
+        expect(code).to.equal(64);
+      }));
 
   it('leaves a different file alone, unless it is forced', () =>
     inFolder(async (folder) => {

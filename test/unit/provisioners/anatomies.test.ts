@@ -67,7 +67,8 @@ for (const stack of stacks)
     it('brings the clients back as the plan did, where a boot takes the service from them', () => {
       for (const client of ['sv01', 'sv02'])
         for (const command of (anatomy.clientReturns?.(client).command ?? '').split(' && '))
-          expect(text).to.include(command);
+          // In `{ test || command; }`, the test only lets the command be repeated.
+          expect(text).to.include(command.replace(/^\{ .* \|\| (.*); \}$/, '$1'));
     });
   });
 

@@ -6,9 +6,15 @@ import type { Topology } from '../../../lab/machines/topology.ts';
 import { machineName } from '../../../lab/vagrantfile/names.ts';
 import type { VagrantfileRequest } from '../../../lab/vagrantfile/request.ts';
 import { vagrantfile } from '../../../Vagrantfile.ts';
-import { everythingRequest, goldenRequests, vagrantProviders } from '../../fixtures/vagrant-labs.ts';
+import {
+  everythingRequest,
+  goldenRequests,
+  standaloneFiles,
+  vagrantProviders,
+} from '../../fixtures/vagrant-labs.ts';
 import { hostile } from './hostile.ts';
 import { readRuby } from './read-ruby.ts';
+import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 
 const golden = fileURLToPath(new URL('../../golden/vagrantfiles/', import.meta.url));
 
@@ -65,14 +71,6 @@ const literal: readonly Change[] = [
     ...request,
     box: { ...request.box, checksum: { type: 'md5', value: text } },
   }),
-  // the name of a phase, and the file of a script
-  (request, text) => ({
-    ...request,
-    options: {
-      ...request.options,
-      provision: [{ name: text, scripts: new Map([['sv01', { path: text }]]) }],
-    },
-  }),
 ];
 
 /** Each puts a text into a request of which the file may hold less, such as a name or a comment. */
@@ -121,14 +119,6 @@ const reduced: readonly Change[] = [
   (request, text) => ({ ...request, options: { ...request.options, managementCidr: text } }),
 ];
 
-/** A script may be written as a literal or as a here-document: its length in lines is its own affair. */
-function withScript(request: VagrantfileRequest, text: string): VagrantfileRequest {
-  return {
-    ...request,
-    options: { ...request.options, provision: [{ name: '01', scripts: new Map([['sv01', { text }]]) }] },
-  };
-}
-
 for (const provider of vagrantProviders)
   describe(`a Vagrantfile for ${provider}`, () => {
     const request = everythingRequest(provider);
@@ -143,15 +133,6 @@ for (const provider of vagrantProviders)
         const { texts } = read(literal, text);
         expect(texts.filter((each) => each.includes(text))).to.have.length.of.at.least(literal.length);
       });
-
-    it('hands every script to its node byte for byte', () => {
-      for (const text of [...hostile, ...hostile.map((each) => `#!/bin/sh\n${each}\n`)]) {
-        const harmless = readRuby(vagrantfile(withScript(request, text.includes('\r') ? 'a\r' : 'a')));
-        const reading = readRuby(vagrantfile(withScript(request, text)));
-        expect(reading.code).to.equal(harmless.code, JSON.stringify(text));
-        expect(reading.texts).to.include(text);
-      }
-    });
 
     it('takes NICs in the order of their names', () => {
       const { texts } = readRuby(vagrantfile(request));
@@ -173,7 +154,7 @@ for (const provider of vagrantProviders)
       expect(ofLab(one).filter((text) => ofLab(other).includes(text))).to.deep.equal([]);
     });
 
-    it('says nothing of consoles, phases and a way out where nobody asked', () => {
+    it('says nothing of consoles and a way out where nobody asked', () => {
       const { options: _options, ...plain } = request;
       const text = vagrantfile(plain);
       for (const word of ['console.log', 'provision', 'trigger', 'management', 'NO_PARALLEL'])
@@ -181,6 +162,16 @@ for (const provider of vagrantProviders)
       expect(text).to.contain('config.vm.boot_timeout = 600');
     });
   });
+
+describe('a standalone Vagrantfile', () => {
+  for (const provider of vagrantProviders)
+    it(`for ${provider} is the golden one`, () => {
+      const file = `${golden}heartbeat-sarge-current-${provider}-standalone.rb`;
+      const text = standaloneFiles(heartbeatSarge, 'current', provider)[0]?.text ?? '';
+      if (process.env['LAB_UPDATE_GOLDEN'] === '1') writeFileSync(file, text);
+      expect(text).to.equal(readFileSync(file, 'utf8'));
+    });
+});
 
 describe('the name of a machine', () => {
   it('begins with that of its lab', () => {

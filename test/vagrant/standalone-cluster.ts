@@ -1,0 +1,139 @@
+import { expect } from 'chai';
+import { execa } from 'execa';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { stackNamed } from '../../lab/cli/registry.ts';
+import { debian12 } from '../../lab/platforms/debian-12.ts';
+import { kernelArguments } from '../../lab/providers/qemu/arguments.ts';
+import { ensureImage } from '../../lab/providers/qemu/image.ts';
+import { rubyString } from '../../lab/vagrantfile/ruby.ts';
+import { ownBox } from '../../lab/providers/vagrant/own-box.ts';
+import { resolveSettings } from '../../lab/stack/settings.ts';
+import { guestProgram, perlCommand } from '../../lab/util/guest-program.ts';
+import { silent } from '../../lab/util/progress.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { waitFor } from '../../lab/util/wait.ts';
+import { lab, workFolder } from './lab.ts';
+
+export type Cluster = Awaited<ReturnType<typeof standaloneCluster>>;
+
+/** Writes faster.rb, which loads the Vagrantfile and boots the packed box as the provider qemu does. Emulated, GRUB's way takes minutes. */
+async function writeFasterBoot(cwd: string): Promise<void> {
+  const { kernel, initrd } = await ensureImage(debian12, silent, AbortSignal.timeout(60_000));
+  // The root of a box is a partition. The archive is not compressed, and keeps its length.
+  const changed = (await readFile(initrd, 'latin1')).replace('rw,noatime /dev/vda', 'noatime   /dev/vda1');
+  await writeFile(join(cwd, 'initrd'), changed, 'latin1');
+  const text = `load File.join(__dir__, "Vagrantfile")
+Vagrant.configure("2") do |config|
+  config.vm.provider "libvirt" do |libvirt|
+    next unless VALUES["box"].start_with?("lab/")
+    libvirt.kernel = ${rubyString(kernel)}
+    libvirt.initrd = File.join(__dir__, "initrd")
+    libvirt.cmd_line = "${kernelArguments.join(' ')} norandmaps transparent_hugepage=never"
+  end
+end
+`;
+  await writeFile(join(cwd, 'faster.rb'), text);
+}
+
+/** Writes the folder of a standalone cluster for libvirt. Its box is the packed one, unless the flags name another. */
+export async function standaloneCluster(stack: string, flags: readonly string[] = []) {
+  const cwd = join(workFolder(), `standalone-${stack}`);
+  const box = await ownBox(debian12, 'libvirt', silent, AbortSignal.timeout(20 * 60_000));
+  const write = async (...more: string[]): Promise<void> => {
+    const { status, stderr } = await lab(
+      ...['vagrantfile', stack, '--standalone', '--provider', 'libvirt', '--out', cwd, '--force'],
+      ...['--box', box.name, ...flags, ...more],
+    );
+    expect(status, stderr).to.equal(0);
+  };
+  await mkdir(cwd, { recursive: true });
+  await writeFasterBoot(cwd);
+  await write();
+  const logins = new Map<string, string>();
+  const run = async (command: string, env: NodeJS.ProcessEnv = {}): Promise<string> => {
+    const { stdout } = await execa('vagrant', command.split(' '), {
+      cwd,
+      env: { LAB_KVM: 'off', VAGRANT_DEFAULT_PROVIDER: 'libvirt', VAGRANT_VAGRANTFILE: 'faster.rb', ...env },
+      stdin: 'ignore',
+      stdout: process.env['LAB_TEST_VERBOSE'] === undefined ? 'pipe' : ['pipe', 'inherit'],
+      timeout: 40 * 60_000,
+    });
+    return stdout;
+  };
+  const vagrant: typeof run = (command, env) => {
+    logins.clear();
+    return run(command, env);
+  };
+  /** Runs a script as root. `vagrant ssh` would take seconds each time. */
+  const on = async (node: string, script: string): Promise<string> => {
+    const login = logins.get(node) ?? (await run(`ssh-config ${node}`));
+    logins.set(node, login);
+    await writeFile(join(cwd, 'ssh-config'), login);
+    const { stdout } = await execa('ssh', ['-F', 'ssh-config', node, 'sudo sh -e'], {
+      cwd,
+      input: script,
+      timeout: 600_000,
+    });
+    return stdout.trim();
+  };
+  const until = async (node: string, condition: string): Promise<void> => {
+    await waitFor(
+      `${condition} on ${node}`,
+      () =>
+        on(node, condition).then(
+          () => ({ done: true, value: true }),
+          (error: unknown) => ({ done: false, state: String(error) }),
+        ),
+      { timeoutMs: 420_000, everyMs: 5000 },
+    );
+  };
+  return { stack, write, vagrant, on, until };
+}
+
+/**
+ * Lets a client write numbered files during `event` and until it succeeds again, then reads back those that were acknowledged.
+ * @returns how many writes failed, and the longest time between two acknowledged ones
+ */
+export async function writingThrough(
+  { stack: name, on, until }: Cluster,
+  { client = 'sv01', address = '192.168.33.20' },
+  event: () => Promise<unknown>,
+): Promise<{ failures: number; stallSeconds: number }> {
+  const stack = stackNamed(name);
+  const { kind, directory } = stack.workload(resolveSettings(stack, 'current', {}));
+  const file = `${directory}/test-${Date.now()}-$n`;
+  const http = perlCommand(
+    guestProgram(new URL('../../provisioners/parts/web/http-request.pl', import.meta.url)),
+  );
+  const [put, get] =
+    kind === 'http-put'
+      ? [`${http} PUT ${address} 80 ${file} $n`, `${http} GET ${address} 80 ${file} | base64 -d`]
+      : [`echo $n | dd of=${file} conv=fsync`, `cat ${file}`];
+  const loop = `n=0; while sleep 2; do n=$((n + 1)); if ${put}; then echo $n $(date +%s) >>/run/acked; else echo $n >>/run/failed; fi; done`;
+  await on(
+    client,
+    `: >/run/acked; : >/run/failed; printf %s ${shellQuote(loop)} >/run/writer; systemd-run -u writer sh /run/writer`,
+  );
+  await until(client, 'test -s /run/acked');
+  await event();
+  const count = Number(await on(client, 'wc -l </run/acked'));
+  await until(client, `[ $(wc -l </run/acked) -gt ${count + 1} ]`);
+  await on(client, 'systemctl stop writer; echo 3 >/proc/sys/vm/drop_caches');
+  const lost = await on(client, `while read n _; do [ "$(${get})" = $n ] || echo $n; done </run/acked`);
+  // Apache acknowledges a file before it is on the disk, so a power cut may lose it.
+  if (name !== 'heartbeat-etch-apache') expect(lost, 'lost writes').to.equal('');
+  const times = (await on(client, 'cut -d " " -f 2 /run/acked')).split('\n').map(Number);
+  const outcome = {
+    failures: Number(await on(client, 'wc -l </run/failed')),
+    stallSeconds: Math.max(...times.map((time, i) => time - (times[i - 1] ?? time))),
+  };
+  process.stdout.write(
+    `      ${times.length} writes, ${outcome.failures} failed; longest gap ${outcome.stallSeconds} s\n`,
+  );
+  return outcome;
+}
+
+/** Conditions for `until`. */
+export const isActive = 'grep ro:Primary/ /proc/drbd && grep ^/dev/drbd0 /proc/mounts';
+export const isInSync = 'grep ds:UpToDate/UpToDate /proc/drbd';
