@@ -7,7 +7,9 @@ import { libvirtHypervisor } from './libvirt/hypervisor.ts';
 import { proveAccelerator } from './qemu/accelerator.ts';
 import { ensureImage } from './qemu/image.ts';
 import { vagrantProvider } from './vagrant.ts';
-import { ownBox } from './vagrant/own-box.ts';
+import { boxOfNodes, sourceBox, thisBoxHost } from './vagrant/source-box.ts';
+import { finishedKernel } from '../host/findings.ts';
+import { cacheDirectory } from './qemu/paths.ts';
 
 /** libvirt through Vagrant and its plugin vagrant-libvirt. */
 export function libvirtProvider({
@@ -23,15 +25,21 @@ export function libvirtProvider({
     home,
     hypervisor: libvirtHypervisor(),
     emulated: async (platform, progress, signal) => {
-      // Only a kernel of ours can be booted for a proof; with a box alone the device must do.
-      if (platform.image === undefined || boxFor(platform) !== undefined)
-        return (await kvmDevice()) !== 'usable';
-      const { kernel } = await ensureImage(platform, progress, signal, packages);
+      // Only a kernel of ours can be booted for a proof; without one the device must do.
+      const isPacked = sourceBox(platform, 'libvirt', thisBoxHost(), boxFor(platform)).use === 'packed';
+      const kernel = isPacked
+        ? (await ensureImage(platform, progress, signal, packages)).kernel
+        : finishedKernel(cacheDirectory());
+      if (kernel === undefined) return (await kvmDevice()) !== 'usable';
       const proven = await progress.step('prove the accelerator', () => proveAccelerator(kernel));
       progress.note(proven.why);
       return proven.name === 'tcg';
     },
-    box: async (platform, progress, signal) =>
-      boxFor(platform) ?? (await ownBox(platform, 'libvirt', progress, signal, packages)),
+    box: (platform, progress, signal, emulated) =>
+      boxOfNodes(
+        { platform, provider: 'libvirt', emulated, configured: boxFor(platform), packages },
+        progress,
+        signal,
+      ),
   });
 }

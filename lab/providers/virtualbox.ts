@@ -3,7 +3,7 @@ import type { PackageSource } from '../platforms/package-source.ts';
 import type { Platform } from '../platforms/platform.ts';
 import type { Provider } from '../provider.ts';
 import { vagrantProvider } from './vagrant.ts';
-import { ownBox } from './vagrant/own-box.ts';
+import { boxOfNodes } from './vagrant/source-box.ts';
 import type { Hypervisor } from './vagrant/hypervisor.ts';
 import { virtualboxHypervisor } from './virtualbox/hypervisor.ts';
 import { installedTools } from './virtualbox/tools.ts';
@@ -22,8 +22,12 @@ export function virtualboxProvider({
     home,
     hypervisor: installedHypervisor(),
     emulated: () => Promise.resolve(false),
-    box: async (platform, progress, signal) =>
-      boxFor(platform) ?? (await ownBox(platform, 'virtualbox', progress, signal, packages)),
+    box: (platform, progress, signal, emulated) =>
+      boxOfNodes(
+        { platform, provider: 'virtualbox', emulated, configured: boxFor(platform), packages },
+        progress,
+        signal,
+      ),
   });
 }
 

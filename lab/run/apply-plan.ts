@@ -95,6 +95,6 @@ function installCommand(packages: readonly string[]): string {
     'set -e',
     'missing=',
     `for p in ${words}; do dpkg-query -W -f='\${db:Status-Abbrev}' "$p" 2>/dev/null | grep -q '^ii' || missing="$missing $p"; done`,
-    'if [ -n "$missing" ]; then export DEBIAN_FRONTEND=noninteractive; apt-get update -q && apt-get install -q -y --no-install-recommends $missing; fi',
+    'if [ -n "$missing" ]; then export DEBIAN_FRONTEND=noninteractive; apt-get update -q -o Acquire::Retries=5 && apt-get install -q -y -o Acquire::Retries=5 -o DPkg::Lock::Timeout=300 --no-install-recommends $missing; fi',
   ].join('\n');
 }

@@ -1,9 +1,10 @@
 import { expect } from 'chai';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RunRecord } from '../../lab/results/record.ts';
 import { hardHalt } from '../../scenarios/hard-halt.ts';
-import { lab, testFolder, tool, workFolder, type Outcome } from './lab.ts';
+import { lab, testFolder, tool, workFolder } from './lab.ts';
+import { expectPass, runScenario } from './scenario.ts';
 
 const directory = (): string => join(workFolder(), '.lab', 'heartbeat-sarge');
 
@@ -14,33 +15,6 @@ async function vagrantStates(): Promise<string[]> {
 }
 
 const all = (state: string): string[] => ['sv01', 'sv02', 'nfs01', 'nfs02'].map((node) => `${node} ${state}`);
-
-/** Runs a scenario; again when the host was too busy for figures, at most three times. */
-async function runScenario(name: string): Promise<{ record: RunRecord; outcome: Outcome; starved: boolean }> {
-  for (let attempt = 1; ; attempt++) {
-    const outcome = await lab('scenario', name, '--keep', '--json');
-    if (outcome.stdout === '')
-      throw new Error(`no record; status ${String(outcome.status)}: ${outcome.stderr}`);
-    const [record] = RunRecord.array().parse(JSON.parse(outcome.stdout));
-    if (record === undefined) throw new Error(`no record: ${outcome.stderr}`);
-    writeFileSync(join(testFolder(), `${name}.json`), outcome.stdout);
-    const sound = record.checks.find((check) => check.name === 'measurement-sound')?.verdict;
-    if (sound === 'pass' || attempt === 3) return { record, outcome, starved: sound !== 'pass' };
-  }
-}
-
-function expectPass({ record, outcome, starved }: Awaited<ReturnType<typeof runScenario>>): void {
-  const told = record.checks.map((check) => `${check.verdict} ${check.name}: ${check.message}`).join('\n');
-  expect(record.broken, told).to.equal(null);
-  const spoiled = starved ? ['measurement-sound', 'stall-within-budget'] : [];
-  const bad = record.checks.filter((check) => check.verdict !== 'pass' && !spoiled.includes(check.name));
-  expect(bad, told).to.deep.equal([]);
-  if (!starved) expect([record.verdict, outcome.status], told).to.deep.equal(['pass', 0]);
-  for (const window of record.windows) {
-    const total = window.phases.reduce((sum, phase) => sum + Math.round((phase.seconds ?? 0) * 1000), 0);
-    expect(total, window.name).to.equal(Math.round((window.stallSeconds ?? 0) * 1000));
-  }
-}
 
 describe('lab on libvirt, through a real Vagrant', () => {
   after(async () => {
@@ -69,7 +43,7 @@ describe('lab on libvirt, through a real Vagrant', () => {
   it('refuses a second lab of the same name on another provider', async () => {
     const outcome = await lab('up', 'heartbeat-sarge', '--provider', 'qemu');
     expect(outcome.status).to.equal(64);
-    expect(outcome.stderr).to.include('on libvirt already').and.include('hint:');
+    expect(outcome.stderr).to.include('already exists with provider libvirt').and.include('hint:');
   });
 
   it('runs hard-halt and measures it as on the embedded provider', async () => {

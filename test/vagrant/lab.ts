@@ -31,7 +31,7 @@ export async function lab(...args: string[]): Promise<Outcome> {
     env: { NO_COLOR: '1' },
     reject: false,
     stdin: 'ignore',
-    timeout: 40 * 60_000,
+    timeout: 80 * 60_000,
     maxBuffer: 100_000_000,
     stderr: process.env['LAB_TEST_VERBOSE'] === undefined ? 'pipe' : ['pipe', 'inherit'],
   });

@@ -5,12 +5,16 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
+import { debian12 } from '../../lab/platforms/debian-12.ts';
+import { ensureImage } from '../../lab/providers/qemu/image.ts';
+import { silent } from '../../lab/util/progress.ts';
 import { insideNamespaces } from '../namespaces.ts';
 import { usePrivateRuntime } from '../private-runtime.ts';
 import { furnishLibvirt } from './libvirt-room.ts';
+import { boxLikeThePublicOnes } from './public-box.ts';
 
 const project = join(import.meta.dirname, '..', '..');
-const runTimeoutMs = 90 * 60_000;
+const runTimeoutMs = 240 * 60_000;
 const unavailableStatus = 69;
 /** Where each program comes from on Debian 12. */
 const needed: readonly (readonly [program: string, packages: string])[] = [
@@ -34,6 +38,9 @@ async function outside(args: string[]): Promise<number> {
     return unavailable(
       `apt-get install -y --no-install-recommends ${missing.map(([, packages]) => packages).join(' ')}`,
     );
+  // There is no network inside.
+  await ensureImage(debian12, silent, AbortSignal.timeout(runTimeoutMs));
+  if (args[0] !== '--exec') await boxLikeThePublicOnes();
   return await insideNamespaces(fileURLToPath(import.meta.url), args, {
     folderPrefix: '/tmp/lab-vagrant-',
     timeoutMs: runTimeoutMs,

@@ -36,7 +36,8 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
   let lab: Lab;
   let machinesBefore: string[];
 
-  const open = (): Provider => virtualboxProvider({ home: room.home, boxFor: () => room.box });
+  const open = (): Provider =>
+    virtualboxProvider({ home: room.home, boxFor: () => ({ ...room.box, prepare: false }) });
   const idOf = async (node: string): Promise<string> =>
     (await machineId(room.directory, node, 'virtualbox')) ?? `no id of ${node}`;
   const node = (name: string): (typeof cluster.nodes)[number] => {
@@ -304,11 +305,14 @@ describe('what a real vagrant up refuses on VirtualBox becomes an error of the h
   });
   afterEach(async () => {
     process.env = environment;
-    await virtualboxProvider({ home: room.home, boxFor: () => room.box }).destroy('refused', { purge: true });
+    await virtualboxProvider({ home: room.home, boxFor: () => ({ ...room.box, prepare: false }) }).destroy(
+      'refused',
+      { purge: true },
+    );
   });
 
   const refusal = async (box: VagrantRoom['box']): Promise<HostError> => {
-    const provider = virtualboxProvider({ home: room.home, boxFor: () => box });
+    const provider = virtualboxProvider({ home: room.home, boxFor: () => ({ ...box, prepare: false }) });
     const failure = await failureOf(provider.up({ ...room.request, name: 'refused' }, silent, signal));
     if (!(failure instanceof HostError)) throw failure;
     return failure;

@@ -12,6 +12,7 @@ import { labsHome } from '../../run/lab-folder.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { CliContext } from '../context.ts';
+import { ensureRunsOn } from '../../stack/arm-support.ts';
 
 /**
  * Checks that this host has the programs, memory and disk space for the lab, and installs missing programs if possible.
@@ -47,6 +48,7 @@ async function readyForVagrant(context: CliContext, spec: LabSpec): Promise<void
   const { name: provider } = spec.provider;
   const known = (await listLabs(spec.home)).find((lab) => lab.description.name === spec.name);
   if (known?.state === 'running') return;
+  ensureRunsOn(process.arch, spec);
   const candidate = (await vagrantCandidates(context.env)).find(({ name }) => name === provider);
   if (candidate?.usable === true) return;
   throw new HostError(

@@ -1,0 +1,140 @@
+import { createHash } from 'node:crypto';
+import { rm, writeFile } from 'node:fs/promises';
+import { delimiter, join } from 'node:path';
+import { vagrantfile } from '../../../Vagrantfile.ts';
+import type { Topology } from '../../machines/topology.ts';
+import type { Box } from '../../platforms/box.ts';
+import type { Platform } from '../../platforms/platform.ts';
+import { HostError } from '../../util/errors.ts';
+import { holdLock } from '../../util/file-lock.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+import type { Progress } from '../../util/progress.ts';
+import { cacheDirectory } from '../qemu/paths.ts';
+import type { BoxProvider } from './box/formats.ts';
+import { vagrant } from './command.ts';
+import { hasBox } from './own-box.ts';
+import { preparationScripts } from './preparation.ts';
+import { destroyMachines } from './unmake.ts';
+
+export interface Preparation {
+  platform: Platform;
+  provider: BoxProvider;
+  source: Box;
+  emulated: boolean;
+}
+
+const timeoutMs = 90 * 60_000;
+
+/** eth1 has no address, so that nothing of it stays in the box. */
+const oneMachine: Topology = {
+  domain: 'lab.example',
+  networks: [{ name: 'proof', purpose: 'shows the name of the second NIC', cidr: '192.168.33.0/24' }],
+  nodes: [
+    { name: 'base', role: 'server', memoryMib: 1024, cpus: 1, nics: [{ name: 'eth1', network: 'proof' }] },
+  ],
+  serviceAddresses: [],
+};
+
+const provisioners = `
+Vagrant.configure("2") do |config|
+  # The new box has to accept Vagrant's well-known key.
+  config.ssh.insert_key = false
+  config.vm.provision "prepare", type: "shell", path: "prepare.sh"
+  config.vm.provision "prove", type: "shell", path: "prove.sh", run: "never"
+end
+`;
+
+/** Returns a box of Vagrant that has the packages and settings of the system image, and makes it from another one the first time. */
+export async function preparedBox(
+  preparation: Preparation,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<Box> {
+  const { platform, provider, source } = preparation;
+  const definition = JSON.stringify([source, preparationScripts(platform, process.arch, false)]);
+  const id = `${platform.name}-${createHash('sha256').update(definition).digest('hex').slice(0, 8)}`;
+  const name = `lab/${id}`;
+  const folder = join(cacheDirectory(), 'preparing');
+  await makeFolder(folder);
+  const lock = await holdLock(join(folder, `${provider}.lock`), `preparing ${name}`, {
+    waitMs: timeoutMs,
+    signal,
+  });
+  const work = join(folder, provider);
+  const cleanUp = async (): Promise<void> => {
+    await destroyMachines(work);
+    await rm(work, { recursive: true, force: true });
+  };
+  try {
+    // A call that was killed has left its machine.
+    await cleanUp();
+    const boxes = await vagrant(['box', 'list'], { cwd: folder, progress, signal, timeoutMs: 60_000 });
+    if (!hasBox(boxes, name, provider))
+      await progress.step(`prepare ${source.name}, once for all clusters`, async (inner) => {
+        try {
+          await writeFolder(work, id, preparation);
+          await prepare(work, name, provider, inner, signal);
+        } finally {
+          await cleanUp();
+        }
+      });
+  } finally {
+    await lock.release();
+  }
+  return { name };
+}
+
+async function writeFolder(
+  work: string,
+  id: string,
+  { platform, provider, source, emulated }: Preparation,
+): Promise<void> {
+  await makeFolder(join(work, 'nodes', 'base'));
+  const machine = vagrantfile({
+    ...{ lab: `lab-${id}`, topology: oneMachine, platform, provider, box: source },
+    options: { accelerator: emulated ? 'tcg' : 'kvm', consoleDirectory: join(work, 'nodes') },
+  });
+  await writeFile(join(work, 'Vagrantfile'), machine + provisioners);
+  for (const [name, text] of Object.entries(preparationScripts(platform, process.arch, emulated)))
+    await writeFile(join(work, `${name}.sh`), text);
+  // vagrant-libvirt calls these to clean a disk. prove.sh has done that, so nobody has to install libguestfs.
+  for (const name of ['virt-sysprep', 'virt-sparsify'])
+    await writeFile(join(work, name), '#!/bin/sh\n', { mode: 0o755 });
+}
+
+async function prepare(
+  cwd: string,
+  name: string,
+  provider: BoxProvider,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<void> {
+  const env = provider === 'libvirt' ? { PATH: `${cwd}${delimiter}${process.env['PATH'] ?? ''}` } : {};
+  const steps = {
+    'install the packages of all stacks': `up --provider=${provider}`,
+    'reboot, and check kernel modules, NICs and console': 'reload --provision-with prove',
+    'shut it down': 'halt',
+    'pack the box': 'package base --output prepared.box',
+    'hand it to Vagrant': `box add --name ${name} prepared.box`,
+  };
+  for (const [title, command] of Object.entries(steps))
+    await progress.step(title, async (inner) => {
+      const notes: string[] = [];
+      const note = (text: string): void => {
+        notes.push(text);
+        inner.note(text);
+      };
+      const listening: Progress = { step: (...given) => inner.step(...given), note };
+      await vagrant(command.split(' '), { cwd, progress: listening, signal, timeoutMs, env }).catch(
+        (error: unknown) => {
+          // Vagrant's error only refers to the output of the script.
+          if (!(error instanceof HostError) || !error.message.includes('non-zero exit status')) throw error;
+          throw new HostError(
+            `the box could not be prepared:\n${notes.slice(-8).join('\n')}`,
+            "check that machines can reach Debian's packages, or name another box under boxes: in lab.yaml",
+            error,
+          );
+        },
+      );
+    });
+}

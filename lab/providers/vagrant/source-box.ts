@@ -1,0 +1,90 @@
+import { missingRequirements, thisHost } from '../../host/programs.ts';
+import { boxRequirements } from '../../host/requirements.ts';
+import type { Box } from '../../platforms/box.ts';
+import type { PackageSource } from '../../platforms/package-source.ts';
+import { publicBox, type Platform } from '../../platforms/platform.ts';
+import { HostError } from '../../util/errors.ts';
+import type { Progress } from '../../util/progress.ts';
+import type { BoxProvider } from './box/formats.ts';
+import { ownBox } from './own-box.ts';
+import { preparedBox } from './prepared-box.ts';
+
+export interface BoxHost {
+  platform: NodeJS.Platform;
+  arch: string;
+  /** Programs that packing a box needs, and that are not installed. */
+  missing: readonly string[];
+}
+
+/** Where the machines of a lab come from. `why` is a line for the user. */
+export type SourceBox = { why: string } & ({ use: 'packed' } | { use: 'prepared' | 'as it is'; box: Box });
+
+export function thisBoxHost(): BoxHost {
+  const missing = missingRequirements(thisHost(process.env), boxRequirements).map(({ name }) => name);
+  return { platform: process.platform, arch: process.arch, missing };
+}
+
+/**
+ * Chooses the box of lab.yaml, else the system image where it can be built, else a public box.
+ * @throws HostError if there is none of them
+ */
+export function sourceBox(
+  platform: Platform,
+  provider: BoxProvider,
+  host: BoxHost,
+  configured?: Box,
+): SourceBox {
+  const title = ({ name, version = '' }: Box): string => `${name} ${version}`.trim();
+  if (configured !== undefined) {
+    const isComplete =
+      platform.image === undefined || configured.name.startsWith('lab/') || configured.prepare === false;
+    return {
+      use: isComplete ? 'as it is' : 'prepared',
+      box: configured,
+      why: `${title(configured)} (from lab.yaml)`,
+    };
+  }
+  const obstacle = platform.image === undefined ? `lab has none of ${platform.title}` : buildObstacle(host);
+  if (obstacle === undefined) return { use: 'packed', why: 'packed from the system image' };
+  const box = publicBox(platform, provider);
+  if (box === undefined)
+    throw new HostError(
+      `there is no public box of ${platform.title}, and no system image: ${obstacle}`,
+      `use --edition current, or name your own box under boxes.${platform.name} in lab.yaml`,
+    );
+  const use = platform.image === undefined ? 'as it is' : 'prepared';
+  return { use, box, why: `${title(box)} (public; no system image, because ${obstacle})` };
+}
+
+function buildObstacle({ platform, arch, missing }: BoxHost): string | undefined {
+  if (platform !== 'linux' || arch !== 'x64') return 'building it needs Linux on x86-64';
+  return missing.length === 0 ? undefined : `this host lacks ${missing.join(', ')}`;
+}
+
+export interface BoxRequest {
+  platform: Platform;
+  provider: BoxProvider;
+  emulated: boolean;
+  /** The box of lab.yaml. */
+  configured: Box | undefined;
+  packages: PackageSource | undefined;
+}
+
+/** Returns the box to clone the nodes from, after packing or preparing it if that has not been done yet. */
+export async function boxOfNodes(request: BoxRequest, progress: Progress, signal: AbortSignal): Promise<Box> {
+  const { platform, provider, configured, packages } = request;
+  const source = sourceBox(platform, provider, thisBoxHost(), configured);
+  progress.note(`box: ${source.why}`);
+  if (source.use === 'packed') return await ownBox(platform, provider, progress, signal, packages);
+  if (source.use === 'as it is') return source.box;
+  try {
+    return await preparedBox({ ...request, source: source.box }, progress, signal);
+  } catch (error) {
+    // Somebody's own box may have all that their stack needs, and no way to get the packages of the other stacks.
+    if (configured === undefined || !(error instanceof HostError)) throw error;
+    progress.note(
+      `using ${configured.name} as it is; "prepare: false" in lab.yaml skips this attempt: ${error.message}`,
+    );
+    return configured;
+  }
+}

@@ -1,0 +1,25 @@
+import { expect } from 'chai';
+import { stackNamed } from '../../../lab/cli/registry.ts';
+import { ensureRunsOn } from '../../../lab/stack/arm-support.ts';
+import { resolveSettings } from '../../../lab/stack/settings.ts';
+
+const on =
+  (arch: string, name: string, given = {}) =>
+  () => {
+    const stack = stackNamed(name);
+    ensureRunsOn(arch, { stack, edition: 'current', settings: resolveSettings(stack, 'current', given) });
+  };
+
+describe('ARM machines', () => {
+  it('run heartbeat-sarge, but without a serial line', () => {
+    expect(on('arm64', 'heartbeat-sarge')).to.not.throw();
+    expect(on('arm64', 'heartbeat-sarge', { 'heartbeat.media': 'eth+serial' })).to.throw(
+      'no second serial port',
+    );
+  });
+
+  it('do not run heartbeat-lenny-vm, unlike others', () => {
+    expect(on('arm64', 'heartbeat-lenny-vm')).to.throw('User Mode Linux');
+    expect(on('x64', 'heartbeat-lenny-vm')).to.not.throw();
+  });
+});
