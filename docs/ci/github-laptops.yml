@@ -1,0 +1,29 @@
+# .github/workflows/laptops.yml: checks that lab and your lab.yaml work on macOS and Windows.
+# Hosted runners have no VirtualBox, so this starts no machine.
+name: laptops
+on: [pull_request]
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 15
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: '22'
+      - run: npm ci
+      # 69: clusters cannot run here.
+      - run: ./node_modules/.bin/lab doctor || test $? = 69
+      - run: ./node_modules/.bin/lab plan heartbeat-sarge
+      - run: ./node_modules/.bin/lab vagrantfile heartbeat-sarge --standalone --out cluster
