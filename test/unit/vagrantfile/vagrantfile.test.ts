@@ -154,7 +154,7 @@ for (const provider of vagrantProviders)
       expect(ofLab(one).filter((text) => ofLab(other).includes(text))).to.deep.equal([]);
     });
 
-    it('says nothing of consoles and a way out where nobody asked', () => {
+    it('has no console log or management network by default', () => {
       const { options: _options, ...plain } = request;
       const text = vagrantfile(plain);
       for (const word of ['console.log', 'provision', 'trigger', 'management', 'NO_PARALLEL'])
