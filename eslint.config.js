@@ -29,6 +29,10 @@ export const mayImport = {
     'lab/fabric lab/machines lab/plans lab/platforms lab/providers/qemu/versions.ts lab/stack lab/stack.ts lab/util',
   'Vagrantfile.ts': 'lab/machines lab/vagrantfile',
 
+  // a user's own cluster: reading its files, and finding problems in them
+  'lab/own-cluster': 'lab/providers/qemu lab/util',
+  'lab/audit': 'lab/own-cluster lab/util',
+
   // what the package exports
   'index.ts':
     'lab/check.ts lab/checks lab/fault.ts lab/faults lab/plans lab/provider.ts lab/results lab/scenario.ts lab/stack ' +
@@ -36,6 +40,7 @@ export const mayImport = {
 
   // implementations of the contracts
   provisioners:
+    'lab/audit lab/own-cluster ' +
     'lab/fabric lab/machines lab/plans lab/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   scenarios: 'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/util',
   'lab/faults': 'lab/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
@@ -65,7 +70,7 @@ export const mayImport = {
   'lab/nightly':
     'lab/host lab/judgement lab/machines lab/plans lab/provider.ts lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts ' +
     'lab/store lab/util',
-  reports: 'lab/results lab/util',
+  reports: 'lab/audit lab/results lab/util',
 };
 const importers = ['lab/cli', 'test', 'bench'];
 const places = [...Object.keys(mayImport), ...importers].sort((a, b) => b.length - a.length);

@@ -1,5 +1,6 @@
 import { benchAdvice } from './advice.ts';
 import { benchFabric } from './fabric.ts';
+import { benchFailoverTimes } from './failover-times.ts';
 import { benchImage } from './image.ts';
 import { benchJudgement } from './judgement.ts';
 import { benchLabs, benchStallMeter } from './labs.ts';
@@ -17,6 +18,7 @@ const parts: Readonly<Record<string, () => Promise<BenchRow[]>>> = {
   'virtual-time': benchVirtualTime,
   'first-command': benchFirstCommand,
   advice: benchAdvice,
+  'failover-times': benchFailoverTimes,
   image: benchImage,
   night: benchNight,
   store: benchStore,

@@ -8,6 +8,7 @@ import type { Capability, Lab } from './provider.ts';
 import type { Advice, FinalState, Window } from './results/record.ts';
 import type { TimelineEvent } from './results/timeline.ts';
 import type { Topology } from './machines/topology.ts';
+import type { TwinFacts } from './results/twin-facts.ts';
 
 export type Settings = Readonly<Record<string, SettingValue>>;
 
@@ -50,7 +51,7 @@ export interface PhaseMarker {
   shorten?: Advice[];
 }
 
-export type Workload = NfsAppend | HttpPut | BlockAppend;
+export type Workload = NfsAppend | HttpPut | BlockAppend | SqlInsert | Connect;
 
 /** Appends one record per operation to a file of the client's own in `directory`, an existing folder as the clients see it. */
 export interface NfsAppend {
@@ -84,6 +85,28 @@ export interface BlockAppend {
   kind: 'block-append';
   directory: string;
   intervalMs: number;
+}
+
+interface Requests {
+  address: string;
+  port: number;
+  /** Start of the name under which a writer keeps its records. */
+  directory: string;
+  intervalMs: number;
+  /** An operation that is not answered by then has failed. */
+  timeoutMs: number;
+}
+
+/** Commits one row per operation. */
+export interface SqlInsert extends Requests {
+  kind: 'sql-insert';
+  engine: 'mariadb' | 'postgresql';
+}
+
+/** Opens one connection per operation, and writes nothing. With `http`, it waits for the answer to a request. */
+export interface Connect extends Requests {
+  kind: 'connect';
+  http: boolean;
 }
 
 /** Bounds of waiting, never a pass mark. */
@@ -124,6 +147,10 @@ export interface Stack {
   readonly title: string;
   /** The article that it follows; absent where it follows none. */
   readonly article?: { title: string; author: string; date: string; language: string };
+  /** Present if it is the twin of a user's cluster. */
+  twin?(settings: Settings): TwinFacts;
+  /** The pass mark, unless the user gives one for the run. */
+  readonly maxStallSeconds?: number;
   readonly editions: readonly Edition[];
   readonly settings: readonly Setting[];
   /** What experts advise instead of the defaults. People get it with the setting `recommended`. */

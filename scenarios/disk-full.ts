@@ -1,6 +1,6 @@
 import { diskFull } from '../lab/faults/disk-full.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { unsuitedWhere } from './parts/anatomy-needed.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 import { whileBroken } from './parts/while-broken.ts';
 
@@ -11,7 +11,11 @@ export const diskFullScenario: Scenario = {
   title: 'The replicated file system is full for 15 s',
   question: 'What do clients see when the disk is full, and do they continue once there is space again?',
   needs: [],
-  unsuited: withoutAnatomy,
+  unsuited: unsuitedWhere((_anatomy, { stack, settings }) =>
+    stack.twin === undefined || stack.workload(settings).kind === 'nfs-append'
+      ? undefined
+      : 'its clients do not write files to the replicated disk',
+  ),
 
   async run(stage) {
     const server = await stage.active();

@@ -1,7 +1,7 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
-import { writersRecover } from './parts/recovery.ts';
+import { loseClients } from './parts/lose-clients.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const serviceCableCut: Scenario = {
@@ -11,29 +11,6 @@ export const serviceCableCut: Scenario = {
   needs: ['link'],
   unsuited: withoutAnatomy,
 
-  async run(stage) {
-    const victim = await stage.active();
-    await stage.baseline(3000);
-    const cables = stage.nicsOf(victim, stage.anatomy().networks.service).map((nic) => linkCut(nic));
-
-    await stage.window(
-      { name: 'failover', title: `${victim} has no cable to its clients`, from: victim, cause: 'node-lost' },
-      async () => {
-        for (const cable of cables) await stage.inject(cable, victim);
-        await stage.clientsWrite();
-      },
-    );
-    await stage.window(
-      { name: 'return', title: `${victim} is back`, from: stage.peerOf(victim), cause: 'planned' },
-      async () => {
-        for (const cable of [...cables].reverse()) await stage.heal(cable, victim);
-        await stage.observe(stage.detectionMs);
-        await stage.settled();
-        await stage.redundant();
-        await writersRecover(stage);
-      },
-    );
-  },
-
+  run: (stage) => loseClients(stage, linkCut, 'has no cable to its clients'),
   checks: usualChecks,
 };

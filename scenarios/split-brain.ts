@@ -10,7 +10,7 @@ import { serviceOnExpectedNode } from '../lab/checks/service-on-expected-node.ts
 import { twoActiveSeen } from '../lab/checks/two-active-seen.ts';
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { unsuitedWhere, withoutWrites } from './parts/anatomy-needed.ts';
 import { writersRecover } from './parts/recovery.ts';
 
 /** How long both servers stay active: enough for clients to write on both. */
@@ -22,12 +22,12 @@ export const splitBrain: Scenario = {
     'The servers lose contact with each other, but not with the clients; then an operator discards one side’s data',
   question: 'What does a split brain look like, and how many acknowledged writes does its recovery cost?',
   needs: ['network-rules'],
-  unsuited: unsuitedWhere(({ fences, networks }) =>
+  unsuited: unsuitedWhere(({ fences, networks }, cluster) =>
     fences
       ? 'fencing prevents a split brain: the lost server is powered off before the other one takes over'
       : networks.serialLine === true
         ? 'the servers also hear each other over a serial line, which a network cut does not affect'
-        : undefined,
+        : withoutWrites(cluster),
   ),
 
   async run(stage) {

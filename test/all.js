@@ -1,4 +1,4 @@
-// `npm test`: installs what is missing, then runs the checks, the unit tests and one failover on real virtual machines.
+// `npm test`: installs what is missing, then runs the checks, the unit tests, one failover and two twins on real virtual machines.
 // `npm test -- --complete` adds the installed package and the other tests on machines, and `--minutes 60` leaves out the last suite if
 // this host is too slow to finish it in time. The last line is "N passed, N failed".
 import { spawn } from 'node:child_process';
@@ -63,6 +63,7 @@ passed += found.passed;
 failed += found.failed;
 await suite('unit tests');
 await suite('a failover on real machines', 'failover');
+await suite('own clusters: audit and two twins', 'own-clusters');
 if (complete) {
   await suite('the installed package', 'package');
   const beganMs = performance.now();

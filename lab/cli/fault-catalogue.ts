@@ -9,6 +9,7 @@ import { diskStall } from '../faults/disk-stall.ts';
 import { flap } from '../faults/flap.ts';
 import { freeze } from '../faults/freeze.ts';
 import { halt } from '../faults/halt.ts';
+import { interfaceDown } from '../faults/interface-down.ts';
 import { killDaemon } from '../faults/kill-daemon.ts';
 import { linkCut } from '../faults/link-cut.ts';
 import { memoryPressure } from '../faults/memory-pressure.ts';
@@ -153,6 +154,12 @@ export const namedFaults: readonly NamedFault[] = [
     ({ port }, { anatomy }, standing) => portCut(port ?? anatomy.replication.tcpPort, standing),
   ),
   faultOf(
+    'interface-down',
+    'take a network interface down inside the node, like ifdown',
+    nic,
+    (values, place, standing) => interfaceDown(nicOf(values, place), standing),
+  ),
+  faultOf(
     'stop-service',
     'stop a service cleanly',
     { service: unitName().optional().describe('systemd unit (default: the cluster manager)') },
@@ -214,7 +221,8 @@ function unitName() {
 
 function nicOf({ nic }: { nic?: string | undefined }, { node, topology, anatomy }: Place): string {
   const { nics } = nodeOf(topology, node);
-  if (nic !== undefined) return named(`NIC of ${node}`, nic, nics).name;
+  const cards = nics.map(({ name, guestName = name }) => ({ name: guestName, id: name }));
+  if (nic !== undefined) return named(`NIC of ${node}`, nic, cards).id;
   const found = nics.find(({ network }) => network === anatomy.networks.service);
   if (found === undefined)
     throw new UsageError(`${node} has no NIC on the clients' network`, 'choose one, e.g. nic=eth1');

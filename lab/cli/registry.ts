@@ -33,6 +33,10 @@ import { slowReplication } from '../../scenarios/slow-replication.ts';
 import { splitBrain } from '../../scenarios/split-brain.ts';
 import { staleStandby } from '../../scenarios/stale-standby.ts';
 import { standbyLoss } from '../../scenarios/standby-loss.ts';
+import { replacedMachine } from '../../scenarios/replaced-machine.ts';
+import { interfaceDownScenario } from '../../scenarios/interface-down.ts';
+import { cutWhileBooting } from '../../scenarios/cut-while-booting.ts';
+import { bothDisksFail } from '../../scenarios/both-disks-fail.ts';
 import { currentSystems } from '../platforms/current-systems.ts';
 import type { LabTime } from '../providers/qemu/virtual-time/choice.ts';
 import type { VirtualHardware } from '../providers/qemu/virtual-time/hardware.ts';
@@ -84,6 +88,10 @@ export const scenarios: readonly Scenario[] = [
   degradedBoot,
   staleStandby,
   clientReboot,
+  replacedMachine,
+  interfaceDownScenario,
+  cutWhileBooting,
+  bothDisksFail,
 ];
 
 export interface ProviderEntry {

@@ -16,6 +16,11 @@ export const verbGroups: readonly { title: string; verbs: readonly Verb[] }[] = 
     title: 'Clusters',
     verbs: [
       {
+        name: 'audit',
+        summary: 'find problems in the files of your own cluster',
+        load: async () => (await import('./commands/audit.ts')).defineAudit,
+      },
+      {
         name: 'up',
         summary: 'start a cluster',
         load: async () => (await import('./commands/up.ts')).defineUp,

@@ -3,6 +3,7 @@ import type { Fault, FaultContext } from '../fault.ts';
 import { messageOf, RigError } from '../util/errors.ts';
 import { pause, waitFor } from '../util/wait.ts';
 import { sysfs, untilCarrier } from './parts/node-polling.ts';
+import { guestNameOf } from '../machines/topology.ts';
 
 export interface FlapOptions {
   /** How long the link is down, and then up, each time. */
@@ -19,7 +20,7 @@ export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: Fla
   let changesBefore = 0;
   let running: { stop: AbortController; ended: Promise<void>; failure: () => unknown } | undefined;
   const countChanges = async ({ lab, node, signal }: FaultContext): Promise<number> => {
-    const command = `cat ${sysfs(nic, 'carrier_changes')}`;
+    const command = `cat ${sysfs(guestNameOf(lab.topology, node, nic), 'carrier_changes')}`;
     return Number((await lab.machine(node).exec(command, { timeoutMs: 10_000, signal })).stdout.trim());
   };
 

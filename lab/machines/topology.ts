@@ -20,6 +20,11 @@ export type Network = z.infer<typeof Network>;
 export const Nic = strictShape({
   /** Name inside the guest: eth1, eth2 ... (eth0 belongs to the provider). */
   name: z.string().regex(/^eth[1-9]$/, 'eth1 to eth9; eth0 belongs to the provider'),
+  /** The name that the plan gives it instead. */
+  guestName: z
+    .string()
+    .regex(/^\w[\w.-]{0,14}$/, 'a name of up to 15 characters')
+    .optional(),
   network: name,
   /** Absent for a NIC without an address of its own, such as a bond slave. */
   address: cidr.optional(),
@@ -195,6 +200,11 @@ export function addressOn(topology: Topology, nodeName: string, network: string)
   const found = node === undefined ? undefined : addressesOf(node).find((each) => each.network === network);
   if (found === undefined) throw new TypeError(`${nodeName} has no address on ${network}`);
   return addressOf(found.address);
+}
+
+/** The name of a NIC inside its node, once the plan is applied. */
+export function guestNameOf({ nodes }: Topology, node: string, nic: string): string {
+  return nodes.find(({ name }) => name === node)?.nics.find(({ name }) => name === nic)?.guestName ?? nic;
 }
 
 /** The NICs whose cables have to be out for a NIC's link to be lost: itself, or all of its bond. */

@@ -15,6 +15,9 @@ export interface Platform {
     packages: readonly string[];
     /** Modules the initial ram disk needs to find its root. */
     initrdModules: readonly string[];
+    /** Further units that must not start at boot. */
+    disabledUnits?: readonly string[];
+    own?: OwnPackages;
   };
   /** A public Vagrant box of it; absent where only a user's own box can serve. */
   box?: Box;
@@ -25,6 +28,13 @@ export interface Platform {
   diskBus?: 'virtio' | 'ide';
   /** Old servers speak old algorithms only; absent means the library's defaults. */
   ssh?: { kex?: readonly string[]; serverHostKey?: readonly string[]; cipher?: readonly string[] };
+}
+
+/** A user's packages. They are installed last, and replace those of Debian. */
+export interface OwnPackages {
+  debs: readonly { file: string; sha256: string }[];
+  /** `source` is a line of sources.list without `deb`; `key` signs it, in ASCII armour. */
+  apt?: { source: string; key: string; packages: readonly string[] };
 }
 
 export function publicBox(

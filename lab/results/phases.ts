@@ -139,6 +139,15 @@ const table = {
     colour: 8,
     ends: [['serving'], ['resource-started', 'exportfs']],
   },
+  lun: { label: 'add LUNs', endsWhen: 'the target has its LUNs', colour: 8, ends: served },
+  database: { label: 'recover database', endsWhen: 'the database has recovered', colour: 7, ends: served },
+  'other-resources': {
+    label: 'other resources',
+    endsWhen: 'the other resources run',
+    colour: 1,
+    ends: served,
+  },
+  unblock: { label: 'open port', endsWhen: 'portblock has opened the port', colour: 3, ends: served },
   'give-up': {
     label: 'failed takeover',
     endsWhen: 'the other server gives up its failed takeover',

@@ -8,6 +8,7 @@ const Version2 = z.looseObject({ schema: z.literal(2) });
 const Version3 = z.looseObject({ schema: z.literal(3), load: z.looseObject({}).nullable() });
 const Version4 = z.looseObject({ schema: z.literal(4) });
 const Version5 = z.looseObject({ schema: z.literal(5) });
+const Version6 = z.looseObject({ schema: z.literal(6) });
 
 /**
  * The JSON of a record of an older schema in the shape of this one. What the older one did not hold is null, which means
@@ -19,9 +20,10 @@ const Version5 = z.looseObject({ schema: z.literal(5) });
  * 3 to 4: `load.others` is new.
  * 4 to 5: `cutOff` of what was read back is optional.
  * 5 to 6: `lab` is new.
+ * 6 to 7: `twin` is optional.
  */
 export function withNewerFields(json: unknown): unknown {
-  return version6(version5(version4(version3(version2(json)))));
+  return version7(version6(version5(version4(version3(version2(json))))));
 }
 
 function version2(json: unknown): unknown {
@@ -51,4 +53,9 @@ function version5(json: unknown): unknown {
 function version6(json: unknown): unknown {
   const old = Version5.safeParse(json);
   return old.success ? { ...old.data, schema: 6, lab: null } : json;
+}
+
+function version7(json: unknown): unknown {
+  const old = Version6.safeParse(json);
+  return old.success ? { ...old.data, schema: 7 } : json;
 }

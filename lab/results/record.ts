@@ -3,9 +3,10 @@ import { reasonOf } from '../util/strict-schema.ts';
 import { RigError } from '../util/errors.ts';
 import { withNewerFields } from './record-migrations.ts';
 import { TimelineEvent } from './timeline.ts';
+import { TwinFacts } from './twin-facts.ts';
 
 /** Version of the record's schema. A reader refuses newer ones and reads older ones. */
-export const recordSchema = 6;
+export const recordSchema = 7;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
@@ -287,6 +288,8 @@ export const RunRecord = z.strictObject({
   accelerator: z.string(),
   /** The cluster: its name, and when it was provisioned (ISO 8601). null when it did not come up. */
   lab: z.strictObject({ name: z.string(), createdAt: z.string() }).nullable(),
+  /** Present if the stack is the twin of a user's cluster. */
+  twin: TwinFacts.optional(),
   scenario: z.string(),
   title: z.string(),
   verdict: Verdict,

@@ -73,7 +73,7 @@ export function shorterDetections(settings: Settings): Detection[] {
       setting: 'token',
       from: String(token),
       to: String(to),
-      set: [`token=${to}`],
+      set: [`token=${to}`, ...('consensus' in settings ? [`consensus=${Math.round(1.2 * to)}`] : [])],
       leastSeconds: ((detectionPerToken - retransmitShare) * to) / 1000,
       mostSeconds: (detectionPerToken * to) / 1000,
       risk: risk(to / 1000),

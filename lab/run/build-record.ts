@@ -106,6 +106,7 @@ export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | 
     provider: spec.provider.name,
     accelerator: 'none',
     lab: null,
+    ...(spec.stack.twin === undefined ? {} : { twin: spec.stack.twin(spec.settings) }),
     scenario: scenario.name,
     title: scenario.title,
     verdict: 'unknown',
@@ -177,7 +178,10 @@ function measureWindow(
   };
 }
 
-function budgetOf(window: OpenedWindow, { stack, settings, maxStallSeconds }: LabSpec): Window['budget'] {
+function budgetOf(
+  window: OpenedWindow,
+  { stack, settings, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
+): Window['budget'] {
   if (maxStallSeconds !== undefined)
     return {
       seconds: maxStallSeconds,

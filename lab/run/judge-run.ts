@@ -26,6 +26,8 @@ export function judgeRun(
     record,
     always.filter((each) => !isNamedIn(own, each)),
   );
-  const results = [...own, ...others, ...further];
+  const results = [...own, ...others, ...further].filter(
+    ({ name }) => record.twin?.writes !== false || name !== noAcknowledgedWriteLost.name,
+  );
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }

@@ -5,6 +5,8 @@ export const clientPrograms = {
   'nfs-writer': ['common.pl', 'nfs-writer.pl', 'one-after-another.pl'],
   'block-writer': ['common.pl', 'block-writer.pl', 'one-after-another.pl'],
   'http-writer': ['common.pl', 'http-writer.pl'],
+  'sql-writer': ['common.pl', 'sql-writer.pl', 'one-after-another.pl'],
+  'connection-probe': ['common.pl', 'connection-probe.pl', 'one-after-another.pl'],
   'lock-holder': ['common.pl', 'lock-common.pl', 'lock-holder.pl'],
   'lock-contender': ['common.pl', 'lock-common.pl', 'lock-contender.pl'],
 } as const;

@@ -23,6 +23,17 @@ function programFor(
       return { program: clientProgram('nfs-writer') };
     case 'block-append':
       return { program: clientProgram('block-writer') };
+    case 'sql-insert': {
+      const { engine, address, port, timeoutMs } = workload;
+      return { program: clientProgram('sql-writer'), further: [engine, address, port, timeoutMs] };
+    }
+    case 'connect': {
+      const { http, address, port, timeoutMs } = workload;
+      return {
+        program: clientProgram('connection-probe'),
+        further: [http ? 'http' : 'tcp', address, port, timeoutMs],
+      };
+    }
     case 'http-put': {
       const { port, timeoutMs, readEvery } = workload;
       return {

@@ -15,6 +15,7 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { savedByDetection } from './estimated-stall.ts';
 import { isUndivided } from './explain/parts.ts';
 import { stillOpen, sum } from './verdict.ts';
+import { changedLines } from '../../lab/results/twin-facts.ts';
 
 /** A change of a setting that would have shortened a wait. */
 export interface Change {
@@ -43,6 +44,8 @@ export interface Change {
   window: string | null;
   /** The runs that tested this advice; null if none did. */
   trial: Trial | null;
+  /** For a twin: the lines of the user's files after the change, each with its place. */
+  lines?: string[];
 }
 
 /** Phases that no setting shortens, by label. */
@@ -56,7 +59,7 @@ const failbacks = ['failback', 'return'];
 
 /** Returns what could be changed to shorten the waits of this run, most effective first. */
 export function changesOf(record: Changeable): Change[] {
-  const { windows } = record;
+  const { windows, twin } = record;
   const changes = new Map<string, Change>();
   const add = (change: Change): void => {
     const key = change.option ?? `${change.phase} ${change.change}`;
@@ -85,12 +88,12 @@ export function changesOf(record: Changeable): Change[] {
   const wait = longestLockWait(record);
   if (wait !== undefined) for (const change of lockChanges(wait, record)) add(change);
   for (const change of errorChanges(record)) add(change);
-  return [...changes.values()].sort(
-    (a, b) => (b.savesSeconds ?? 0) - (a.savesSeconds ?? 0) || b.savesLockSeconds - a.savesLockSeconds,
-  );
+  return [...changes.values()]
+    .map((each) => (twin === undefined ? each : { ...each, lines: changedLines(twin, each.change) }))
+    .sort((a, b) => (b.savesSeconds ?? 0) - (a.savesSeconds ?? 0) || b.savesLockSeconds - a.savesLockSeconds);
 }
 
-type Changeable = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events'> & {
+type Changeable = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 'twin'> & {
   clients?: readonly Pick<ClientResult, 'errors'>[];
 };
 

@@ -28,6 +28,8 @@ export interface Explanation {
   run: string;
   startedAt: string;
   stack: string;
+  /** For a twin: where the user's files are. */
+  path?: string;
   scenario: string;
   verdict: Verdict;
   /** What happened, in a few short sentences. */
@@ -73,6 +75,7 @@ export function explain(record: RunRecord): Explanation {
     run: record.id,
     startedAt: record.startedAt,
     stack: record.stack,
+    ...(record.twin === undefined ? {} : { path: record.twin.path }),
     scenario: record.scenario,
     verdict: shownVerdict(record),
     summary: verdictSentence(record),

@@ -11,6 +11,7 @@ import { script } from './html/script.ts';
 import { stallSections } from './html/stalls.ts';
 import { style } from '../shared/html-style.ts';
 import { shownVerdict } from './verdict.ts';
+import { standInSection } from './html/stand-ins.ts';
 
 const policy =
   "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";
@@ -33,7 +34,7 @@ ${header(record)}
 ${latencySection(record)}
 ${changeSection(record)}
 ${stallSections(record)}
-${clientSection(record)}
+${standInSection(record)}${clientSection(record)}
 ${holderSection(record)}
 ${eventSection(record)}
 ${checkSection(record)}

@@ -118,6 +118,7 @@ function adviceLines(record: RunRecord, width: number): string[] {
     ...(change === undefined
       ? []
       : hanging('To shorten it: ', `${change.option ?? ''} saves about ${saves}`, width)),
+    ...(change?.lines ?? []).flatMap((line) => hanging('  ', line, width)),
     ...wrap(lockWaitSentence(record), width),
   ].filter((line) => line !== '');
 }

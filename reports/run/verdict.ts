@@ -23,7 +23,9 @@ export function verdictSentence(record: RunRecord): string {
     silenceSentence(record.clients),
     failureSentence(record.clients),
     splitSentence(record),
-    lossSentence(record.clients),
+    record.twin?.writes === false
+      ? 'These clients only send requests; no data was checked.'
+      : lossSentence(record.clients),
     record.locks?.outcome === 'lost' ? 'A file lock was lost.' : '',
   ]
     .filter((sentence) => sentence !== '')

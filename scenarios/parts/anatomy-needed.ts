@@ -17,3 +17,10 @@ export function unsuitedWhere(
     return anatomy === undefined ? withoutAnatomy(cluster) : reason(anatomy, cluster);
   };
 }
+
+/** Rejects clusters whose clients write nothing, where the question is about their data or about a disk. */
+export function withoutWrites(cluster: Cluster): string | undefined {
+  return cluster.stack.workload(cluster.settings).kind === 'connect'
+    ? 'its clients write nothing'
+    : withoutAnatomy(cluster);
+}

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { down } from '../../run/run.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { isRunning, listLabs, providerOfLab } from '../labs/known-labs.ts';
@@ -92,7 +92,11 @@ async function takeOneDown(
   purge: boolean,
 ): Promise<string[]> {
   const home = labsHome(context.cwd);
-  const named = options.name === undefined ? undefined : checkedName(options.name);
+  // The path of a twin or of a user's own stack also names its lab.
+  const isStack = (await listLabs(home)).some(
+    ({ description }) => description.ownStack?.file === resolve(context.cwd, options.name ?? ''),
+  );
+  const named = options.name === undefined || isStack ? undefined : checkedName(options.name);
   const left =
     named !== undefined &&
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));

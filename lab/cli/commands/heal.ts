@@ -24,7 +24,7 @@ export function defineHeal(program: Program, context: CliContext): void {
     )
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
-      const spec = await specOf(await existingLab(context, options));
+      const spec = await specOf(await existingLab(context, options), context);
       const progress = progressOf(context, options);
       let healed: string[];
       try {

@@ -42,7 +42,7 @@ export function defineInject(program: Program, context: CliContext): void {
       const holdMs = options.for === undefined ? undefined : secondsOf('--for', options.for);
       if (wanted.needsCompany === true && holdMs === undefined)
         throw new UsageError(`${name} needs --for, because it ends with this command`, 'e.g. --for 30');
-      const spec = await specOf(await existingLab(context, options));
+      const spec = await specOf(await existingLab(context, options), context);
       checkedNode(spec, node);
       const anatomy = faultTargetsOf(spec.stack, spec.edition, spec.settings);
       const topology = spec.stack.topology(spec.edition, spec.settings);

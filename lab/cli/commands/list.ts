@@ -66,7 +66,7 @@ export function defineList(program: Program, context: CliContext): void {
         stackWord ?? (command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined);
       const ownStack =
         topic === 'runs' && named !== undefined && isPath(named)
-          ? (await (await import('../scenarios/own-stack.ts')).stackFrom(named, context.cwd)).stack.name
+          ? (await (await import('../scenarios/own-stack.ts')).stackFrom(named, context)).stack.name
           : undefined;
       const stackOfRuns = ownStack ?? named;
       const { scenario, night } = options;
@@ -194,12 +194,12 @@ async function runListing(context: CliContext, { out, filter, ownStacks, rebuild
   return { data: [...wanted, ...unreadable], rows: runRows(wanted, setAside) };
 }
 
-async function stackOf({ cwd }: CliContext, asked: string | undefined): Promise<Stack> {
+async function stackOf(context: CliContext, asked: string | undefined): Promise<Stack> {
   const { stackFrom } = await import('../scenarios/own-stack.ts');
-  if (asked !== undefined) return (await stackFrom(asked, cwd)).stack;
+  if (asked !== undefined) return (await stackFrom(asked, context)).stack;
   const { configFile, readConfig } = await import('../labs/config.ts');
-  const { stack } = await readConfig(cwd);
-  if (stack !== undefined) return (await stackFrom(stack, cwd, configFile)).stack;
+  const { stack } = await readConfig(context.cwd);
+  if (stack !== undefined) return (await stackFrom(stack, context, configFile)).stack;
   throw new UsageError(
     'no stack given',
     "e.g. 'lab list settings heartbeat-sarge'; 'lab list stacks' lists all",

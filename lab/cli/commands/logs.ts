@@ -34,7 +34,7 @@ export function defineLogs(program: Program, context: CliContext): void {
       const options = command.optsWithGlobals();
       const lines = countOf('--lines', options.lines, 1, 100_000);
       const known = await existingLab(context, options);
-      const spec = await specOf(known);
+      const spec = await specOf(known, context);
       if (node !== undefined) checkedNode(spec, node);
       const lab = await attach(spec, context.signal);
       try {

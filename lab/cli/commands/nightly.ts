@@ -79,10 +79,11 @@ export function defineNightly(program: Program, context: CliContext): void {
     .action(async (_options, command) => {
       const options: NightOptions = command.optsWithGlobals();
       if (options.resume !== undefined || options.failed === true) refuseOthers(options);
-      const { request, ...parts } = await withOwnParts(await nightRequest(context, options), {
-        cwd: context.cwd,
-        file: options.config,
-      });
+      const { request, ...parts } = await withOwnParts(
+        await nightRequest(context, options),
+        context,
+        options.config,
+      );
       const host = nightHost(context, request.out, parts);
       const { prepared, why } = await prepareNight(context, options, request, host);
       if (prepared === undefined) {

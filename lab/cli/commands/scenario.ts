@@ -67,7 +67,7 @@ export function defineScenario(program: Program, context: CliContext): void {
     .action(async (names, _options, command) => {
       const options = command.optsWithGlobals();
       if (options.check === true) {
-        printChecked(context, options, await checkOwn(names, options.stack, context.cwd));
+        printChecked(context, options, await checkOwn(names, options.stack, context));
         return;
       }
       const repeat = repeatOf(options.repeat);

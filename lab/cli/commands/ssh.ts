@@ -40,7 +40,7 @@ export function defineSsh(program: Program, context: CliContext): void {
       const options = command.optsWithGlobals();
       const timeoutMs = secondsOf('--timeout', options.timeout);
       const known = await existingLab(context, options);
-      const spec = await specOf(known);
+      const spec = await specOf(known, context);
       checkedNode(spec, node);
       const lab = await attach(spec, context.signal);
       try {

@@ -51,7 +51,7 @@ export function defineStatus(program: Program, context: CliContext): void {
 /** If a lab does not respond, that is its only condition. */
 async function healthOf(lab: KnownLab & { home: string }, context: CliContext): Promise<Condition[]> {
   try {
-    const spec = await specOf(lab);
+    const spec = await specOf(lab, context);
     const attached = await attach(spec, context.signal);
     try {
       return await spec.stack.health(attached, spec.settings, { thorough: false, signal: context.signal });

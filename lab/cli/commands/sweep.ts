@@ -144,7 +144,7 @@ async function sweepSpec(
   const known =
     asked.stack === undefined
       ? (await labRequest(context, options, { edition })).spec
-      : await stackFrom(asked.stack, context.cwd);
+      : await stackFrom(asked.stack, context);
   const stack = known.ownStack?.file ?? known.stack.name;
   const name = options.name ?? `sweep-${known.stack.name}`.slice(0, 31);
   return (await labRequest(context, { ...options, name }, { stack, edition })).spec;

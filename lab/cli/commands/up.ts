@@ -32,6 +32,7 @@ export function defineUp(program: Program, context: CliContext): void {
       examples([
         ['lab up heartbeat-sarge', 'two servers and two clients'],
         ['lab up heartbeat-sarge --set deadtime=6', 'with a shorter deadtime'],
+        ['lab up ./my-cluster', 'the twin of your own cluster, see docs/own-clusters.md'],
         ['lab up ./my-stack.ts', 'your own stack, see docs/scenarios.md'],
         ['lab up heartbeat-sarge --name second', 'a second cluster next to the first one'],
       ]),
@@ -40,7 +41,7 @@ export function defineUp(program: Program, context: CliContext): void {
       const options = command.optsWithGlobals();
       if (options.check === true) {
         const asked = oneStack(stack, options.stack) ?? context.env['LAB_STACK'];
-        printChecked(context, options, await checkOwn([], asked, context.cwd));
+        printChecked(context, options, await checkOwn([], asked, context));
         return;
       }
       const { spec, provider } = await labRequest(context, options, {

@@ -70,6 +70,11 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
         ...options,
         stack: oneStack(stackName, options.stack) ?? context.env['LAB_STACK'],
       });
+      if (request.stack.twin !== undefined)
+        throw new UsageError(
+          `${request.stack.name} is a twin, and twins have no Vagrantfile`,
+          'start it with lab up',
+        );
       const platform = request.stack.platform(request.edition, request.settings);
       const files = vagrantFolder(request, {
         name: checkedName(options.name ?? request.stack.name),

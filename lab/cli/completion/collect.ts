@@ -81,4 +81,5 @@ const valuesByName: Readonly<Record<string, Values>> = {
   resume: { kind: 'folders-in', folder: 'lab-results/nights' },
   night: { kind: 'folders-in', folder: 'lab-results/nights' },
   out: { kind: 'folder' },
+  path: { kind: 'folder' },
 };

@@ -12,6 +12,7 @@ import { readYaml, yamlComplaint } from '../../util/yaml.ts';
 import { platforms } from '../registry.ts';
 import type { ProviderOptions } from '../registry.ts';
 import { isPath } from '../scenarios/own-file.ts';
+import { TwinOptions } from '../../own-cluster/twin-options.ts';
 
 export const configFile = 'lab.yaml';
 
@@ -34,6 +35,7 @@ const Config = z.strictObject({
   /** By platform: the box that takes the place of its public one. */
   boxes: z.record(z.string(), z.unknown()).optional(),
   image: PackageSource.optional().describe('Where the packages of the system image come from'),
+  twin: TwinOptions.optional().describe('For the twin of your own cluster, see docs/own-clusters.md'),
   virtualTime: VirtualHardware.optional().describe('Hardware of machines in virtual time'),
 });
 
@@ -65,7 +67,8 @@ export function parseConfig(text: string): LabConfig {
   if (!parsed.success)
     throw yamlComplaint(parsed.error.issues[0], lineOf, ([key]) =>
       Object.keys(
-        key === 'image' ? PackageSource.shape : key === 'virtualTime' ? VirtualHardware.shape : Config.shape,
+        ({ image: PackageSource, virtualTime: VirtualHardware, twin: TwinOptions }[String(key)] ?? Config)
+          .shape,
       ),
     );
   const { boxes, ...rest } = parsed.data;

@@ -13,6 +13,7 @@ import type { Progress } from '../../util/progress.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { CliContext } from '../context.ts';
 import { ensureRunsOn } from '../../stack/arm-support.ts';
+import { standInText } from '../../results/twin-facts.ts';
 
 /**
  * Checks that this host has the programs, memory and disk space for the lab, and installs missing programs if possible.
@@ -20,6 +21,8 @@ import { ensureRunsOn } from '../../stack/arm-support.ts';
  */
 export async function readyHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
   await rememberHome(context, spec.home);
+  for (const each of spec.stack.twin?.(spec.settings).standIns ?? [])
+    progress.note(`stand-in: ${standInText(each)}`);
   if (spec.provider.name !== 'qemu') {
     await readyForVagrant(context, spec);
     return;

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, resolve as resolvePath } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../host/candidates.ts';
 import { vagrantCandidates } from './candidates.ts';
@@ -17,7 +17,7 @@ import { maxStallOf } from '../options.ts';
 import type { GlobalOptions } from '../program.ts';
 import { askedProvider } from './provider-choice.ts';
 import { openProvider, stackNamed } from '../registry.ts';
-import { loadStack, stackFrom, type ChosenStack } from '../scenarios/own-stack.ts';
+import { stackAt, stackFrom, type ChosenStack } from '../scenarios/own-stack.ts';
 import { ensureTrusted } from '../scenarios/trusted-file.ts';
 
 /** Options that choose the stack and its settings. */
@@ -70,12 +70,12 @@ export async function labRequest(
       ? (labs.find((lab) => lab.description.name === options.name) ??
         (running.length === 1 ? running[0] : undefined))
       : undefined;
-  const chosen = known ?? (inherited === undefined ? undefined : await stackOfLab(inherited));
+  const chosen = known ?? (inherited === undefined ? undefined : await stackOfLab(inherited, context));
   if (chosen === undefined) throw noStack();
   const { stack } = chosen;
   const name = checkedName(options.name ?? inherited?.description.name ?? stack.name);
   const resolved = resolve(chosen, asked, config);
-  const choice = await choiceFor(context, options, config, home, name);
+  const choice = await choiceFor(context, options, config, home, name, stack);
   const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
   const existing = running.find((lab) => lab.description.name === name);
   if (
@@ -101,8 +101,11 @@ async function choiceFor(
   config: LabConfig,
   home: string,
   name: string,
+  stack: Stack,
 ): Promise<ProviderChoice> {
-  const asked = askedProvider(options, context.env, config);
+  const asked =
+    askedProvider(options, context.env, config) ??
+    (stack.twin === undefined ? undefined : ({ name: 'qemu', why: 'twins need it' } as const));
   const holder = await providerOfLab(home, name);
   if (holder === undefined) return asked ?? bestProvider(await vagrantCandidates(context.env));
   if (asked === undefined || asked.name === holder)
@@ -127,7 +130,10 @@ export async function existingLab(
       ? labs.length === 1
         ? labs[0]
         : undefined
-      : labs.find(({ description: { name, ownStack } }) => name === wanted || ownStack?.file === wanted);
+      : labs.find(
+          ({ description: { name, ownStack } }) =>
+            name === wanted || ownStack?.file === resolvePath(context.cwd, wanted),
+        );
   if (found !== undefined) return { ...found, home };
   if (names.length === 0)
     throw new UsageError(
@@ -140,13 +146,13 @@ export async function existingLab(
 }
 
 /** Stack, settings and provider of an existing lab. */
-export async function specOf(lab: KnownLab & { home: string }): Promise<LabSpec> {
+export async function specOf(lab: KnownLab & { home: string }, context: CliContext): Promise<LabSpec> {
   const provider = await openProvider(lab.description.provider, { home: lab.home, boxFor: () => undefined });
   return {
     home: lab.home,
     name: lab.description.name,
     provider,
-    ...describedRequest(lab.description, await stackOfLab(lab)),
+    ...describedRequest(lab.description, await stackOfLab(lab, context)),
   };
 }
 
@@ -159,20 +165,20 @@ export function checkedNode(spec: Pick<LabSpec, 'name' | 'stack' | 'edition'>, n
 
 /** The stack of the command line, the environment or lab.yaml. */
 async function chosenStack(
-  { cwd }: CliContext,
+  context: CliContext,
   asked: Asked,
   config: LabConfig,
 ): Promise<ChosenStack | undefined> {
-  if (asked.stack !== undefined) return await stackFrom(asked.stack, cwd);
-  return config.stack === undefined ? undefined : await stackFrom(config.stack, cwd, configFile);
+  if (asked.stack !== undefined) return await stackFrom(asked.stack, context);
+  return config.stack === undefined ? undefined : await stackFrom(config.stack, context, configFile);
 }
 
 /** The stack of an existing lab. */
-async function stackOfLab({ description, directory }: KnownLab): Promise<ChosenStack> {
+async function stackOfLab({ description, directory }: KnownLab, context: CliContext): Promise<ChosenStack> {
   const { stack, ownStack } = description;
   if (ownStack === undefined) return { stack: stackNamed(stack) };
   ensureTrusted(join(directory, 'lab.json'), ownStack.file, 'run lab as the user who started the cluster');
-  return { stack: await loadStack(ownStack.file), ownStack };
+  return { stack: await stackAt(ownStack.file, context), ownStack };
 }
 
 function describedRequest({ edition, settings }: LabDescription, chosen: ChosenStack): PlanRequest {

@@ -9,6 +9,7 @@ import { loadScenario } from '../scenarios/own-scenario.ts';
 import { stackFrom, type ChosenStack } from '../scenarios/own-stack.ts';
 import { ensureTrusted } from '../scenarios/trusted-file.ts';
 import type { NightRequest } from './night-request.ts';
+import type { CliContext } from '../context.ts';
 
 interface NightParts {
   /** With the name of each stack and scenario instead of its file. */
@@ -26,8 +27,10 @@ interface NightParts {
  */
 export async function withOwnParts(
   request: NightRequest,
-  { cwd, file = nightlyFile }: { cwd: string; file?: string | undefined },
+  context: CliContext,
+  file = nightlyFile,
 ): Promise<NightParts> {
+  const { cwd } = context;
   const { read, choice } = request;
   const { config } = read;
   const own = { stacks: new Map<string, ChosenStack>(), scenarios: new Map<string, Scenario>() };
@@ -35,7 +38,7 @@ export async function withOwnParts(
   const stackName = async (text: string, namedIn?: string): Promise<string> => {
     if (!isPath(text)) return text;
     const path = resolve(cwd, text);
-    const chosen = own.stacks.get(path) ?? (await stackFrom(text, cwd, namedIn));
+    const chosen = own.stacks.get(path) ?? (await stackFrom(text, context, namedIn));
     own.stacks.set(path, chosen);
     return chosen.stack.name;
   };

@@ -70,7 +70,7 @@ export async function failedBatches(
   { out, stack, scenarios, onlyThese, repeat }: Wanted,
 ): Promise<FailedRuns> {
   const store = openStore(resolve(context.cwd, out));
-  const chosen = stack === undefined ? undefined : await stackFrom(stack, context.cwd);
+  const chosen = stack === undefined ? undefined : await stackFrom(stack, context);
   const wanted = newestSeries(await store.summaries()).filter(
     ([run]) =>
       run !== undefined &&

@@ -28,14 +28,14 @@ interface CheckedFile {
 export async function checkOwn(
   words: readonly string[],
   stack: string | undefined,
-  cwd: string,
+  context: CliContext,
 ): Promise<CheckedFile[]> {
   if (words.length === 0 && stack === undefined)
     throw new UsageError('nothing to check', "e.g. 'lab scenario ./my-scenario.ts --check'");
-  const cluster = stack === undefined ? undefined : (await stackFrom(stack, cwd)).stack;
+  const cluster = stack === undefined ? undefined : (await stackFrom(stack, context)).stack;
   const found: CheckedFile[] = cluster === undefined ? [] : [described(stack ?? '', 'stack', cluster)];
   for (const given of words) {
-    const file = resolve(cwd, given);
+    const file = resolve(context.cwd, given);
     const exported = isPath(given) ? await ownExports(file) : {};
     if (exportsStackOnly(exported)) {
       found.push(described(given, 'stack', await loadStack(file, exported)));

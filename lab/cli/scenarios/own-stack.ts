@@ -13,6 +13,7 @@ import { stackNamed, stacks } from '../registry.ts';
 import { checkedExport, exampleHint, isPath, ownExports } from './own-file.ts';
 import { placeOf } from './own-line.ts';
 import { ensureTrusted } from './trusted-file.ts';
+import type { CliContext } from '../context.ts';
 
 /** A stack and, if a user wrote it, where it comes from. */
 export interface ChosenStack {
@@ -74,16 +75,23 @@ const StackShape = strictShape({
 
 /**
  * Returns a stack.
- * @param text name of a built-in stack, or path of a file that exports one
+ * @param text name of a built-in stack, or path of a file that exports one, or of the files of a cluster
  * @param namedIn a file that has this path; without it the user typed it
  */
-export async function stackFrom(text: string, cwd: string, namedIn?: string): Promise<ChosenStack> {
+export async function stackFrom(text: string, context: CliContext, namedIn?: string): Promise<ChosenStack> {
+  const { cwd } = context;
   if (!isPath(text)) return { stack: stackNamed(text) };
   if (namedIn !== undefined)
     ensureTrusted(resolve(cwd, namedIn), text, `if you trust it, name it on the command line: ${text}`);
   const file = resolve(cwd, text);
-  const stack = await loadStack(file);
+  const stack = await stackAt(file, context);
   return { stack, ownStack: { file, plan: planHash(stack) } };
+}
+
+/** The stack that a module exports, or the twin of the cluster in any other file or folder. */
+export async function stackAt(path: string, context: CliContext): Promise<Stack> {
+  if (/\.[cm]?[jt]sx?$/.test(path)) return await loadStack(path);
+  return await (await import('../twins/load-twin.ts')).loadTwin(path, context);
 }
 
 /**
@@ -154,7 +162,11 @@ function defaultPlan(stack: Stack, edition: Edition): Plan {
 /** Changes when the file would build other clusters. */
 function planHash(stack: Stack): string {
   const text = JSON.stringify(
-    stack.editions.map((edition) => [defaultPlan(stack, edition), stack.topology(edition)]),
+    stack.editions.map((edition) => [
+      defaultPlan(stack, edition),
+      stack.topology(edition),
+      ...(stack.twin === undefined ? [] : [stack.platform(edition)]),
+    ]),
   );
   return createHash('sha256').update(text).digest('hex');
 }

@@ -35,11 +35,15 @@ export async function healLab(lab: Lab, signal: AbortSignal): Promise<string[]> 
 async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
   const started = await wake(lab, node, signal);
   const machine = lab.machine(node);
-  const unplugged = await machine.exec('grep -lx 0 /sys/class/net/eth[1-9]/carrier', {
+  const unplugged = await machine.exec('grep -lx 0 /sys/class/net/*/carrier', {
     signal,
     allowFailure: true,
   });
-  const nics = [...unplugged.stdout.matchAll(/\/(eth\d)\//g)].flatMap(([, nic]) => nic ?? []);
+  const cards = lab.topology.nodes.find(({ name }) => name === node)?.nics ?? [];
+  const nics = [...unplugged.stdout.matchAll(/([^/]+)\/carrier/g)].flatMap(
+    ([, nic = '']) =>
+      cards.find(({ guestName }) => guestName === nic)?.name ?? (/^eth[1-9]$/.test(nic) ? nic : []),
+  );
   for (const nic of nics) await lab.link(node, nic, 'up');
   const healed = await machine.exec(healAllScript(), { signal, timeoutMs: healTimeoutMs });
   return [

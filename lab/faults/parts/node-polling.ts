@@ -1,6 +1,7 @@
 import type { FaultContext } from '../../fault.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { waitFor } from '../../util/wait.ts';
+import { guestNameOf } from '../../machines/topology.ts';
 
 /** A command that is repeated on a node until its output is accepted. */
 export interface OutputCheck {
@@ -39,7 +40,7 @@ export async function untilCarrier(
 ): Promise<void> {
   await untilOutput(context, {
     until: `${nic} to ${wanted ? 'have' : 'lose'} carrier`,
-    command: `cat ${sysfs(nic, 'carrier')}`,
+    command: `cat ${sysfs(guestNameOf(context.lab.topology, context.node, nic), 'carrier')}`,
     accepts: (output) => output === (wanted ? '1' : '0'),
     withinMs,
   });

@@ -18,6 +18,7 @@ import { namespaceRefusal, ownNamespace } from './namespaces.ts';
 import { packageArchive, publicSources, withoutSecrets } from './package-archive.ts';
 import { cacheDirectory, makePrivate } from './paths.ts';
 import { makeFolder } from '../../util/make-folder.ts';
+import { ownPackageHooks } from './own-packages.ts';
 
 /** Raise it when images are built differently, but the definition below stays the same. */
 const builderVersion = 2;
@@ -151,6 +152,10 @@ async function build(
     `--setup-hook=mkdir -p "$1/etc/initramfs-tools/conf.d" && printf 'MODULES=list\\nCOMPRESS=gzip\\n' > "$1/etc/initramfs-tools/conf.d/lab" && cp ${q(modules)} "$1/etc/initramfs-tools/modules"`,
     // Files, because the settings may hold passwords, which arguments would show to every user of this host.
     `--setup-hook=mkdir -p "$1/etc/apt/auth.conf.d" && cp ${q(join(apt, 'settings'))} "$1"${aptSettings} && cp ${q(join(apt, 'logins'))} "$1"${aptLogins}`,
+    ...(await ownPackageHooks(image.own, work)),
+    ...(image.disabledUnits ?? []).map(
+      (unit) => `--customize-hook=chroot "$1" systemctl disable ${q(unit)} || :`,
+    ),
     `--customize-hook=rm "$1"${aptSettings} "$1"${aptLogins} "$1"${dpkgSettings} && rm -f "$1"/etc/apt/sources.list.d/* && cp ${q(publicList)} "$1/etc/apt/sources.list"`,
     `--customize-hook=cp -r --preserve=mode ${q(overlay)}/. "$1/" && cp ${q(setup)} "$1/setup.sh" && chroot "$1" /bin/sh /setup.sh && rm "$1/setup.sh"`,
     `--customize-hook=mv "$1"${bootFiles.kernel} ${q(join(out, 'vmlinuz'))} && mv "$1"${bootFiles.initrd} ${q(join(out, 'initrd'))}`,

@@ -197,13 +197,13 @@ const verifyTries = 20;
 export async function compareReplicas(
   lab: Reachable,
   server: string,
-  { resource, minor }: ReplicatedFileSystem,
+  { resource, minor }: Pick<ReplicatedFileSystem, 'resource' | 'minor'>,
   signal: AbortSignal,
 ): Promise<ReadBackResult['replicas']> {
   const method = 'DRBD online verify (crc32c of every block)';
   const command = [
     'set -e',
-    `trap 'drbdadm adjust ${resource}' EXIT`,
+    `trap 'drbdadm adjust ${resource.replace(/\/\d+$/, '')}' EXIT`,
     `drbdadm disk-options --resync-rate=1G --c-min-rate=0 ${resource}`,
     // Refused while a state is being changed, as by a cluster manager that still tries to promote the other server.
     `try=1; until drbdadm verify ${resource}; do`,

@@ -36,16 +36,19 @@ export async function serversThat(
  * Checks on both servers that the replicas are connected and up to date. `stuck` means that a server disconnected after a split brain:
  * it stays alone until an operator decides whose data to discard.
  */
-export async function redundant(lab: Reachable): Promise<{ ok: boolean; found: string; stuck?: boolean }> {
+export async function redundant(
+  lab: Reachable,
+  minors: readonly number[] = [common.minor],
+): Promise<{ ok: boolean; found: string; stuck?: boolean }> {
   const views = await Promise.all(
     serverNames(lab).map(async (name) => {
       try {
         const { stdout } = await lab.machine(name).exec('cat /proc/drbd', { timeoutMs: 30_000 });
-        const drbd = parseProcDrbd(stdout, common.minor);
+        const devices = minors.map((minor) => parseProcDrbd(stdout, minor));
         return {
-          ok: isRedundant(drbd),
-          stuck: drbd?.connection === 'StandAlone',
-          found: `${name}: ${describeDrbd(drbd)}`,
+          ok: devices.every(isRedundant),
+          stuck: devices.some((drbd) => drbd?.connection === 'StandAlone'),
+          found: `${name}: ${devices.map(describeDrbd).join(', ')}`,
         };
       } catch (error) {
         return { ok: false, stuck: false, found: `${name}: ${messageOf(error)}` };

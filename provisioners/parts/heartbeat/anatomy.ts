@@ -89,9 +89,12 @@ export function heartbeatPaths(
  * Moves of a promotable resource by crm_resource(8) of Pacemaker 2.1: a server is banned from the promoted role, and the ban stands
  * until it is cleared. A preference would not do: with an infinite stickiness it weighs no more than staying.
  */
-export function pacemakerMoves(promotable: string): Anatomy['moves'] {
+export function pacemakerMoves(
+  promotable: string,
+  memberOf = (node: string): string => node,
+): Anatomy['moves'] {
   const ban = (node: string): string =>
-    `crm_resource --ban --resource ${promotable} --promoted --node ${node}`;
+    `crm_resource --ban --resource ${promotable} --promoted --node ${memberOf(node)}`;
   const clear = `crm_resource --clear --resource ${promotable}`;
   return {
     standby: (from) => order(from, `${from} may not be the promoted one`, ban(from)),

@@ -13,7 +13,7 @@ const meanings: readonly { pattern: RegExp; kind: EventKind }[] = [
   { pattern: /\bReleasing resource group: (?<subject>\S+)/, kind: 'release-begun' },
   { pattern: /\bRunning \S*\/(?<subject>[^/\s]+) .*\bstart$/, kind: 'resource-starting' },
   { pattern: /\bRunning \S*\/(?<subject>[^/\s]+) .*\bstop$/, kind: 'resource-stopping' },
-  { pattern: /\b(?<subject>nfs-kernel-server|apache2|iscsi-target|vm) serving$/, kind: 'serving' },
+  { pattern: /\b(?<subject>nfs-kernel-server|apache2|iscsi-target|vm|unit) serving$/, kind: 'serving' },
   { pattern: /\bGiving up resources due to failure of (?<subject>\S+)/, kind: 'takeover-failed' },
   { pattern: /\bmach_down takeover complete for node (?<subject>[^\s.]+)\.$/, kind: 'takeover-complete' },
   { pattern: /\blocal HA resource acquisition completed/, kind: 'takeover-complete' },

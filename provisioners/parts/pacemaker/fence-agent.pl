@@ -76,6 +76,7 @@ if ($action eq 'monitor' or $action eq 'list') {
 fail("there is no action $action") unless $action =~ /^(?:on|off|reboot|status)$/;
 my $node = $option{port} // $option{plug} // $option{nodename};
 fail("$action of which server? port= names it") unless defined $node and $node =~ /^[a-z0-9-]+$/;
+sleep $1 if $action =~ /^(?:off|reboot)$/ and ($option{delay} // 0) =~ /^([1-9][0-9]*)/;
 my $state = ask("$action $node");
 fail("$node is $state") if $action =~ /^(?:on|off)$/ and $state ne $action;
 exit($action eq 'status' && $state eq 'off' ? 2 : 0);

@@ -30,7 +30,7 @@ const promoteAgainSeconds = 1;
 /** How long Corosync takes a silent server for a living one: until the token is lost, then until all others agree. */
 export function detectionMs(settings: Settings): number {
   const token = numberSetting(settings, 'token');
-  return token + consensusMs(token);
+  return token + Number(settings['consensus'] ?? consensusMs(token));
 }
 
 /** The first phases of a takeover, until Pacemaker starts the first resource. */
@@ -87,8 +87,8 @@ export function awayTerms(
           },
           {
             name: 'consensus',
-            seconds: consensusMs(token) / 1000,
-            from: '1.2 times the token: Corosync waits this long for the lost server to join (corosync.conf(5))',
+            seconds: (detectionMs(settings) - token) / 1000,
+            from: `${'consensus' in settings ? 'consensus' : '1.2 times the token'}: Corosync waits this long for the lost server to join (corosync.conf(5))`,
             phases: ['detect'],
           },
           {

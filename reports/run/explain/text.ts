@@ -174,6 +174,12 @@ function changeLines(explanation: Explanation, width: number): string[] {
         width,
       ),
     ),
+    ...ofStalls.flatMap(({ lines = [] }) =>
+      indented(
+        lines.map((line) => `Change ${line}`),
+        width,
+      ),
+    ),
     ...(ungoverned.phases.length === 0
       ? []
       : indented(
@@ -184,7 +190,7 @@ function changeLines(explanation: Explanation, width: number): string[] {
       ? []
       : indented(
           [
-            `Try it: lab scenario ${shellQuote(scenario)} --stack ${shellQuote(stack)} ${option}, then lab compare`,
+            `Try it: lab scenario ${shellQuote(scenario)} --stack ${shellQuote(explanation.path ?? stack)} ${option}, then lab compare`,
           ],
           width,
         )),

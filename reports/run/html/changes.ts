@@ -23,7 +23,7 @@ ${prevention !== '' && h`<p>${lead}: <code>${options}</code></p>`}
 ${changes.length > 0 && changeTable(changes.map(rowOf))}
 <p class="note">${
     option !== null &&
-    h`Try it: <code>lab scenario ${shellQuote(scenario)} --stack ${shellQuote(stack)} ${option}</code>, then <code>lab compare</code>. `
+    h`Try it: <code>lab scenario ${shellQuote(scenario)} --stack ${shellQuote(record.twin?.path ?? stack)} ${option}</code>, then <code>lab compare</code>. `
   }${
     ungoverned.phases.length > 0 &&
     unbroken(`No setting shortens ${listed(ungoverned.phases)} (${shortSeconds(ungoverned.seconds)}).`)
@@ -57,7 +57,10 @@ function rowOf(change: Change): ChangeRow {
     ],
     reason: h`${capitalised(reason)} <code>${setting === null ? governedBy : `${setting}=${from ?? ''}`}</code>`,
     risk: unbroken(capitalised(risk)),
-    change: option === null ? change.change : h`<code>${option}</code>`,
+    change: [
+      option === null ? change.change : h`<code>${option}</code>`,
+      ...(change.lines ?? []).map((line) => h`<br><code>${line}</code>`),
+    ],
     tested: trialSentence(change),
   };
 }

@@ -47,6 +47,14 @@ const known: Record<
     stalls: [6.095, 3.128],
     loss: 0,
   },
+  'schema-6-virtualbox-hard-halt': {
+    schema: 6,
+    verdict: 'pass',
+    judgedNow: 'pass',
+    stalls: [13.742, 6.202],
+    loss: 0,
+  },
+  'schema-6-virtualbox-link-flap': { schema: 6, verdict: 'pass', judgedNow: 'pass', stalls: [7.01], loss: 0 },
 };
 
 describe('records of older releases', () => {

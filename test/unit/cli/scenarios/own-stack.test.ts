@@ -1,3 +1,4 @@
+import type { CliContext } from '../../../../lab/cli/context.ts';
 import { chmod, copyFile, writeFile } from 'node:fs/promises';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -184,7 +185,7 @@ describe('a stack of the user’s own', function () {
           `import { pacemakerCentos7, variantOf } from 'failover-lab';
            export const stack = variantOf(pacemakerCentos7, { name: 'mine', title: 'Mine', settings: ${settings} });`,
         );
-        return (await stackFrom('./mine.ts', folder)).ownStack?.plan;
+        return (await stackFrom('./mine.ts', { cwd: folder } as CliContext)).ownStack?.plan;
       };
       const first = await hashOf('{}');
       expect(await hashOf('{}')).to.equal(first);

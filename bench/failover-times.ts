@@ -1,0 +1,59 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { format, resolveConfig } from 'prettier';
+import { mean } from 'simple-statistics';
+import { recordsOf } from './advice/run-series.ts';
+import { measures, type SmallRecord } from './advice/series.ts';
+import type { BenchRow } from './row.ts';
+
+const page = join(import.meta.dirname, '../docs/failover-times.md');
+const sarge = 'heartbeat-sarge';
+
+/** Service, clients, stack, scenario, settings. The crashes are those of the advice, with five runs each. */
+const rows: readonly (readonly [string, string, string, string, ...string[]])[] = [
+  ['NFSv3', 'hard mount', sarge, 'crash', 'deadtime=5'],
+  ['NFSv3', 'hard mount', sarge, 'crash'],
+  ['NFSv3, grace of 30 s', 'hard mount', sarge, 'crash', 'nfs.graceTime=30', 'nfs.leaseTime=30'],
+  ['NFSv3', 'in a write, `timeo=600`', sarge, 'crash-in-a-write'],
+  [
+    'NFSv3',
+    'in a write, `timeo=100`',
+    sarge,
+    'crash-in-a-write',
+    'nfs.mountOptions=hard,proto=tcp,timeo=100',
+  ],
+  ['NFSv4.2', 'hard mount', sarge, 'crash', 'nfs.version=4.2'],
+  ['NFSv3', 'soft mount, with errors', 'pacemaker-centos7', 'crash', 'token=2000'],
+  ['NFSv3', 'soft mount, with errors', 'pacemaker-centos7', 'crash'],
+  ['NFSv4.2, fenced after 3 s', 'hard mount', 'pacemaker-nfs', 'hard-halt'],
+  ['PostgreSQL, fenced after 4 s', 'connect again after 2 s', 'pacemaker-postgres', 'hard-halt'],
+  ['HTTP', 'a connection per request', 'heartbeat-etch-apache', 'power-cut'],
+];
+
+/** Writes the table of docs/failover-times.md. */
+export async function benchFailoverTimes(): Promise<BenchRow[]> {
+  const lines = ['service | clients | timer | detected | stall | new lock | runs', '-|-|-|-|-|-|-'];
+  for (const [service, clients, stack, scenario, ...set] of rows) {
+    const records = await recordsOf({ stack, scenario, set }, { once: !scenario.startsWith('crash') });
+    const seconds = (of: (record: SmallRecord) => number | null | undefined): string =>
+      `${mean(records.map((each) => of(each) ?? NaN)).toFixed(1)} s`;
+    const { deadtime, token } = records[0]?.settings ?? {};
+    lines.push(
+      [
+        service,
+        clients,
+        deadtime === undefined ? `\`token ${String(token)}\`` : `\`deadtime ${String(deadtime)}\``,
+        seconds(({ windows }) => windows[0]?.phases.find(({ name }) => name === 'detect')?.seconds),
+        seconds(({ windows }) => windows[0]?.stallSeconds),
+        records.every(({ locks }) => locks?.outcome === 'kept') ? seconds(measures['lock wait']) : '–',
+        records.length,
+      ].join(' | '),
+    );
+  }
+  const text = readFileSync(page, 'utf8').replace(
+    /(?:^\|.*\n)+/m,
+    lines.map((line) => `| ${line} |\n`).join(''),
+  );
+  writeFileSync(page, await format(text, { ...(await resolveConfig(page)), parser: 'markdown' }));
+  return [{ what: 'docs/failover-times.md', measured: `${rows.length} rows`, goal: '', ratio: '' }];
+}

@@ -1,0 +1,44 @@
+/** Names that no tool lists. From Pacemaker Explained 1.1 to 3.0, corosync.conf(5), votequorum(5), corosync-qdevice(8) and ha.cf(5). */
+
+const words = (text: string): string[] => text.trim().split(/\s+/);
+
+export const metaAttributes = words(`
+  priority critical target-role is-managed maintenance resource-stickiness requires migration-threshold failure-timeout multiple-active
+  allow-migrate allow-unhealthy-nodes container-attribute-target remote-node remote-port remote-addr remote-connect-timeout provides
+  clone-max clone-node-max clone-min notify globally-unique ordered interleave promotable promoted-max promoted-node-max master-max
+  master-node-max collocated restart-type description`);
+
+export const operationAttributes = words(`
+  id name interval timeout role on-fail enabled record-pending start-delay interval-origin requires description depth OCF_CHECK_LEVEL`);
+
+export const fenceParameters = [
+  ...words(
+    'pcmk_host_map pcmk_host_list pcmk_host_check pcmk_host_argument pcmk_delay_max pcmk_delay_base pcmk_action_limit',
+  ),
+  ...words('reboot off on list monitor status').flatMap((action) =>
+    words('action timeout retries').map((what) => `pcmk_${action}_${what}`),
+  ),
+];
+
+/** Beside those that the daemons of Pacemaker 2.1 list. */
+export const otherProperties = words(`
+  last-lrm-refresh expected-quorum-votes default-resource-stickiness default-action-timeout is-managed-default node-pending-timeout
+  crmd-integration-timeout crmd-finalization-timeout crmd-transition-delay`);
+
+export const corosyncKeys = words(`
+  totem logging quorum nodelist node interface member device net heuristics logger_subsys system resources nozzle amf service aisexec
+  compatibility version cluster_name cluster_uuid config_version transport ip_version secauth crypto_cipher crypto_hash crypto_model
+  keyfile key threads netmtu token token_coefficient token_retransmit token_retransmits_before_loss_const token_warning hold join
+  send_join consensus merge downcheck fail_recv_const seqno_unchanged_const heartbeat_failures_allowed max_network_delay window_size
+  max_messages miss_count_const vsftype clear_node_high_bit rrp_mode link_mode ringnumber linknumber bindnetaddr broadcast mcastaddr
+  mcastport ttl memberaddr knet_transport knet_link_priority knet_ping_interval knet_ping_timeout knet_ping_precision knet_pong_count
+  provider expected_votes two_node wait_for_all last_man_standing last_man_standing_window auto_tie_breaker auto_tie_breaker_node
+  allow_downscale votes model timeout sync_timeout host port algorithm tie_breaker tls mode interval name nodeid quorum_votes
+  ring0_addr ring1_addr ring2_addr ring3_addr ring4_addr ring5_addr ring6_addr ring7_addr timestamp fileline function_name to_stderr
+  to_logfile to_syslog logfile logfile_priority syslog_facility syslog_priority debug subsys tags ver user group`);
+
+export const haCfDirectives = words(`
+  apiauth auto_failback autojoin baud bcast cluster compression compression_threshold conn_logd_time coredumps crm deadping deadtime
+  debug debugfile env hbgenmethod hopfudge initdead keepalive log_badpack logfacility logfile max_rexmit_delay mcast mcast6 memreserve
+  msgfmt nice_failback node pacemaker ping ping6 ping_group hbaping realtime respawn failfast rtprio serial stonith stonith_host
+  traditional_compression ucast ucast6 udp udpport use_logd uuidfrom warntime watchdog`);

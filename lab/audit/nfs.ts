@@ -1,0 +1,98 @@
+import type { Configuration } from '../own-cluster/cluster.ts';
+import {
+  isBelow,
+  isCloned,
+  kindOf,
+  movingWith,
+  resourcesOf,
+  startedBefore,
+} from '../own-cluster/resources.ts';
+import { isOn, optionOf, valueOf } from '../own-cluster/source.ts';
+import { finding, type Rule } from './finding.ts';
+
+export const waitsForLease: Rule = (configuration) => {
+  const args = resourcesOf(configuration, 'nfs').map(({ params }) => valueOf(params, 'nfsd_args') ?? '');
+  const lease = Number(
+    /(?:-L|--lease-time)[ =]*(\d+)/.exec(args.join(' '))?.[1] ??
+      valueOf(configuration.nfsConf, 'nfsd.lease-time') ??
+      90,
+  );
+  const waiting = resourcesOf(configuration, 'export').flatMap(({ id, params }) => {
+    const option = optionOf(params, 'wait_for_leasetime_on_stop');
+    return option !== undefined && isOn(option.value) ? [{ id, at: option.at }] : [];
+  });
+  const total = waiting.length > 1 ? `, up to ${waiting.length * lease} s for all ${waiting.length}` : '';
+  return waiting.map(({ id, at }) =>
+    finding('waits-for-lease', 'warning', at, {
+      message: `${id} waits for the NFSv4 lease when it stops.`,
+      consequence: `A planned move takes ${lease} s longer for each such export${total}. With a shorter stop timeout, the stop fails.`,
+      remedy: 'Let the NFS server move with its state, and remove wait_for_leasetime_on_stop.',
+    }),
+  );
+};
+
+export const stateStaysBehind: Rule = (configuration) => {
+  const consequence = 'The other server does not know the clients, so they lose their locks at a failover.';
+  const ganesha = resourcesOf(configuration).filter(({ type }) => /^nfs-ganesha|^ganesha-nfs/.test(type));
+  return [
+    ...resourcesOf(configuration, 'nfs')
+      .filter(
+        (server) =>
+          isCloned(server) || !movesState(configuration, valueOf(server.params, 'nfs_shared_infodir')),
+      )
+      .map((server) =>
+        finding('state-stays-behind', 'warning', server.at, {
+          message: isCloned(server)
+            ? `${server.id} runs on both servers, and each keeps its own NFS state.`
+            : `These files do not put the NFS state of ${server.id} on the replicated disk.`,
+          consequence,
+          remedy:
+            configuration.cib === undefined
+              ? 'Link /var/lib/nfs to a folder on the replicated disk. If it is such a link, add it to these files.'
+              : 'Start ocf:heartbeat:nfsserver after the file system, with nfs_shared_infodir on it.',
+        }),
+      ),
+    ...(movesState(configuration, undefined) ? [] : ganesha).map(({ id, at }) =>
+      finding('state-stays-behind', 'warning', at, {
+        message: `These files do not share the recovery state of NFS-Ganesha (${id}); lab does not read ganesha.conf.`,
+        consequence,
+        remedy: 'Keep /var/lib/nfs/ganesha on shared storage, or use a shared RecoveryBackend.',
+      }),
+    ),
+  ];
+};
+
+function movesState(configuration: Configuration, infoFolder: string | undefined): boolean {
+  const mounts = resourcesOf(configuration, 'filesystem').map(({ params }) => valueOf(params, 'directory'));
+  const chosen = [
+    infoFolder,
+    configuration.sources.find(({ kind }) => kind === 'nfs-state')?.text,
+    valueOf(configuration.nfsConf, 'nfsdcld.storagedir', 'statd.state-directory-path'),
+  ].flatMap((folder) => folder ?? []);
+  // An excerpt without its file system does not show where the folder is.
+  if (mounts.length === 0) return chosen.some((folder) => !isBelow(folder, '/var/lib/nfs'));
+  return [...chosen, '/var/lib/nfs'].some((folder) => mounts.some((mount) => isBelow(folder, mount)));
+}
+
+/** Only the agent exportfs adds exports while the server runs. Those of /etc/exports are there before it answers. */
+export const addressBeforeExport: Rule = (configuration) =>
+  resourcesOf(configuration, 'address').flatMap((address) => {
+    const group = movingWith(configuration, address);
+    const late = group.find(
+      (each) => kindOf(each) === 'export' && !startedBefore(configuration, address).includes(each),
+    );
+    if (late === undefined) return [];
+    const isBlocked = group.some(
+      (each) =>
+        kindOf(each) === 'portblock' &&
+        valueOf(each.params, 'action') === 'unblock' &&
+        startedBefore(configuration, each).includes(late),
+    );
+    if (isBlocked) return [];
+    return finding('address-before-export', 'serious', (address.parents[0] ?? address).at, {
+      message: `The address ${address.id} can start before the export ${late.id}, and stop after it.`,
+      consequence:
+        'Clients reach a server without the export, and get EACCES or ESTALE, even on a hard mount.',
+      remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is there.',
+    });
+  });

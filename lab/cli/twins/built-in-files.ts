@@ -1,0 +1,21 @@
+import type { Collected } from '../../own-cluster/input/collect.ts';
+import { kindOf } from '../../own-cluster/input/file-kinds.ts';
+import type { Source } from '../../own-cluster/source.ts';
+import type { PlanRequest } from '../labs/request.ts';
+
+/** Returns the files that a stack writes to its first server, as if a user had collected them there. */
+export function filesOfStack({ stack, edition, settings }: PlanRequest): Collected {
+  const secrets = Object.fromEntries(stack.secretNames.map((name) => [name, 'secret']));
+  const steps = stack.plan(edition, settings, secrets).sections.flatMap((section) => section.steps);
+  const sources = steps
+    .filter(({ nodes }) => nodes.includes(stack.preferredActive(edition)))
+    .flatMap((step): Source[] => {
+      const link =
+        step.kind === 'run' ? /ln -s (\S+) \/var\/lib\/nfs\b/.exec(step.commands.join('\n'))?.[1] : undefined;
+      if (link !== undefined) return [{ file: 'var/lib/nfs', kind: 'nfs-state', text: link }];
+      if (step.kind !== 'file') return [];
+      const kind = kindOf(step.path.slice(1), step.content);
+      return kind === undefined ? [] : [{ file: step.path.slice(1), kind, text: step.content }];
+    });
+  return { sources, others: [] };
+}

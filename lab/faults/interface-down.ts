@@ -1,0 +1,49 @@
+import type { Fault, FaultContext } from '../fault.ts';
+import { guestNameOf } from '../machines/topology.ts';
+import { shellQuote } from '../util/shell-quote.ts';
+import type { FaultBounds } from './parts/bounds.ts';
+import { guestFault } from './parts/guest-fault.ts';
+import { faultFolder } from './parts/reversible-command.ts';
+
+/**
+ * A network interface is taken down inside the node, as by ifdown. Unlike with a cut cable, it loses its addresses. Healing brings back
+ * the node's own address and its routes; a service address is the cluster's business.
+ */
+export function interfaceDown(nic: string, bounds?: FaultBounds): Fault {
+  const on = ({ lab: { topology }, node }: FaultContext): Fault => {
+    const bond = topology.nodes
+      .find(({ name }) => name === node)
+      ?.bonds?.find(({ slaves }) => slaves.includes(nic));
+    return named(bond?.name ?? guestNameOf(topology, node, nic), bounds);
+  };
+  return {
+    ...named(nic, bounds),
+    inject: (context) => on(context).inject(context),
+    proven: (context) => on(context).proven(context),
+    heal: (context) => on(context).heal(context),
+    healed: (context) => on(context).healed(context),
+  };
+}
+
+function named(name: string, bounds: FaultBounds | undefined): Fault {
+  const id = `interface-down-${name}`;
+  const [device, kept] = [shellQuote(name), shellQuote(`${faultFolder}/${id}.batch`)];
+  const command = `[ -n "$(ip -o link show up dev ${device})" ] && echo up || echo down`;
+  return guestFault(
+    {
+      name: 'interface-down',
+      title: `${name} taken down`,
+      id,
+      inject: [
+        `ip -4 -o address show dev ${device} | awk 'NR == 1 { print "address replace", $4, "broadcast + dev", $2 }' > ${kept}`,
+        `ip -4 route show dev ${device} proto boot | awk -v device=${device} '{ print "route replace", $0, "dev", device }' >> ${kept}`,
+        `ip link set ${device} down && ip -4 address flush dev ${device}`,
+      ].join('\n'),
+      heal: `[ ! -e ${kept} ] || { ip link set ${device} up && ip -batch ${kept} && rm -f ${kept}; }`,
+      proven: { until: `${name} to be down`, command, accepts: (output) => output === 'down' },
+      proof: () => `${name} is down`,
+      healed: { until: `${name} to be up`, command, accepts: (output) => output === 'up' },
+    },
+    bounds,
+  );
+}

@@ -1,0 +1,47 @@
+import type { Cib, Parent } from './formats/cib.ts';
+import type { Corosync } from './formats/corosync.ts';
+import type { Drbd } from './formats/drbd.ts';
+import type { ResourceLine } from './formats/heartbeat.ts';
+import type { Export } from './formats/nfs.ts';
+import type { Collected } from './input/collect.ts';
+import type { Line, Option, Place, Source } from './source.ts';
+
+/** A user's cluster, as far as the files describe it. Every value knows its file and line. */
+export interface Cluster {
+  /** One for each server that has files of its own. */
+  configurations: [Configuration, ...Configuration[]];
+  /** A format with placeholders is not read. */
+  placeholders: Line[];
+  /** Configuration that was left out, with the reason. */
+  skipped: Line[];
+  others: Collected['others'];
+}
+
+/** What one server has. A format is undefined if its files were not given. */
+export interface Configuration {
+  /** Its folder or archive; empty if all servers have the same files. */
+  folder: string;
+  sources: Source[];
+  haCf: Option[] | undefined;
+  haresources: ResourceLine[] | undefined;
+  corosync: Corosync | undefined;
+  cib: Cib | undefined;
+  drbd: Drbd | undefined;
+  exports: Export[];
+  nfsConf: Option[];
+}
+
+/** A primitive of Pacemaker, or a word of haresources. */
+export interface Resource {
+  id: string;
+  /** Such as ocf:heartbeat:IPaddr2, systemd:nfs-server, or heartbeat:drbddisk for haresources. */
+  agent: string;
+  /** The last part of that. */
+  type: string;
+  params: Option[];
+  meta: Option[];
+  operations: Option[][];
+  /** Its group and its clone, the innermost first. */
+  parents: Parent[];
+  at: Place;
+}

@@ -1,0 +1,65 @@
+import { basename, dirname, resolve } from 'node:path/posix';
+import { linesOf, uncommented, unreadable, type Line, type Source } from '../source.ts';
+
+export const drbdConf = '/etc/drbd.conf';
+
+export interface DrbdFiles {
+  /** All files as one text, in the order in which DRBD reads them. */
+  lines: Line[];
+  /** By their path on a server. */
+  files: Map<string, Source>;
+}
+
+/**
+ * Follows the includes of drbd.conf. Without that file, all others count as included.
+ * @throws UsageError for a loop, or a file that is missing
+ */
+export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
+  const files = new Map<string, Source>();
+  const follow = (source: Source, path: string, chain: readonly Source[]): Line[] => {
+    if ([...files.values()].includes(source)) return [];
+    files.set(path, source);
+    const through = [...chain, source];
+    return linesOf(source).flatMap(({ text, at }) =>
+      // Odd parts are the patterns of includes.
+      uncommented(text)
+        .split(/\binclude\s*"?([^";\s]+)"?\s*;/)
+        .flatMap((part, n) => {
+          if (n % 2 === 0) return [{ text: part, at }];
+          const included = matching(part, sources);
+          if (included.length === 0 && !/[*?]/.test(part))
+            throw unreadable(at, `the included file ${part} is missing`, 'copy it from the server');
+          return included.flatMap((next) => {
+            if (through.includes(next))
+              throw unreadable(
+                at,
+                `include loop: ${[...through, next].map(({ file }) => file).join(' -> ')}`,
+                'remove one of these includes',
+              );
+            return follow(next, resolve(dirname(path), dirname(part), basename(next.file)), through);
+          });
+        }),
+    );
+  };
+  const root = sources.find(({ file }) => basename(file).toLowerCase() === 'drbd.conf');
+  const rank = ({ text }: Source): number =>
+    /^\s*global\b/m.test(text) ? 0 : /^\s*common\b/m.test(text) ? 1 : 2;
+  const lines =
+    root === undefined
+      ? sources
+          .toSorted((a, b) => rank(a) - rank(b))
+          .flatMap((each) => follow(each, `/etc/drbd.d/${basename(each.file)}`, []))
+      : follow(root, drbdConf, []);
+  return { lines, files };
+}
+
+/** People copy the files into one folder, so a file elsewhere counts if the folder of the pattern is not there. */
+function matching(pattern: string, sources: readonly Source[]): Source[] {
+  const name = basename(pattern).replace(/[^\w-]/g, (each) =>
+    each === '*' ? '.*' : each === '?' ? '.' : `\\${each}`,
+  );
+  const inFolder = sources.filter(({ file }) => basename(dirname(file)) === basename(dirname(pattern)));
+  const named = (those: readonly Source[]): Source[] =>
+    those.filter(({ file }) => new RegExp(`^${name}$`).test(basename(file)));
+  return named(inFolder).length > 0 ? named(inFolder) : named(sources);
+}

@@ -1,0 +1,86 @@
+import { isIPv4 } from 'node:net';
+import type { Resource } from '../cluster.ts';
+import {
+  isOn,
+  secondsOf,
+  statementsOf,
+  unreadable,
+  valueOf,
+  type Option,
+  type Place,
+  type Source,
+} from '../source.ts';
+
+/** Reads ha.cf. heartbeat ignores the case of its directives. */
+export function readHaCf(source: Source): Option[] {
+  return statementsOf(source).map(({ text, at }) => {
+    const [first = '', ...words] = text.split(/[\s,]+/);
+    const option = { name: first.toLowerCase(), value: words.join(' '), at };
+    if (!/^[\w-]+$/.test(first))
+      throw unreadable(at, `'${first}' is no directive of ha.cf`, 'write a name, a space and a value');
+    if (
+      /^(?:keepalive|deadtime|warntime|initdead)$/.test(option.name) &&
+      Number.isNaN(secondsOf(option.value))
+    )
+      throw unreadable(
+        at,
+        `'${option.value}' is no time`,
+        'write seconds, such as 10, or milliseconds, such as 500ms',
+      );
+    return option;
+  });
+}
+
+/** Returns each word of each such directive. */
+export function wordsOf(haCf: readonly Option[] | undefined, ...names: string[]): Option[] {
+  return (haCf ?? [])
+    .filter(({ name }) => names.includes(name))
+    .flatMap((option) => option.value.split(' ').map((value) => ({ ...option, value })));
+}
+
+/** Tells whether heartbeat leaves the resources to Pacemaker. */
+export function startsPacemaker(haCf: readonly Option[] | undefined): boolean {
+  const value = valueOf(haCf, 'crm', 'pacemaker');
+  return isOn(value) || value?.toLowerCase() === 'respawn';
+}
+
+/** A line of haresources. */
+export interface ResourceLine {
+  node: string;
+  resources: Resource[];
+  at: Place;
+}
+
+/** The arguments of heartbeat's scripts, named like the parameters of the OCF agents. */
+const argumentNames = new Map([
+  ['drbddisk', ['drbd_resource']],
+  ['Filesystem', ['device', 'directory', 'fstype', 'options']],
+  ['LVM', ['volgrpname']],
+  ['portblock', ['protocol', 'portno', 'action']],
+  ['apache', ['configfile']],
+]);
+
+export function readHaresources(source: Source): ResourceLine[] {
+  return statementsOf(source).map(({ text, at }) => {
+    const [node = '', ...words] = text.split(/\s+/);
+    return { node, at, resources: words.map((word) => resourceOf(word, at)) };
+  });
+}
+
+function resourceOf(word: string, at: Place): Resource {
+  const [type = '', ...values] = (/^\d+\.\d/.test(word) ? `IPaddr::${word}` : word).split('::');
+  if (!/^\w[\w.@+-]*$/.test(type))
+    throw unreadable(at, `'${word}' is no resource`, 'write script::argument::argument');
+  const named = /^IPaddr2?$/.test(type)
+    ? addressArguments(values[0] ?? '')
+    : values.map((value, n) => [argumentNames.get(type)?.[n] ?? String(n + 1), value] as const);
+  const params = named.map(([name, value]) => ({ name, value, at }));
+  return { id: word, agent: `heartbeat:${type}`, type, params, meta: [], operations: [], parents: [], at };
+}
+
+/** address/mask/interface/broadcast, of which all but the first may be left out. */
+function addressArguments(text: string): (readonly [string, string])[] {
+  const nameOf = (part: string): string =>
+    /^\d+$|^255\./.test(part) ? 'cidr_netmask' : isIPv4(part) ? 'broadcast' : 'nic';
+  return text.split('/').map((part, n) => [n === 0 ? 'ip' : nameOf(part), part]);
+}

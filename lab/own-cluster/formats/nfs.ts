@@ -1,0 +1,47 @@
+import { statementsOf, unreadable, type Option, type Place, type Source } from '../source.ts';
+
+/** A directory for one kind of clients, from /etc/exports or from the agent exportfs. */
+export interface Export {
+  directory: string;
+  clients: string;
+  options: string[];
+  at: Place;
+}
+
+/** Reads exports(5). */
+export function readExports(source: Source): Export[] {
+  return statementsOf(source).flatMap(({ text, at }) => {
+    const [, quoted, plain, rest = ''] = /^(?:"(\/[^"]*)"|(\/\S*))\s*(.*)$/.exec(text) ?? [];
+    const directory = quoted ?? plain;
+    const hint = 'write /directory clients(options)';
+    if (directory === undefined) throw unreadable(at, 'an export begins with its directory', hint);
+    const words = rest.split(/\s+/);
+    const defaults = words.filter((word) => word.startsWith('-')).flatMap((word) => word.slice(1).split(','));
+    return words
+      .filter((word) => !word.startsWith('-'))
+      .map((word) => {
+        const [, clients, options] = /^([^()]*)(?:\(([^()]*)\))?$/.exec(word) ?? [];
+        if (clients === undefined) throw unreadable(at, `'${word}' has unbalanced brackets`, hint);
+        return {
+          directory,
+          clients: clients || '*',
+          options: [...defaults, ...(options?.split(',') ?? [])],
+          at,
+        };
+      });
+  });
+}
+
+/** Reads nfs.conf(5). Options are named with their section, such as nfsd.grace-time. */
+export function readNfsConf(source: Source): Option[] {
+  let section = '';
+  return statementsOf(source).flatMap(({ text, at }) => {
+    const header = /^\[\s*([\w-]+).*\]$/.exec(text)?.[1];
+    section = header ?? section;
+    if (header !== undefined || text.startsWith(';')) return [];
+    const [, name, value = ''] = /^([\w.-]+)\s*=\s*"?(.*?)"?$/.exec(text) ?? [];
+    if (name === undefined)
+      throw unreadable(at, `'${text}' is neither a section nor an option`, 'write name=value');
+    return [{ name: `${section}.${name}`.toLowerCase(), value, at }];
+  });
+}

@@ -1,0 +1,90 @@
+import { basename } from 'node:path/posix';
+
+/** `copied`: goes to the twin as it is. `versions`: lists the installed packages. */
+export type Kind =
+  | 'ha.cf'
+  | 'haresources'
+  | 'corosync'
+  | 'drbd'
+  | 'cib'
+  | 'crmsh'
+  | 'pcs'
+  | 'exports'
+  | 'nfs.conf'
+  | 'hosts'
+  | 'hostname'
+  | 'lab.yaml'
+  | 'versions'
+  | 'copied'
+  | 'nfs-state';
+
+const byPath: readonly (readonly [RegExp, Kind])[] = [
+  [/\/ha\.cf$/, 'ha.cf'],
+  [/\/haresources$/, 'haresources'],
+  [/\/corosync\.conf$/, 'corosync'],
+  [/\/drbd\.conf$|\.res$|\/global_common\.conf$|\/drbd\.d\/.*\.conf$/, 'drbd'],
+  [/\/(?:cib\.xml|pcs_cluster_cib|cibadmin_[-\w]*)$/, 'cib'],
+  [/\/(?:cib\.txt|configure_show\.txt|crm_configure_show)$|\.crm$/, 'crmsh'],
+  [/(?<!\/proc\/fs\/nfsd?)[/.]exports$/, 'exports'],
+  [/(?<!\.d)\/nfs\.conf(?:\.d\/.*\.conf)?$/, 'nfs.conf'],
+  [/\/etc\/hosts$|^\/hosts$/, 'hosts'],
+  [/\/etc\/hostname$/, 'hostname'],
+  [/^\/lab\.yaml$/, 'lab.yaml'],
+  [/\/(?:sysinfo\.txt|installed-rpms|installed-debs|packages\.txt|proc\/drbd|os-release)$/, 'versions'],
+];
+
+/** Own agents, handlers and units, and the targets of tgt. */
+const copied =
+  /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt))\/|\/etc\/systemd\/system\/[^/]+\.service$/;
+
+const byContent: readonly (readonly [RegExp, Kind])[] = [
+  [/<crm_config[\s/>]/, 'cib'],
+  [/^[ \t]*(?:sudo )?pcs[ \t]+(?:-f|resource|constraint|property|stonith|cluster)\b/m, 'pcs'],
+  [/^[ \t]*(?:sudo )?(?:crm )?(?:configure )?(?:primitive[ \t]+\S+[ \t]+\S|property[ \t]+\S+[=:])/m, 'crmsh'],
+  [/^[ \t]*totem[ \t]*\{/m, 'corosync'],
+  [/^[ \t]*(?:common|resource[ \t]+\S+?)\s*\{|\busage-count\s+\w+\s*;/m, 'drbd'],
+  [/^[ \t]*(?:deadtime|auto_failback|initdead|bcast|ucast)[ \t]+\S/im, 'ha.cf'],
+  [/^[\w.-]+[ \t].*\b(?:drbddisk|IPaddr2?|Filesystem)::/m, 'haresources'],
+];
+
+/** Keys, notes, logs, backups, and the scripts of heartbeat's own package. */
+const neverOpened =
+  /\/(?:authkeys?|debian\.cnf|readme[^/]*|shellfuncs|harc|messages|syslog|ha-log|ha-debug)$|\/rc\.d\/|\.(?:md|html|log|key|pem|deb|ts|raw|sig|bak|old|orig|example|dpkg-\w+|rpm\w*)$|~$|\/\.[^/]*$/;
+
+/** What a sosreport or a crm report has. Such a report holds thousands of files, of which only those with known names count. */
+export const ofReport = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
+
+export function kindByPath(file: string): Kind | undefined {
+  const path = `/${file.toLowerCase()}`;
+  return neverOpened.test(path) ? undefined : byPath.find(([pattern]) => pattern.test(path))?.[1];
+}
+
+/** Tells whether a file could be of any use, before it is opened. */
+export function isCandidate(file: string): boolean {
+  const path = `/${file.toLowerCase()}`;
+  return (
+    kindByPath(file) !== undefined ||
+    !(neverOpened.test(path) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
+  );
+}
+
+export function kindOf(file: string, text: string): Kind | undefined {
+  const named = kindByPath(file);
+  // People save the output of crm configure show as cib.xml.
+  if (named === 'cib' && !text.trimStart().startsWith('<')) return 'crmsh';
+  if (named !== undefined) return named;
+  if (copied.test(`/${file}`)) return 'copied';
+  return byContent.find(([pattern]) => pattern.test(text))?.[1];
+}
+
+/** Says what a file is that is no configuration of a cluster. */
+export function otherContent(file: string, text: string | undefined): string {
+  if (/log|messages|journal|ha-debug/i.test(basename(file))) return 'a log';
+  if (/authkey|\.(?:key|pem)$/.test(file)) return 'a secret';
+  if (text === undefined) return '';
+  if (text.includes('\0')) return 'a binary file';
+  if (/^apiVersion:/m.test(text) && /^kind:/m.test(text)) return 'a Kubernetes manifest';
+  return /^Cluster Name:/m.test(text)
+    ? "the output of 'pcs config'; lab needs that of 'pcs cluster cib'"
+    : '';
+}

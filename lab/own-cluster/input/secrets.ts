@@ -1,0 +1,25 @@
+/** What stands for every secret, in findings and in the twin. */
+export const secretStandIn = 'replaced-by-lab';
+
+const name = String.raw`[\w.-]{0,40}(?:passw(?:or)?d|secret|community|api_?key|access_key|_token)[\w-]{0,20}`;
+
+/** Replaces passwords and shared secrets in a configuration file. Every line stays where it is. */
+export function withoutSecrets(text: string): string {
+  return (
+    text
+      .replace(/(shared-secret\s*)(?:"(?:[^"\\\n]|\\.)*"|[^\s;]+)(?=\s*;)/g, `$1"${secretStandIn}"`)
+      .replace(/<nvpair\b(?:"[^"]*"|'[^']*'|[^>"'])*>/g, (pair) =>
+        new RegExp(`\\bname=["']${name}["']`, 'i').test(pair)
+          ? pair.replace(/\bvalue=(?:"[^"]*"|'[^']*')/, `value="${secretStandIn}"`)
+          : pair,
+      )
+      .replace(
+        new RegExp(`(\\s${name}=)(?:"(?:[^"\\\\\\n]|\\\\.)*"|'[^'\\n]*'|[^\\s"']+)`, 'gi'),
+        `$1${secretStandIn}`,
+      )
+      .replace(/(pcs .*\bauth\b.* -p[ \t]*)\S+/g, `$1${secretStandIn}`)
+      .replace(/^[ \t]*key[ \t]*:.*/gm, `# key: ${secretStandIn}`)
+      // The arguments of heartbeat's fence devices have no names.
+      .replace(/^([ \t#]*stonith_host[ \t]+\S+[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
+  );
+}

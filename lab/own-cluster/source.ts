@@ -1,0 +1,81 @@
+import { UsageError } from '../util/errors.ts';
+import type { Kind } from './input/file-kinds.ts';
+
+/** A file of the user: with \n as line ending, and with its secrets replaced. */
+export interface Source {
+  /** Below the folder or archive that was given. */
+  file: string;
+  kind: Kind;
+  text: string;
+}
+
+/** Where something is written. Lines count from 1. */
+export interface Place {
+  file: string;
+  line: number;
+}
+
+/** A named value of any format. */
+export interface Option {
+  name: string;
+  value: string;
+  at: Place;
+}
+
+export interface Line {
+  text: string;
+  at: Place;
+}
+
+export function linesOf({ file, text }: Pick<Source, 'file' | 'text'>): Line[] {
+  return text.split('\n').map((each, n) => ({ text: each, at: { file, line: n + 1 } }));
+}
+
+/** Removes a comment that starts with a # outside of quotes. */
+export function uncommented(line: string): string {
+  return line.replace(/"[^"]*"|#.*/g, (found) => (found.startsWith('#') ? '' : found));
+}
+
+/** Returns the lines that say something: trimmed, without comments, and joined where one ends with a backslash. */
+export function statementsOf(source: Pick<Source, 'file' | 'text'>, clean = uncommented): Line[] {
+  const statements: Line[] = [];
+  for (const { text, at } of linesOf(source)) {
+    const last = statements.at(-1);
+    if (last?.text.endsWith('\\') === true)
+      last.text = `${last.text.slice(0, -1)} ${clean(text).trim()}`.trim();
+    else statements.push({ text: clean(text).trim(), at });
+  }
+  return statements.filter(({ text }) => text !== '');
+}
+
+/** Returns the last option with one of these names, which is the one that counts. */
+export function optionOf(options: readonly Option[] | undefined, ...names: string[]): Option | undefined {
+  return options?.findLast(({ name }) => names.includes(name));
+}
+
+export function valueOf(options: readonly Option[] | undefined, ...names: string[]): string | undefined {
+  return optionOf(options, ...names)?.value;
+}
+
+export function isOn(value: string | undefined): boolean {
+  return /^(?:on|y|yes|true|1)$/i.test(value ?? '');
+}
+
+/** Reads a time of heartbeat or Pacemaker, such as 500ms, 10 or 2min; NaN if it is none. */
+export function secondsOf(value: string): number {
+  const [, amount, unit = 's'] = /^([\d.]+)\s*(ms|s|m|h)?(?:ec|in|r)?$/.exec(value.toLowerCase()) ?? [];
+  return (Number(amount) * ({ ms: 1, m: 60_000, h: 3_600_000 }[unit] ?? 1000)) / 1000;
+}
+
+/** Returns a pattern that matches this name, but no longer one. */
+export function wordPattern(name: string): string {
+  return `(?<![\\w.-])${name.replace(/[^\w-]/g, '\\$&')}(?![\\w.-])`;
+}
+
+export function placeText({ file, line }: Place): string {
+  return `${file}:${line}`;
+}
+
+export function unreadable(at: Place, cause: string, hint: string): UsageError {
+  return new UsageError(`${placeText(at)}: ${cause}`, hint);
+}

@@ -1,0 +1,49 @@
+import { z } from 'zod';
+
+/** An element of XML, as the programs of the sandbox return it. */
+export interface Element {
+  tag: string;
+  attributes: Record<string, string>;
+  text: string;
+  children: Element[];
+}
+
+export const Element: z.ZodType<Element> = z.object({
+  tag: z.string(),
+  attributes: z.record(z.string(), z.string()),
+  text: z.string(),
+  children: z.lazy(() => z.array(Element)),
+});
+
+export function element(tag: string, attributes: Element['attributes'], ...children: Element[]): Element {
+  return { tag, attributes, text: '', children };
+}
+
+export function childrenOf(parent: Element | undefined, ...tags: string[]): Element[] {
+  return (parent?.children ?? []).filter(({ tag }) => tags.includes(tag));
+}
+
+/** In the order of the document. */
+export function descendantsOf(parent: Element | undefined, ...tags: string[]): Element[] {
+  return (parent?.children ?? []).flatMap((child) => [
+    ...(tags.includes(child.tag) ? [child] : []),
+    ...descendantsOf(child, ...tags),
+  ]);
+}
+
+/** Empty if it is absent. */
+export function attribute(of: Element | undefined, name: string): string {
+  return of?.attributes[name] ?? '';
+}
+
+/** Leaves out the text of elements, which a CIB does not have. */
+export function xmlOf({ tag, attributes, children }: Element, indent = ''): string {
+  const escaped = (value: string): string =>
+    value.replace(/[<>&"\n\t]/g, (each) => `&#${each.charCodeAt(0)};`);
+  const head = [
+    tag,
+    ...Object.entries(attributes).map(([name, value]) => `${name}="${escaped(value)}"`),
+  ].join(' ');
+  if (children.length === 0) return `${indent}<${head}/>\n`;
+  return `${indent}<${head}>\n${children.map((child) => xmlOf(child, `${indent}  `)).join('')}${indent}</${tag}>\n`;
+}

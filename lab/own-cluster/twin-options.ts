@@ -1,0 +1,30 @@
+import { z } from 'zod';
+import { strictShape } from '../util/strict-schema.ts';
+
+/** `twin` in lab.yaml: what the files of a cluster cannot say. */
+export const TwinOptions = strictShape({
+  address: z.ipv4().optional().describe('Service address that the clients use. Default: the first one'),
+  clients: z
+    .enum(['nfs', 'iscsi', 'mariadb', 'postgresql', 'http', 'connect'])
+    .optional()
+    .describe('What the clients do. Default: the first of these that the service offers'),
+  port: z.int().min(1).max(65_535).optional().describe('TCP port for http and connect'),
+  keep: z
+    .array(z.string())
+    .optional()
+    .describe('Resources that get no stand-in, because your own packages provide them'),
+  debs: z.string().optional().describe('Folder with .deb files for the image'),
+  apt: strictShape({
+    source: z
+      .string()
+      .regex(
+        /^https?:\/\/[\w.:/~%+-]+(?: [\w./-]+)+$/,
+        'expected an address without a login, a suite and its components',
+      ),
+    key: z.string().describe('File with the key of this source, in ASCII armour'),
+    packages: z.array(z.string().regex(/^[a-z0-9][\w.+:=~-]*$/, 'expected name or name=version')).min(1),
+  })
+    .optional()
+    .describe('An apt source, and the packages that the image takes from it'),
+});
+export type TwinOptions = z.infer<typeof TwinOptions>;

@@ -1,0 +1,32 @@
+import type { Configuration } from './cluster.ts';
+import { linesOf, type Option } from './source.ts';
+
+/** As rpm -qa, dpkg -l, /proc/drbd, os-release and the sysinfo.txt of crm report write them. */
+const packaged = (names: string): RegExp =>
+  new RegExp(String.raw`^(?:ii\s+)?(?:${names})(?:-|:?\s+)(?:\d:)?(\d+(?:\.\d+)+)`, 'i');
+const patterns = {
+  system: /^(?:PRETTY_NAME=|Distribution: )"?([^"]+)/,
+  DRBD: packaged('version|drbd-dkms|kmod-drbd\\w*|drbd-kmp-default'),
+  Pacemaker: packaged('pacemaker'),
+  Corosync: packaged('corosync'),
+  heartbeat: packaged('heartbeat'),
+  'resource-agents': packaged('resource-agents'),
+  'nfs-utils': packaged('nfs-utils|nfs-kernel-server'),
+};
+export type Software = keyof typeof patterns;
+
+/** Returns the versions on the user's servers, as far as the files tell. */
+export function versionsOf({ sources, cib }: Configuration): (Option & { name: Software })[] {
+  const lines = [
+    ...sources.filter(({ kind }) => kind === 'versions').flatMap(linesOf),
+    ...(cib?.properties ?? [])
+      .filter(({ name }) => name === 'dc-version')
+      .map(({ value, at }) => ({ text: `pacemaker ${value}`, at })),
+  ];
+  return Object.entries(patterns).flatMap(([name, pattern]) => {
+    const line = lines.find(({ text }) => pattern.test(text));
+    return line === undefined
+      ? []
+      : [{ name: name as Software, value: pattern.exec(line.text)?.[1] ?? '', at: line.at }];
+  });
+}

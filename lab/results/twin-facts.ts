@@ -1,0 +1,39 @@
+import { z } from 'zod';
+
+const place = { file: z.string(), line: z.int().positive() };
+
+/** Where a twin differs from the user's cluster. */
+const StandIn = z.strictObject({ ...place, text: z.string() });
+export type StandIn = z.infer<typeof StandIn>;
+
+/** The line of a setting in the user's files, without its value. */
+const SettingLine = z.strictObject({ ...place, before: z.string(), after: z.string() });
+export type SettingLine = z.infer<typeof SettingLine>;
+
+/** What a record keeps about a twin. */
+export const TwinFacts = z.strictObject({
+  /** The folder or archive with the user's files. */
+  path: z.string(),
+  /** False if the clients only connect or read. */
+  writes: z.boolean(),
+  standIns: z.array(StandIn),
+  lines: z.record(z.string(), SettingLine),
+});
+export type TwinFacts = z.infer<typeof TwinFacts>;
+
+export function standInText({ file, line, text }: StandIn): string {
+  return `${file}:${line}: ${text}`;
+}
+
+/** Returns the lines of the user's files as a change would leave them. It has words such as `deadtime=5`. */
+export function changedLines(twin: TwinFacts | undefined, change: string): string[] {
+  const values = new Map(
+    [...change.matchAll(/([\w.-]+)=([^\s:]+)/g)].map(([, name = '', value = '']) => [name, value]),
+  );
+  // As a setting, 0 means half of deadtime.
+  if (values.get('warntime') === '0') values.set('warntime', String(Number(values.get('deadtime')) / 2));
+  return Object.entries(twin?.lines ?? {}).flatMap(([name, { file, line, before, after }]) => {
+    const value = values.get(name);
+    return value === undefined ? [] : [`${file}:${line}: ${before}${value}${after}`];
+  });
+}

@@ -1,0 +1,33 @@
+import type { PlanStep } from '../../lab/plans/plan.ts';
+import { file, run } from '../parts/guest/steps.ts';
+
+/**
+ * Runs commands now and at every boot.
+ * @param commands by node
+ * @param before units that wait for them
+ */
+export function bootScriptSteps(
+  what: string,
+  commands: ReadonlyMap<string, readonly string[]>,
+  before: string,
+): PlanStep[] {
+  const nodes = [...commands.keys()];
+  const [script, unit] = [`/usr/local/lib/lab/${what}.sh`, `lab-${what}.service`];
+  return [
+    ...[...commands].map(([node, lines]) => file([node], script, `${lines.join('\n')}\n`)),
+    file(
+      nodes,
+      `/etc/systemd/system/${unit}`,
+      `[Unit]\nBefore=${before}\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -e ${script}\n[Install]\nWantedBy=multi-user.target\n`,
+    ),
+    run(nodes, `Set up the ${what}, now and at every boot`, [
+      `systemctl enable --no-reload ${unit}`,
+      startUnit(unit),
+    ]),
+  ];
+}
+
+/** Starts a unit, and prints the log if that fails. */
+export function startUnit(unit: string): string {
+  return `systemctl start ${unit} || { journalctl -n 20 -o cat >&2; exit 1; }`;
+}

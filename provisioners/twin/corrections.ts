@@ -1,0 +1,59 @@
+import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import type { PlanStep } from '../../lab/plans/plan.ts';
+import type { Settings } from '../../lab/stack.ts';
+import { oneOf } from '../parts/guest/setting-values.ts';
+import { run } from '../parts/guest/steps.ts';
+import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
+import type { Layout } from './layout.ts';
+import { withDefault } from './tunables.ts';
+
+export const agentsSetting = withDefault(
+  {
+    name: 'agents',
+    description:
+      "corrected: without the known faults of Debian 12's agents and units, which other systems do not have. packaged: with them.",
+    schema: oneOf('corrected', 'packaged'),
+  },
+  'corrected',
+);
+
+export function correctsAgents(settings: Settings): boolean {
+  return settings['agents'] === 'corrected';
+}
+
+export function correctionSteps(
+  { configuration, nodes, start, standIn }: Layout,
+  settings: Settings,
+): PlanStep[] {
+  const withType = (type: string) =>
+    resourcesOf(configuration)
+      .filter((each) => each.type === type)
+      .slice(0, 1);
+  for (const { at } of withType('nfsnotify'))
+    standIn(at, "Debian's nfsnotify tells no client, so NFSv3 locks may be lost only in the twin.");
+  if (!correctsAgents(settings)) return [];
+  const undo = 'If you run Debian 12, use --set agents=packaged.';
+  if (configuration.cib === undefined)
+    standIn(start, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${undo}`);
+  return [
+    ...withType('portblock').flatMap(({ at }) => {
+      standIn(at, `portblock is corrected, so that it finds its own rule. ${undo}`);
+      return [
+        portblockStep(nodes),
+        run(nodes, 'Use it', ['cd /usr/lib/ocf/resource.d', 'cp lab/portblock heartbeat/']),
+      ];
+    }),
+    ...withType('iSCSITarget').map(({ at }) => {
+      standIn(at, `iSCSITarget is corrected, so that LIO listens without the parameter portals. ${undo}`);
+      return run(nodes, 'Let the agent create the default portal', [
+        "sed -i 's/if \\[ $portal != ${OCF_RESKEY_portals_default} \\] ;/if true;/' /usr/lib/ocf/resource.d/heartbeat/iSCSITarget",
+      ]);
+    }),
+    ...withType('nfsserver').map(({ at }) => {
+      standIn(at, `nfsserver uses systemd instead of the init script, which leaves nfsdcld running. ${undo}`);
+      return run(nodes, 'Let the agent control NFS through systemd', [
+        'chmod 644 /etc/init.d/nfs-kernel-server',
+      ]);
+    }),
+  ];
+}

@@ -1,0 +1,94 @@
+import { dirname } from 'node:path/posix';
+import { wordsOf } from '../../../lab/own-cluster/formats/heartbeat.ts';
+import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
+import { optionOf } from '../../../lab/own-cluster/source.ts';
+import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { Secrets, Settings } from '../../../lab/stack.ts';
+import { guestProgram } from '../../../lab/util/guest-program.ts';
+import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { file, run } from '../../parts/guest/steps.ts';
+import { authKeysStep, startClusterSteps, wholeMessagesStep } from '../../parts/heartbeat/heartbeat-steps.ts';
+import { dopdSteps } from '../../parts/heartbeat/safeguards.ts';
+import { nfsResourceScript } from '../../parts/nfs/nfs-server.ts';
+import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
+import { correctsAgents } from '../corrections.ts';
+import type { Layout } from '../layout.ts';
+import { isProvided, units } from '../own-scripts.ts';
+import { haCfOf } from './ha-cf.ts';
+
+const program = (name: string, values?: Record<string, string>): string =>
+  guestProgram(new URL(name, import.meta.url), values);
+
+export function hasFenceDevice({ configuration }: Layout): boolean {
+  return optionOf(configuration.haCf, 'stonith', 'stonith_host') !== undefined;
+}
+
+export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {
+  const {
+    servers,
+    nodes,
+    configuration: { haCf },
+  } = layout;
+  const plugins = servers.map(({ node }, n) =>
+    file(
+      [node],
+      '/usr/lib/stonith/plugins/external/lab',
+      program('stonith-plugin.sh', { peer: servers[n === 0 ? 1 : 0].host.toLowerCase() }),
+      { mode: 0o755 },
+    ),
+  );
+  return [
+    ...servers.flatMap((server) => [
+      file([server.node], '/etc/ha.d/ha.cf', haCfOf(layout, server, settings)),
+      file(
+        [server.node],
+        '/etc/ha.d/haresources',
+        `${server.configuration.sources.find(({ kind }) => kind === 'haresources')?.text.trimEnd() ?? ''}\n`,
+      ),
+    ]),
+    authKeysStep(nodes, secrets),
+    run(nodes, 'Provide the paths that other systems have', [
+      'mkdir -p /usr/lib64/heartbeat',
+      'for folder in lib lib64; do for name in ipfail dopd drbd-peer-outdater; do ln -sf /usr/libexec/heartbeat/$name /usr/$folder/heartbeat/; done; done',
+      ...wordsOf(haCf, 'logfile', 'debugfile').map(({ value }) => `mkdir -p ${shellQuote(dirname(value))}`),
+      ...wordsOf(haCf, 'watchdog').map(
+        () => 'modprobe softdog; echo "modprobe softdog" >>/usr/local/lib/lab/disks.sh',
+      ),
+    ]),
+    ...dopdSteps(nodes, {
+      'heartbeat.dopd': wordsOf(haCf, 'respawn').some(({ value }) => value.endsWith('/dopd')),
+    }),
+    ...(hasFenceDevice(layout) ? [...fenceAgentSteps(nodes), ...plugins] : []),
+    ...scriptSteps(layout, settings),
+    // The first of these steps corrects the unit.
+    ...(correctsAgents(settings)
+      ? [wholeMessagesStep(nodes), ...startClusterSteps(nodes)]
+      : startClusterSteps(nodes).slice(1)),
+  ];
+}
+
+/** Scripts of heartbeat that need nothing outside of the twin. */
+const harmless = ['Delay', 'IPsrcaddr', 'SendArp'];
+
+function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
+  return resourcesOf(layout.configuration).flatMap((resource) => {
+    const { type, at } = resource;
+    const kind = kindOf(resource);
+    const unit = units[kind];
+    const script = (text: string): PlanStep =>
+      file(layout.nodes, `/etc/ha.d/resource.d/${type}`, text, { mode: 0o755 });
+    if (isProvided(layout, resource) || harmless.includes(type)) return [];
+    if (
+      !correctsAgents(settings) &&
+      ['nfs-kernel-server', 'apache2', 'nginx', 'mariadb', 'tgt'].includes(type)
+    )
+      return [];
+    if (unit !== undefined) {
+      layout.standIn(at, `${type} starts and stops ${unit}.service.`);
+      return script(kind === 'nfs' ? nfsResourceScript() : program('unit-resource.sh', { unit }));
+    }
+    if (kind !== 'other') return [];
+    layout.standIn(at, `${type} does nothing, because the twin does not have it.`);
+    return script(program('idle-resource.sh'));
+  });
+}

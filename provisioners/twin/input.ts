@@ -1,0 +1,37 @@
+import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import { placeText, type Place } from '../../lab/own-cluster/source.ts';
+import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
+import { UsageError } from '../../lab/util/errors.ts';
+
+/** What each part of a twin is made from. */
+export interface Input {
+  /** Of the first server. */
+  configuration: Configuration;
+  options: TwinOptions;
+  /** The place for what no file says. */
+  start: Place;
+  /** Reports where the twin differs from the cluster. */
+  standIn: (at: Place, text: string) => void;
+}
+
+/** The files can be read, but no twin can be made of them. */
+export class NoTwinError extends UsageError {
+  readonly at: Place;
+  readonly reason: string;
+
+  constructor(at: Place, reason: string, hint: string) {
+    super(`${placeText(at)}: cannot build a twin: ${reason}`, hint);
+    this.at = at;
+    this.reason = reason;
+  }
+}
+
+/** Returns a name or path of the user's files, which then needs no quotes in a shell or a configuration file. */
+export function plainWord(value: string | undefined, what: string, at: Place): string {
+  if (value !== undefined && /^[\w/][\w./:@+-]*$/.test(value)) return value;
+  throw new NoTwinError(
+    at,
+    value === undefined ? `${what} is missing` : `${what} '${value}' has unusual characters`,
+    'write it with letters, digits and . / : @ + - _',
+  );
+}

@@ -1,0 +1,116 @@
+import { isIP, isIPv4 } from 'node:net';
+import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
+import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { statementsOf, unreadable, valueOf, type Place } from '../../lab/own-cluster/source.ts';
+import { NoTwinError, type Input } from './input.ts';
+import { prefixOfMask } from './ipv4.ts';
+import type { Servers } from './servers.ts';
+
+/** What one line says about a network. No file describes the networks, so they are put together from these. */
+export interface Hint {
+  use: 'service' | 'replication' | 'heartbeat' | 'other';
+  nic?: string | undefined;
+  prefix?: number | undefined;
+  /** Addresses or names of the servers, in their order. */
+  ofServers?: (string | undefined)[];
+  /** The address of one of the servers. */
+  ofPeer?: string;
+  /** Any other address in it. */
+  address?: string | undefined;
+  at: Place;
+}
+
+/** Returns the address that /etc/hosts has for a name, or else the name. */
+export function resolved({ configuration }: Input, name: string): string {
+  const lines = configuration.sources
+    .filter(({ kind }) => kind === 'hosts')
+    .flatMap((source) => statementsOf(source));
+  const entries = lines.map(({ text }) => text.split(/\s+/));
+  return (
+    entries.find(
+      ([address = '', ...names]) => isIPv4(address) && !address.startsWith('127.') && names.includes(name),
+    )?.[0] ?? name
+  );
+}
+
+/** @param service the address that the clients use */
+export function networkHints(input: Input, servers: Servers, service: Resource | undefined): Hint[] {
+  const { configuration } = input;
+  const hints: Hint[] = [
+    ...resourcesOf(configuration, 'address')
+      .filter(({ type }) => type !== 'azure-lb')
+      .map((resource): Hint => {
+        const address = valueOf(resource.params, 'ip') ?? '';
+        if (!isIPv4(address))
+          throw new NoTwinError(resource.at, `'${address}' is no IPv4 address`, 'twins have only IPv4');
+        const prefix = prefixOfMask(valueOf(resource.params, 'cidr_netmask'));
+        return {
+          use: resource === service ? 'service' : 'other',
+          nic: valueOf(resource.params, 'nic')?.replace(/:.*/, ''),
+          prefix: prefix === 32 ? undefined : prefix,
+          address,
+          at: resource.at,
+        };
+      }),
+    ...corosyncHints(input, servers),
+    ...(configuration.drbd?.resources ?? []).map(({ hosts, at }): Hint => ({
+      use: 'replication',
+      ofServers: servers.map(({ host }) => hosts.find(({ name }) => name === host)?.address),
+      at,
+    })),
+    ...heartbeatHints(input, servers),
+  ];
+  for (const { nic, at, ofServers = [] } of hints) {
+    if (nic !== undefined && (!/^\w[\w.-]{0,14}$/.test(nic) || nic === 'lo'))
+      throw unreadable(
+        at,
+        `Linux does not allow the name '${nic}' for a network card`,
+        'use up to 15 letters, digits, dots and hyphens',
+      );
+    const odd = ofServers.find((each = '') => isIP(each) === 6 || /^(?:127|0)\./.test(each));
+    if (odd !== undefined)
+      throw new NoTwinError(
+        at,
+        `the other server could not reach ${odd}`,
+        'twins need the IPv4 addresses of the servers',
+      );
+  }
+  return hints;
+}
+
+function corosyncHints({ configuration: { corosync, cib }, start }: Input, servers: Servers): Hint[] {
+  const interfaces = sectionsOf(corosync, 'totem.interface');
+  const members = sectionsOf(corosync, 'totem.interface.member').map(({ options }) =>
+    valueOf(options, 'memberaddr'),
+  );
+  return [0, 1, 2, 3].flatMap((ring) => {
+    const ofServers = servers.map(
+      ({ entry, member }, n) =>
+        valueOf(entry, `ring${ring}_addr`) ??
+        cib?.nodes.find(({ name }) => name === member)?.addresses[ring] ??
+        members[2 * ring + n],
+    );
+    const address = valueOf(interfaces[ring]?.options, 'bindnetaddr');
+    if (ofServers[0] === undefined && address === undefined) return [];
+    return [
+      {
+        use: 'heartbeat',
+        ofServers,
+        address: isIPv4(ofServers[0] ?? '') ? undefined : address,
+        at: corosync?.sections[0]?.at ?? start,
+      },
+    ];
+  });
+}
+
+function heartbeatHints(input: Input, servers: Servers): Hint[] {
+  return servers
+    .flatMap(({ configuration }) => configuration.haCf ?? [])
+    .flatMap(({ name, value, at }): Hint[] => {
+      const [nic = '', ...rest] = value.split(' ');
+      if (name === 'ucast') return [{ use: 'heartbeat', nic, ofPeer: resolved(input, rest[0] ?? ''), at }];
+      const nics = name === 'mcast' ? [nic] : name === 'bcast' || name === 'udp' ? [nic, ...rest] : [];
+      return nics.map((each) => ({ use: 'heartbeat', nic: each, at }));
+    });
+}

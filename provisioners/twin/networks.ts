@@ -1,0 +1,183 @@
+import { isIPv4 } from 'node:net';
+import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import { wordsOf } from '../../lab/own-cluster/formats/heartbeat.ts';
+import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { optionOf, type Option } from '../../lab/own-cluster/source.ts';
+import { NoTwinError, plainWord, type Input } from './input.ts';
+import { commonPrefix, takeAddress } from './ipv4.ts';
+import { networkHints, resolved, type Hint } from './network-hints.ts';
+import type { Servers } from './servers.ts';
+
+export interface Network {
+  /** The first one, with the clients, is called `cluster`. */
+  name: string;
+  nic: string;
+  prefix: number;
+  /** Of the servers, in their order. */
+  addresses: string[];
+  /** Further addresses of each server on this card. */
+  aliases: string[][];
+  uses: Hint['use'][];
+}
+
+export interface Networks {
+  all: [Network, ...Network[]];
+  service: string;
+  clients: string[];
+  /** Gateways and other hosts that the cluster pings. The first client answers for them. */
+  pinged: string[];
+  /** The address of each name that the files use. */
+  hosts: Map<string, string>;
+  /** All addresses in use. */
+  taken: Set<string>;
+}
+
+/** The address by which the provider reaches each machine. */
+export const managementAddress = '10.0.2.15';
+
+export function networksOf(input: Input, servers: Servers, service: Resource | undefined): Networks {
+  const hints = networkHints(input, servers, service);
+  const addressesIn = (those: readonly Hint[]): string[] =>
+    those
+      .flatMap(({ address, ofPeer, ofServers = [] }) => [address, ofPeer, ...ofServers])
+      .map((each = '') => resolved(input, each))
+      .filter((each) => isIPv4(each));
+  const targets = pingTargets(input);
+  const taken = new Set([...addressesIn(hints), ...targets.map(({ value }) => resolved(input, value))]);
+  if (taken.has(managementAddress))
+    throw new NoTwinError(
+      input.start,
+      `lab needs ${managementAddress} for itself`,
+      'replace this address in a copy of the files',
+    );
+  taken.add(managementAddress);
+  const groups = grouped(hints, addressesIn, input);
+  const nics = groups.map((group) => group.find(({ nic }) => nic !== undefined)?.nic);
+  const hosts = new Map<string, string>();
+  const take = (base: string, prefix: number): string => {
+    const address = takeAddress(base, prefix, taken);
+    if (address === undefined)
+      throw new NoTwinError(
+        input.start,
+        `${base}/${prefix} has no room for the clients`,
+        'use a larger network in a copy of the files',
+      );
+    return address;
+  };
+  const all = groups.map((group, n): Network => {
+    const known = addressesIn(group);
+    const base = known[0] ?? `198.18.${n}.0`;
+    const prefix = Math.max(
+      1,
+      Math.min(group.find((each) => each.prefix !== undefined)?.prefix ?? 24, commonPrefix(known)),
+    );
+    const given = servers.map((_, s) => [
+      ...new Set(addressesIn(group.map(({ use, at, ofServers }) => ({ use, at, address: ofServers?.[s] })))),
+    ]);
+    // The file of the first server names the second one.
+    const peers = [
+      ...new Set(
+        group.flatMap(({ ofPeer = '' }) => (isIPv4(ofPeer) && !given.flat().includes(ofPeer) ? ofPeer : [])),
+      ),
+    ];
+    const inOrder =
+      servers[0].configuration === servers[1].configuration && peers.length === 2
+        ? peers
+        : [peers[1], peers[0]];
+    const addresses = given.map(([own], s) => own ?? inOrder[s] ?? take(base, prefix));
+    const nic = (nics[n] ??=
+      ['eth0', 'eth1', 'eth2', 'eth3', 'eth4'].find((each) => !nics.includes(each)) ?? `net${n}`);
+    for (const { ofServers = [], at } of group)
+      for (const [s, name] of ofServers.entries())
+        if (name !== undefined && !isIPv4(name))
+          hosts.set(plainWord(name, 'the name', at), addresses[s] ?? '');
+    const uses = [...new Set(group.map(({ use }) => use))];
+    const carried = uses.map((use) => (use === 'other' ? 'further addresses' : use)).join(', ');
+    input.standIn(
+      group[0]?.at ?? input.start,
+      `A virtual switch carries ${carried}: ${nic}, ${servers.map(({ node }, s) => `${node} ${addresses[s] ?? ''}/${prefix}`).join(', ')}.`,
+    );
+    return {
+      name: n === 0 ? 'cluster' : `network${n + 1}`,
+      nic,
+      prefix,
+      addresses,
+      aliases: given.map((each) => each.slice(1)),
+      uses,
+    };
+  });
+  const [first, ...further] = all;
+  if (first === undefined || all.length > 9)
+    throw new NoTwinError(input.start, `the files name ${all.length} networks`, 'a twin has up to 9');
+  const another = (): string => take(first.addresses[0] ?? '', first.prefix);
+  for (const [s, { host, member, node }] of servers.entries())
+    for (const name of [host, member, node]) if (!hosts.has(name)) hosts.set(name, first.addresses[s] ?? '');
+  const pinged = targets.flatMap(({ value, at }) => {
+    if (!isIPv4(value) && !hosts.has(value)) hosts.set(plainWord(value, 'the name', at), another());
+    const address = hosts.get(value) ?? value;
+    if (all.some(({ addresses }) => addresses.includes(address))) return [];
+    input.standIn(at, `The first client answers the pings to ${value}.`);
+    return [address];
+  });
+  const address = hints.find(({ use }) => use === 'service')?.address ?? another();
+  return {
+    all: [first, ...further],
+    service: address,
+    clients: [another(), another()],
+    pinged: [...new Set(pinged)],
+    hosts,
+    taken,
+  };
+}
+
+function pingTargets({ configuration }: Input): Option[] {
+  const lists = [
+    ...resourcesOf(configuration, 'ping').flatMap(({ params }) => optionOf(params, 'host_list') ?? []),
+    ...(configuration.haCf ?? []).map((each) =>
+      each.name === 'ping_group' ? { ...each, value: each.value.replace(/^\S+ /, '') } : each,
+    ),
+  ];
+  return wordsOf(lists, 'host_list', 'ping', 'ping_group').filter(({ value }) => value !== '');
+}
+
+/** Returns the hints of each network, that of the clients first. Hints belong together if they share a card or a range of addresses. */
+function grouped(
+  hints: readonly Hint[],
+  addressesIn: (hints: readonly Hint[]) => string[],
+  { start }: Input,
+): Hint[][] {
+  const together = (a: Hint, b: Hint): boolean =>
+    (a.nic !== undefined && a.nic === b.nic) ||
+    addressesIn([a]).some((one) =>
+      addressesIn([b]).some((other) => commonPrefix([one, other]) >= (a.prefix ?? b.prefix ?? 24)),
+    );
+  let groups: Hint[][] = [];
+  for (const hint of hints) {
+    const joined = groups.filter((group) => group.some((other) => together(hint, other)));
+    groups = [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), hint]];
+  }
+  const has = (group: readonly Hint[], use: Hint['use']): boolean => group.some((each) => each.use === use);
+  const isNamed = (group: readonly Hint[]): boolean => group.some(({ nic }) => nic !== undefined);
+  const known = groups
+    .filter((group) => addressesIn(group).length > 0)
+    .sort((a, b) => Number(has(b, 'service')) - Number(has(a, 'service')));
+  // A path of which only the card or host names are known takes a network that has no heartbeats yet. Clients mostly use the first card.
+  for (const vague of groups.filter((group) => addressesIn(group).length === 0)) {
+    const free = known.filter((group) => !has(group, 'heartbeat') && !(isNamed(group) && isNamed(vague)));
+    const chosen = (vague[0]?.nic ?? '0').endsWith('0') ? free[0] : free.at(-1);
+    if (chosen === undefined) known.push(vague);
+    else chosen.push(...vague);
+  }
+  for (const group of known) {
+    const [one, ...others] = group.filter(({ nic }) => nic !== undefined);
+    const other = others.find(({ nic }) => nic !== one?.nic);
+    if (other !== undefined)
+      throw new NoTwinError(
+        other.at,
+        `${one?.nic ?? ''} and ${other.nic ?? ''} are in one network`,
+        'use one of these names in a copy of the files',
+      );
+  }
+  const lacking = (['service', 'replication', 'heartbeat'] as const).filter((use) => !has(hints, use));
+  return [[...(known[0] ?? []), ...lacking.map((use) => ({ use, at: start }))], ...known.slice(1)];
+}

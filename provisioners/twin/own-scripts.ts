@@ -1,0 +1,59 @@
+import { basename, dirname } from 'node:path/posix';
+import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import { kindOf, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import type { Source } from '../../lab/own-cluster/source.ts';
+import type { PlanStep } from '../../lab/plans/plan.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { file, run } from '../parts/guest/steps.ts';
+import type { Input } from './input.ts';
+import type { Layout } from './layout.ts';
+
+/** The unit of each service in the twin. Other systems have other names for them. */
+export const units: Partial<Record<ResourceKind, string>> = {
+  nfs: 'nfs-server',
+  apache: 'apache2',
+  nginx: 'nginx',
+  mariadb: 'mariadb',
+  postgresql: 'lab-postgresql',
+  target: 'tgt',
+};
+
+function isScriptOf({ type }: Resource, source: Source): boolean {
+  return source.kind === 'copied' && [type, `${type}.service`].includes(basename(source.file));
+}
+
+/** Tells whether the user provides its script, agent or unit. */
+export function isProvided({ configuration, options }: Input, resource: Resource): boolean {
+  return (
+    options.keep?.includes(resource.id) === true ||
+    (kindOf(resource) === 'other' && configuration.sources.some((each) => isScriptOf(resource, each)))
+  );
+}
+
+/** Copies the user's own scripts to the servers. Those of another system's packages would not work there. */
+export function ownScriptSteps(layout: Layout): PlanStep[] {
+  const own = resourcesOf(layout.configuration).filter((each) => isProvided(layout, each));
+  return layout.servers.flatMap(({ node, configuration }) =>
+    configuration.sources
+      .filter((source) => source.kind === 'copied' && !source.file.includes('etc/tgt/'))
+      .flatMap((source) => {
+        const path =
+          /\/(?:etc|usr)\/.*/.exec(`/${source.file}`)?.[0] ?? `/etc/ha.d/resource.d/${basename(source.file)}`;
+        if (path.startsWith('/usr/local/') || own.some((each) => isScriptOf(each, source)))
+          return [
+            run([node], `Create ${dirname(path)}`, [`mkdir -p ${shellQuote(dirname(path))}`]),
+            file([node], path, source.text, {
+              mode: path.endsWith('.service') ? 0o644 : 0o755,
+              secret: true,
+            }),
+          ];
+        const user = resourcesOf(configuration).find((each) => isScriptOf(each, source));
+        if (user !== undefined)
+          layout.standIn(
+            user.at,
+            `Debian's ${user.type} runs instead of your copy; twin.keep in lab.yaml changes that.`,
+          );
+        return [];
+      }),
+  );
+}

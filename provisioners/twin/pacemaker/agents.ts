@@ -1,0 +1,85 @@
+import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import { valueOf } from '../../../lab/own-cluster/source.ts';
+import type { Element } from '../../../lab/own-cluster/tools/element.ts';
+import type { Layout } from '../layout.ts';
+import { isProvided, units } from '../own-scripts.ts';
+import { dataFolderOf, postgresPrograms } from '../services/database-servers.ts';
+import { powerSwitchParams } from './fence-devices.ts';
+import { removePairs, setAgent, setPairs } from './pairs.ts';
+
+/** Agents and units that the image has, and that need nothing outside of the twin. */
+const harmless =
+  /^(?:Dummy|Delay|Stateful|IPsrcaddr|SendArp|nfsnotify|nfs-mountd|nfs-idmapd|rpcbind|rpc-statd)(?:\.service)?$/;
+
+/** Parameters with the paths or accounts of the user's system. */
+const foreign: Partial<Record<ResourceKind, RegExp>> = {
+  apache: /^(?:configfile|httpd|envfiles|statusurl|test\w+|client|port)$/,
+  nginx: /^(?:configfile|httpd|status10\w+|test\w+|port)$/,
+  mariadb: /^(?:binary|client_binary|config|log|pid|socket|user|group|test_\w+)$/,
+  postgresql: /^(?:pgctl|psql|pglibs|config|logfile|socketdir|pgdba|pgdb|monitor_\w+)$/,
+  nfs: /^nfs_init_script$/,
+  drbd: /^drbdconf$/,
+  target: /^(?:allowed_initiators|incoming_\w+)$/,
+  lun: /^allowed_initiators$/,
+};
+
+/** Changes a primitive as far as the twin needs it, and reports each change. */
+export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
+  const { id, agent, type, at, params } = resource;
+  const kind = kindOf(resource);
+  const tell = (text: string): void => {
+    layout.standIn(at, `${id}: ${text}`);
+  };
+  const replace = (other: string): void => {
+    if (agent.replace(/\.service$/, '') === other) return;
+    setAgent(primitive, other);
+    tell(`${other} runs instead of ${agent}.`);
+  };
+  const unit = units[kind];
+  if (isProvided(layout, resource) || harmless.test(type)) return;
+  if (kind === 'fence') {
+    removePairs(primitive, (name) => !/^(?:delay|pcmk_delay_\w+|pcmk_(?:reboot|off)_\w+)$/.test(name));
+    removePairs(primitive, (name) => name === 'provides', 'meta_attributes');
+    setPairs(setAgent(primitive, 'stonith:fence_lab'), powerSwitchParams(layout, resource));
+    tell(
+      `the lab's power switch replaces ${type}, with your delays. It switches at once, and needs no network.`,
+    );
+  } else if (type === 'azure-lb' && resource === layout.address) {
+    removePairs(primitive, () => true);
+    setPairs(setAgent(primitive, 'ocf:heartbeat:IPaddr2'), { ip: layout.networks.service });
+    tell(
+      `the address ${layout.networks.service} replaces the load balancer, whose probes add to a real stall.`,
+    );
+  } else if (kind === 'other' || type === 'azure-lb') {
+    removePairs(primitive, () => true);
+    setAgent(
+      primitive,
+      `ocf:pacemaker:${resource.parents.some((each) => each.kind === 'promotable') ? 'Stateful' : 'Dummy'}`,
+    );
+    tell(`an agent that does nothing replaces ${agent}.`);
+  } else if (unit !== undefined && !agent.startsWith('ocf:')) replace(`systemd:${unit}`);
+  else {
+    replace(
+      kind === 'drbd'
+        ? 'ocf:linbit:drbd'
+        : kind === 'ping'
+          ? 'ocf:pacemaker:ping'
+          : `ocf:heartbeat:${kind === 'mariadb' ? 'mysql' : type}`,
+    );
+    const removed = removePairs(primitive, (name) => foreign[kind]?.test(name) === true);
+    if (removed.length > 0) tell(`the twin does not use your ${removed.join(', ')}.`);
+    if (kind === 'mariadb') setPairs(primitive, { datadir: dataFolderOf(layout, resource) });
+    if (kind === 'postgresql')
+      setPairs(primitive, {
+        pgdata: dataFolderOf(layout, resource),
+        pgctl: `${postgresPrograms}/pg_ctl`,
+        psql: `${postgresPrograms}/psql`,
+      });
+    const implementation = valueOf(params, 'implementation');
+    if (type.startsWith('iSCSI') && implementation !== 'tgt' && implementation !== 'lio-t') {
+      setPairs(primitive, { implementation: 'lio-t' });
+      tell('the target is LIO.');
+    }
+  }
+}

@@ -1,0 +1,183 @@
+import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
+import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
+import { isOn, optionOf } from '../../../lab/own-cluster/source.ts';
+import {
+  attribute,
+  childrenOf,
+  descendantsOf,
+  element,
+  xmlOf,
+  type Element,
+} from '../../../lab/own-cluster/tools/element.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import type { Layout } from '../layout.ts';
+import { serverNamed, type Server } from '../servers.ts';
+import { drbdNames, minorsOf } from '../storage.ts';
+import { changedTunables, operationName } from '../tunables.ts';
+import { adaptAgent } from './agents.ts';
+import { nodeIdOf } from './corosync.ts';
+import { fences, powerSwitchParams } from './fence-devices.ts';
+import { removePairs, setAgent, setPairs } from './pairs.ts';
+
+/** The constraint that chooses the first active server. It is deleted once the service runs. */
+export const firstPlace = 'lab-first-place';
+
+/** Returns the ids of the primitive and the clone of a DRBD resource. */
+export function drbdIds(
+  { configuration }: Layout,
+  name: string,
+): { primitive: string; clone: string; isAdded: boolean } {
+  const own = resourcesOf(configuration, 'drbd').find((each) => drbdNames([each]).includes(name));
+  return {
+    primitive: own?.id ?? `lab-drbd-${name}`,
+    clone: own?.parents.at(-1)?.id ?? `lab-clone-${name}`,
+    isAdded: own === undefined,
+  };
+}
+
+/** Returns the user's configuration of Pacemaker, with the changed settings and the stand-ins. */
+export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Settings): string {
+  const configuration = structuredClone(cib.configuration);
+  const section = (tag: string): Element => {
+    const found = childrenOf(configuration, tag)[0] ?? element(tag, {});
+    if (!configuration.children.includes(found)) configuration.children.push(found);
+    return found;
+  };
+  tune(
+    section,
+    new Map(changedTunables(layout.configuration, settings).map(({ setting, text }) => [setting.name, text])),
+  );
+  for (const primitive of descendantsOf(configuration, 'primitive')) {
+    const resource = cib.resources.find(({ id }) => id === attribute(primitive, 'id'));
+    if (resource !== undefined) adaptAgent(layout, resource, primitive);
+  }
+  const nodes = section('nodes');
+  nodes.children = layout.servers.map((server) => {
+    const known = nodes.children.find(
+      (each) => serverNamed(layout.servers, attribute(each, 'uname')) === server,
+    );
+    return element(
+      'node',
+      { id: String(nodeIdOf(layout, server)), uname: server.member },
+      ...(known?.children ?? []),
+    );
+  });
+  leaveOut(layout, cib, section);
+  // Emulated machines always exceed the default, and Pacemaker would then run fewer actions at once.
+  setPairs(section('crm_config'), { 'load-threshold': '0%' }, 'cluster_property_set');
+  if (fences(settings) && resourcesOf(layout.configuration, 'fence').length === 0) {
+    layout.standIn(layout.start, "Fencing is on without a device, so the twin gets the lab's power switch.");
+    section('resources').children.push(
+      setPairs(
+        setAgent(element('primitive', { id: 'lab-fence' }), 'stonith:fence_lab'),
+        powerSwitchParams(layout),
+      ),
+    );
+  }
+  addDrbd(layout, section);
+  const rsc = drbdIds(layout, layout.storage.resources[0].name).clone;
+  const standby = layout.servers[layout.servers[0] === preferred ? 1 : 0];
+  section('constraints').children.push(
+    element('rsc_location', {
+      id: firstPlace,
+      rsc,
+      role: 'Promoted',
+      node: standby.member,
+      score: '-INFINITY',
+    }),
+  );
+  return xmlOf(configuration);
+}
+
+type Section = (tag: string) => Element;
+
+function tune(section: Section, changed: ReadonlyMap<string, string>): void {
+  const owners = [
+    ['property', section('crm_config')] as const,
+    ...['rsc_defaults', 'op_defaults'].map((tag) => [tag, section(tag)] as const),
+    ...descendantsOf(section('resources'), 'primitive', 'group', 'clone', 'master').map(
+      (each) => [attribute(each, 'id'), each] as const,
+    ),
+  ];
+  const pending = new Map(changed);
+  for (const [id, owner] of owners) {
+    const set = (of: Element, key: string, name: string): void => {
+      const value = changed.get(name);
+      if (value !== undefined) of.attributes[key] = value;
+      pending.delete(name);
+    };
+    for (const each of owner.children.flatMap((child) => childrenOf(child, 'nvpair', 'op')))
+      if (each.tag === 'nvpair') set(each, 'value', `${id}.${attribute(each, 'name')}`);
+      else
+        for (const key of Object.keys(each.attributes))
+          set(each, key, `${operationName(id, attribute(each, 'name'), attribute(each, 'role'))}.${key}`);
+    // The value is a default, or comes from a template.
+    for (const [name, value] of pending)
+      if (name === 'op_defaults.timeout' && id === 'op_defaults')
+        setPairs(owner, { timeout: value }, 'meta_attributes');
+      else if (name.startsWith(`${id}.`) && attribute(owner, 'template') !== '')
+        setPairs(owner, { [name.slice(id.length + 1)]: value });
+  }
+}
+
+/** Removes what the twin has no hardware for, and what a report keeps of the moment at which it was made. */
+function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void {
+  const constraints = section('constraints');
+  const ofHandler = constraints.children.filter((each) =>
+    attribute(each, 'id').startsWith('drbd-fence-by-handler'),
+  );
+  constraints.children = constraints.children.filter((each) => !ofHandler.includes(each));
+  const isPassing = (name: string, value: string): boolean =>
+    name === 'stonith-watchdog-timeout' ||
+    (/^(?:standby|maintenance(?:-mode)?|have-watchdog)$/.test(name) && isOn(value));
+  const removed = [
+    ...removePairs(section('crm_config'), isPassing, 'cluster_property_set'),
+    ...section('nodes').children.flatMap((node) => removePairs(node, isPassing)),
+    ...[...ofHandler, ...section('alerts').children.splice(0)].map((each) => attribute(each, 'id')),
+  ];
+  for (const name of removed) standIn(optionOf(cib.properties, name)?.at ?? start, `${name} is left out.`);
+}
+
+/** DRBD 9 promotes itself when a device is opened; DRBD 8.4 needs a resource for that. */
+function addDrbd(layout: Layout, section: Section): void {
+  for (const resource of layout.storage.resources) {
+    const { primitive, clone, isAdded } = drbdIds(layout, resource.name);
+    if (!isAdded) continue;
+    layout.standIn(resource.at, `No resource promotes ${resource.name}, so the twin adds one.`);
+    const monitors = ['Promoted', 'Unpromoted'].map((role, n) =>
+      element('op', { id: `${primitive}-${role}`, name: 'monitor', role, interval: String(29 + n) }),
+    );
+    const drbd = setAgent(
+      element('primitive', { id: primitive }, element('operations', {}, ...monitors)),
+      'ocf:linbit:drbd',
+    );
+    setPairs(drbd, { drbd_resource: resource.name });
+    section('resources').children.push(
+      setPairs(
+        element('clone', { id: clone }, drbd),
+        { promotable: 'true', notify: 'true' },
+        'meta_attributes',
+      ),
+    );
+    const users = layout.storage.devices
+      .filter(({ minor }) => minorsOf(resource).includes(minor))
+      .map(({ user }) => (user.parents.at(-1) ?? user).id);
+    for (const user of new Set(users))
+      section('constraints').children.push(
+        element('rsc_colocation', {
+          id: `${clone}-with-${user}`,
+          rsc: user,
+          'with-rsc': clone,
+          'with-rsc-role': 'Promoted',
+          score: 'INFINITY',
+        }),
+        element('rsc_order', {
+          id: `${clone}-before-${user}`,
+          first: clone,
+          'first-action': 'promote',
+          then: user,
+          'then-action': 'start',
+        }),
+      );
+  }
+}

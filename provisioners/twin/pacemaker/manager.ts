@@ -1,0 +1,188 @@
+import { dirname } from 'node:path/posix';
+import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
+import { isOn, valueOf } from '../../../lab/own-cluster/source.ts';
+import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PhaseMarker, Secrets, Settings, Takeover } from '../../../lab/stack.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { soonerDead } from '../../parts/cluster/advice.ts';
+import { file, run, wait } from '../../parts/guest/steps.ts';
+import { clusterServiceAnatomy, pacemakerBootAlone, pacemakerMoves } from '../../parts/heartbeat/anatomy.ts';
+import { tokenRetransmitMs } from '../../parts/pacemaker/corosync.ts';
+import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
+import { parsePacemakerLine } from '../../parts/pacemaker/pacemaker-log.ts';
+import { parseStatus, statusCommand } from '../../parts/pacemaker/pacemaker-status.ts';
+import { idleCommand, membersStep } from '../../parts/pacemaker/pacemaker-steps.ts';
+import { awayTerms, detectionMs, takeoverTimers } from '../../parts/pacemaker/pacemaker-takeover.ts';
+import { startUnit } from '../boot-script.ts';
+import { plainWord } from '../input.ts';
+import type { Layout } from '../layout.ts';
+import type { Manager } from '../manager.ts';
+import { cibOf, drbdIds, firstPlace } from './cib.ts';
+import { corosyncConfOf } from './corosync.ts';
+import { fenceDelays, fences } from './fence-devices.ts';
+import { preferenceOf, stickinessOf } from './preference.ts';
+
+const cibFile = '/root/lab-cib.xml';
+
+export function pacemakerManager(layout: Layout, cib: Cib): Manager {
+  const { server: preferred, score } = preferenceOf(layout, cib);
+  const first = [preferred.node];
+  const drbd = drbdIds(layout, layout.storage.resources[0].name);
+  const delays = ({ cause, from }: Takeover, settings: Settings) =>
+    cause === 'node-lost' && fences(settings) ? fenceDelays(layout, from, settings) : [];
+  return {
+    title: 'Pacemaker',
+    preferred,
+    detectionMs,
+    heartbeatIntervalMs: (settings) => tokenRetransmitMs(numberSetting(settings, 'token')),
+    failsBack: (settings) => score > stickinessOf(layout, settings),
+    validate: () => [],
+    section: (settings, secrets, serves) => ({
+      title: 'Pacemaker',
+      steps: [
+        ...corosyncSteps(layout, settings, secrets),
+        file(first, cibFile, cibOf(layout, cib, preferred, settings)),
+        run(first, 'Load the configuration', [
+          `cibadmin --replace --scope configuration --xml-file ${cibFile}`,
+        ]),
+        wait(first, 'the service to run', `${serves} || { sleep 2; crm_mon -1r; ss -ltn; false; }`, {
+          timeoutMs: 180_000,
+        }),
+        wait(first, 'Pacemaker to be idle', idleCommand),
+        run(first, 'Remove the constraint that chose the first server', [
+          `cibadmin --delete --xml-text '<rsc_location id="${firstPlace}"/>'`,
+        ]),
+        wait(first, 'Pacemaker to be idle', idleCommand),
+      ],
+    }),
+    anatomy: (settings) => ({
+      ...clusterServiceAnatomy('pacemaker'),
+      daemons: ['corosync', 'pacemakerd'].map((process) => ({ process, service: 'pacemaker' })),
+      fences: fences(settings),
+      bootAlone: pacemakerBootAlone,
+      moves: pacemakerMoves(
+        plainWord(drbd.clone, 'the id', layout.start),
+        (name) => layout.servers.find(({ node }) => node === name)?.member ?? name,
+      ),
+    }),
+    parse: parsePacemakerLine,
+    statusCommand: () => statusCommand,
+    problems: (text) => {
+      const status = parseStatus(text);
+      if (status === undefined) return ['Pacemaker does not respond'];
+      const absent = layout.servers.filter(({ member }) => !status.online.includes(member));
+      return [
+        ...(status.quorate ? [] : ['no quorum']),
+        ...absent.map(({ node }) => `${node} is not online`),
+        ...status.ill,
+      ];
+    },
+    begins: (takeover, settings) => {
+      const { from, to: on } = takeover;
+      const ends = [['resource-starting', drbd.primitive]] as const;
+      const promote = drbd.isAdded ? [phase('promote', { on })] : [];
+      if (takeover.cause === 'planned')
+        return [
+          phase('release', {
+            on,
+            ends,
+            ...governed(leaseWaits(layout, settings)[0], settings, withoutLeaseWait),
+          }),
+          ...promote,
+        ];
+      return [
+        phase('detect', { on, about: from, settings, shorten: soonerDead(settings) }),
+        ...(fences(settings)
+          ? [
+              phase('fence', {
+                on,
+                about: from,
+                ...governed(delays(takeover, settings)[0]?.setting, settings, shorterDelay),
+              }),
+            ]
+          : []),
+        phase('decide', { on, ends }),
+        ...promote,
+      ];
+    },
+    started: ({ id }) => [['resource-started', id]],
+    awayTerms: (takeover, settings, starts) => [
+      ...awayTerms(takeover, settings, { fences: fences(settings), starts }),
+      ...delays(takeover, settings).map(({ setting, seconds }) => ({
+        name: 'fencing delay',
+        seconds,
+        from: setting,
+        phases: ['fence'],
+      })),
+      ...(takeover.cause === 'planned' ? leaseWaits(layout, settings) : []).map((from) => ({
+        name: 'lease',
+        seconds: numberSetting(settings, 'nfs.leaseTime'),
+        from,
+        phases: ['release'],
+      })),
+    ],
+    timing: (takeover, settings, clients) => ({
+      timers: takeoverTimers(takeover, settings, { fences: fences(settings), starts: [] }),
+      clients,
+      settings: ['token', 'consensus'],
+    }),
+  };
+}
+
+/** Returns the settings that make exports wait when they stop. */
+function leaseWaits({ group }: Layout, settings: Settings): string[] {
+  return group
+    .map(({ id }) => `${id}.wait_for_leasetime_on_stop`)
+    .filter((name) => isOn(String(settings[name])));
+}
+
+type Advise = (setting: string) => NonNullable<PhaseMarker['shorten']>[number];
+
+function governed(
+  setting: string | undefined,
+  settings: Settings,
+  advise: Advise,
+): Pick<PhaseMarker, 'governedBy' | 'shorten'> {
+  return setting === undefined
+    ? {}
+    : { governedBy: `${setting}=${String(settings[setting] ?? '')}`, shorten: [advise(setting)] };
+}
+
+const withoutLeaseWait: Advise = (setting) => ({
+  change: `${setting}=false: the export stops at once`,
+  risk: 'if the NFS server keeps running, open files can keep the file system from being unmounted',
+  source: 'ocf_heartbeat_exportfs(7)',
+});
+
+const shorterDelay: Advise = (setting) => ({
+  change: `a smaller ${setting}: the standby takes over sooner`,
+  risk: 'if the servers lose each other, the standby may be faster, and the service moves without need',
+  source: 'pacemaker-fenced(7)',
+});
+
+function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {
+  const { nodes, servers, configuration } = layout;
+  const options = configuration.corosync?.options;
+  return [
+    ...fenceAgentSteps(nodes),
+    ...servers.map((server) =>
+      file([server.node], '/etc/corosync/corosync.conf', corosyncConfOf(layout, server, settings)),
+    ),
+    // A key has at least 128 bytes.
+    file(
+      nodes,
+      valueOf(options, 'totem.keyfile') ?? '/etc/corosync/authkey',
+      (secrets['authkeys'] ?? '').repeat(8),
+      { mode: 0o400, secret: true },
+    ),
+    run(nodes, 'Start Pacemaker, now and at every boot', [
+      'drbdadm down all',
+      `mkdir -p ${shellQuote(dirname(valueOf(options, 'logging.logfile') ?? '/var/log/corosync/log'))}`,
+      'systemctl enable pacemaker.service',
+      startUnit('pacemaker.service'),
+    ]),
+    membersStep(nodes),
+  ];
+}

@@ -1,0 +1,42 @@
+import { attribute, childrenOf, element, type Element } from '../../../lab/own-cluster/tools/element.ts';
+
+/** Sets names and values of an element of the CIB. `tag` is that of their set. */
+export function setPairs(
+  owner: Element,
+  values: Readonly<Record<string, string>>,
+  tag = 'instance_attributes',
+): Element {
+  const id = `lab-${attribute(owner, 'id') || owner.tag}-${tag}`;
+  for (const [name, value] of Object.entries(values)) {
+    removePairs(owner, (each) => each === name, tag);
+    if (childrenOf(owner, tag).length === 0) owner.children.push(element(tag, { id }));
+    childrenOf(owner, tag)[0]?.children.push(element('nvpair', { id: `${id}-${name}`, name, value }));
+  }
+  return owner;
+}
+
+/** @returns the names that were removed */
+export function removePairs(
+  owner: Element,
+  matches: (name: string, value: string) => boolean,
+  tag = 'instance_attributes',
+): string[] {
+  return childrenOf(owner, tag).flatMap((set) => {
+    const removed = childrenOf(set, 'nvpair').filter((pair) =>
+      matches(attribute(pair, 'name'), attribute(pair, 'value')),
+    );
+    set.children = set.children.filter((each) => !removed.includes(each));
+    return removed.map((pair) => attribute(pair, 'name'));
+  });
+}
+
+/** @param agent such as ocf:pacemaker:Dummy or systemd:nginx */
+export function setAgent(primitive: Element, agent: string): Element {
+  const [standard = '', provider = '', type] = agent.split(':');
+  primitive.attributes = {
+    id: attribute(primitive, 'id'),
+    class: standard,
+    ...(type === undefined ? { type: provider } : { provider, type }),
+  };
+  return primitive;
+}

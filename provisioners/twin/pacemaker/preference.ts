@@ -1,0 +1,46 @@
+import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
+import { membersOf } from '../../../lab/own-cluster/resources.ts';
+import { attribute, childrenOf, descendantsOf } from '../../../lab/own-cluster/tools/element.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import type { Layout } from '../layout.ts';
+import { serverNamed, type Server } from '../servers.ts';
+
+const infinity = 1_000_000;
+const scoreOf = (text: string): number => Number(text.replace(/inf(?:inity)?/i, String(infinity))) || 0;
+
+/** Returns the server that location constraints prefer for the service, and by how much. */
+export function preferenceOf(
+  { configuration, servers, group }: Layout,
+  cib: Cib,
+): { server: Server; score: number } {
+  const scores = descendantsOf(cib.configuration, 'rsc_location')
+    .filter((each) =>
+      membersOf(configuration, attribute(each, 'rsc')).some((member) => group.includes(member)),
+    )
+    .flatMap((each) => [each, ...childrenOf(each, 'rule')])
+    .map((each) => {
+      const test = childrenOf(each, 'expression').find(
+        (one) => attribute(one, 'attribute') === '#uname' && attribute(one, 'operation') === 'eq',
+      );
+      return {
+        server: serverNamed(servers, attribute(each, 'node') || attribute(test, 'value')),
+        score: scoreOf(attribute(each, 'score')),
+      };
+    });
+  const lead = scores.reduce(
+    (sum, { server, score }) => sum + (server === undefined ? 0 : server === servers[0] ? score : -score),
+    0,
+  );
+  return { server: servers[lead >= 0 ? 0 : 1], score: Math.min(Math.abs(lead), infinity) };
+}
+
+/** Returns the stickiness of all resources of the service together. */
+export function stickinessOf({ group }: Layout, settings: Settings): number {
+  return group
+    .map((resource) =>
+      [...[resource, ...resource.parents].map(({ id }) => id), 'rsc_defaults'].flatMap(
+        (owner) => settings[`${owner}.resource-stickiness`] ?? [],
+      ),
+    )
+    .reduce((sum, [own = 0]) => sum + scoreOf(String(own)), 0);
+}

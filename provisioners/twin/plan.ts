@@ -1,0 +1,68 @@
+import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { valueOf } from '../../lab/own-cluster/source.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { Secrets, Settings } from '../../lab/stack.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { timeSection } from '../parts/guest/clock.ts';
+import { file, wait } from '../parts/guest/steps.ts';
+import { correctionSteps } from './corrections.ts';
+import type { Design } from './design.ts';
+import { machinesSection } from './machines.ts';
+import { ownScriptSteps } from './own-scripts.ts';
+import { prepareDatabases } from './services/database-servers.ts';
+import { prepareIscsi } from './services/iscsi-targets.ts';
+import { prepareNfs } from './services/nfs-server.ts';
+import { servesCommand } from './state.ts';
+import { storageSection } from './storage-steps.ts';
+
+/** Gets the messages of the cluster manager, whichever facility the user chose. */
+export const clusterLog = '/var/log/lab-cluster.log';
+
+export function sectionsOf(design: Design, settings: Settings, secrets: Secrets): PlanSection[] {
+  const { servers, nodes, networks, usage, manager, topology } = design;
+  const prepared = [prepareNfs(design, settings), prepareIscsi(design), ...prepareDatabases(design)];
+  const tickling = resourcesOf(design.configuration, 'portblock').flatMap((resource) => {
+    const folder = valueOf(resource.params, 'tickle_dir');
+    return folder === undefined ? [] : [{ resource, folder: shellQuote(folder) }];
+  });
+  const time = timeSection(topology, clusterLog);
+  const listed = tickling
+    .filter(
+      ({ resource: { params, operations } }) =>
+        valueOf(params, 'ip') === networks.service &&
+        valueOf(params, 'action') === 'unblock' &&
+        operations.some((each) => valueOf(each, 'name') === 'monitor'),
+    )
+    .map(({ folder }) =>
+      wait(
+        [manager.preferred.node],
+        'portblock to list the connections of the clients',
+        `[ "$(wc -l <${folder}/${networks.service})" -ge 2 ]`,
+      ),
+    );
+  return [
+    machinesSection(servers, usage.clients, networks),
+    {
+      ...time,
+      steps: [
+        file(nodes, '/etc/rsyslog.d/11-lab.conf', `*.*;kern,local0.none\t-${clusterLog}\n`),
+        ...time.steps,
+      ],
+    },
+    {
+      title: 'Services',
+      steps: [
+        ...correctionSteps(design, settings),
+        ...ownScriptSteps(design),
+        ...prepared.flatMap(({ steps }) => steps),
+      ],
+    },
+    storageSection(design, settings, [
+      ...prepared.flatMap(({ fill }) => fill),
+      ...tickling.map(({ folder }) => `mkdir -p ${folder}`),
+    ]),
+    manager.section(settings, secrets, servesCommand(design)),
+    // Only clients that mount something stay connected.
+    { title: 'Clients', steps: [...usage.steps(settings), ...(usage.attach === undefined ? [] : listed)] },
+  ].filter(({ steps }) => steps.length > 0);
+}

@@ -1,0 +1,122 @@
+import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import { isBelow, kindOf, movingWith, resourcesOf } from '../../../lab/own-cluster/resources.ts';
+import { valueOf } from '../../../lab/own-cluster/source.ts';
+import { file, run } from '../../parts/guest/steps.ts';
+import { NoTwinError, plainWord } from '../input.ts';
+import type { Layout } from '../layout.ts';
+import type { Preparation } from './service.ts';
+
+export const postgresPrograms = '/usr/lib/postgresql/15/bin';
+
+export function databasePort(resource: Resource): number {
+  const inOptions = /(?:--port=|-p )(\d+)/.exec(
+    valueOf(resource.params, 'additional_parameters', 'start_opt') ?? '',
+  )?.[1];
+  return Number(
+    valueOf(resource.params, 'pgport') ?? inOptions ?? (kindOf(resource) === 'mariadb' ? 3306 : 5432),
+  );
+}
+
+/** Returns the folder of a database: the user's, or one on the file system that moves with it. */
+export function dataFolderOf({ configuration, storage, standIn }: Layout, resource: Resource): string {
+  const mounts = storage.mounts.filter((mount) =>
+    movingWith(configuration, resource).includes(mount.resource),
+  );
+  const given =
+    valueOf(resource.params, 'datadir', 'pgdata') ??
+    (kindOf(resource) === 'mariadb' ? '/var/lib/mysql' : '/var/lib/pgsql/data');
+  if (mounts.some(({ directory }) => isBelow(given, directory)))
+    return plainWord(given, 'the folder', resource.at);
+  if (mounts[0] === undefined)
+    throw new NoTwinError(
+      resource.at,
+      `no file system moves with ${resource.id}`,
+      'twins have databases on DRBD, without replication of their own',
+    );
+  const folder = `${mounts[0].directory}/${kindOf(resource)}`;
+  standIn(
+    resource.at,
+    `The files do not put the data of ${resource.id} on the replicated disk; the twin has it in ${folder}.`,
+  );
+  return folder;
+}
+
+export function prepareDatabases(layout: Layout): Preparation[] {
+  return (['mariadb', 'postgresql'] as const).flatMap((kind) => {
+    const [resource, second] = resourcesOf(layout.configuration, kind);
+    if (second !== undefined)
+      throw new NoTwinError(
+        second.at,
+        `${second.id} is a second ${kind}`,
+        'remove it in a copy of the files',
+      );
+    if (resource === undefined) return [];
+    layout.standIn(
+      resource.at,
+      `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB 10.11' : 'PostgreSQL 15'} that flushes each commit. A large database takes longer to recover.`,
+    );
+    return (kind === 'mariadb' ? mariadb : postgresql)(
+      layout.nodes,
+      dataFolderOf(layout, resource),
+      databasePort(resource),
+    );
+  });
+}
+
+function mariadb(nodes: readonly string[], folder: string, port: number): Preparation {
+  const options = [
+    `datadir=${folder}`,
+    `port=${port}`,
+    'bind-address=0.0.0.0',
+    'skip-name-resolve',
+    'innodb_buffer_pool_size=16M',
+    'innodb_log_file_size=8M',
+    'aria_pagecache_buffer_size=4M',
+    'key_buffer_size=1M',
+  ];
+  const account =
+    'FLUSH PRIVILEGES;\\nCREATE DATABASE lab;\\nCREATE USER lab;\\nGRANT ALL ON lab.* TO lab;\\n';
+  return {
+    steps: [
+      file(nodes, '/etc/mysql/mariadb.conf.d/90-lab.cnf', `[mysqld]\n${options.join('\n')}\n`),
+      run(
+        nodes,
+        'Prepare MariaDB',
+        ['install -d -o mysql -g mysql /var/log/mysql', "echo '#!/bin/sh' >/etc/mysql/debian-start"],
+        {
+          why: "Debian's script would check every table after each start.",
+        },
+      ),
+    ],
+    fill: [
+      `mariadb-install-db --user=mysql --datadir=${folder} --skip-test-db </dev/null`,
+      `printf '${account}' | mariadbd --bootstrap --user=mysql`,
+    ],
+  };
+}
+
+function postgresql(nodes: readonly string[], folder: string, port: number): Preparation {
+  const options = [
+    "listen_addresses='*'",
+    `port=${port}`,
+    'shared_buffers=16MB',
+    'min_wal_size=32MB',
+    'max_wal_size=32MB',
+  ];
+  const unit = `[Service]\nType=notify\nUser=postgres\nExecStart=${postgresPrograms}/postgres -D ${folder}\nKillMode=mixed\nKillSignal=SIGINT\n`;
+  return {
+    steps: [
+      file(nodes, '/etc/systemd/system/lab-postgresql.service', unit),
+      run(nodes, 'Put the empty database aside', [
+        'mv /var/lib/postgresql/15/main /var/lib/postgresql.new',
+        'rm -r /etc/postgresql/15',
+      ]),
+    ],
+    fill: [
+      `mkdir -p ${folder}; rm -rf ${folder}/lost+found; cp -a /var/lib/postgresql.new/. ${folder}`,
+      `printf "${options.join('\\n')}\\n" >${folder}/postgresql.conf`,
+      `printf 'local all all trust\\nhost all all all trust\\n' >${folder}/pg_hba.conf`,
+      `: >${folder}/pg_ident.conf; chown -R postgres: ${folder}`,
+    ],
+  };
+}

@@ -1,0 +1,79 @@
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import { initiatorTimes, settings as iscsiSettings } from '../../heartbeat-etch-iscsi/settings.ts';
+import { file, run } from '../../parts/guest/steps.ts';
+import {
+  awaitDisk,
+  diskPath,
+  initiatorTerms,
+  initiatorTiming,
+  iscsiPort,
+  iscsidConf,
+  loginCommand,
+  soonerLoggedIn,
+} from '../../parts/iscsi/iscsi-initiator.ts';
+import { NoTwinError } from '../input.ts';
+import type { Layout } from '../layout.ts';
+import type { Client } from '../machines.ts';
+import { lunsOf, partMib } from './iscsi-targets.ts';
+import type { Usage } from './service.ts';
+
+const part = '/dev/mapper/lab-part';
+
+export function iscsiUsage(layout: Layout, clients: Client[]): Usage {
+  const lun = lunsOf(layout).find(({ user }) => layout.group.includes(user));
+  if (lun === undefined)
+    throw new NoTwinError(
+      layout.start,
+      'the iSCSI target has no LUN',
+      'add /etc/tgt, or a resource iSCSILogicalUnit',
+    );
+  const portal = { iqn: lun.iqn, address: layout.networks.service };
+  const disk = diskPath(portal, lun.number);
+  const names = clients.map(({ name }) => name);
+  const offsetMib = (client: string): number => partMib * names.indexOf(client);
+  const connect = (client: string): string[] => [
+    `iscsiadm -m session || ${loginCommand(portal)}`,
+    awaitDisk(disk),
+    `[ -b ${part} ] || dmsetup create lab-part --table '0 ${partMib * 2048} linear ${disk} ${offsetMib(client) * 2048}'`,
+  ];
+  layout.standIn(lun.user.at, `Two clients with open-iscsi write to LUN ${lun.number}, over one path each.`);
+  return {
+    title: 'iSCSI',
+    port: iscsiPort,
+    clients,
+    settings: iscsiSettings.filter(({ name }) => /^iscsi\.\w+(?:Timeout|Interval)$/.test(name)),
+    steps: (settings) => [
+      file(names, '/etc/iscsi/iscsid.conf', iscsidConf(initiatorTimes(settings))),
+      ...names.map((name) =>
+        run([name], 'Log in, and mount a part of the LUN', [
+          `echo InitiatorName=iqn.1993-08.org.debian:01:${name} >/etc/iscsi/initiatorname.iscsi`,
+          'systemctl enable --no-reload --now iscsid.service',
+          `iscsiadm -m node -T ${portal.iqn} -p ${portal.address} -o new`,
+          ...connect(name),
+          `mkfs.ext4 -q -F -b 4096 -m 0 -J size=4 -E nodiscard,lazy_itable_init=0,lazy_journal_init=0 ${part}`,
+          `mount ${part} /mnt`,
+        ]),
+      ),
+    ],
+    attach: (client) => ['set -e', ...connect(client), `mountpoint -q /mnt || mount ${part} /mnt`].join('\n'),
+    probe: () => 'date >/mnt/.health && sync /mnt/.health',
+    workload: (settings) => ({
+      kind: 'block-append',
+      directory: '/mnt',
+      intervalMs: numberSetting(settings, 'probe.intervalMs'),
+    }),
+    // The other client has this file system mounted, so the records are taken from its sectors.
+    read: ({ client }) =>
+      `dd if=${disk} of=/dev/shm/part bs=1M skip=${offsetMib(client)} count=${partMib} iflag=direct status=none; LC_ALL=C grep -ao 'lab1 [ -~]*' /dev/shm/part || :; rm /dev/shm/part`,
+    phases: (_takeover, settings) => [
+      phase('reconnect', {
+        governedBy: `iscsi.loginTimeout=${initiatorTimes(settings).loginTimeout}`,
+        shorten: soonerLoggedIn(initiatorTimes(settings)),
+      }),
+    ],
+    terms: (awaySeconds, { emulated }, settings) =>
+      initiatorTerms(awaySeconds, initiatorTimes(settings), emulated),
+    timing: ({ emulated }, settings) => initiatorTiming(initiatorTimes(settings), emulated),
+  };
+}

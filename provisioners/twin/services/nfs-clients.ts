@@ -1,0 +1,166 @@
+import { isIPv4 } from 'node:net';
+import { posix } from 'node:path';
+import type { Export } from '../../../lab/own-cluster/formats/nfs.ts';
+import { exportsOf, isBelow } from '../../../lab/own-cluster/resources.ts';
+import { isOn, valueOf } from '../../../lab/own-cluster/source.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
+import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { mountOptions, oneOf, softMeaning } from '../../parts/guest/setting-values.ts';
+import { run } from '../../parts/guest/steps.ts';
+import {
+  nfsClientTerms,
+  nfsClientTiming,
+  nfsMountOptions,
+  reconnectGovernedBy,
+  type NfsMount,
+} from '../../parts/nfs/nfs-client.ts';
+import { backWithGrace } from '../../parts/nfs/nfs-grace.ts';
+import { brokenMountOptions } from '../../parts/nfs/nfs-options.ts';
+import { NoTwinError } from '../input.ts';
+import { commonPrefix, prefixOfMask, takeAddress } from '../ipv4.ts';
+import type { Layout } from '../layout.ts';
+import type { Client } from '../machines.ts';
+import { withDefault } from '../tunables.ts';
+import { recordsFolder } from './nfs-server.ts';
+import type { Usage } from './service.ts';
+
+const directory = `/mnt/${recordsFolder}`;
+
+export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage {
+  const { configuration, storage, group, networks } = layout;
+  const all = exportsOf(configuration);
+  const mounts = storage.mounts.filter(({ resource }) => group.includes(resource));
+  const writable = all.filter(
+    (each) => each.options.includes('rw') && mounts.some((mount) => isBelow(each.directory, mount.directory)),
+  );
+  const [chosen] = writable;
+  if (chosen === undefined)
+    throw new NoTwinError(
+      layout.start,
+      `a writable export on the replicated disk is missing; found ${all.map((each) => each.directory).join(', ') || 'no export'}`,
+      'add /etc/exports',
+    );
+  const root =
+    all.find((each) => each.options.some((option) => /^fsid=(?:0|root)$/.test(option)))?.directory ?? '/';
+  const hasVersion4 =
+    isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y') && isBelow(chosen.directory, root);
+  const clients = admitted(layout, plainClients, chosen, writable);
+  const attach = (_client: string, settings: Settings): string => {
+    const version = textSetting(settings, 'nfs.version');
+    const path = version === '3' ? chosen.directory : `/${posix.relative(root, chosen.directory)}`;
+    return `mountpoint -q /mnt || mount -t nfs ${shellQuote(`${networks.service}:${path}`)} /mnt -o ${nfsMountOptions(version, mountOf(settings).options)}`;
+  };
+  const probe = (client: string): string =>
+    `date >${directory}/.health-${client} && sync ${directory}/.health-${client}`;
+  layout.standIn(
+    chosen.at,
+    `Two clients write to ${chosen.directory}; nfs.version and nfs.mountOptions say how they mount it.`,
+  );
+  return {
+    title: 'NFS',
+    port: 2049,
+    clients,
+    settings: [
+      withDefault(
+        {
+          name: 'nfs.version',
+          description: 'Version of NFS that the clients use.',
+          schema: oneOf('3', '4.0', '4.1', '4.2'),
+        },
+        hasVersion4 ? '4.2' : '3',
+      ),
+      withDefault(
+        {
+          name: 'nfs.mountOptions',
+          description: `Options of the clients, without the version. ${softMeaning}`,
+          schema: mountOptions,
+        },
+        'hard',
+      ),
+    ],
+    validate: (settings) =>
+      brokenMountOptions(mountOf(settings).options, textSetting(settings, 'nfs.version')),
+    steps: (settings) => [
+      run(
+        clients.map(({ name }) => name),
+        'Mount the export, and wait until it grants locks',
+        [
+          // An NFS server that starts after the agent exportfs drops its export, until the next monitor notices.
+          `tries=0; until ${attach('', settings)}; do tries=$((tries + 1)); [ $tries -lt 20 ]; sleep 5; done`,
+          `flock ${directory}/.lock-$(hostname) true`,
+        ],
+        {
+          timeoutMs: 180_000 + 1000 * numberSetting(settings, 'nfs.graceTime'),
+        },
+      ),
+    ],
+    attach,
+    probe,
+    workload: (settings) => ({
+      kind: 'nfs-append',
+      directory,
+      intervalMs: numberSetting(settings, 'probe.intervalMs'),
+    }),
+    read: ({ path }) =>
+      `echo 3 >/proc/sys/vm/drop_caches; ls ${directory} >/dev/null; [ ! -e ${path} ] || cat ${path}`,
+    phases: ({ to }, settings) => {
+      const mount = mountOf(settings);
+      const reconnect = phase('reconnect', { governedBy: reconnectGovernedBy(mount) });
+      return mount.state === undefined ? [reconnect] : backWithGrace(to, mount.state, reconnect);
+    },
+    terms: (awaySeconds, { cause }, settings) => nfsClientTerms(awaySeconds, mountOf(settings), cause),
+    timing: ({ cause }, settings) => nfsClientTiming(mountOf(settings), cause),
+  };
+}
+
+function mountOf(settings: Settings): NfsMount {
+  const state = {
+    leaseSeconds: numberSetting(settings, 'nfs.leaseTime'),
+    graceSeconds: numberSetting(settings, 'nfs.graceTime'),
+  };
+  return {
+    options: textSetting(settings, 'nfs.mountOptions'),
+    state: settings['nfs.version'] === '3' ? undefined : state,
+  };
+}
+
+/** Gives each client an address or a name that the export lets in. */
+function admitted(
+  { networks }: Layout,
+  clients: readonly Client[],
+  chosen: Export,
+  writable: readonly Export[],
+): Client[] {
+  const allowed = writable.filter((each) => each.directory === chosen.directory).map((each) => each.clients);
+  const ranges = allowed
+    .map((each) => (each === '*' ? '0.0.0.0/0' : each).split('/'))
+    .flatMap(([address = '', mask]) =>
+      isIPv4(address) ? [{ address, prefix: prefixOfMask(mask) ?? 32 }] : [],
+    );
+  const names = allowed.filter((each) => /^[\w*?][\w.*?-]*$/.test(each) && /[a-z]/i.test(each));
+  const taken = new Set(networks.taken);
+  return clients.map((client, n) => {
+    if (ranges.some(({ address, prefix }) => commonPrefix([address, client.address]) >= prefix))
+      return client;
+    for (const { address, prefix } of ranges) {
+      const source = takeAddress(address, prefix, taken);
+      if (source === undefined) continue;
+      return commonPrefix([source, client.address]) >= networks.all[0].prefix
+        ? { ...client, address: source }
+        : { ...client, source };
+    }
+    const alias = names
+      .map((name) => name.replaceAll('*', client.name).replaceAll('?', String(n + 1)))
+      .find((name) => !taken.has(name));
+    if (alias === undefined)
+      throw new NoTwinError(
+        chosen.at,
+        `${chosen.directory} is exported to ${allowed.join(', ')}, and a twin has two clients`,
+        'export it to a network in a copy of the files',
+      );
+    taken.add(alias);
+    return { ...client, alias };
+  });
+}

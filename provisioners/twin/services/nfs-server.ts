@@ -1,0 +1,68 @@
+import { basename } from 'node:path/posix';
+import { exportsOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
+import { optionOf } from '../../../lab/own-cluster/source.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { file, run } from '../../parts/guest/steps.ts';
+import type { Layout } from '../layout.ts';
+import { tunedText } from '../tunables.ts';
+import type { Preparation } from './service.ts';
+
+/** Below each export; the writers keep their files in it. */
+export const recordsFolder = 'lab';
+
+export function prepareNfs(
+  { configuration, servers, nodes, standIn }: Layout,
+  settings: Settings,
+): Preparation {
+  const [first] = resourcesOf(configuration, 'nfs', 'export');
+  if (first === undefined) return { steps: [], fill: [] };
+  const isManaged = resourcesOf(configuration, 'nfs').length > 0;
+  if (!isManaged) standIn(first.at, 'No resource starts the NFS server, so both servers start it at boot.');
+  const state = configuration.sources
+    .filter(({ kind }) => kind === 'nfs-state')
+    .map(({ text }) => shellQuote(text));
+  const exported = [...new Set(exportsOf(configuration).map(({ directory }) => shellQuote(directory)))];
+  const folders = [
+    ...exported,
+    ...['nfsdcld.storagedir', 'statd.state-directory-path']
+      .flatMap((name) => optionOf(configuration.nfsConf, name) ?? [])
+      .map(({ value }) => shellQuote(value)),
+  ].map((folder) => `mkdir -p ${folder}`);
+  const pathOf = (kind: string, name: string): string =>
+    name === kind ? `/etc/${kind}` : `/etc/${kind}.d/${name}`;
+  return {
+    steps: [
+      ...servers.flatMap((server) =>
+        server.configuration.sources
+          .filter(({ kind }) => kind === 'exports' || kind === 'nfs.conf')
+          .map((source) =>
+            file(
+              [server.node],
+              pathOf(source.kind, basename(source.file).toLowerCase()),
+              `${tunedText(source, server.configuration, settings).trimEnd()}\n`,
+            ),
+          ),
+      ),
+      file(
+        nodes,
+        '/etc/nfs.conf.d/zz-lab.conf',
+        `[nfsd]\nlease-time=${numberSetting(settings, 'nfs.leaseTime')}\ngrace-time=${numberSetting(settings, 'nfs.graceTime')}\n`,
+        {
+          why: 'Debian ignores nfsd_args of the agent.',
+        },
+      ),
+      run(nodes, 'Prepare NFS', [
+        ...folders,
+        ...state.map((folder) => `mv /var/lib/nfs /var/lib/nfs.new; ln -s ${folder} /var/lib/nfs`),
+        `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
+      ]),
+    ],
+    fill: [
+      ...folders,
+      ...exported.map((folder) => `mkdir -p -m 777 ${folder}/${recordsFolder}`),
+      ...state.map((folder) => `mkdir -p ${folder}; cp -a /var/lib/nfs.new/. ${folder}`),
+    ],
+  };
+}

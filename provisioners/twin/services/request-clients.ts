@@ -1,0 +1,103 @@
+import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import { kindOf } from '../../../lab/own-cluster/resources.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import { wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
+import { wait } from '../../parts/guest/steps.ts';
+import type { Layout } from '../layout.ts';
+import type { Client } from '../machines.ts';
+import { withDefault } from '../tunables.ts';
+import { databasePort, postgresPrograms } from './database-servers.ts';
+import type { Usage } from './service.ts';
+
+const timeout = 'client.timeout';
+
+/** Clients that give a request up after a while, and send the next one. */
+const impatient: Pick<Usage, 'settings' | 'phases' | 'terms' | 'timing'> = {
+  settings: [
+    withDefault(
+      {
+        name: timeout,
+        description: 'How long a client waits for an answer.',
+        unit: 's',
+        schema: wholeSecondsBetween(2, 600),
+      },
+      2,
+    ),
+  ],
+  phases: (_takeover, settings) => [
+    phase('reconnect', { governedBy: `${timeout}=${numberSetting(settings, timeout)}` }),
+  ],
+  terms: (_away, _takeover, settings) => [
+    {
+      name: 'patience of the clients',
+      seconds: numberSetting(settings, timeout),
+      from: timeout,
+      phases: ['reconnect'],
+    },
+  ],
+  timing: (_takeover, settings) => ({
+    mostSeconds: () => numberSetting(settings, timeout),
+    grows: false,
+    from: `as in earlier runs, at most ${timeout}`,
+  }),
+};
+
+function pace(settings: Settings): { directory: string; intervalMs: number; timeoutMs: number } {
+  return {
+    directory: '',
+    intervalMs: numberSetting(settings, 'probe.intervalMs'),
+    timeoutMs: 1000 * numberSetting(settings, timeout),
+  };
+}
+
+export function databaseUsage(
+  { networks: { service: address } }: Layout,
+  clients: Client[],
+  resource: Resource,
+): Usage {
+  const engine = kindOf(resource) === 'mariadb' ? 'mariadb' : 'postgresql';
+  const port = databasePort(resource);
+  const query = (sql: string): string =>
+    engine === 'mariadb'
+      ? `mariadb -h ${address} -P ${port} -u lab -NB -e "${sql}" lab`
+      : `${postgresPrograms}/psql -h ${address} -p ${port} -U postgres -At -c "${sql}"`;
+  return {
+    ...impatient,
+    title: engine === 'mariadb' ? 'MariaDB' : 'PostgreSQL',
+    port,
+    clients,
+    steps: () => [
+      wait(
+        [clients[0]?.name ?? ''],
+        'the table of the writers',
+        query('CREATE TABLE IF NOT EXISTS records (writer VARCHAR(64), record VARCHAR(128))'),
+      ),
+    ],
+    probe: (client) => query(`INSERT INTO records VALUES ('health', '${client}')`),
+    workload: (settings) => ({ kind: 'sql-insert', engine, address, port, ...pace(settings) }),
+    read: ({ path }) => query(`SELECT record FROM records WHERE writer = '${path}'`),
+  };
+}
+
+export function connectionUsage(
+  { networks: { service: address }, options, start, standIn }: Layout,
+  clients: Client[],
+  http: boolean,
+): Usage {
+  const { port = 80 } = options;
+  standIn(
+    start,
+    `The clients ${http ? "request / from Debian's default site on" : 'connect to'} port ${port}. They write nothing, so no run can show lost data.`,
+  );
+  return {
+    ...impatient,
+    title: http ? 'HTTP' : `TCP port ${port}`,
+    port,
+    clients,
+    steps: () => [],
+    probe: () => `socat -u /dev/null TCP:${address}:${port},connect-timeout=10`,
+    workload: (settings) => ({ kind: 'connect', http, address, port, ...pace(settings) }),
+  };
+}

@@ -1,0 +1,151 @@
+import { dirname } from 'node:path/posix';
+import { drbdConf } from '../../lab/own-cluster/formats/drbd-includes.ts';
+import type { DrbdResource } from '../../lab/own-cluster/formats/drbd.ts';
+import type { PlanSection, PlanStep } from '../../lab/plans/plan.ts';
+import type { Settings } from '../../lab/stack.ts';
+import { numberSetting } from '../../lab/stack/settings.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { file, run, wait } from '../parts/guest/steps.ts';
+import { bootScriptSteps } from './boot-script.ts';
+import type { Layout } from './layout.ts';
+import type { Server } from './servers.ts';
+import { minorsOf, type Device } from './storage.ts';
+import { tunedText } from './tunables.ts';
+
+/** The device-mapper device under a DRBD device, on which faults act. */
+export const backingDisk = (minor: number): string => `lab-data${minor}`;
+
+/** @param fill commands that put the data of the services on the mounted file systems */
+export function storageSection(layout: Layout, settings: Settings, fill: readonly string[]): PlanSection {
+  const { servers, nodes, storage } = layout;
+  const first = [servers[0].node];
+  const count = storage.resources.flatMap(minorsOf).length;
+  const everyDevice = (state: string): string =>
+    `cat /proc/drbd; [ "$(grep -c ' ${state} ' /proc/drbd)" = ${count} ]`;
+  const real = storage.mounts
+    .filter(({ type }) => type !== 'none')
+    .sort((a, b) => a.directory.length - b.directory.length);
+  const groups = [...new Set(storage.devices.flatMap(({ logical }) => logical?.group ?? []))];
+  const disks = servers.map(
+    (server) =>
+      [server.node, diskCommands(storage.resources, server, numberSetting(settings, 'drbd.size'))] as const,
+  );
+  return {
+    title: 'DRBD',
+    text: 'Your disks are links to files behind loop devices. Both replicas start as zeroes, so they need no initial sync.',
+    steps: [
+      ...(groups.length === 0 ? [] : [file(nodes, '/etc/lvm/lvmlocal.conf', lvmConf)]),
+      ...bootScriptSteps('disks', new Map(disks), 'drbd.service heartbeat.service pacemaker.service'),
+      ...servers.flatMap((server) => drbdFileSteps(server, storage.added, settings)),
+      run(nodes, 'Write the meta-data and bring the resources up', [
+        ...storage.mounts.map(({ directory }) => `mkdir -p ${directory}`),
+        'drbdadm create-md --force all </dev/null',
+        'drbdadm up all </dev/null',
+      ]),
+      wait(nodes, 'the servers to be Connected', everyDevice('cs:Connected')),
+      run(first, 'Declare both replicas equal', ['drbdadm new-current-uuid --clear-bitmap all']),
+      wait(nodes, 'both replicas to be UpToDate', everyDevice('ds:UpToDate/UpToDate')),
+      run(
+        first,
+        'Create the file systems and the data of the services',
+        [
+          'drbdadm primary all',
+          'udevadm settle',
+          ...groups.flatMap((group) => volumeCommands(group, storage.devices)),
+          ...real.flatMap(({ device, directory, type }) => [
+            `${makeFileSystem(type)} ${device}`,
+            `mkdir -p ${directory}`,
+            `mount ${device} ${directory}`,
+          ]),
+          ...storage.mounts.filter(({ type }) => type === 'none').map(({ device }) => `mkdir -p ${device}`),
+          ...fill,
+          ...real.toReversed().map(({ directory }) => `umount ${directory}`),
+          ...groups.map((group) => `vgchange -an ${group}`),
+          'udevadm settle',
+          'drbdadm secondary all',
+        ],
+        { timeoutMs: 600_000 },
+      ),
+    ],
+  };
+}
+
+/** LVM must not find its volumes underneath DRBD, nor activate them by itself. */
+const lvmConf = `devices { global_filter = [ "a|^/dev/drbd|", "r|.*|" ] }
+global { system_id_source = "uname" }
+activation { auto_activation_volume_list = [] }
+`;
+
+function volumeCommands(group: string, devices: readonly Device[]): string[] {
+  const own = devices.filter(({ logical }) => logical?.group === group);
+  return [
+    `vgcreate -y -s 1M --systemid '' ${group} /dev/drbd${own[0]?.minor ?? 0}`,
+    ...own.map(
+      ({ logical }) => `lvcreate -y -l ${Math.floor(100 / own.length)}%VG -n ${logical?.name ?? ''} ${group}`,
+    ),
+  ];
+}
+
+function makeFileSystem(type: string): string {
+  // With these variables, mkfs.xfs accepts a disk of less than 300 MB.
+  return type === 'xfs'
+    ? 'TEST_DIR=1 TEST_DEV=1 QA_CHECK_FS=1 mkfs.xfs -q -f -K'
+    : `mkfs.${type} -q -F -b 4096 -N 8192 -E nodiscard,lazy_itable_init=0,lazy_journal_init=0`;
+}
+
+function diskCommands(resources: readonly DrbdResource[], { host }: Server, sizeMib: number): string[] {
+  const disks = new Map<string, { name: string; mib: number }>();
+  for (const { disk, metaDisk, minor } of resources.flatMap(
+    ({ hosts }) => hosts.find(({ name }) => name === host)?.volumes ?? [],
+  )) {
+    disks.set(disk, { name: backingDisk(minor), mib: sizeMib });
+    const [path = '', index = '0'] = metaDisk.split(/[[\]]/);
+    // Each index of a meta-disk has 128 MiB.
+    const mib = Math.max(128 * (Number(index) + 1), disks.get(path)?.mib ?? 0);
+    if (path !== 'internal') disks.set(path, { name: `lab-meta${minor}`, mib });
+  }
+  return [
+    'modprobe -a loop dm-mod drbd',
+    'mkdir -p /var/lib/lab',
+    ...[...disks].flatMap(([path, { name, mib }], n) => [
+      `truncate -s ${mib}M /var/lib/lab/${name}.img`,
+      `losetup /dev/loop${100 + n} /var/lib/lab/${name}.img`,
+      `dmsetup create ${name} --table '0 ${mib * 2048} linear /dev/loop${100 + n} 0'`,
+      `mkdir -p ${dirname(path)}; ln -sf /dev/mapper/${name} ${path}`,
+    ]),
+  ];
+}
+
+function drbdFileSteps(
+  { node, configuration }: Server,
+  added: readonly DrbdResource[],
+  settings: Settings,
+): PlanStep[] {
+  const texts = new Map(
+    [...(configuration.drbd?.files ?? [])].map(([path, source]) => [
+      path,
+      tunedText(source, configuration, settings),
+    ]),
+  );
+  const includes = [...texts.keys()].map((path) => `include ${JSON.stringify(path)};\n`).join('');
+  texts.set(drbdConf, [texts.get(drbdConf) ?? includes, ...added.map(resourceText)].join('\n'));
+  return [
+    run([node], 'Remove the sample files of DRBD', [
+      'rm /etc/drbd.d/*',
+      ...[...texts.keys()].map((path) => `mkdir -p ${shellQuote(dirname(path))}`),
+    ]),
+    ...[...texts].map(([path, text]) => file([node], path, text)),
+  ];
+}
+
+function resourceText({ name, hosts }: DrbdResource): string {
+  return [
+    `resource ${name} {`,
+    ...(hosts[0]?.volumes ?? []).map(
+      ({ number, minor, disk }) =>
+        `  volume ${number} { device minor ${minor}; disk ${disk}; meta-disk internal; }`,
+    ),
+    ...hosts.map((host) => `  on ${host.name} { address ${host.address}:${host.port}; }`),
+    '}\n',
+  ].join('\n');
+}

@@ -1,0 +1,188 @@
+import { clusterFileSystems } from '../../lab/audit/storage.ts';
+import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { DrbdResource } from '../../lab/own-cluster/formats/drbd.ts';
+import { isBelow, minorOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { valueOf } from '../../lab/own-cluster/source.ts';
+import { NoTwinError, plainWord, type Input } from './input.ts';
+import type { Networks } from './networks.ts';
+import type { Servers } from './servers.ts';
+import { lunsOf } from './services/iscsi-targets.ts';
+
+export interface Storage {
+  /** The one under the measured service comes first. */
+  resources: [DrbdResource, ...DrbdResource[]];
+  /** Those that the files lack. */
+  added: DrbdResource[];
+  /** Each device that a file system or a LUN is on. */
+  devices: Device[];
+  mounts: { resource: Resource; device: string; directory: string; type: string }[];
+}
+
+export interface Device {
+  path: string;
+  user: Resource;
+  /** The DRBD device that it is, or that is under its volume group. */
+  minor: number;
+  logical?: { group: string; name: string };
+}
+
+export function minorsOf({ hosts }: DrbdResource): number[] {
+  return hosts[0]?.volumes.map(({ minor }) => minor) ?? [];
+}
+
+/** @param group the resources of the measured service */
+export function storageOf(
+  input: Input,
+  servers: Servers,
+  networks: Networks,
+  group: readonly Resource[],
+): Storage {
+  const { configuration, start } = input;
+  const refusal = configuration.drbd?.onlyIn9;
+  if (refusal !== undefined)
+    throw new NoTwinError(
+      refusal.at,
+      'only DRBD 9 understands this line, and twins have DRBD 8.4',
+      'remove the options of DRBD 9 in a copy of the files',
+    );
+  const mounts = mountsOf(input);
+  const used = [
+    ...mounts.map(({ device, resource }) => ({ path: device, user: resource })),
+    ...lunsOf(input),
+  ].filter(({ path }) => !mounts.some(({ directory }) => isBelow(path, directory)));
+  const devices = devicesOf(input, used);
+  const given = configuration.drbd?.resources ?? [];
+  for (const { name, hosts, at } of given) {
+    if (!servers.every(({ host }) => hosts.some((each) => each.name === host)))
+      throw new NoTwinError(
+        at,
+        `${name} has no section 'on' for each server`,
+        'twins support neither floating nor stacked resources',
+      );
+    for (const word of [
+      name,
+      ...hosts.flatMap(({ volumes }) =>
+        volumes.flatMap(({ disk, metaDisk }) => [disk, metaDisk.replace(/\[\d+\]$/, '')]),
+      ),
+    ])
+      plainWord(word, 'the name or disk', at);
+  }
+  const added = addedResources(input, servers, networks, devices);
+  const isMeasured = (resource: DrbdResource): number =>
+    Number(
+      devices.some(({ user, minor }) => group.includes(user) && minorsOf(resource).includes(minor)) ||
+        drbdNames(group).includes(resource.name),
+    );
+  const [first, ...further] = [...given, ...added].sort((a, b) => isMeasured(b) - isMeasured(a));
+  if (first === undefined || isMeasured(first) === 0)
+    throw new NoTwinError(start, 'the service uses no DRBD device', 'twins are for services on DRBD');
+  const disks = new Set(
+    given.flatMap(({ hosts }) => hosts.flatMap(({ volumes }) => volumes.map(({ disk }) => disk))),
+  );
+  if (disks.size > 0)
+    input.standIn(
+      first.at,
+      `Small, empty files are behind ${[...disks].join(', ')}; drbd.size sets their size.`,
+    );
+  return { resources: [first, ...further], added, devices, mounts };
+}
+
+export function drbdNames(resources: readonly Resource[]): string[] {
+  return resources.flatMap(({ params }) => valueOf(params, 'drbd_resource') ?? []);
+}
+
+function mountsOf({ configuration, standIn }: Input): Storage['mounts'] {
+  return resourcesOf(configuration, 'filesystem').map((resource) => {
+    const { params, at } = resource;
+    const type = valueOf(params, 'fstype') ?? 'ext4';
+    if (!['ext2', 'ext3', 'ext4', 'xfs', 'none'].includes(type))
+      throw new NoTwinError(
+        at,
+        `twins have no ${type}`,
+        clusterFileSystems.includes(type)
+          ? 'twins have one active server'
+          : 'use ext4 or xfs in a copy of the files',
+      );
+    if (valueOf(params, 'fstype') === undefined) standIn(at, 'No type of file system is given; it is ext4.');
+    const word = (name: string): string => plainWord(valueOf(params, name), `the ${name}`, at);
+    return { resource, type, device: word('device'), directory: word('directory') };
+  });
+}
+
+function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' | 'user'>[]): Device[] {
+  const groups = resourcesOf(configuration, 'volumes').map(({ params }) =>
+    valueOf(params, 'volgrpname', 'vgname'),
+  );
+  const taken = new Set(used.map(({ path }) => minorOf(configuration, path)));
+  const under = new Map<string, number>();
+  return used.map(({ path, user }) => {
+    const direct = minorOf(configuration, path);
+    if (direct !== undefined) return { path, user, minor: direct };
+    const mapped = /^\/dev\/mapper\/(.*?[^-])-([^-].*)$/
+      .exec(path)
+      ?.map((each) => each.replaceAll('--', '-'));
+    const [, group = '', name = ''] = mapped ?? /^\/dev\/([^/]+)\/([^/]+)$/.exec(path) ?? [];
+    const names = drbdNames(movingWith(configuration, user));
+    const candidates = (configuration.drbd?.resources ?? [])
+      .filter((each) => names.includes(each.name))
+      .flatMap(minorsOf);
+    const minor = under.get(group) ?? candidates.find((each) => !taken.has(each));
+    if (!groups.includes(group) || minor === undefined)
+      throw new NoTwinError(
+        user.at,
+        `the files do not show that ${path} is on DRBD`,
+        'add the files of DRBD, or name the device /dev/drbd<number>',
+      );
+    taken.add(minor);
+    under.set(group, minor);
+    return { path, user, minor, logical: { group, name } };
+  });
+}
+
+/** People often post the resources without the files of DRBD. */
+function addedResources(
+  { configuration, start, standIn }: Input,
+  servers: Servers,
+  networks: Networks,
+  devices: readonly Device[],
+): DrbdResource[] {
+  const given = configuration.drbd?.resources ?? [];
+  const lacking = devices.filter(({ minor }) => !given.flatMap(minorsOf).includes(minor));
+  const unknown = resourcesOf(configuration, 'drbd').filter((each) =>
+    drbdNames([each]).some((name) => !given.some((known) => known.name === name)),
+  );
+  const stray = lacking[0]?.user ?? unknown[0];
+  if (given.length > 0 && stray !== undefined)
+    throw new NoTwinError(
+      stray.at,
+      `the files of DRBD do not define ${lacking[0]?.path ?? drbdNames([stray]).join('')}`,
+      `they have ${given.map(({ name }) => name).join(', ')}; add the missing file`,
+    );
+  const minors = new Map(drbdNames(unknown).map((name) => [name, [] as number[]]));
+  for (const { user, minor } of lacking) {
+    const names = drbdNames(movingWith(configuration, user));
+    const name = names.find((each) => minors.get(each)?.length === 0) ?? names[0] ?? 'r0';
+    minors.set(name, [...(minors.get(name) ?? []), minor]);
+  }
+  return [...minors].map(([name, own], n) => {
+    const at = stray?.at ?? start;
+    standIn(
+      at,
+      `The files do not define the DRBD resource ${plainWord(name, 'the name', at)}; it has no options of its own.`,
+    );
+    const volumes = (own.length > 0 ? own : [100 + n]).map((minor, number) => ({
+      number,
+      minor,
+      disk: `/dev/lab/disk${minor}`,
+      metaDisk: 'internal',
+    }));
+    const hosts = servers.map(({ host }, s) => ({
+      name: host,
+      address: networks.all[0].addresses[s] ?? '',
+      port: 7788 + n,
+      volumes,
+      at,
+    }));
+    return { name, options: configuration.drbd?.common ?? [], hosts, at };
+  });
+}

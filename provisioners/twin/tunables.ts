@@ -1,0 +1,234 @@
+import { z } from 'zod';
+import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import {
+  isOn,
+  optionOf,
+  secondsOf,
+  valueOf,
+  wordPattern,
+  type Option,
+  type Source,
+} from '../../lab/own-cluster/source.ts';
+import { secretStandIn } from '../../lab/own-cluster/input/secrets.ts';
+import type { SettingValue } from '../../lab/plans/plan.ts';
+import type { SettingLine } from '../../lab/results/twin-facts.ts';
+import type { Setting, Settings } from '../../lab/stack.ts';
+import {
+  autoFailbackSetting,
+  deadtimeSetting,
+  initdeadSetting,
+  keepaliveSetting,
+  warntimeSetting,
+} from '../parts/cluster/cluster-settings.ts';
+import { millisecondsBetween, secondsBetween } from '../parts/guest/setting-values.ts';
+import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
+
+/** A value of the user's files as a setting, so that --set and lab sweep can change it. */
+export interface Tunable {
+  setting: Setting;
+  /** Where it is written; nowhere if the files rely on its default. */
+  written: Option[];
+}
+
+const word = z.coerce
+  .string()
+  .regex(/^[\w.,:/*%=+ -]+$/, 'expected letters, digits and . , : / * % = + - _')
+  .transform((text) => (/^[1-9]\d{0,9}$/.test(text) ? Number(text) : text));
+
+/** The twin is built around these. */
+const structural =
+  /^(?:ip|nic|cidr_netmask|device|directory|fstype|drbd_resource|clientspec|fsid|path|lun|\w*iqn|implementation|host_list|pcmk_host_\w+|datadir|pgdata|pgport|nfsd_args|volgrpname|vgname|promotable|dc-version|cluster-(?:name|infrastructure)|last-lrm-refresh|have-watchdog)$/;
+
+export function tunablesOf(configuration: Configuration): Tunable[] {
+  const all = [
+    ...(managerOf(configuration) === 'heartbeat'
+      ? ofHeartbeat(configuration)
+      : [...ofCorosync(configuration), ...ofPacemaker(configuration)]),
+    ...(resourcesOf(configuration, 'nfs', 'export').length > 0 ? ofNfs(configuration) : []),
+    ...ofDrbd(configuration),
+  ];
+  return all.filter(({ setting }, n) => all.findIndex((each) => each.setting.name === setting.name) === n);
+}
+
+export function withDefault(setting: Omit<Setting, 'defaults'>, value: SettingValue): Setting {
+  return { ...setting, defaults: { current: value, period: value } };
+}
+
+function tunable(setting: Setting, option: Option | undefined): Tunable {
+  return { setting, written: option === undefined ? [] : [option] };
+}
+
+function plain(name: string, description: string, ...written: Option[]): Tunable[] {
+  const value = word.safeParse(written.at(-1)?.value);
+  // A path would have to exist in the twin.
+  if (String(value.data).startsWith('/')) return [];
+  if (!value.success || value.data === secretStandIn || structural.test(written[0]?.name ?? '')) return [];
+  return [{ setting: withDefault({ name, description, schema: word }, value.data), written }];
+}
+
+/** The defaults are those of heartbeat 3. */
+function ofHeartbeat({ haCf }: Configuration): Tunable[] {
+  const seconds = (name: string, otherwise: number): number =>
+    secondsOf(valueOf(haCf, name) ?? String(otherwise));
+  const failback = optionOf(haCf, 'auto_failback');
+  const failsBack =
+    failback === undefined
+      ? !isOn(valueOf(haCf, 'nice_failback'))
+      : isOn(failback.value) || failback.value === 'legacy';
+  return [
+    ...[
+      keepaliveSetting(seconds('keepalive', 1)),
+      deadtimeSetting(seconds('deadtime', 30)),
+      warntimeSetting(seconds('warntime', 0)),
+      initdeadSetting(seconds('initdead', 2 * seconds('deadtime', 30))),
+    ].map((setting) => tunable(setting, optionOf(haCf, setting.name))),
+    tunable(autoFailbackSetting(failsBack), failback),
+  ];
+}
+
+function ofCorosync({ corosync }: Configuration): Tunable[] {
+  const options = (corosync?.options ?? [])
+    .filter(({ name }) => /^(?:totem|quorum)\.\w+$/.test(name))
+    .map((each) => ({ ...each, name: each.name.replace(/.*\./, '') }));
+  const time = (name: string, description: string): Tunable =>
+    tunable(
+      withDefault(
+        { name, description, unit: 'ms', schema: millisecondsBetween(100, 300_000) },
+        Number(valueOf(options, name) ?? 3000),
+      ),
+      optionOf(options, name),
+    );
+  return [
+    time('token', 'Silence after which Corosync forms a new membership.'),
+    ...(optionOf(options, 'consensus') === undefined
+      ? []
+      : [
+          time(
+            'consensus',
+            'How long Corosync then waits for the lost server; at least 1.2 times the token.',
+          ),
+        ]),
+    ...options
+      .filter(({ name, value }) => /^\d+$/.test(value) && !name.endsWith('version'))
+      .flatMap((each) => plain(each.name, 'An option of Corosync.', each)),
+  ];
+}
+
+/** Such as fs.monitor or drbd.monitor-Promoted. */
+export function operationName(resource: string, name = '', role = ''): string {
+  return `${resource}.${name}${role === '' ? '' : `-${role}`}`;
+}
+
+function ofPacemaker({ cib }: Configuration): Tunable[] {
+  const all = (owner: string, description: string, options: readonly Option[] = []): Tunable[] =>
+    options.flatMap((each) => plain(`${owner}.${each.name}`, description, each));
+  const timeout = {
+    name: 'op_defaults.timeout',
+    description: 'Time limit of operations that have none.',
+    unit: 's',
+    schema: secondsBetween(1, 3600),
+  };
+  return [
+    ...all('property', 'A property of Pacemaker.', cib?.properties),
+    ...all('rsc_defaults', 'A default of all resources.', cib?.defaults),
+    ...all('op_defaults', 'A default of all operations.', cib?.operationDefaults),
+    tunable(withDefault(timeout, 20), undefined),
+    ...(cib?.resources ?? []).flatMap(({ id, agent, type, params, meta, operations, parents }) => [
+      ...all(id, `An option of ${type}.`, [
+        ...params.filter(({ name }) => !agent.startsWith('stonith:') || /^pcmk_|^delay$/.test(name)),
+        ...meta,
+      ]),
+      ...parents.flatMap((parent) => all(parent.id, 'An option of a group or clone.', parent.meta)),
+      ...operations.flatMap((options) =>
+        all(
+          operationName(id, valueOf(options, 'name'), valueOf(options, 'role')),
+          'An option of an operation.',
+          options.filter(
+            ({ name, value }) => ['interval', 'timeout', 'on-fail'].includes(name) && secondsOf(value) !== 0,
+          ),
+        ),
+      ),
+    ]),
+  ];
+}
+
+function ofNfs(configuration: Configuration): Tunable[] {
+  const args = resourcesOf(configuration, 'nfs').flatMap(
+    ({ params }) => optionOf(params, 'nfsd_args') ?? [],
+  )[0];
+  return nfsTimeSettings().map((setting) => {
+    const [key, flag] = setting.name === 'nfs.leaseTime' ? ['lease-time', '-L'] : ['grace-time', '-G'];
+    const [, name, value = ''] = new RegExp(`(${flag}|--${key})[ =]*(\\d+)`).exec(args?.value ?? '') ?? [];
+    const inFile = optionOf(configuration.nfsConf, `nfsd.${key}`);
+    const option =
+      args !== undefined && name !== undefined
+        ? { name, value, at: args.at }
+        : inFile && { ...inFile, name: key };
+    return tunable(withDefault(setting, Number(option?.value ?? 90)), option);
+  });
+}
+
+function ofDrbd({ drbd }: Configuration): Tunable[] {
+  const written = (drbd?.lines ?? [])
+    .flatMap(({ text, at }) =>
+      [...text.matchAll(/(?<=^|[{;])\s*([a-z][\w-]+)\s+"?(\w[\w-]*)"?\s*(?=;)/g)].map(
+        ([, name = '', value = '']) => ({ name, value, at }),
+      ),
+    )
+    .filter(({ name }) => !['meta-disk', 'usage-count', 'size'].includes(name));
+  return written.flatMap(({ name }) =>
+    plain(`drbd.${name}`, 'An option of DRBD.', ...written.filter((each) => each.name === name)),
+  );
+}
+
+/** Returns those whose value is not that of the files, each with its new text. */
+export function changedTunables(
+  configuration: Configuration,
+  settings: Settings,
+): (Tunable & { text: string })[] {
+  return tunablesOf(configuration).flatMap((each) => {
+    const value = settings[each.setting.name];
+    if (value === undefined || value === each.setting.defaults.current) return [];
+    if (each.setting.name === 'warntime' && value === 0)
+      return [{ ...each, text: String(Number(settings['deadtime']) / 2) }];
+    return [{ ...each, text: typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value) }];
+  });
+}
+
+/** Cuts a line around the value of an option. */
+function around(line: string, { name, value }: Option): Pick<SettingLine, 'before' | 'after'> | undefined {
+  const [, before, after = ''] =
+    new RegExp(`^(.*?${wordPattern(name)}(?:" value)?[\\s:="']+)${wordPattern(value)}(.*)$`, 'i').exec(
+      line,
+    ) ?? [];
+  return before === undefined ? undefined : { before, after };
+}
+
+/** Returns a file with the values that settings have changed. All lines keep their numbers. */
+export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
+  const lines = source.text.split('\n');
+  for (const { written, text } of changedTunables(configuration, settings))
+    for (const option of written.filter(({ at }) => at.file === source.file)) {
+      const parts = around(lines[option.at.line - 1] ?? '', option);
+      if (parts === undefined)
+        throw new TypeError(`${option.name} is not in line ${option.at.line} of ${source.file}`);
+      lines[option.at.line - 1] = parts.before + text + parts.after;
+    }
+  return lines.join('\n');
+}
+
+/** Returns the line of each setting that the files have. */
+export function settingLines(configuration: Configuration): Record<string, SettingLine> {
+  return Object.fromEntries(
+    tunablesOf(configuration).flatMap(({ setting, written }) =>
+      written.slice(-1).flatMap((option) => {
+        const line = configuration.sources.find(({ file }) => file === option.at.file)?.text.split('\n')[
+          option.at.line - 1
+        ];
+        const parts = around(line?.trim() ?? '', option);
+        return parts === undefined ? [] : [[setting.name, { ...option.at, ...parts }] as const];
+      }),
+    ),
+  );
+}

@@ -1,0 +1,68 @@
+import { partition } from '../lab/faults/partition.ts';
+import { powerOff } from '../lab/faults/power-off.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { loseReplica, writersRecover } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+const plug = powerOff();
+
+export const cutWhileBooting: Scenario = {
+  name: 'cut-while-booting',
+  title: 'The standby boots, and loses the other server a second after it has seen it',
+  question: 'Does a server that has only half joined start the service a second time?',
+  needs: ['power', 'network-rules'],
+  unsuited: withoutAnatomy,
+
+  async run(stage) {
+    const { networks, replication, bootAlone, clusterService } = stage.anatomy();
+    const server = await stage.active();
+    const standby = stage.peerOf(server);
+    const cut = partition({
+      networks: [...new Set([...networks.heartbeat, networks.replication])],
+      peer: standby,
+    });
+    const joined =
+      clusterService === 'heartbeat'
+        ? {
+            command: 'for node in $(cl_status listnodes -n); do cl_status nodestatus "$node"; done',
+            prints: /^(?:up|active)\n(?:up|active)/,
+          }
+        : { command: 'corosync-quorumtool -s', prints: /Nodes: +2/ };
+    await stage.baseline(3000);
+    await loseReplica(stage, plug, standby, { name: 'loss', title: `${standby} has no power` });
+    const outageMs = Math.max(replication.silenceMs, stage.detectionMs);
+    await stage.window(
+      {
+        name: 'cut',
+        title: `${standby} boots and is cut off`,
+        from: server,
+        cause: 'none',
+        outageMs,
+        outageEnds: 'replication-lost',
+      },
+      async () => {
+        await stage.heal(plug, standby);
+        await stage.see(
+          { node: standby, what: 'both servers as members', ...joined },
+          { timeoutMs: stage.patience.redundancyMs },
+        );
+        await stage.observe(1000);
+        await stage.inject(cut, server);
+        await stage.observe(2 * stage.detectionMs + bootAlone.waitMs);
+        await stage.clientsWrite();
+      },
+    );
+    await stage.window(
+      { name: 'return', title: 'the network works again', from: server, cause: 'none' },
+      async () => {
+        await stage.heal(cut, server);
+        await stage.redundant();
+        await stage.settled();
+        await writersRecover(stage);
+      },
+    );
+  },
+
+  checks: usualChecks,
+};

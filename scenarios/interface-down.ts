@@ -1,0 +1,15 @@
+import { interfaceDown } from '../lab/faults/interface-down.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { loseClients } from './parts/lose-clients.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+export const interfaceDownScenario: Scenario = {
+  name: 'interface-down',
+  title: 'The interface to the clients is taken down inside the active server, then up again',
+  question: 'Does the service move after an ifdown, and does only one server stay active?',
+  needs: [],
+  unsuited: withoutAnatomy,
+  run: (stage) => loseClients(stage, interfaceDown, 'has its interface down'),
+  checks: usualChecks,
+};

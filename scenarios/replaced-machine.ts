@@ -1,0 +1,52 @@
+import { powerOff } from '../lab/faults/power-off.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { shellQuote } from '../lab/util/shell-quote.ts';
+import { serverReturns } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+const plug = powerOff();
+const mark = '/run/lab-replaced';
+
+/** A new machine has the configuration files, but nothing that the cluster software has stored since. */
+const forgetting = `[Unit]
+Before=drbd.service heartbeat.service corosync.service pacemaker.service
+[Service]
+Type=oneshot
+ExecStart=-/usr/bin/find /var/lib/heartbeat /var/lib/pacemaker /var/lib/corosync /var/lib/drbd /var/lib/nfs -xdev -type f -size +0 -delete
+ExecStart=/bin/sh -c 'echo replaced > ${mark}; systemctl disable --no-reload lab-replaced.service'
+[Install]
+WantedBy=multi-user.target
+`;
+
+export const replacedMachine: Scenario = {
+  name: 'replaced-machine',
+  title: 'The active server loses power, and comes back with its data disk but without any other state',
+  question: 'Does a new machine with the disk of a lost server join without a split brain?',
+  needs: plug.needs,
+
+  async run(stage) {
+    const victim = await stage.active();
+    await stage.baseline(3000);
+    await stage.window(
+      { name: 'failover', title: `${victim} has no power`, from: victim, cause: 'node-lost' },
+      async () => {
+        await stage.order({
+          node: victim,
+          title: `${victim} will boot as a new machine`,
+          command: `printf %s ${shellQuote(forgetting)} > /etc/systemd/system/lab-replaced.service && systemctl enable --no-reload lab-replaced.service && sync -f /`,
+        });
+        await stage.inject(plug, victim);
+        await stage.clientsWrite();
+      },
+    );
+    await serverReturns(stage, plug, victim, `a new ${victim} boots with the old disk`);
+    await stage.see({
+      node: victim,
+      what: 'the mark of the new machine',
+      command: `cat ${mark}`,
+      prints: /^replaced/,
+    });
+  },
+
+  checks: usualChecks,
+};

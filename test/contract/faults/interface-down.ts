@@ -1,0 +1,13 @@
+import { interfaceDown } from '../../../lab/faults/interface-down.ts';
+import type { FaultCase } from '../fault-case.ts';
+import { address, reaches } from '../looks.ts';
+
+export const cases: FaultCase[] = [
+  {
+    what: 'the card of a client',
+    ttlMs: 25_000,
+    node: 'sv02',
+    make: (bounds) => interfaceDown('eth1', bounds),
+    broken: async (lab) => !(await reaches(lab, 'sv02', address.sv01)),
+  },
+];

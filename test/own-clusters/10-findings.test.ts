@@ -1,0 +1,138 @@
+import { expect } from 'chai';
+import { stacks } from '../../lab/cli/registry.ts';
+import { removeWorkFolder } from '../e2e/rig.ts';
+import { below, edited, filesOf, findingsOf, folderWith, problemsOf, type Files } from './files.ts';
+
+after(removeWorkFolder);
+
+const heartbeat = filesOf('heartbeat-mariadb');
+const pacemaker = filesOf('pacemaker-postgres');
+const corosync = { 'corosync.conf': pacemaker['corosync.conf'] ?? '' };
+const drbd = { 'orders.res': pacemaker['orders.res'] ?? '' };
+const crm = (from: string | RegExp, to: string, files = pacemaker) => edited(files, 'crm.txt', from, to);
+const nfs = crm(
+  'database address',
+  'server share address',
+  crm(
+    /primitive database.*/,
+    'primitive server nfsserver params nfs_shared_infodir=/srv/orders/nfs\nprimitive share exportfs params directory=/srv/orders clientspec=* options=rw fsid=1',
+  ),
+);
+const twoPrimaries = edited(
+  heartbeat,
+  'drbd.conf',
+  'protocol C;',
+  'protocol C; net { allow-two-primaries; }',
+);
+const drbd9 = edited(
+  drbd,
+  'orders.res',
+  /disk \{.*\n {2}net \{/,
+  'options { quorum off; }\n net { fencing resource-only;',
+);
+
+const good: Record<string, Files> = {
+  heartbeat,
+  pacemaker,
+  nfs,
+  'text of Pacemaker 1.1': crm(/$/, 'property cluster-infrastructure=openais expected-quorum-votes=2\n'),
+  'commands in a shell script': crm(/$/, 'echo $HOME\n', crm(/^(?=\w)/gm, 'crm configure ')),
+  'two primaries with OCFS2': edited(twoPrimaries, 'haresources', 'ext3', 'ocfs2'),
+  'DRBD 9 with its handlers': edited(drbd9, 'orders.res', /peer\.sh/g, 'peer.9.sh'),
+  'a quorum device': edited(
+    corosync,
+    'corosync.conf',
+    'two_node: 1',
+    'expected_votes: 3\ndevice {\nmodel: net\n}',
+  ),
+  'a variable in a handler, a placeholder in a comment': edited(
+    drbd,
+    'orders.res',
+    'handlers {',
+    'handlers { split-brain "logger $DRBD_RESOURCE && true"; # <host>',
+  ),
+};
+
+const bad: [Files, ...string[]][] = [
+  [edited(heartbeat, 'ha.cf', /^stonith/gm, '#stonith'), 'no-fencing ha.cf:7'],
+  [crm(/$/, 'property stonith-enabled=no\n'), 'no-fencing crm.txt:18'],
+  [crm(/primitive ipmi1[^]*/, ''), 'no-fencing crm.txt:1'],
+  [edited(heartbeat, 'haresources', 'right', 'right.example.com'), 'unknown-node haresources:1'],
+  [edited(heartbeat, 'drbd.conf', 'on right', 'on middle'), 'unknown-node drbd.conf:8'],
+  [edited(heartbeat, 'ha.cf', /$/, 'crm on\n'), 'ignored-file haresources:1'],
+  [{ ...heartbeat, ...drbd }, 'ignored-file orders.res:1'],
+  [twoPrimaries, 'two-primaries drbd.conf:3'],
+  [edited(heartbeat, 'drbd.conf', 'resource-only', 'dont-care'), 'handler-never-called drbd.conf:6'],
+  [edited(drbd, 'orders.res', 'peer.sh', 'peer.9.sh'), 'handler-of-other-version orders.res:8'],
+  [drbd9, 'handler-of-other-version orders.res:8', 'handler-of-other-version orders.res:9'],
+  [{ ...drbd9, 'proc/drbd': 'version: 8.4.11 (api:1)' }, 'needs-drbd-9 orders.res:5'],
+  [crm('ms disks', 'clone disks'), 'never-promoted crm.txt:3'],
+  [crm('service disks:Master', 'disks:Master service'), 'storage-follows-service crm.txt:9'],
+  [crm(/$/, 'property no-quorum-policy=never\n'), 'rejected crm.txt:18'],
+  [edited(corosync, 'corosync.conf', 'two_node: 1', 'expected_votes: 2'), 'votes corosync.conf:25'],
+  [
+    edited(corosync, 'corosync.conf', 'two_node: 1', 'two_node: 1\nexpected_votes: 1'),
+    'votes corosync.conf:26',
+  ],
+  [
+    edited(corosync, 'corosync.conf', 'nodelist {', 'nodelist {\nnode {\nname: third\n}'),
+    'votes corosync.conf:28',
+  ],
+  [edited(corosync, 'corosync.conf', 'token', 'tokken'), 'unknown-option corosync.conf:7'],
+  [edited(heartbeat, 'ha.cf', 'deadtime', 'dead_time'), 'unknown-option ha.cf:3'],
+  [
+    crm(
+      /$/,
+      'property no_quorum-policy=stop\nprimitive ip IPaddr2 params ip=10.0.2.9 \\\n cidr_netmsk=24 \\\n meta resource-stickines=1 \\\n op monitor interval=5 timout=9\n',
+    ),
+    ...[18, 21, 22, 20].map((line) => `unknown-option crm.txt:${line}`),
+  ],
+  [crm('fsid=1', 'fsid=1 \\\n wait_for_leasetime_on_stop=true', nfs), 'waits-for-lease crm.txt:8'],
+  [crm('/srv/orders/nfs', '/srv/orders-nfs', nfs), 'state-stays-behind crm.txt:6'],
+  [edited(heartbeat, 'haresources', 'mysqld', 'nfs'), 'state-stays-behind haresources:1'],
+  [crm('server share address', 'address server share', nfs), 'address-before-export crm.txt:9'],
+  ...['<IP of left>', '10.1.x.x', '{{ left }}', '$LEFT'].map((text): [Files, string] => [
+    edited(heartbeat, 'drbd.conf', '10.1.1.1', text),
+    'placeholder drbd.conf:7',
+  ]),
+  [
+    {
+      ...below('left', heartbeat),
+      ...below('right', edited(heartbeat, 'ha.cf', 'deadtime 5', 'deadtime 9')),
+    },
+    'servers-differ right/ha.cf:3',
+  ],
+];
+
+describe('lab audit', () => {
+  for (const [name, files] of Object.entries(good))
+    it(`finds no problem in: ${name}`, async () => {
+      expect(await problemsOf(folderWith(files))).to.deep.equal([]);
+    });
+
+  for (const [files, ...expected] of bad)
+    it(`finds only ${expected.join(', ')}`, async () => {
+      expect(await problemsOf(folderWith(files))).to.deep.equal(expected);
+    });
+
+  it('reports a stand-in for a script only if it is not among the files', async () => {
+    const about = async (files: Files) =>
+      (await findingsOf(folderWith(files))).filter(({ message }) => message.startsWith('backup'));
+    const [found] = await about(heartbeat);
+    expect(found).to.include({ id: 'stand-in', file: 'haresources' });
+    expect(found).to.have.all.keys('id', 'severity', 'file', 'line', 'message', 'consequence', 'remedy');
+    expect(await about({ ...heartbeat, 'resource.d/backup': '#!/bin/sh\n' })).to.deep.equal([]);
+  });
+
+  const errata = { 'no-fencing': /stonith/i, 'address-before-export': /export-before-address/ };
+  for (const stack of stacks)
+    it(`agrees with the errata of ${stack.name}`, async () => {
+      const text = JSON.stringify(stack.errata);
+      const expected = Object.entries(errata).flatMap(([id, pattern]) => (pattern.test(text) ? id : []));
+      expect((await problemsOf(stack.name)).map((each) => each.split(' ')[0])).to.deep.equal(expected);
+    });
+
+  it('finds no problem in pacemaker-centos7 with the recommended settings', async () => {
+    expect(await problemsOf('pacemaker-centos7', '--set', 'recommended=on')).to.deep.equal([]);
+  });
+});

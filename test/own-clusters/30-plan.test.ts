@@ -1,0 +1,90 @@
+import { expect } from 'chai';
+import type { Plan } from '../../lab/plans/plan.ts';
+import { edited, filesOf, folderWith, typed, type Files } from './files.ts';
+
+const nfs = filesOf('heartbeat-nfs');
+const pacemaker = filesOf('pacemaker-postgres');
+
+async function planOf(files: Files, ...set: string[]) {
+  const { code, stdout, stderr } = await typed(
+    'plan',
+    folderWith(files),
+    '--json',
+    ...set.flatMap((each) => ['--set', each]),
+  );
+  expect(code, stderr).to.equal(0);
+  expect(stdout).to.not.include('do-not-keep');
+  const steps = (JSON.parse(stdout) as Plan).sections.flatMap((section) => section.steps);
+  return (node: string, name: string) =>
+    steps
+      .flatMap((step) =>
+        step.kind === 'file' && step.nodes.includes(node) && step.path.endsWith(name) ? step.content : [],
+      )
+      .join('');
+}
+
+describe('the plan of a twin', () => {
+  it("has the user's files as they are, but for the peer of ucast", async () => {
+    const file = await planOf(nfs);
+    for (const [name, text] of Object.entries(nfs)) expect(file('north', `/${name}`), name).to.equal(text);
+    expect(file('south', 'ha.cf')).to.equal(nfs['ha.cf']?.replace('192.0.2.12', '192.0.2.11'));
+  });
+
+  it('changes the lines of settings, also from the lab.yaml among the files', async () => {
+    const file = await planOf(
+      { ...nfs, 'lab.yaml': 'settings: { warntime: 3 }' },
+      'deadtime=6',
+      'drbd.resync-rate=5M',
+    );
+    expect(file('south', 'ha.cf')).to.include('\ndeadtime 6 # seconds\n').and.include('\nwarntime 3\n');
+    expect(file('south', 'home.res')).to.include('c-plan-ahead 0; resync-rate 5M; }');
+  });
+
+  it('changes values of Corosync and Pacemaker, and keeps the delay of a fence device', async () => {
+    const file = await planOf(
+      pacemaker,
+      'token=1500',
+      'address.monitor.interval=3s',
+      'rsc_defaults.resource-stickiness=7',
+    );
+    expect(file('db-2', 'corosync.conf')).to.equal(pacemaker['corosync.conf']?.replace('4000', '1500'));
+    for (const text of [
+      'interval="3s"',
+      'name="resource-stickiness" value="7"',
+      'name="delay" value="4"',
+      'DB_1.example.com:db-1',
+    ])
+      expect(file('db-1', 'cib.xml')).to.include(text);
+  });
+
+  it('keeps timers and addresses of a corosync.conf that Corosync 3 refuses', async () => {
+    const file = await planOf(edited(pacemaker, 'corosync.conf', 'knet', 'udpu\nconsensus: 9000'));
+    for (const text of ['knet', 'token: 4000', 'consensus: 9000', 'ring1_addr: 172.16.9.2'])
+      expect(file('db-1', 'corosync.conf')).to.include(text);
+  });
+
+  it("has no password of heartbeat's fence device", async () => {
+    expect((await planOf(filesOf('heartbeat-mariadb')))('left', 'ha.cf')).to.include(
+      'stonith_host * external/lab right',
+    );
+  });
+
+  const refused: [Files, RegExp][] = [
+    [{ 'ha.cf': 'node a b' }, /the resources are missing.*found ha.cf/],
+    [edited(nfs, 'ha.cf', 'south', 'south west'), /has 3 nodes/],
+    [edited(nfs, 'ha.cf', '192.0.2.12', '<peer>'), /ha.cf:5.*placeholder/],
+    [edited(nfs, 'haresources', 'drbd1', 'drbd2'), /do not define \/dev\/drbd2/],
+    [edited(nfs, 'haresources', 'drbd1', 'sdb'), /do not show that \/dev\/sdb is on DRBD/],
+    [edited(nfs, 'haresources', '/srv/home', '/srv/a;b'), /unusual characters/],
+    [edited(nfs, 'haresources', / IPaddr.*/, ''), /service address is missing/],
+    [edited(nfs, 'haresources', 'nfs-kernel-server', 'samba'), /twin.port/],
+    [edited(nfs, 'exports', 'rw', 'ro'), /writable export/],
+    [edited(nfs, 'drbd.d/home.res', 'device', 'options { quorum off; } device'), /only DRBD 9/],
+  ];
+  for (const [files, message] of refused)
+    it(`is refused with ${message.source}`, async () => {
+      const { code, stderr } = await typed('plan', folderWith(files));
+      expect(stderr).to.match(message);
+      expect(code).to.equal(64);
+    });
+});

@@ -1,0 +1,82 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { execa } from 'execa';
+import type { RunRecord } from '../../lab/results/record.ts';
+import { lab, processesLeft, workFolder } from '../e2e/rig.ts';
+import { example } from './files.ts';
+import { notPassed, runOnTwin } from './twin-run.ts';
+
+describe('hard-halt on twins', () => {
+  let heartbeat: RunRecord;
+  let pacemaker: RunRecord;
+
+  before(async () => {
+    // In virtual time, they do not disturb each other.
+    [heartbeat, pacemaker] = await Promise.all([
+      runOnTwin('hard-halt', example('heartbeat-nfs')),
+      runOnTwin('hard-halt', example('pacemaker-postgres')),
+    ]);
+  });
+  after(async () => {
+    for (const name of ['heartbeat-nfs', 'pacemaker-postgres']) await lab('down', name, '--purge');
+    expect(processesLeft()).to.deep.equal([]);
+  });
+
+  it('loses the lock of a heartbeat cluster whose NFS state stays behind, as the audit warns', () => {
+    expect(notPassed(heartbeat)).to.deep.equal(['locks-kept']);
+    expect(heartbeat.locks?.outcome).to.equal('lost');
+  });
+
+  it('names the line that governs the detection, and shows it changed', () => {
+    expect(heartbeat.phases[0]?.governedBy).to.equal('deadtime=12 (ha.cf:3)');
+    expect(heartbeat.phases[0]?.seconds).to.be.within(10, 14);
+    expect(readFileSync(join(workFolder, 'lab-results', heartbeat.id, 'report.html'), 'utf8')).to.match(
+      /ha.cf:3: deadtime \d # seconds/,
+    );
+  });
+
+  it("keeps the user's names, addresses and disks", async () => {
+    expect((await lab('up', example('heartbeat-nfs'), '--time', 'virtual')).status).to.equal(0);
+    const { stdout } = await lab(
+      'ssh',
+      '--name',
+      'heartbeat-nfs',
+      'south',
+      '--',
+      'uname -n; ip -o -4 address show ens18; stat -Lc %F /dev/vg0/home',
+    );
+    expect(stdout).to.match(/^south\n.*192\.0\.2\.12\/24.*\nblock special file/);
+  });
+
+  it('passes on Pacemaker with PostgreSQL, and reads every committed row back', () => {
+    expect(notPassed(pacemaker)).to.deep.equal([]);
+    for (const { acknowledged, readBacks } of pacemaker.clients)
+      expect(readBacks[0]?.records).to.be.at.least(Math.max(acknowledged, 20));
+  });
+
+  it("observes a phase for each kind of resource, and the delay of the user's fence device", () => {
+    const observed = pacemaker.phases.filter((phase) => phase.observed).map(({ name }) => name);
+    expect(observed).to.deep.equal([
+      'detect',
+      'fence',
+      'decide',
+      'promote',
+      'mount',
+      'database',
+      'address',
+      'reconnect',
+    ]);
+    expect(pacemaker.phases[1]?.seconds).to.be.at.least(4);
+    expect(pacemaker.phases[1]?.governedBy).to.equal('ipmi1.delay=4 (crm.txt:13)');
+  });
+
+  it('keeps no secret in the results', async () => {
+    const { exitCode, stdout } = await execa(
+      'grep',
+      ['-rl', 'do-not-keep', join(workFolder, 'lab-results')],
+      { reject: false },
+    );
+    expect([exitCode, stdout]).to.deep.equal([1, '']);
+  });
+});

@@ -1,0 +1,58 @@
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect } from 'chai';
+import type { Finding } from '../../lab/audit/finding.ts';
+import { workFolder } from '../e2e/rig.ts';
+import { runLab } from '../unit/cli/run-lab.ts';
+
+export type Files = Record<string, string>;
+
+export const example = (name: string) =>
+  fileURLToPath(new URL(`../fixtures/clusters/${name}`, import.meta.url));
+
+export function filesOf(name: string): Files {
+  const all = readdirSync(example(name), { recursive: true, encoding: 'utf8' });
+  return Object.fromEntries(
+    all
+      .filter((file) => statSync(join(example(name), file)).isFile())
+      .map((file) => [file, readFileSync(join(example(name), file), 'utf8')]),
+  );
+}
+
+export function edited(files: Files, file: string, from: string | RegExp, to: string): Files {
+  const text = (files[file] ?? '').replace(from, to);
+  expect(text, `${file} changes`).to.not.equal(files[file]);
+  return { ...files, [file]: text };
+}
+
+export const below = (folder: string, files: Files): Files =>
+  Object.fromEntries(Object.entries(files).map(([file, text]) => [`${folder}/${file}`, text]));
+
+export function folderWith(files: Record<string, string | Buffer>): string {
+  const folder = mkdtempSync(join(workFolder, 'cluster-'));
+  for (const [file, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), content);
+  }
+  return folder;
+}
+
+/** In this process, with the real tools. */
+export const typed = (...words: string[]) => runLab(workFolder, words, process.env);
+
+/** Also checks the exit code. */
+export async function findingsOf(path: string, ...more: string[]): Promise<Finding[]> {
+  const { code, stdout, stderr } = await typed('audit', path, '--json', ...more);
+  expect(code, stderr).to.be.oneOf([0, 1]);
+  const findings = JSON.parse(stdout) as Finding[];
+  expect(code).to.equal(findings.some(({ severity }) => severity === 'serious') ? 1 : 0);
+  return findings;
+}
+
+/** Without notes. */
+export async function problemsOf(path: string, ...more: string[]): Promise<string[]> {
+  return (await findingsOf(path, ...more))
+    .filter(({ severity }) => severity !== 'note')
+    .map(({ id, file, line }) => `${id} ${file}:${line}`);
+}
