@@ -28,6 +28,8 @@ export const Nic = strictShape({
   network: name,
   /** Absent for a NIC without an address of its own, such as a bond slave. */
   address: cidr.optional(),
+  /** Another address, which the plan sets up, and from which the node uses the service. */
+  sendsFrom: z.ipv4().optional(),
   /** It also takes frames for other stations: of a bond, or of virtual machines behind a bridge. */
   promiscuous: z.boolean().optional(),
 });

@@ -37,7 +37,9 @@ export function sightingNotes(
 function nodesByAddress({ topology }: Lab): ReadonlyMap<string, string> {
   return new Map(
     topology.nodes.flatMap(({ name, nics }) =>
-      nics.flatMap(({ address }) => (address === undefined ? [] : [[addressOf(address), name] as const])),
+      nics.flatMap(({ address, sendsFrom = address }) =>
+        sendsFrom === undefined ? [] : [[addressOf(sendsFrom), name] as const],
+      ),
     ),
   );
 }

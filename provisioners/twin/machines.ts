@@ -40,8 +40,10 @@ export function topologyOf(
       cidr: `${nthAddress(each.addresses[0] ?? '', each.prefix, 0)}/${each.prefix}`,
     })),
     nodes: [
-      ...clients.map(({ name, address }) =>
-        node(name, 'client', [{ name: 'eth1', network: 'cluster', address: `${address}/${prefix}` }]),
+      ...clients.map(({ name, address, source }) =>
+        node(name, 'client', [
+          { name: 'eth1', network: 'cluster', address: `${address}/${prefix}`, sendsFrom: source },
+        ]),
       ),
       ...servers.map((server, s) =>
         node(

@@ -36,6 +36,10 @@ describe('hard-halt on twins', () => {
     );
   });
 
+  it('observes the return of clients from another network', () => {
+    expect(heartbeat.phases.find(({ name }) => name === 'reconnect')?.observed).to.equal(true);
+  });
+
   it("keeps the user's names, addresses and disks", async () => {
     expect((await lab('up', example('heartbeat-nfs'), '--time', 'virtual')).status).to.equal(0);
     const { stdout } = await lab(
