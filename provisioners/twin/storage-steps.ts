@@ -70,7 +70,7 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
   };
 }
 
-/** LVM must not find its volumes underneath DRBD, nor activate them by itself. */
+/** LVM scans only DRBD devices, and leaves activation to the cluster. */
 const lvmConf = `devices { global_filter = [ "a|^/dev/drbd|", "r|.*|" ] }
 global { system_id_source = "uname" }
 activation { auto_activation_volume_list = [] }
