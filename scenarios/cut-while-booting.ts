@@ -2,7 +2,7 @@ import { partition } from '../lab/faults/partition.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
-import { loseReplica, writersRecover } from './parts/recovery.ts';
+import { loseReplica, networkReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const plug = powerOff();
@@ -53,15 +53,7 @@ export const cutWhileBooting: Scenario = {
         await stage.clientsWrite();
       },
     );
-    await stage.window(
-      { name: 'return', title: 'the network works again', from: server, cause: 'none' },
-      async () => {
-        await stage.heal(cut, server);
-        await stage.redundant();
-        await stage.settled();
-        await writersRecover(stage);
-      },
-    );
+    await networkReturns(stage, cut, server);
   },
 
   checks: usualChecks,

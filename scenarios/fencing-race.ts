@@ -2,7 +2,7 @@ import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { activeServerSurvives } from '../lab/checks/active-server-survives.ts';
 import { unsuitedWhere } from './parts/anatomy-needed.ts';
-import { writersRecover } from './parts/recovery.ts';
+import { networkReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const fencingRace: Scenario = {
@@ -37,15 +37,7 @@ export const fencingRace: Scenario = {
         await stage.clientsWrite();
       },
     );
-    await stage.window(
-      { name: 'return', title: 'the network works again', from: server, cause: 'none' },
-      async () => {
-        await stage.heal(cut, server);
-        await stage.redundant();
-        await stage.settled();
-        await writersRecover(stage);
-      },
-    );
+    await networkReturns(stage, cut, server);
   },
 
   checks: [activeServerSurvives, ...usualChecks],

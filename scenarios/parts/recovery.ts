@@ -24,6 +24,19 @@ export async function serverReturns(
   });
 }
 
+/** Heals a cut between the servers, and measures the stall until one of them keeps the service. */
+export async function networkReturns(stage: Stage, cut: Fault, server: string): Promise<void> {
+  await stage.window(
+    { name: 'return', title: 'the network works again', from: server, cause: 'none' },
+    async () => {
+      await stage.heal(cut, server);
+      await stage.redundant();
+      await stage.settled();
+      await writersRecover(stage);
+    },
+  );
+}
+
 interface Titled {
   name: string;
   title: string;
