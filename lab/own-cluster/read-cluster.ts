@@ -7,7 +7,7 @@ import { plainCrmsh } from './formats/crmsh.ts';
 import { readDrbd } from './formats/drbd.ts';
 import { readHaCf, readHaresources } from './formats/heartbeat.ts';
 import { readExports, readNfsConf } from './formats/nfs.ts';
-import { readPcsScript } from './formats/pcs.ts';
+import { notReadOf, readPcsScript } from './formats/pcs.ts';
 import type { Collected } from './input/collect.ts';
 import { kindByPath, type Kind } from './input/file-kinds.ts';
 import { placeholdersIn } from './input/placeholders.ts';
@@ -33,10 +33,7 @@ export async function readCluster({ sources: given, others }: Collected, tools: 
   const unfinished = sources
     .filter(({ file }) => placeholders.some(({ at }) => at.file === file))
     .map(({ kind }) => kind);
-  const skipped = scripts.flatMap((script) =>
-    script.skipped.map(({ text, at }) => ({ text: `'${text}' is neither run nor read`, at })),
-  );
-  skipped.push(...plain.flatMap((each) => each.skipped));
+  const skipped = [...scripts.flatMap(notReadOf), ...plain.flatMap((each) => each.skipped)];
   const folders = byServer(sources.filter(({ kind }) => !unfinished.includes(kind)));
   const once = remembering(tools);
   const [first, ...further] = await Promise.all(

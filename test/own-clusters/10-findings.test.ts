@@ -37,6 +37,21 @@ const good: Record<string, Files> = {
   nfs,
   'text of Pacemaker 1.1': crm(/$/, 'property cluster-infrastructure=openais expected-quorum-votes=2\n'),
   'commands in a shell script': crm(/$/, 'echo $HOME\n', crm(/^(?=\w)/gm, 'crm configure ')),
+  'a here-document for crmsh': crm(
+    /$/,
+    'EOF\necho done\n',
+    crm(/^/, "set -e\nsudo crm -F configure <<'EOF'\n"),
+  ),
+  'commands with the prompt of crmsh': crm(/^(?=\w)/gm, 'crm(live/db1)configure# '),
+  'a rule whose signs are escaped for the shell': crm(
+    /$/,
+    'crm configure location first disks rule \\$role=Master 50: \\#uname eq DB_1.example.com\n',
+    crm(/^(?=\w)/gm, 'crm configure '),
+  ),
+  'an agent that calls pcs': {
+    ...pacemaker,
+    agent: 'echo "<version>1</version>"\npcs cluster standby $NODE\n',
+  },
   'two primaries with OCFS2': edited(twoPrimaries, 'haresources', 'ext3', 'ocfs2'),
   'DRBD 9 with its handlers': edited(drbd9, 'orders.res', /peer\.sh/g, 'peer.9.sh'),
   'a quorum device': edited(
@@ -56,6 +71,14 @@ const good: Record<string, Files> = {
 const bad: [Files, ...string[]][] = [
   [edited(heartbeat, 'ha.cf', /^stonith/gm, '#stonith'), 'no-fencing ha.cf:7'],
   [crm(/$/, 'property stonith-enabled=no\n'), 'no-fencing crm.txt:18'],
+  [
+    crm(
+      /$/,
+      'property stonith-enabled=yes\nrsc_defaults failure-timeout=60\nproperty maintenance-mode=no \\\n stonith-enabled=off\n',
+    ),
+    'no-fencing crm.txt:21',
+  ],
+  [crm(/$/, 'property no_quorum-policy=stop\nproperty stonith-enabled=true\n'), 'unknown-option crm.txt:18'],
   [crm(/primitive ipmi1[^]*/, ''), 'no-fencing crm.txt:1'],
   [edited(heartbeat, 'haresources', 'right', 'right.example.com'), 'unknown-node haresources:1'],
   [edited(heartbeat, 'drbd.conf', 'on right', 'on middle'), 'unknown-node drbd.conf:8'],

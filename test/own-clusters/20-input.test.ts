@@ -79,7 +79,7 @@ describe('the files of a cluster', () => {
 
   it('may be a script of pcs 0.9, of which nothing runs', async () => {
     const mark = join(workFolder, 'ran');
-    const script = `touch ${mark}\nNAME=disk\npcs -f cib resource create $NAME ocf:linbit:drbd drbd_resource=r0\npcs resource master disks \${NAME} notify=true\npcs property set stonith-enabled=false`;
+    const script = `touch ${mark}; sleep 1\nNAME=disk\npcs -f cib resource create $NAME ocf:linbit:drbd drbd_resource=r0\npcs resource master disks \${NAME} notify=true\npcs property set stonith-enabled=false`;
     const findings = await findingsOf(folderWith({ 'setup.sh': script }));
     expect(findings.map(({ id, line }) => `${id} ${line}`)).to.deep.equal([
       'no-fencing 5',

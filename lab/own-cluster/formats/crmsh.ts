@@ -1,6 +1,12 @@
 import { statementsOf, type Line, type Source } from '../source.ts';
 
-const prompt = /^[ \t]*(?:sudo )?(?:crm )?configure\b[ \t]*/;
+const program = String.raw`(?:sudo )?crm(?: -[\w-]+)*`;
+/** What comes before a statement: a shell command, a command of crm -f, or the prompt of crmsh. */
+const before = String.raw`(?:(?:${program} )?configure\b|crm\([^)]*\)configure#)`;
+
+const prefix = new RegExp(String.raw`^[ \t]*${before}[ \t]*`);
+const shellCommand = new RegExp(String.raw`^${program} configure\s+primitive`);
+const hereDocument = new RegExp(String.raw`^${program}(?: configure)?\s*<<-?\s*['"\\]?(\w+)`);
 const onlyInteractive = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 
 /**
@@ -9,18 +15,37 @@ const onlyInteractive = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/
  */
 export function plainCrmsh(source: Source): { source: Source; skipped: Line[] } {
   const statements = statementsOf(source);
-  const isScript = statements.some(({ text }) => /^(?:sudo )?crm configure\s+primitive/.test(text));
-  const skipped = isScript ? statements.filter(({ text }) => !prompt.test(text)) : [];
+  const isScript = statements.some(({ text }) => shellCommand.test(text) || hereDocument.test(text));
+  const { frame, foreign } = isScript ? notForCrmsh(statements) : { frame: [], foreign: [] };
+  const leftOut = new Set([...frame, ...foreign]);
+  const starts = new Map(statements.map((statement) => [statement.at.line, statement]));
+  let statement: Line | undefined;
   const lines = source.text.split('\n').map((line, n) => {
-    const statement = statements.findLast(({ at }) => at.line <= n + 1);
-    return statement !== undefined && skipped.includes(statement)
-      ? ''
-      : line.replace(prompt, '').replace(onlyInteractive, '').trimEnd();
+    statement = starts.get(n + 1) ?? statement;
+    if (statement !== undefined && leftOut.has(statement)) return '';
+    const plain = line.replace(prefix, '').replace(onlyInteractive, '').trimEnd();
+    return isScript ? plain.replace(/\\(?=[$#*])/g, '') : plain;
   });
   return {
     source: { ...source, text: lines.join('\n') },
-    skipped: skipped
+    skipped: foreign
       .slice(0, 1)
-      .map(({ at }) => ({ text: "Only the commands 'crm configure' of this script are read", at })),
+      .map(({ at }) => ({ text: "The part of this script that is not for 'crm configure' is not read", at })),
   };
+}
+
+/** Returns the lines of a shell script that begin or end a here-document for crmsh, and the commands of other programs. */
+function notForCrmsh(statements: readonly Line[]): { frame: Line[]; foreign: Line[] } {
+  const frame: Line[] = [];
+  const foreign: Line[] = [];
+  let delimiter: string | undefined;
+  for (const statement of statements) {
+    const { text } = statement;
+    const opened = hereDocument.exec(text)?.[1];
+    if (opened !== undefined || text === delimiter) {
+      frame.push(statement);
+      delimiter = opened;
+    } else if (delimiter === undefined && !prefix.test(text)) foreign.push(statement);
+  }
+  return { frame, foreign };
 }

@@ -6,8 +6,10 @@ export interface PcsScript {
   commands: { words: string[]; line: number }[];
   /** From `pcs cluster setup`. */
   nodes: { name: string; addresses: string[]; at: Place }[];
-  /** Commands of other programs, and options of Corosync. */
+  /** Other commands of pcs, and options of Corosync. */
   skipped: Line[];
+  /** Commands of other programs. */
+  foreign: Place[];
   /** Variables that the script does not set. */
   placeholders: Line[];
 }
@@ -18,7 +20,7 @@ const changesNothing =
   /^(?:cluster (?:auth|cib|cib-push|start|enable|status|verify)|host auth|status|config|\w+ (?:show|list|config|status|cleanup|describe))\b|^\w+$/;
 
 export function readPcsScript(source: Source): PcsScript {
-  const script: PcsScript = { commands: [], nodes: [], skipped: [], placeholders: [] };
+  const script: PcsScript = { commands: [], nodes: [], skipped: [], foreign: [], placeholders: [] };
   const variables = new Map<string, string>();
   const clean = (line: string): string =>
     line.replace(/"[^"]*"|'[^']*'|(?<!\S)#.*/g, (each) => (each.startsWith('#') ? '' : each));
@@ -39,7 +41,7 @@ export function readPcsScript(source: Source): PcsScript {
       const command = words.join(' ');
       const unknown = /\$[\w{(]\S*/.exec(command)?.[0];
       if (name !== undefined) variables.set(name, value);
-      else if (program !== 'pcs') script.skipped.push({ text: program, at });
+      else if (program !== 'pcs') script.foreign.push(at);
       else if (changesNothing.test(command)) continue;
       else if (unknown !== undefined) script.placeholders.push({ text: unknown, at });
       else if (command.startsWith('cluster setup')) readSetup(words.slice(2), at, script);
@@ -47,6 +49,16 @@ export function readPcsScript(source: Source): PcsScript {
       else script.skipped.push({ text: `pcs ${words.slice(0, 2).join(' ')}`, at });
     }
   return script;
+}
+
+/** Says what is not read: each command of pcs, and all other programs at once. */
+export function notReadOf({ skipped, foreign }: PcsScript): Line[] {
+  return [
+    ...foreign
+      .slice(0, 1)
+      .map((at) => ({ text: 'The part of this script that is not for pcs is not read', at })),
+    ...skipped.map(({ text, at }) => ({ text: `'${text}' is neither run nor read`, at })),
+  ];
 }
 
 function forToday(words: string[]): string[] {

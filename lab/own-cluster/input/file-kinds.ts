@@ -39,8 +39,14 @@ const copied =
 
 const byContent: readonly (readonly [RegExp, Kind])[] = [
   [/<crm_config[\s/>]/, 'cib'],
-  [/^[ \t]*(?:sudo )?pcs[ \t]+(?:-f|resource|constraint|property|stonith|cluster)\b/m, 'pcs'],
-  [/^[ \t]*(?:sudo )?(?:crm )?(?:configure )?(?:primitive[ \t]+\S+[ \t]+\S|property[ \t]+\S+[=:])/m, 'crmsh'],
+  [
+    /^[ \t]*(?:sudo )?pcs[ \t].*\b(?:(?:resource|stonith) create|constraint|property set|cluster setup)\b/m,
+    'pcs',
+  ],
+  [
+    /^[ \t]*(?:sudo )?(?:crm(?: -[\w-]+)* |crm\(\S*\))?(?:configure#? )?(?:primitive[ \t]+\S+[ \t]+\S|property[ \t]+\S+[=:])/m,
+    'crmsh',
+  ],
   [/^[ \t]*totem[ \t]*\{/m, 'corosync'],
   [/^[ \t]*(?:common|resource[ \t]+\S+?)\s*\{|\busage-count\s+\w+\s*;/m, 'drbd'],
   [/^[ \t]*(?:deadtime|auto_failback|initdead|bcast|ucast)[ \t]+\S/im, 'ha.cf'],

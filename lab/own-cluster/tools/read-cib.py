@@ -28,9 +28,20 @@ def from_xml():
 
 
 def from_crmsh():
-    write('/tmp/configuration', request['text'])
+    # A file may have each set of options only once. As commands, further ones add to it.
+    sets = re.compile(r'^[ \t]*(property|rsc_defaults|op_defaults)[ \t](?:.*\\\n)*.*', re.MULTILINE)
+    seen, commands = set(), []
+
+    def only_first(found):
+        if found[1] not in seen:
+            seen.add(found[1])
+            return found[0]
+        commands.append(found[0].replace('\\\n', ' '))
+        return ''
+
+    write('/tmp/configuration', sets.sub(only_first, request['text']))
     # Without a commit, whose checks need a cluster.
-    write('/tmp/script', 'configure\nload update /tmp/configuration\nsave xml /tmp/saved.xml\nrefresh\n')
+    write('/tmp/script', '\n'.join(['configure', 'load update /tmp/configuration', *commands, 'save xml /tmp/saved.xml', 'refresh\n']))
     end = run('crm', '--force', '--display=plain', '--file', '/tmp/script')
     if end.returncode != 0 or not os.path.exists('/tmp/saved.xml'):
         answer({'error': end.stdout + end.stderr})
