@@ -11,6 +11,7 @@ import { diesWithParent, lastLines, runProgram } from '../../util/run-program.ts
 /** Gives a request to one of the programs in this folder, and returns its answer. Both are JSON. */
 export type Tools = (program: 'read-drbd.py' | 'read-cib.py', request: unknown) => Promise<unknown>;
 
+const text = (name: string): string => guestProgram(new URL(name, import.meta.url));
 const env = (): Record<string, string> => ({ PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` });
 
 /** Returns the tools of an image, which is unpacked into its own folder the first time. */
@@ -32,33 +33,33 @@ export async function toolsOf(image: Image, progress: Progress, signal: AbortSig
     signal,
   );
   return async (program, request) => {
-    const text = (name: string): string => guestProgram(new URL(name, import.meta.url));
-    const [file = '', ...args] = [
-      ...diesWithParent('KILL'),
-      'unshare',
-      ...(process.getuid?.() === 0 ? [] : ['--map-root-user']),
-      ...['--mount', '--net', '--ipc', '--uts', '--pid', '--kill-child'],
-      ...[
-        'sh',
-        '-c',
-        text('sandbox.sh'),
-        'sandbox',
-        root,
-        'python3',
-        '-c',
-        text('common.py') + text(program),
-      ],
-    ];
-    const input = JSON.stringify(request);
-    // unshare ignores SIGTERM while it waits.
-    const end = await runProgram(file, args, { env: env(), input, timeoutMs: 300_000, graceMs: 100, signal });
-    if (!end.succeeded)
-      throw new HostError(
-        `the sandbox that reads configuration files ${end.how}:\n${lastLines(end.stderr, 8)}`,
-        'it needs Linux namespaces, which lab doctor checks',
-      );
-    return JSON.parse(end.stdout) as unknown;
+    const command = ['python3', '-c', text('common.py') + text(program)];
+    return JSON.parse(await inSandbox(root, command, JSON.stringify(request), signal)) as unknown;
   };
+}
+
+/** Runs a command in an unpacked image, and returns its output. */
+export async function inSandbox(
+  root: string,
+  command: string[],
+  input: string,
+  signal: AbortSignal,
+): Promise<string> {
+  const [file = '', ...args] = [
+    ...diesWithParent('KILL'),
+    'unshare',
+    ...(process.getuid?.() === 0 ? [] : ['--map-root-user']),
+    ...['--mount', '--net', '--ipc', '--uts', '--pid', '--kill-child'],
+    ...['sh', '-c', text('sandbox.sh'), 'sandbox', root, ...command],
+  ];
+  // unshare ignores SIGTERM while it waits.
+  const end = await runProgram(file, args, { env: env(), input, timeoutMs: 300_000, graceMs: 100, signal });
+  if (!end.succeeded)
+    throw new HostError(
+      `the sandbox that reads configuration files ${end.how}:\n${lastLines(end.stderr, 8)}`,
+      'it needs Linux namespaces, which lab doctor checks',
+    );
+  return end.stdout;
 }
 
 /** debugfs needs no root, and leaves out set-user-ID bits and devices. */
