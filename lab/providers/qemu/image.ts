@@ -46,11 +46,13 @@ export interface Image {
 const ImageJson = z.strictObject({ privateKey: z.string(), hostKey: z.string() });
 
 /** Returns a hash of the definition of an image. */
-export function imageId(platform: Platform): string {
+export function imageId({ image }: Platform): string {
+  // A user's packages count by their content, not by their path.
+  const own = image?.own && { ...image.own, debs: image.own.debs.map(({ sha256 }) => sha256) };
   const definition = {
     builderVersion,
     diskMib,
-    image: platform.image,
+    image: image && { ...image, own },
     files: guestFiles('', ''),
     leftOut,
     setup: guestSetup(),

@@ -23,6 +23,12 @@ describe('the id of an image', () => {
       expect(imageId(platform)).to.not.equal(imageId(debian12));
     });
 
+  it("changes with the content of a user's package, but not with its path", () => {
+    const idWith = (file: string, sha256: string) =>
+      imageId({ ...debian12, image: { ...image, own: { debs: [{ file, sha256 }] } } });
+    expect(idWith('a.deb', '1')).to.equal(idWith('b.deb', '1')).and.not.equal(idWith('a.deb', '2'));
+  });
+
   it('does not change with what is not inside the image', () => {
     expect(imageId({ ...debian12, title: 'another title' })).to.equal(imageId(debian12));
   });
