@@ -66,7 +66,7 @@ describe('lab on libvirt, through a real Vagrant', () => {
   it('runs link-flap: the cable is out, and back', async () => {
     const ran = await runScenario('link-flap');
     expectPass(ran);
-    expect(ran.record.faults[0]?.proof.join(' ')).to.include('lost carrier');
+    expect(ran.record.faults[0]?.proof.join(' ')).to.include('has no carrier');
     expect(ran.record.stallSeconds).to.be.greaterThan(3);
   });
 

@@ -7,6 +7,7 @@ __files__
 sysctl -q --system
 systemctl stop apt-daily.timer apt-daily-upgrade.timer || true
 
+[ ! -e /usr/sbin/policy-rc.d ] || mv /usr/sbin/policy-rc.d /usr/sbin/policy-rc.d.box
 printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
 chmod 755 /usr/sbin/policy-rc.d
 for try in 1 2 3 4 5; do
@@ -20,6 +21,7 @@ apt-get -qq -o Acquire::Retries=5 -o DPkg::Lock::Timeout=600 -o Dpkg::Use-Pty=0 
   -o Dpkg::Options::=--force-unsafe-io --no-install-recommends --no-upgrade install __packages__
 echo update_initramfs=yes >/etc/initramfs-tools/update-initramfs.conf
 rm /usr/sbin/policy-rc.d
+[ ! -e /usr/sbin/policy-rc.d.box ] || mv /usr/sbin/policy-rc.d.box /usr/sbin/policy-rc.d
 apt-get clean
 
 export SYSTEMD_OFFLINE=1
