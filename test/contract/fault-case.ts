@@ -20,6 +20,6 @@ export interface FaultCase {
   ttlMs?: number;
   /** The node boots without help, perhaps before anybody looks for faults. */
   endsAlone?: true;
-  /** The cluster moves the service, or a node boots: the lab is restored before the next case. */
+  /** The cluster may move the service or split, or a node boots: the lab is restored before the next case. */
   unsettles?: boolean;
 }

@@ -4,6 +4,7 @@ import { TimeoutError } from '../../lab/util/errors.ts';
 import { healLab } from '../../lab/faults/parts/heal-lab.ts';
 import { failureOf } from '../fakes/failure.ts';
 import type { FaultCase } from './fault-case.ts';
+import { isSettled } from './looks.ts';
 import { begin, contextOf, end, injectAndDie, lab, restoreLab, untilBroken } from './rig.ts';
 
 const files = readdirSync(new URL('faults/', import.meta.url)).sort();
@@ -27,6 +28,10 @@ describe('faults, on a real lab', () => {
   for (const { file, cases } of all)
     cases.forEach(({ what, node, make, broken, ttlMs = shortTtlMs, unsettles = false, endsAlone }, index) => {
       describe(`${file.replace(/\.ts$/, '')}: ${what}`, () => {
+        before(async () => {
+          // The cuts of an earlier case can add up to more than a timer of DRBD or heartbeat.
+          if (!(await isSettled(await lab()))) await restoreLab();
+        });
         after(async () => {
           if (unsettles && make(standing).ttlMs !== undefined) await restoreLab();
         });

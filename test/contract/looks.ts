@@ -14,4 +14,10 @@ export async function reaches(lab: Lab, from: string, address: string): Promise<
   return status === 0;
 }
 
+/** Whether nfs01 is active, and nfs02 its up-to-date standby. */
+export async function isSettled(lab: Lab): Promise<boolean> {
+  const state = await says(lab, 'nfs01', 'cat /proc/drbd; cl_status nodestatus nfs02');
+  return /cs:Connected ro:Primary\/Secondary ds:UpToDate\/UpToDate.*\nactive$/s.test(state);
+}
+
 export const address = { sv01: '192.168.33.11', nfs01: '192.168.33.21', nfs02: '192.168.33.22' } as const;

@@ -8,6 +8,7 @@ export const cases: FaultCase[] = [
     node: 'nfs02',
     make: (bounds) => partition({ networks: ['cluster'], peer: 'nfs01' }, bounds),
     broken: async (lab) => !(await reaches(lab, 'nfs01', address.nfs02)),
+    unsettles: true,
   },
   {
     what: 'one direction alone: a client hears nothing of the standby',
