@@ -27,6 +27,7 @@ const rows: readonly (readonly [string, string, string, string, ...string[]])[] 
   ['NFSv3', 'soft mount, with errors', 'pacemaker-centos7', 'crash'],
   ['NFSv4.2, fenced after 3 s', 'hard mount', 'pacemaker-nfs', 'hard-halt'],
   ['PostgreSQL, fenced after 4 s', 'connect again after 2 s', 'pacemaker-postgres', 'hard-halt'],
+  ['iSCSI', 'defaults of open-iscsi', 'heartbeat-etch-iscsi', 'power-cut'],
   ['HTTP', 'a connection per request', 'heartbeat-etch-apache', 'power-cut'],
 ];
 
