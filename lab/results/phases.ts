@@ -58,6 +58,18 @@ const table = {
     colour: 8,
     ends: [['standby-requested'], ['shutdown-begun']],
   },
+  unexport: {
+    label: 'stop exports',
+    endsWhen: 'the exports have stopped',
+    colour: 7,
+    ends: [['resource-stopped', 'exportfs']],
+  },
+  unmount: {
+    label: 'unmount',
+    endsWhen: 'the file system is unmounted, or that has failed',
+    colour: 4,
+    ends: [['resource-stopped', 'fs']],
+  },
   release: {
     label: 'release',
     endsWhen: 'the other server has released the service',

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { Plan } from '../../lab/plans/plan.ts';
-import { edited, filesOf, folderWith, typed, type Files } from './files.ts';
+import { edited, filesOf, folderWith, heartbeatWithTgt, typed, type Files } from './files.ts';
 
 const nfs = filesOf('heartbeat-nfs');
 const pacemaker = filesOf('pacemaker-postgres');
@@ -67,6 +67,10 @@ describe('the plan of a twin', () => {
     expect((await planOf(filesOf('heartbeat-mariadb')))('left', 'ha.cf')).to.include(
       'stonith_host * external/lab right',
     );
+  });
+
+  it('has the targets of tgt without their passwords', async () => {
+    expect((await planOf(heartbeatWithTgt()))('south', 'home.conf')).to.include('backing-store /dev/drbd1');
   });
 
   const refused: [Files, RegExp][] = [

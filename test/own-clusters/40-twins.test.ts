@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
 import type { RunRecord } from '../../lab/results/record.ts';
+import { twinVersions } from '../../provisioners/twin/design.ts';
 import { lab, processesLeft, workFolder } from '../e2e/rig.ts';
 import { example } from './files.ts';
 import { notPassed, runOnTwin } from './twin-run.ts';
@@ -51,6 +52,18 @@ describe('hard-halt on twins', () => {
       'uname -n; ip -o -4 address show ens18; stat -Lc %F /dev/vg0/home',
     );
     expect(stdout).to.match(/^south\n.*192\.0\.2\.12\/24.*\nblock special file/);
+  });
+
+  it('has the versions that the audit names', async () => {
+    const { stdout } = await lab(
+      'ssh',
+      '--name',
+      'heartbeat-nfs',
+      'south',
+      '--',
+      'cat /etc/os-release /proc/drbd; dpkg-query -W pacemaker corosync heartbeat resource-agents nfs-common',
+    );
+    for (const version of Object.values(twinVersions)) expect(stdout).to.include(version);
   });
 
   it('passes on Pacemaker with PostgreSQL, and reads every committed row back', () => {

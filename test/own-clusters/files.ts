@@ -26,6 +26,27 @@ export function edited(files: Files, file: string, from: string | RegExp, to: st
   return { ...files, [file]: text };
 }
 
+export const heartbeatWithTgt = (): Files => ({
+  ...edited(filesOf('heartbeat-nfs'), 'haresources', /Filesystem.*server/, 'tgt'),
+  'etc/tgt/conf.d/home.conf':
+    '<target iqn.2020-01.com.example:home>\n  backing-store /dev/drbd1\n  incominguser backup do-not-keep\n</target>\n',
+});
+
+export const waitingForLease = (): Files =>
+  edited(
+    filesOf('pacemaker-iscsi'),
+    'crm.txt',
+    /primitive close[^]*group.*/,
+    [
+      'primitive files Filesystem params device=/dev/drbd0 directory=/srv/a fstype=ext4 op stop timeout=20s',
+      'primitive share exportfs params directory=/srv/a options=rw,no_root_squash clientspec="*" fsid=1 wait_for_leasetime_on_stop=true',
+      'primitive address IPaddr2 params ip=192.0.2.100',
+      'primitive nfs systemd:nfs-server',
+      'clone nfs-everywhere nfs',
+      'group service files share address',
+    ].join('\n'),
+  );
+
 export const below = (folder: string, files: Files): Files =>
   Object.fromEntries(Object.entries(files).map(([file, text]) => [`${folder}/${file}`, text]));
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { recordOf, type RunRecord } from '../../lab/results/record.ts';
 import { lab } from '../e2e/rig.ts';
 
-export async function runOnTwin(scenario: string, path: string): Promise<RunRecord> {
+export async function runOnTwin(scenario: string, path: string, ...set: string[]): Promise<RunRecord> {
   const { status, stdout, stderr } = await lab(
     'scenario',
     scenario,
@@ -13,6 +13,7 @@ export async function runOnTwin(scenario: string, path: string): Promise<RunReco
     '--seed',
     '7',
     '--json',
+    ...set.flatMap((each) => ['--set', each]),
   );
   expect(status, stderr.slice(-3000) + stdout.slice(0, 1000)).to.be.oneOf([0, 1]);
   return recordOf((JSON.parse(stdout) as unknown[])[0], path);

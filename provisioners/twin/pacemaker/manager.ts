@@ -1,6 +1,6 @@
 import { dirname } from 'node:path/posix';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
-import { isOn, valueOf } from '../../../lab/own-cluster/source.ts';
+import { valueOf } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { PhaseMarker, Secrets, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
@@ -22,6 +22,7 @@ import type { Manager } from '../manager.ts';
 import { cibOf, drbdIds, firstPlace } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { fenceDelays, fences } from './fence-devices.ts';
+import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { preferenceOf, stickinessOf } from './preference.ts';
 
 const cibFile = '/root/lab-cib.xml';
@@ -84,14 +85,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): Manager {
       const ends = [['resource-starting', drbd.primitive]] as const;
       const promote = drbd.isAdded ? [phase('promote', { on })] : [];
       if (takeover.cause === 'planned')
-        return [
-          phase('release', {
-            on,
-            ends,
-            ...governed(leaseWaits(layout, settings)[0], settings, withoutLeaseWait),
-          }),
-          ...promote,
-        ];
+        return [...leasePhases(layout, takeover, settings), phase('release', { on, ends }), ...promote];
       return [
         phase('detect', { on, about: from, settings, shorten: soonerDead(settings) }),
         ...(fences(settings)
@@ -99,7 +93,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): Manager {
               phase('fence', {
                 on,
                 about: from,
-                ...governed(delays(takeover, settings)[0]?.setting, settings, shorterDelay),
+                ...governedByDelay(delays(takeover, settings)[0]?.setting, settings),
               }),
             ]
           : []),
@@ -116,12 +110,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): Manager {
         from: setting,
         phases: ['fence'],
       })),
-      ...(takeover.cause === 'planned' ? leaseWaits(layout, settings) : []).map((from) => ({
-        name: 'lease',
-        seconds: numberSetting(settings, 'nfs.leaseTime'),
-        from,
-        phases: ['release'],
-      })),
+      ...(takeover.cause === 'planned' ? leaseTerms(layout, settings) : []),
     ],
     timing: (takeover, settings, clients) => ({
       timers: takeoverTimers(takeover, settings, { fences: fences(settings), starts: [] }),
@@ -131,36 +120,22 @@ export function pacemakerManager(layout: Layout, cib: Cib): Manager {
   };
 }
 
-/** Returns the settings that make exports wait when they stop. */
-function leaseWaits({ group }: Layout, settings: Settings): string[] {
-  return group
-    .map(({ id }) => `${id}.wait_for_leasetime_on_stop`)
-    .filter((name) => isOn(String(settings[name])));
-}
-
-type Advise = (setting: string) => NonNullable<PhaseMarker['shorten']>[number];
-
-function governed(
+function governedByDelay(
   setting: string | undefined,
   settings: Settings,
-  advise: Advise,
 ): Pick<PhaseMarker, 'governedBy' | 'shorten'> {
-  return setting === undefined
-    ? {}
-    : { governedBy: `${setting}=${String(settings[setting] ?? '')}`, shorten: [advise(setting)] };
+  if (setting === undefined) return {};
+  return {
+    governedBy: `${setting}=${String(settings[setting] ?? '')}`,
+    shorten: [
+      {
+        change: `a smaller ${setting}: the standby takes over sooner`,
+        risk: 'if the servers lose each other, the standby may be faster, and the service moves without need',
+        source: 'pacemaker-fenced(7)',
+      },
+    ],
+  };
 }
-
-const withoutLeaseWait: Advise = (setting) => ({
-  change: `${setting}=false: the export stops at once`,
-  risk: 'if the NFS server keeps running, open files can keep the file system from being unmounted',
-  source: 'ocf_heartbeat_exportfs(7)',
-});
-
-const shorterDelay: Advise = (setting) => ({
-  change: `a smaller ${setting}: the standby takes over sooner`,
-  risk: 'if the servers lose each other, the standby may be faster, and the service moves without need',
-  source: 'pacemaker-fenced(7)',
-});
 
 function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {
   const { nodes, servers, configuration } = layout;
