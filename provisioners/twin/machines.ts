@@ -106,6 +106,8 @@ export function machinesSection(
   const hosts = [
     '127.0.0.1 localhost',
     ...[...networks.hosts].map(([name, address]) => `${address} ${name}`),
+    // sm-notify refuses a source address without a name, and the twin has no DNS.
+    `${networks.service} lab-service`,
     ...clients.map(({ name, address, source = address, alias = '' }) => `${source} ${alias} ${name}`),
   ];
   return {

@@ -69,6 +69,10 @@ describe('the plan of a twin', () => {
     );
   });
 
+  it('has a name for the service address, which sm-notify needs', async () => {
+    expect((await planOf(pacemaker))('db-2', '/etc/hosts')).to.match(/^10\.0\.2\.20 \S+$/m);
+  });
+
   it('has the targets of tgt without their passwords', async () => {
     expect((await planOf(heartbeatWithTgt()))('south', 'home.conf')).to.include('backing-store /dev/drbd1');
   });

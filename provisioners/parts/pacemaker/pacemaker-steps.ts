@@ -1,5 +1,6 @@
 import type { RunStep, WaitStep } from '../../../lab/plans/plan.ts';
 import { run, wait } from '../guest/steps.ts';
+import { statusCommand } from './pacemaker-status.ts';
 
 /** Waits until both servers are members of the cluster. */
 export function membersStep(servers: readonly string[]): WaitStep {
@@ -28,3 +29,6 @@ export function loadConfigurationStep(server: string, file: string, fenced: bool
 /** Succeeds when the designated controller is idle. */
 export const idleCommand =
   'dc=$(crmadmin -q -D 2>&1); state=$(crmadmin -S "$dc" 2>&1); echo "$dc: $state"; case "$state" in *S_IDLE*) ;; *) false ;; esac';
+
+/** Fails with Pacemaker's reasons if a resource could not start. That bans it from the node, although the cluster looks healthy. */
+export const noFailedStartCommand = `if ${statusCommand} | grep -q '<failure .* task="start"'; then crm_mon -1r >&2; exit 1; fi`;

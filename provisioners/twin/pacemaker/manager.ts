@@ -13,7 +13,7 @@ import { tokenRetransmitMs } from '../../parts/pacemaker/corosync.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { parsePacemakerLine } from '../../parts/pacemaker/pacemaker-log.ts';
 import { parseStatus, statusCommand } from '../../parts/pacemaker/pacemaker-status.ts';
-import { idleCommand, membersStep } from '../../parts/pacemaker/pacemaker-steps.ts';
+import { idleCommand, membersStep, noFailedStartCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
 import { awayTerms, detectionMs, takeoverTimers } from '../../parts/pacemaker/pacemaker-takeover.ts';
 import { startUnit } from '../boot-script.ts';
 import { plainWord } from '../input.ts';
@@ -52,6 +52,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): Manager {
           timeoutMs: 180_000,
         }),
         wait(first, 'Pacemaker to be idle', idleCommand),
+        run(first, 'Check that every resource could start', [noFailedStartCommand]),
         run(first, 'Remove the constraint that chose the first server', [
           `cibadmin --delete --xml-text '<rsc_location id="${firstPlace}"/>'`,
         ]),
