@@ -31,6 +31,8 @@ const drbd9 = edited(
   'options { quorum off; }\n net { fencing resource-only;',
 );
 
+const script = crm('ip=10.0.2.20', 'ip=${ADDRESS}', crm(/^(?=\w)/gm, 'crm configure '));
+
 const good: Record<string, Files> = {
   heartbeat,
   pacemaker,
@@ -42,6 +44,7 @@ const good: Record<string, Files> = {
     'EOF\necho done\n',
     crm(/^/, "set -e\nsudo crm -F configure <<'EOF'\n"),
   ),
+  'a variable that the script sets': crm(/^/, 'ADDRESS="10.0.2.20"\n', script),
   'commands with the prompt of crmsh': crm(/^(?=\w)/gm, 'crm(live/db1)configure# '),
   'a rule whose signs are escaped for the shell': crm(
     /$/,
@@ -89,6 +92,7 @@ const bad: [Files, ...string[]][] = [
   [edited(drbd, 'orders.res', 'peer.sh', 'peer.9.sh'), 'handler-of-other-version orders.res:8'],
   [drbd9, 'handler-of-other-version orders.res:8', 'handler-of-other-version orders.res:9'],
   [{ ...drbd9, 'proc/drbd': 'version: 8.4.11 (api:1)' }, 'needs-drbd-9 orders.res:5'],
+  [script, 'placeholder crm.txt:7'],
   [crm('ms disks', 'clone disks'), 'never-promoted crm.txt:3'],
   [crm('service disks:Master', 'disks:Master service'), 'storage-follows-service crm.txt:9'],
   [crm(/$/, 'property no-quorum-policy=never\n'), 'rejected crm.txt:18'],

@@ -7,6 +7,7 @@ const before = String.raw`(?:(?:${program} )?configure\b|crm\([^)]*\)configure#)
 const prefix = new RegExp(String.raw`^[ \t]*${before}[ \t]*`);
 const shellCommand = new RegExp(String.raw`^${program} configure\s+primitive`);
 const hereDocument = new RegExp(String.raw`^${program}(?: configure)?\s*<<-?\s*['"\\]?(\w+)`);
+const assignment = /^(?:export )?(\w+)=(["']?)([^$`"'\s]*)\2$/;
 const onlyInteractive = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 
 /**
@@ -19,12 +20,17 @@ export function plainCrmsh(source: Source): { source: Source; skipped: Line[] } 
   const { frame, foreign } = isScript ? notForCrmsh(statements) : { frame: [], foreign: [] };
   const leftOut = new Set([...frame, ...foreign]);
   const starts = new Map(statements.map((statement) => [statement.at.line, statement]));
+  const variables = new Map<string, string>();
   let statement: Line | undefined;
   const lines = source.text.split('\n').map((line, n) => {
     statement = starts.get(n + 1) ?? statement;
-    if (statement !== undefined && leftOut.has(statement)) return '';
+    if (statement !== undefined && leftOut.has(statement)) {
+      const [, name, , value = ''] = assignment.exec(statement.text) ?? [];
+      if (name !== undefined) variables.set(name, value);
+      return '';
+    }
     const plain = line.replace(prefix, '').replace(onlyInteractive, '').trimEnd();
-    return isScript ? plain.replace(/\\(?=[$#*])/g, '') : plain;
+    return isScript ? expanded(plain, variables) : plain;
   });
   return {
     source: { ...source, text: lines.join('\n') },
@@ -32,6 +38,15 @@ export function plainCrmsh(source: Source): { source: Source; skipped: Line[] } 
       .slice(0, 1)
       .map(({ at }) => ({ text: "The part of this script that is not for 'crm configure' is not read", at })),
   };
+}
+
+/** Does what the shell would do with escaped signs and known variables. Other variables stay, and count as placeholders. */
+function expanded(line: string, variables: ReadonlyMap<string, string>): string {
+  return line.replace(
+    /\\([$#*])|\$\{(\w+)\}|\$(\w+)/g,
+    (whole, sign?: string, braced?: string, plain?: string) =>
+      sign ?? variables.get(braced ?? plain ?? '') ?? whole,
+  );
 }
 
 /** Returns the lines of a shell script that begin or end a here-document for crmsh, and the commands of other programs. */
