@@ -3,7 +3,7 @@ import type { Cluster } from '../own-cluster/cluster.ts';
 import { notRead, placeholder, rejected, serversDiffer } from './files.ts';
 import { severities, type Finding, type Rule } from './finding.ts';
 import { ignoredFile, noFencing, unknownNode, votes } from './membership.ts';
-import { addressBeforeExport, stateStaysBehind, waitsForLease } from './nfs.ts';
+import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
 import {
   handlerNeverCalled,
   handlerOfOtherVersion,
@@ -27,6 +27,7 @@ const rules: readonly Rule[] = [
   storageFollowsService,
   waitsForLease,
   stateStaysBehind,
+  serverScope,
   addressBeforeExport,
   unknownOption,
   rejected,

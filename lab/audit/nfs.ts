@@ -62,6 +62,24 @@ export const stateStaysBehind: Rule = (configuration) => {
   ];
 };
 
+/** Only a note, because the files show neither the version of the clients nor a drop-in of systemd that sets the scope. */
+export const serverScope: Rule = (configuration) =>
+  resourcesOf(configuration, 'nfs')
+    .filter(
+      ({ params }) =>
+        valueOf(params, 'nfs_shared_infodir') !== undefined &&
+        valueOf(params, 'nfs_server_scope') === undefined &&
+        isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y'),
+    )
+    .map(({ id, at }) =>
+      finding('server-scope', 'note', at, {
+        message: `${id} has no nfs_server_scope, so each server reports its own host name as the scope.`,
+        consequence:
+          'Clients with NFSv4.1 or later then lose their locks at a failover, although the NFS state moves.',
+        remedy: 'Set nfs_server_scope to any one name, unless nfs-server.service does that already.',
+      }),
+    );
+
 function movesState(configuration: Configuration, infoFolder: string | undefined): boolean {
   const mounts = resourcesOf(configuration, 'filesystem').map(({ params }) => valueOf(params, 'directory'));
   const chosen = [

@@ -151,6 +151,16 @@ describe('lab audit', () => {
     expect(await about({ ...heartbeat, 'resource.d/backup': '#!/bin/sh\n' })).to.deep.equal([]);
   });
 
+  it('notes a missing server scope, unless the NFS server has one or no NFSv4', async () => {
+    const lines = async (path: string, ...more: string[]) =>
+      (await findingsOf(path, ...more)).filter(({ id }) => id === 'server-scope').map(({ line }) => line);
+    expect(await lines(folderWith(nfs))).to.deep.equal([6]);
+    expect(await lines(folderWith(crm('/orders/nfs', '$& nfs_server_scope=shop', nfs)))).to.deep.equal([]);
+    expect(await lines(folderWith({ ...nfs, 'nfs.conf': '[nfsd]\nvers4=n\n' }))).to.deep.equal([]);
+    expect(await lines('pacemaker-nfs')).to.deep.equal([]);
+    expect(await lines('pacemaker-centos7', '--set', 'recommended=on')).to.deep.equal([]);
+  });
+
   const errata = { 'no-fencing': /stonith/i, 'address-before-export': /export-before-address/ };
   for (const stack of stacks)
     it(`agrees with the errata of ${stack.name}`, async () => {
