@@ -69,6 +69,12 @@ describe('the plan of a twin', () => {
     );
   });
 
+  for (const line of ['', 'auto_failback legacy'])
+    it(`fails back without the legacy mode, which ignores hb_standby, after '${line}'`, async () => {
+      const file = await planOf(edited(nfs, 'ha.cf', 'auto_failback off', line));
+      expect(file('north', 'ha.cf').match(/auto_failback.*/g)).to.deep.equal(['auto_failback on']);
+    });
+
   it('has a name for the service address, which sm-notify needs', async () => {
     expect((await planOf(pacemaker))('db-2', '/etc/hosts')).to.match(/^10\.0\.2\.20 \S+$/m);
   });

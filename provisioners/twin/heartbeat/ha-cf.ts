@@ -53,7 +53,17 @@ export function haCfOf(layout: Layout, server: Server, settings: Settings): stri
     lines.push('logfacility local0');
     standIn(optionOf(haCf, 'logfacility', 'logfile')?.at ?? start, 'heartbeat also logs to syslog.');
   }
-  for (const { setting, written, text } of changedTunables(configuration, settings))
+  const failback = optionOf(haCf, 'auto_failback');
+  const changed = changedTunables(configuration, settings);
+  const isLegacy = (failback?.value ?? 'legacy') === 'legacy' && settings['autoFailback'] === true;
+  if (isLegacy && !changed.some(({ setting }) => setting.name === 'autoFailback')) {
+    lines[failback === undefined ? lines.length : failback.at.line - 1] = 'auto_failback on';
+    standIn(
+      failback?.at ?? start,
+      'auto_failback is on instead of legacy, with which heartbeat ignores hb_standby.',
+    );
+  }
+  for (const { setting, written, text } of changed)
     if (written.length === 0 && !setting.name.includes('.'))
       lines.push(`${setting.name.replace('autoFailback', 'auto_failback')} ${text}`);
   return `${lines.join('\n')}\n`;
