@@ -33,6 +33,10 @@ const drbd9 = edited(
 
 const script = crm('ip=10.0.2.20', 'ip=${ADDRESS}', crm(/^(?=\w)/gm, 'crm configure '));
 
+const setsAddress = (files: Files) => crm(/^/, 'ADDRESS="10.0.2.20"\n', files);
+const inHereDocument = (delimiter: string) =>
+  crm(/[^]+/, `crm configure <<${delimiter}\n$&EOF\n`, crm('ip=10.0.2.20', 'ip=${ADDRESS}'));
+
 const good: Record<string, Files> = {
   heartbeat,
   pacemaker,
@@ -44,7 +48,8 @@ const good: Record<string, Files> = {
     'EOF\necho done\n',
     crm(/^/, "set -e\nsudo crm -F configure <<'EOF'\n"),
   ),
-  'a variable that the script sets': crm(/^/, 'ADDRESS="10.0.2.20"\n', script),
+  'a variable that the script sets': setsAddress(script),
+  'a variable in a here-document': setsAddress(inHereDocument('EOF')),
   'commands with the prompt of crmsh': crm(/^(?=\w)/gm, 'crm(live/db1)configure# '),
   'a rule whose signs are escaped for the shell': crm(
     /$/,
@@ -93,6 +98,8 @@ const bad: [Files, ...string[]][] = [
   [drbd9, 'handler-of-other-version orders.res:8', 'handler-of-other-version orders.res:9'],
   [{ ...drbd9, 'proc/drbd': 'version: 8.4.11 (api:1)' }, 'needs-drbd-9 orders.res:5'],
   [script, 'placeholder crm.txt:7'],
+  [setsAddress(crm('${ADDRESS}', "'$&'", script)), 'placeholder crm.txt:8'],
+  [setsAddress(inHereDocument("'EOF'")), 'placeholder crm.txt:9'],
   [crm('ms disks', 'clone disks'), 'never-promoted crm.txt:3'],
   [crm('service disks:Master', 'disks:Master service'), 'storage-follows-service crm.txt:9'],
   [crm(/$/, 'property no-quorum-policy=never\n'), 'rejected crm.txt:18'],

@@ -1,4 +1,5 @@
 import { statementsOf, type Line, type Source } from '../source.ts';
+import { expandInCommand, expandInText } from './shell-variables.ts';
 
 const program = String.raw`(?:sudo )?crm(?: -[\w-]+)*`;
 /** What comes before a statement: a shell command, a command of crm -f, or the prompt of crmsh. */
@@ -7,6 +8,7 @@ const before = String.raw`(?:(?:${program} )?configure\b|crm\([^)]*\)configure#)
 const prefix = new RegExp(String.raw`^[ \t]*${before}[ \t]*`);
 const shellCommand = new RegExp(String.raw`^${program} configure\s+primitive`);
 const hereDocument = new RegExp(String.raw`^${program}(?: configure)?\s*<<-?\s*['"\\]?(\w+)`);
+const quotedDelimiter = /<<-?\s*['"\\]/;
 const assignment = /^(?:export )?(\w+)=(["']?)([^$`"'\s]*)\2$/;
 const onlyInteractive = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 
@@ -22,15 +24,17 @@ export function plainCrmsh(source: Source): { source: Source; skipped: Line[] } 
   const starts = new Map(statements.map((statement) => [statement.at.line, statement]));
   const variables = new Map<string, string>();
   let statement: Line | undefined;
+  let opener: Line | undefined;
   const lines = source.text.split('\n').map((line, n) => {
     statement = starts.get(n + 1) ?? statement;
     if (statement !== undefined && leftOut.has(statement)) {
       const [, name, , value = ''] = assignment.exec(statement.text) ?? [];
       if (name !== undefined) variables.set(name, value);
+      opener = hereDocument.test(statement.text) ? statement : undefined;
       return '';
     }
     const plain = line.replace(prefix, '').replace(onlyInteractive, '').trimEnd();
-    return isScript ? expanded(plain, variables) : plain;
+    return isScript ? afterShell(plain, opener, variables) : plain;
   });
   return {
     source: { ...source, text: lines.join('\n') },
@@ -40,13 +44,11 @@ export function plainCrmsh(source: Source): { source: Source; skipped: Line[] } 
   };
 }
 
-/** Does what the shell would do with escaped signs and known variables. Other variables stay, and count as placeholders. */
-function expanded(line: string, variables: ReadonlyMap<string, string>): string {
-  return line.replace(
-    /\\([$#*])|\$\{(\w+)\}|\$(\w+)/g,
-    (whole, sign?: string, braced?: string, plain?: string) =>
-      sign ?? variables.get(braced ?? plain ?? '') ?? whole,
-  );
+/** Returns a line of a script as crmsh receives it. `opener` is the line that began its here-document, if it is in one. */
+function afterShell(line: string, opener: Line | undefined, variables: ReadonlyMap<string, string>): string {
+  if (opener !== undefined && quotedDelimiter.test(opener.text)) return line;
+  const expand = opener === undefined ? expandInCommand : expandInText;
+  return expand(line, variables).replace(/\\([$#*])/g, '$1');
 }
 
 /** Returns the lines of a shell script that begin or end a here-document for crmsh, and the commands of other programs. */

@@ -1,4 +1,5 @@
 import { statementsOf, unreadable, type Line, type Place, type Source } from '../source.ts';
+import { expandInCommand } from './shell-variables.ts';
 
 /** A shell script with commands of pcs. It is never run; only the arguments of pcs are taken from it. */
 export interface PcsScript {
@@ -26,10 +27,7 @@ export function readPcsScript(source: Source): PcsScript {
     line.replace(/"[^"]*"|'[^']*'|(?<!\S)#.*/g, (each) => (each.startsWith('#') ? '' : each));
   for (const { text, at } of statementsOf(source, clean))
     for (const statement of text.match(/(?:"[^"]*"|'[^']*'|[^;&|])+/g) ?? []) {
-      const expanded = statement.replace(
-        /\$\{?(\w+)\}?/g,
-        (whole, name: string) => variables.get(name) ?? whole,
-      );
+      const expanded = expandInCommand(statement, variables);
       const [program = '', ...all] = (
         expanded.replace(/^\s*(?:sudo|export)\s|\s\d?>\s*\S*\s*$/g, '').match(/(?:"[^"]*"|'[^']*'|\S)+/g) ??
         []
