@@ -8,6 +8,8 @@ import { lab, processesLeft, workFolder } from '../e2e/rig.ts';
 import { example } from './files.ts';
 import { notPassed, runOnTwin } from './twin-run.ts';
 
+const onSouth = (command: string) => lab('ssh', '--name', 'heartbeat-nfs', 'south', '--', command);
+
 describe('hard-halt on twins', () => {
   let heartbeat: RunRecord;
   let pacemaker: RunRecord;
@@ -43,24 +45,12 @@ describe('hard-halt on twins', () => {
 
   it("keeps the user's names, addresses and disks", async () => {
     expect((await lab('up', example('heartbeat-nfs'), '--time', 'virtual')).status).to.equal(0);
-    const { stdout } = await lab(
-      'ssh',
-      '--name',
-      'heartbeat-nfs',
-      'south',
-      '--',
-      'uname -n; ip -o -4 address show ens18; stat -Lc %F /dev/vg0/home',
-    );
+    const { stdout } = await onSouth('uname -n; ip -o -4 address show ens18; stat -Lc %F /dev/vg0/home');
     expect(stdout).to.match(/^south\n.*192\.0\.2\.12\/24.*\nblock special file/);
   });
 
   it('has the versions that the audit names', async () => {
-    const { stdout } = await lab(
-      'ssh',
-      '--name',
-      'heartbeat-nfs',
-      'south',
-      '--',
+    const { stdout } = await onSouth(
       'cat /etc/os-release /proc/drbd; dpkg-query -W pacemaker corosync heartbeat resource-agents nfs-common',
     );
     for (const version of Object.values(twinVersions)) expect(stdout).to.include(version);
