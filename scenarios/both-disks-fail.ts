@@ -28,6 +28,8 @@ export const bothDisksFail: Scenario = {
         from: server,
         cause: 'none',
         outageMs: withoutDiskMs + repairMs,
+        // The repair may be quick, and clients may get errors instead of waiting.
+        eachOutageMs: 0,
       },
       async () => {
         await stage.inject(first, server);

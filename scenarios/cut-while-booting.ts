@@ -39,6 +39,8 @@ export const cutWhileBooting: Scenario = {
         from: server,
         cause: 'none',
         outageMs,
+        // The cut may come before DRBD has connected, and then no write waits for the standby.
+        eachOutageMs: 0,
         outageEnds: 'replication-lost',
       },
       async () => {

@@ -13,18 +13,18 @@ export const flappingLink: Scenario = {
   unsuited: withoutAnatomy,
 
   async run(stage) {
-    const eachOutageMs = stage.detectionMs / 4;
+    const looseMs = stage.detectionMs / 4;
     const outageMs = 2 * stage.detectionMs;
     const server = await stage.active();
-    const [nic = ''] = stage.nicsOf(server, stage.anatomy().networks.service);
+    const [nic = '', ...restOfBond] = stage.nicsOf(server, stage.anatomy().networks.service);
     await whileBroken(stage, server, {
-      fault: flap(nic, { outMs: eachOutageMs, inMs: eachOutageMs }),
+      fault: flap(nic, { outMs: looseMs, inMs: looseMs }),
       forMs: outageMs,
       window: {
         name: 'flapping',
         title: `the cable of ${nic} on ${server} is loose`,
         outageMs,
-        eachOutageMs,
+        eachOutageMs: restOfBond.length > 0 ? 0 : looseMs,
       },
     });
   },
