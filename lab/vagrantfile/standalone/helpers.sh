@@ -4,11 +4,11 @@ on() { case " $* " in *" $MACHINE "*) ;; *) false ;; esac; }
 # Fails on a machine that joins a cluster which already has its data.
 new_cluster() { [ "$NEW_CLUSTER" = true ]; }
 
-# install_packages NAME...: policy-rc.d keeps daemons from starting before they are configured
+# install_packages NAME...: policy-rc.d keeps daemons from starting before they are configured; a box keeps its own
 install_packages() {
   [ "$(dpkg-query -W -f '${Status}\n' "$@" 2>&1 | grep -c 'ok installed')" != $# ] || return 0
-  printf '#!/bin/sh\nexit 101\n' | write /usr/sbin/policy-rc.d 755
-  trap 'rm -f /usr/sbin/policy-rc.d' EXIT
+  policy=/usr/sbin/policy-rc.d
+  [ -e $policy ] || { printf '#!/bin/sh\nexit 101\n' | write $policy 755; trap 'rm -f $policy' EXIT; }
   [ -e /run/apt-updated ] || { wait_for 'the package lists' 300 'apt-get -o APT::Update::Error-Mode=any update' && touch /run/apt-updated; }
   DEBIAN_FRONTEND=noninteractive apt-get -qq -o Acquire::Retries=5 -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 \
     -o Dpkg::Options::=--force-confold --no-install-recommends install "$@"

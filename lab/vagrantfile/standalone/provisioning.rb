@@ -45,7 +45,8 @@ def provision_cluster(env, current)
   down = machines.reject { |machine| machine.provider.state.id == :running }.map { |machine| machine.name.to_s }
   ready, fresh = machines.partition { |machine| machine.data_dir.join("ready").file? }
   if in_service?(current)
-    current.communicate.sudo("[ $(date +%s) -gt #{Time.now.to_i - 5} ] || date -s @#{Time.now.to_i}") # it may have slept
+    clock = Thread.new { current.communicate.sudo("[ $(date +%s) -gt #{Time.now.to_i - 5} ] || date -s @#{Time.now.to_i}") } # it may have slept
+    refuse("#{current.name} has not answered for 300 s", "run 'vagrant reload #{current.name}'") unless clock.join(300)
     call_function("after_resume", ready) if SERVERS.include?(current.name.to_s) && (SERVERS & down).empty?
     call_function("after_boot", [current]) if (SERVERS & down).empty? && fresh.empty?
   end

@@ -6,6 +6,7 @@ def start_fencing(machine)
   File.write(settings, JSON.generate(servers: SERVERS, **machine.ssh_info.slice(:host, :port, :username, :private_key_path)))
   group = Vagrant::Util::Platform.windows? ? :new_pgroup : :pgroup
   Process.detach(spawn(RbConfig.ruby, program, :in => File::NULL, %i[out err] => [log, "a"], group => true))
-  return if machine.communicate.test("timeout 120 sh -c 'until [ -c __device__ ]; do sleep 1; done'")
+  connected = Thread.new { machine.communicate.test("timeout 120 sh -c 'until [ -c __device__ ]; do sleep 1; done'") }
+  return if connected.join(300)&.value
   refuse("fencing has not connected to #{machine.name} within 120 s", "see #{log}")
 end

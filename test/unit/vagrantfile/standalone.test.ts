@@ -35,6 +35,32 @@ function provision(steps: PlanStep[], machine: string, isNew = true): string[] {
   );
 }
 
+describe('install_packages of a standalone cluster', () => {
+  /** Returns the policy that apt-get meets, and the one that is left afterwards. */
+  const policies = (before: string) =>
+    inFolder(async (cwd) => {
+      const helpers = await readFile(
+        new URL('../../../lab/vagrantfile/standalone/helpers.sh', import.meta.url),
+        'utf8',
+      );
+      const input = [
+        helpers.replaceAll(/\/usr\/sbin|\/run/g, '.'),
+        `touch apt-updated; ${before}`,
+        'function dpkg-query { :; }; function apt-get { tail -n 1 policy-rc.d; }',
+        '(install_packages a; install_packages b); cat policy-rc.d || echo none',
+      ].join('\n');
+      return execFileSync('bash', ['-e'], { input, cwd, encoding: 'utf8', stdio: 'pipe' });
+    });
+
+  it('keeps daemons from starting, and no longer afterwards', async () => {
+    expect(await policies('')).to.equal('exit 101\nexit 101\nnone\n');
+  });
+
+  it('leaves the policy of a box alone', async () => {
+    expect(await policies('echo own >policy-rc.d')).to.equal('own\nown\nown\n');
+  });
+});
+
 describe('the stages of a standalone cluster', () => {
   const names = (...steps: PlanStep[]) => stagesFor(steps).map(({ name }) => name);
 
