@@ -72,4 +72,9 @@ describe('a standalone heartbeat-sarge on real machines', function () {
 
   it('fails over when the active server is destroyed, and copies the data to a new one', () =>
     expectNoErrors('destroy -f nfs01', 'up'));
+
+  it('adds a third client with two processors', async () => {
+    await cluster.vagrant('up sv03', { LAB_CLIENTS: '3', LAB_CPUS: '2' });
+    expect(await cluster.on('sv03', 'nproc; cat /data/lab/kept')).to.equal('2\nfirst');
+  });
 });

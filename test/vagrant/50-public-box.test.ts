@@ -18,7 +18,7 @@ describe('a box like the public ones', function () {
       await tool('vagrant', ['box', 'add', '--name', name, await boxLikeThePublicOnes()]);
   });
 
-  it('becomes a standalone cluster that fails over', async () => {
+  it('becomes a standalone cluster that fails over, and serves NFS to the host', async () => {
     const cluster = await standaloneCluster('heartbeat-sarge', [
       '--box',
       name,
@@ -28,10 +28,12 @@ describe('a box like the public ones', function () {
       'public',
     ]);
     try {
-      await cluster.vagrant('up');
+      await cluster.vagrant('up', { LAB_HOST_ACCESS: 'on' });
       expect(await writingThrough(cluster, {}, () => cluster.vagrant('halt -f nfs01'))).to.include({
         failures: 0,
       });
+      await cluster.on('sv01', 'echo for the host >/data/lab/letter');
+      expect(await tool('nfs-cat', ['nfs://192.168.33.20/data/export/lab/letter'])).to.equal('for the host');
     } finally {
       if (process.env['LAB_TEST_KEEP'] === undefined) await cluster.vagrant('destroy -f');
     }

@@ -26,6 +26,7 @@ const needed: readonly (readonly [program: string, packages: string])[] = [
   ['/usr/bin/bsdtar', 'libarchive-tools'],
   ['/usr/bin/qemu-system-x86_64', 'qemu-system-x86'],
   ['/usr/bin/qemu-img', 'qemu-utils'],
+  ['/usr/bin/nfs-cat', 'libnfs-utils'],
   ['/usr/bin/unshare', 'util-linux'],
 ];
 

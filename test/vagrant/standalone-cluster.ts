@@ -120,9 +120,13 @@ export async function writingThrough(
   const count = Number(await on(client, 'wc -l </run/acked'));
   await until(client, `[ $(wc -l </run/acked) -gt ${count + 1} ]`);
   await on(client, 'systemctl stop writer; echo 3 >/proc/sys/vm/drop_caches');
-  const lost = await on(client, `while read n _; do [ "$(${get})" = $n ] || echo $n; done </run/acked`);
-  // Apache acknowledges a file before it is on the disk, so a power cut may lose it.
-  if (name !== 'heartbeat-etch-apache') expect(lost, 'lost writes').to.equal('');
+  // Apache acknowledges a file before it is on the disk, so only the files after the power cut must be there.
+  const first = kind === 'http-put' ? count + 1 : 1;
+  const lost = await on(
+    client,
+    `tail -n +${first} /run/acked | while read n _; do [ "$(${get})" = $n ] || echo $n; done`,
+  );
+  expect(lost, 'lost writes').to.equal('');
   const times = (await on(client, 'cut -d " " -f 2 /run/acked')).split('\n').map(Number);
   const outcome = {
     failures: Number(await on(client, 'wc -l </run/failed')),
