@@ -177,7 +177,7 @@ export default tseslint.config(
   },
   {
     // Entry points of detached processes have arguments and an exit code of their own.
-    files: ['lab/*/main.ts'],
+    files: ['lab/**/main.ts'],
     rules: { 'no-restricted-properties': 'off' },
   },
   {

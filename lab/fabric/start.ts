@@ -2,12 +2,11 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
 import { open, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { HostError, RigError, messageOf } from '../util/errors.ts';
 import { hostClock } from '../util/lab-clock.ts';
+import { nodeArguments } from '../util/node-arguments.ts';
 import { waitFor } from '../util/wait.ts';
 import { connectFabric } from './client.ts';
 import { configFile, logFile, parseFabricConfig, pidFile, readFabricConfig, socketsOf } from './config.ts';
@@ -19,12 +18,6 @@ import { makeFolder } from '../util/make-folder.ts';
 const startTimeoutMs = 10_000;
 const stopTimeoutMs = 5000;
 const lookEveryMs = 20;
-
-const program = fileURLToPath(new URL('main.ts', import.meta.url));
-/** The program is started in the form that this file has: compiled, or as TypeScript through tsx. */
-const command = import.meta.url.endsWith('.js')
-  ? [program.replace(/\.ts$/, '.js')]
-  : ['--import', pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href, program];
 
 /**
  * Makes sure that a fabric with this configuration runs, as a process of its own that outlives the caller, and that its
@@ -49,7 +42,7 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
     0o600,
   );
   const { NODE_OPTIONS: _, ...env } = process.env;
-  const child = spawn(process.execPath, [...command, configPath], {
+  const child = spawn(process.execPath, [...nodeArguments(new URL('main.ts', import.meta.url)), configPath], {
     detached: true,
     stdio: ['ignore', log.fd, log.fd],
     cwd: '/',

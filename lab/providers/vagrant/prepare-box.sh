@@ -1,7 +1,5 @@
 # Makes a public box of Debian like the system image of lab. It runs as root, and the machine reboots afterwards.
 set -e
-# If lab is killed, the machine does not run forever.
-systemd-run --quiet --on-active=2h systemctl poweroff
 export DEBIAN_FRONTEND=noninteractive
 __files__
 sysctl -q --system

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { vagrantfile } from '../../../Vagrantfile.ts';
 import type { Topology } from '../../machines/topology.ts';
@@ -14,7 +14,7 @@ import type { BoxProvider } from './box/formats.ts';
 import { vagrant } from './command.ts';
 import { hasBox } from './own-box.ts';
 import { preparationScripts } from './preparation.ts';
-import { destroyMachines } from './unmake.ts';
+import { removeScratchMachine, withScratchMachine } from './scratch-machine.ts';
 
 export interface Preparation {
   platform: Platform;
@@ -56,28 +56,19 @@ export async function preparedBox(
   const name = `lab/${id}`;
   const folder = join(cacheDirectory(), 'preparing');
   await makeFolder(folder);
-  const lock = await holdLock(join(folder, `${provider}.lock`), `preparing ${name}`, {
-    waitMs: timeoutMs,
-    signal,
-  });
   const work = join(folder, provider);
-  const cleanUp = async (): Promise<void> => {
-    await destroyMachines(work);
-    await rm(work, { recursive: true, force: true });
-  };
+  const lock = await holdLock(`${work}.lock`, `preparing ${name}`, { waitMs: timeoutMs, signal });
   try {
-    // A call that was killed has left its machine.
-    await cleanUp();
+    // The host may have lost its power during an earlier call.
+    await removeScratchMachine(work);
     const boxes = await vagrant(['box', 'list'], { cwd: folder, progress, signal, timeoutMs: 60_000 });
     if (!hasBox(boxes, name, provider))
-      await progress.step(`prepare ${source.name}, once for all clusters`, async (inner) => {
-        try {
+      await progress.step(`prepare ${source.name}, once for all clusters`, (inner) =>
+        withScratchMachine(work, async () => {
           await writeFolder(work, id, preparation);
           await prepare(work, name, provider, inner, signal);
-        } finally {
-          await cleanUp();
-        }
-      });
+        }),
+      );
   } finally {
     await lock.release();
   }

@@ -1,6 +1,5 @@
 # Proves that a prepared box can do what scenarios need, then removes what its clones must not share.
 set -e
-systemd-run --quiet --on-active=2h systemctl poweroff
 lacks() {
   echo "the box lacks $1" >&2
   exit 1

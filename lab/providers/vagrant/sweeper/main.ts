@@ -1,0 +1,17 @@
+// A program that outlives lab. Its input ends when lab dies; it then removes the scratch machine in the folder that it was given.
+import { text } from 'node:stream/consumers';
+import pRetry from 'p-retry';
+import { holdLock } from '../../../util/file-lock.ts';
+import { removeScratchMachine } from '../scratch-machine.ts';
+
+const [folder] = process.argv.slice(2);
+if (folder === undefined) throw new Error('the sweeper needs a folder');
+await text(process.stdin);
+// If another lab has the lock by now, that one has removed the machine.
+const lock = await holdLock(`${folder}.lock`, 'removing the machine of a killed lab', { waitMs: 10_000 });
+try {
+  // Vagrant refuses while the command of the dead process is still ending.
+  await pRetry(() => removeScratchMachine(folder), { retries: 60, minTimeout: 1000, maxTimeout: 10_000 });
+} finally {
+  await lock.release();
+}
