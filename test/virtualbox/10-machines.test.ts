@@ -178,7 +178,7 @@ describe('a machine of VirtualBox, through the real VBoxManage', () => {
       { timeoutMs: 60_000 },
     );
     expect(failure).to.be.instanceOf(HostError);
-    expect(failure.message).to.contain('cannot read the machine');
+    expect(failure.message).to.contain('files of the machine are missing');
     expect(failure).to.have.property('hint').that.contains('unregistervm');
     await tools.manage(['unregistervm', lost.id]);
     expect(await hypervisor.state(lost.id)).to.equal('missing');

@@ -37,6 +37,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
   });
 
   it('bring all of them back to one instant, from whatever state, and let them go on together', async () => {
+    const earlier = lastCounts();
     await hypervisor.takeSnapshot(machines, 'healthy');
     expect(await states()).to.deep.equal(['running', 'running', 'running', 'running']);
     expect(await hypervisor.hasSnapshot(machines, 'healthy')).to.equal(true);
@@ -51,11 +52,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     expect(await states()).to.deep.equal(['running', 'running', 'running', 'running']);
     await Promise.all(machines.map(async (machine, n) => await counted(machine, (kept[n] ?? 0) + 10)));
     firstCounts().forEach((count, n) => {
-      // It was read shortly after the snapshot was taken, so each machine goes on from a little before that.
-      expect(count, machines[n]?.node.name ?? '').to.be.within(
-        (kept[n] ?? 0) - 2 * ticksPerSecond,
-        kept[n] ?? 0,
-      );
+      expect(count, machines[n]?.node.name ?? '').to.be.within(earlier[n] ?? 0, kept[n] ?? 0);
     });
   });
 
@@ -116,7 +113,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     expect(await hypervisor.hasSnapshot(machines, 'torn')).to.equal(false);
     const failure = await failureOf(hypervisor.restoreSnapshot(machines, 'torn'));
     expect(failure).to.be.instanceOf(RigError);
-    expect(failure.message).to.contain('in common');
+    expect(failure.message).to.contain('no common snapshot torn');
     expect(await states()).to.deep.equal(['running', 'running', 'running', 'running']);
   });
 

@@ -26,8 +26,6 @@ import { counted, countsOf } from './harness/machine.ts';
 
 /** Making four machines, or ending them. */
 const longMs = 600_000;
-/** Ticks of the BIOS clock in two seconds. */
-const twoSeconds = 37;
 const signal = new AbortController().signal;
 
 describe('a lab of four machines on VirtualBox, through the real vagrant and VBoxManage', () => {
@@ -93,7 +91,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     });
     const failure = await failureOf(provider.up(room.request, killer, signal));
     expect(failure, failure.message).to.be.instanceOf(HostError);
-    expect(failure).to.have.property('hint').that.contains('lab up goes on from there');
+    expect(failure).to.have.property('hint').that.contains('lab up to continue');
     expect(killed).to.equal(true);
     expect(await provider.attach(room.request, signal)).to.equal(undefined);
     expect(await provider.restore(room.request, 'healthy', silent, signal)).to.equal(undefined);
@@ -216,6 +214,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
   }).timeout(longMs);
 
   it('goes back to one instant of all nodes, whatever became of them since', async () => {
+    const earlier = nodes.map(lastCount);
     await lab.snapshot('healthy', silent, signal);
     expect(existsSync(join(room.directory, 'snapshots', 'healthy', 'complete'))).to.equal(true);
     const kept = nodes.map(lastCount);
@@ -232,7 +231,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     expect(await states()).to.deep.equal(all('running'));
     await Promise.all(nodes.map((name, n) => counted(guest(name), (kept[n] ?? 0) + 5)));
     nodes.forEach((name, n) => {
-      expect(firstCount(name), name).to.be.within((kept[n] ?? 0) - 2 * twoSeconds, kept[n] ?? 0);
+      expect(firstCount(name), name).to.be.within(earlier[n] ?? 0, kept[n] ?? 0);
     });
     expect((await info('sv02')).get('cableconnected2')).to.equal('on');
     expect((await info('nfs02')).get('uartmode2')).to.match(/^client,/);
@@ -323,7 +322,7 @@ describe('what a real vagrant up refuses on VirtualBox becomes an error of the h
     process.env['PATH'] = path.filter((folder) => !existsSync(join(folder, 'VBoxManage'))).join(':');
     const failure = await refusal(room.box);
     expect(failure.message, failure.message).to.contain('Vagrant could not detect VirtualBox');
-    expect(failure.hint, failure.message).to.equal('lab doctor');
+    expect(failure.hint, failure.message).to.contain('run lab doctor');
   });
 
   it('VirtualBox is newer than Vagrant knows', async () => {
@@ -332,7 +331,7 @@ describe('what a real vagrant up refuses on VirtualBox becomes an error of the h
     expect(failure.message, failure.message).to.match(
       /version of VirtualBox installed\s+that is not supported/,
     );
-    expect(failure.hint, failure.message).to.contain('this Vagrant refuses this VirtualBox');
+    expect(failure.hint, failure.message).to.contain('update Vagrant');
   });
 
   it('the box is nowhere', async () => {
@@ -340,7 +339,7 @@ describe('what a real vagrant up refuses on VirtualBox becomes an error of the h
     expect(known.message, known.message).to.contain('test/nowhere');
     const fetched = await refusal({ name: 'test/nowhere', url: '/nowhere/none.box' });
     expect(fetched.message, fetched.message).to.contain('/nowhere/none.box');
-    for (const { hint } of [known, fetched]) expect(hint).to.contain('vagrant box add it by hand');
+    for (const { hint } of [known, fetched]) expect(hint).to.contain('run vagrant box add yourself');
   });
 
   it('the box is another file than was meant', async () => {
