@@ -13,18 +13,18 @@ export const flappingLink: Scenario = {
   unsuited: withoutAnatomy,
 
   async run(stage) {
-    const looseMs = stage.detectionMs / 4;
+    const eachOutageMs = stage.detectionMs / 4;
     const outageMs = 2 * stage.detectionMs;
     const server = await stage.active();
-    const [nic = '', ...restOfBond] = stage.nicsOf(server, stage.anatomy().networks.service);
+    const [nic = ''] = stage.nicsOf(server, stage.anatomy().networks.service);
     await whileBroken(stage, server, {
-      fault: flap(nic, { outMs: looseMs, inMs: looseMs }),
+      fault: flap(nic, { outMs: eachOutageMs, inMs: eachOutageMs }),
       forMs: outageMs,
       window: {
         name: 'flapping',
         title: `the cable of ${nic} on ${server} is loose`,
         outageMs,
-        eachOutageMs: restOfBond.length > 0 ? 0 : looseMs,
+        eachOutageMs,
       },
     });
   },

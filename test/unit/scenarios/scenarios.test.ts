@@ -157,12 +157,6 @@ describe('the steps of every scenario', () => {
     expect(steps.join('\n')).to.equal(readFileSync(file, 'utf8'));
   });
 
-  it('expect no stall from a loose cable in a bond', async () => {
-    const { stage, calls } = fakeStage({ nicsOf: () => ['eth1', 'eth2'] });
-    await scenarios.find((each) => each.name === 'flapping-link')?.run(stage);
-    expect(calls.find((call) => call.startsWith('window'))).to.contain(' eachOutageMs=0 ');
-  });
-
   it('include a wait of split-brain for replicas that refuse each other, not for replicas that reconnect', async () => {
     const looks: RegExp[] = [];
     const { stage } = fakeStage({
