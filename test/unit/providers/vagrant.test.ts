@@ -3,6 +3,7 @@ import { cp, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import type { ServerChannel } from 'ssh2';
+import { kernelOfLastStart } from '../../../lab/host/started.ts';
 import { HostError, InterruptedError, RigError } from '../../../lab/util/errors.ts';
 import { debian12 } from '../../../lab/platforms/debian-12.ts';
 import type { Lab, LabRequest, Provider } from '../../../lab/provider.ts';
@@ -174,6 +175,18 @@ describe('the provider through Vagrant', () => {
       await knob('up-dies-at', undefined);
       await up();
       expect(await verbs()).to.deep.equal(['up', 'up', 'ssh-config']);
+    }),
+  );
+
+  it(
+    'is remembered as working only after its machines have started',
+    onRig(async ({ up, knob }) => {
+      await knob('up-dies-at', 'sv01');
+      await failureOf(up());
+      expect(await kernelOfLastStart('libvirt', process.env)).to.equal(undefined);
+      await knob('up-dies-at', undefined);
+      await up();
+      expect(await kernelOfLastStart('libvirt', process.env)).to.be.a('string');
     }),
   );
 
