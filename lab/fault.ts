@@ -47,6 +47,8 @@ export interface Fault {
    * @param injectedMs when the fault was injected, on the host's monotonic clock
    */
   liftedByCluster?(context: FaultContext, injectedMs: number): Promise<string | undefined>;
+  /** Returns a sentence if the fault is over although the scenario did not heal it, e.g. after a reboot. Does not wait. */
+  ended?(context: FaultContext): Promise<string | undefined>;
   /** Waits until the fault is gone, not until the cluster has recovered. */
   healed(context: FaultContext): Promise<void>;
 }

@@ -53,7 +53,10 @@ export interface PhaseMarker {
 
 export type Workload = NfsAppend | HttpPut | BlockAppend | SqlInsert | Connect;
 
-/** Appends one record per operation to a file of the client's own in `directory`, an existing folder as the clients see it. */
+/**
+ * Adds one record per operation to a file of the client's own in `directory`, an existing folder as the clients see it, past the
+ * client's cache (O_DIRECT and O_DSYNC).
+ */
 export interface NfsAppend {
   kind: 'nfs-append';
   directory: string;
@@ -222,6 +225,8 @@ export interface ReadBackResult {
     /** A replica that the replication itself does not call up to date. Absent: false. */
     cutOff?: boolean;
   }[];
+  /** Why a replica that should have the records could not be read. The loss is then unknown. */
+  unread?: string[];
   /** What a comparison found, or why there was none; null where there are no two replicas to compare. */
   replicas: FinalState['replicas'] | { notCompared: string };
 }

@@ -58,6 +58,13 @@ export function tenuresOf(events: readonly TimelineEvent[], endMs: number): Tenu
   return tenures.sort((a, b) => a.fromMs - b.fromMs);
 }
 
+/** Adds the uncertainties of the events that begin and end a tenure. */
+export function withUncertainty(tenure: Tenure, events: readonly TimelineEvent[]): Tenure {
+  const at = (ms: number): number =>
+    Math.max(0, ...events.filter(({ atMs }) => atMs === ms).map(({ uncertaintyMs }) => uncertaintyMs));
+  return { ...tenure, uncertaintyMs: { from: at(tenure.fromMs), to: at(tenure.toMs) } };
+}
+
 interface Loss {
   node: string;
   atMs: number;

@@ -1,5 +1,6 @@
 import type { Check, Judgement } from '../check.ts';
 import { worstFirst } from '../check.ts';
+import { independentReads } from '../results/missing-writes.ts';
 import type { ClientResult, RunRecord } from '../results/record.ts';
 
 /**
@@ -14,9 +15,10 @@ export const expectedLossStated: Check = {
   },
 };
 
-function judgeClient({ name, acknowledged, readBacks, lost, damaged }: ClientResult): Judgement {
+function judgeClient(client: ClientResult): Judgement {
+  const { name, acknowledged, lost, damaged } = client;
   if (acknowledged === 0) return { verdict: 'unknown', message: `no write of ${name} was acknowledged` };
-  const others = readBacks.filter(({ reader, cutOff }) => reader !== `client ${name}` && cutOff !== true);
+  const others = independentReads(client);
   if (others.length === 0 || lost === null || damaged === null)
     return {
       verdict: 'unknown',

@@ -52,7 +52,9 @@ function longestOfEach(overlaps: readonly Overlap[]): Overlap[] {
 
 function both(overlap: Overlap): string {
   const { of, holders, fromMs, toMs } = overlap;
-  return `${holders.join(' and ')} both ${things[of].both} ${nameOf(overlap)} for ${seconds(toMs - fromMs)}, starting at ${seconds(fromMs)}`;
+  const length =
+    toMs - fromMs < overlapToleranceMs ? `${Math.round(toMs - fromMs)} ms` : seconds(toMs - fromMs);
+  return `${holders.join(' and ')} both ${things[of].both} ${nameOf(overlap)} for ${length}, starting at ${seconds(fromMs)}`;
 }
 
 function nameOf({ of, subject }: Pick<Overlap, 'of' | 'subject'>): string {

@@ -1,4 +1,5 @@
 import type { Check, Judgement } from '../check.ts';
+import { problemsOf } from '../results/health.ts';
 import type { RunRecord } from '../results/record.ts';
 
 /** At the end the cluster is healthy again, so that it would survive the next fault. */
@@ -7,16 +8,12 @@ export const redundancyRestored: Check = {
   judge({ final }: RunRecord): Judgement {
     if (final === null || final.health.length === 0)
       return { verdict: 'unknown', message: 'the health of the cluster was not checked at the end' };
-    const ill = final.health.filter((condition) => !condition.ok);
-    if (ill.length === 0)
+    const problems = problemsOf(final.health);
+    if (problems.length === 0)
       return {
         verdict: 'pass',
         message: `the cluster is healthy again (${final.health.length} conditions)`,
       };
-    const found = ill.map((condition) => `${condition.what}: ${condition.found}`).join('; ');
-    return {
-      verdict: 'fail',
-      message: `the cluster is not healthy: ${found}`,
-    };
+    return { verdict: 'fail', message: `the cluster is not healthy: ${problems.join('; ')}` };
   },
 };

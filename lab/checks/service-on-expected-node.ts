@@ -4,17 +4,30 @@ import type { RunRecord } from '../results/record.ts';
 /** At the end the service is on the server that the settings define, and only there. */
 export const serviceOnExpectedNode: Check = {
   name: 'service-on-expected-node',
-  judge({ final }: RunRecord): Judgement {
-    if (final === null) return { verdict: 'unknown', message: 'the final state was not read' };
-    const { active, expectedActive } = final;
-    if (active.length === 0)
-      return { verdict: 'fail', message: `the service is not running; it should be on ${expectedActive}` };
-    const alone = active.length === 1 && active[0] === expectedActive;
+  judge(record: RunRecord): Judgement {
+    if (record.final === null) return { verdict: 'unknown', message: 'the final state was not read' };
+    const { active, expectedActive } = record.final;
+    if (active.length === 1 && active[0] === expectedActive)
+      return { verdict: 'pass', message: `the service is on ${expectedActive}, as expected` };
+    const where = active.length === 0 ? 'is not running' : `is on ${active.join(' and ')}`;
+    const missed = active.includes(expectedActive) ? undefined : missedTakeover(expectedActive, record);
     return {
-      verdict: alone ? 'pass' : 'fail',
-      message: alone
-        ? `the service is on ${expectedActive}, as expected`
-        : `the service is on ${active.join(' and ')}; it should be on ${expectedActive} only`,
+      verdict: 'fail',
+      message:
+        missed === undefined
+          ? `the service ${where}; it should be on ${expectedActive}${active.length === 0 ? '' : ' only'}`
+          : `${missed}; the service ${where}`,
     };
   },
 };
+
+/** Returns a sentence if the server has held no part of the service in the whole run. */
+function missedTakeover(server: string, { tenures, events }: RunRecord): string | undefined {
+  if (tenures.length === 0 || tenures.some(({ node }) => node === server)) return undefined;
+  const failures = events.filter(({ kind, node }) => kind === 'fence-failed' && node === server);
+  // The host and the cluster manager may both report an attempt.
+  const bySource = (source: string): number => failures.filter((each) => each.source === source).length;
+  const times = Math.max(bySource('cluster'), bySource('fabric'));
+  const why = times === 0 ? '' : `: fencing failed ${['once', 'twice'][times - 1] ?? `${times} times`}`;
+  return `${server} did not take over${why}`;
+}

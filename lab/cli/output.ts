@@ -1,3 +1,4 @@
+import { problemOf } from '../results/health.ts';
 import { styleText } from 'node:util';
 import type { Health } from '../stack.ts';
 import { printable, printableLines } from '../util/printable.ts';
@@ -37,7 +38,9 @@ export function tell(context: CliContext, text: string): void {
 
 /** The result of each health check of a cluster, one per line. */
 export function healthLines(health: Health): string[] {
-  return health.map(({ what, ok, found }) => `  ${ok ? 'ok  ' : 'FAIL'}  ${what}: ${found}`);
+  return health.map((each) =>
+    each.ok ? `  ok    ${each.what}: ${each.found}` : `  FAIL  ${problemOf(each)}`,
+  );
 }
 
 /** Whether a stream gets colour and animation (https://no-color.org: any non-empty NO_COLOR). */

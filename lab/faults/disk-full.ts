@@ -15,6 +15,7 @@ export function diskFull(mountPoint: string, bounds?: FaultBounds): Fault {
       name: 'disk-full',
       title: `full file system ${mountPoint}`,
       id: 'disk-full',
+      outlastsBoot: true,
       // Allocates ever smaller pieces, until not even one block of 4 KiB is free.
       inject: [
         `grep -q ${shellQuote(` ${mountPoint} `)} /proc/mounts`,

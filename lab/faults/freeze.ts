@@ -1,6 +1,6 @@
 import type { Fault } from '../fault.ts';
 import { waitFor } from '../util/wait.ts';
-import { untilPowerState, type PowerBounds } from './parts/power-fault.ts';
+import { runsAgain, untilPowerState, type PowerBounds } from './parts/power-fault.ts';
 import { untilSilent } from './parts/silence.ts';
 
 /**
@@ -30,6 +30,8 @@ export function freeze({ provenWithinMs = 30_000 }: PowerBounds = {}): Fault {
       lab.machine(node).monotonicClock.reset();
       await lab.resume(node);
     },
+
+    ended: runsAgain,
 
     healed: async (context) => {
       const { lab, node, signal } = context;

@@ -33,6 +33,12 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
       return `${fenced.by} fenced ${node} ${agoSeconds} s ago (power ${cycle}); it is booting`;
     },
 
+    // A halted machine counts as running, but does not answer.
+    ended: async ({ lab, node, signal }) => {
+      await lab.machine(node).exec('true', { timeoutMs: 5000, signal });
+      return `${node} runs again`;
+    },
+
     // A halted machine still has power, so it must be reset.
     heal: async ({ lab, node }) => {
       await lab.power(node, 'on');

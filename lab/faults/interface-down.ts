@@ -10,17 +10,21 @@ import { faultFolder } from './parts/reversible-command.ts';
  * the node's own address and its routes; a service address is the cluster's business.
  */
 export function interfaceDown(nic: string, bounds?: FaultBounds): Fault {
+  const byNode = new Map<string, Fault>();
   const on = ({ lab: { topology }, node }: FaultContext): Fault => {
     const bond = topology.nodes
       .find(({ name }) => name === node)
       ?.bonds?.find(({ slaves }) => slaves.includes(nic));
-    return named(bond?.name ?? guestNameOf(topology, node, nic), bounds);
+    const fault = byNode.get(node) ?? named(bond?.name ?? guestNameOf(topology, node, nic), bounds);
+    byNode.set(node, fault);
+    return fault;
   };
   return {
     ...named(nic, bounds),
     inject: (context) => on(context).inject(context),
     proven: (context) => on(context).proven(context),
     heal: (context) => on(context).heal(context),
+    ended: async (context) => await on(context).ended?.(context),
     healed: (context) => on(context).healed(context),
   };
 }

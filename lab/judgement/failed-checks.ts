@@ -6,10 +6,29 @@ import type { RunSummary } from '../results/run-summary.ts';
 export const lossCheck = 'no-acknowledged-write-lost';
 const lockCheck = 'locks-kept';
 const errorCheck = 'no-failed-operation';
+const overlapCheck = 'never-two-active';
 const stallCheck = 'stall-within-budget';
 
 export function lossOf({ lost, damaged }: Pick<RunSummary, 'lost' | 'damaged'>): number {
   return (lost ?? 0) + (damaged ?? 0);
+}
+
+/** Returns true for a loss that is so small that no accepted run could have seen it. */
+export function wasUnseen(run: RunSummary, history: readonly RunSummary[]): boolean {
+  return (
+    run.unseenLoss === 0 &&
+    history.length > 0 &&
+    history.every(({ unseenLoss }) => lossOf(run) <= unseenLoss && unseenLoss > 0)
+  );
+}
+
+/** The same for a time with two active servers. */
+export function wasIgnored({ overlapMs }: RunSummary, history: readonly RunSummary[]): boolean {
+  return (
+    overlapMs > 0 &&
+    history.length > 0 &&
+    history.every(({ unseenOverlapMs }) => overlapMs <= unseenOverlapMs)
+  );
 }
 
 /**
@@ -35,7 +54,7 @@ export function failedByNow(run: RunSummary, budgets: readonly number[]): string
 
 /**
  * Returns the failed checks of tonight's run that can be compared: not that of locks if no accepted run tested them, nor that of errors
- * if `nightly.yaml` ignores them.
+ * if `nightly.yaml` ignores them, nor a loss or an overlap that accepted runs could not see.
  */
 export function comparableFails(
   run: RunSummary,
@@ -45,6 +64,8 @@ export function comparableFails(
   const skipped = [
     ...(history.some(({ lock }) => lock !== null) ? [] : [lockCheck]),
     ...(Object.keys(run.errors).every((name) => ignoredErrors.includes(name)) ? [errorCheck] : []),
+    ...(wasUnseen(run, history) ? [lossCheck] : []),
+    ...(wasIgnored(run, history) ? [overlapCheck] : []),
   ];
   return failedChecks(run).filter((name) => !skipped.includes(name));
 }

@@ -9,12 +9,13 @@ import {
   newErrors,
   notRun,
   outsidePrediction,
+  shortOverlaps,
   verdictRate,
 } from './other-findings.ts';
 import { verdictSentence } from './sentence.ts';
 import { repeatedRunFindings } from './repeated-runs.ts';
 import { creepFinding, stallFindings } from './stall-findings.ts';
-import { suspectsOf, type VersionsOf } from './suspects.ts';
+import { isOnlyWriter, suspectsOf, type VersionsOf } from './suspects.ts';
 import { counted } from '../util/counted.ts';
 
 export interface Judged extends NightRuns {
@@ -61,9 +62,10 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
   const findings = [
     ...lostWrites(figures, rules),
     ...lostLocks(figures, rules),
+    ...shortOverlaps(figures),
     ...verdictRate(figures, failLevel, rules),
     ...newErrors(figures, rules),
-    ...stalls.findings,
+    ...(isOnlyWriter(suspects) ? stalls.findings.map(byWriter) : stalls.findings),
     ...firstFails(figures, rules.leastHistory),
     ...outsidePrediction(figures),
     ...infrastructure(figures),
@@ -81,6 +83,15 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
     shift: stalls.shift,
     phase: stalls.phase,
     suspects,
+  };
+}
+
+function byWriter({ message, runs }: Finding): Finding {
+  return {
+    kind: 'moved',
+    weight: 'notice',
+    message: `${message}; the reason is the new NFS writer of lab`,
+    runs,
   };
 }
 

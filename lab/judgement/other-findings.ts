@@ -2,7 +2,7 @@ import type { Finding, Rules } from '../results/judgement.ts';
 import type { RunSummary } from '../results/run-summary.ts';
 import type { Night } from '../results/night.ts';
 import type { CellFigures } from './night-figures.ts';
-import { comparableFails, failedByNow, lossCheck, lossOf } from './failed-checks.ts';
+import { comparableFails, failedByNow, lossCheck, lossOf, wasIgnored, wasUnseen } from './failed-checks.ts';
 import { fisherHigher } from './small-samples.ts';
 import { counted, listed } from '../util/counted.ts';
 import { secondsText } from './words.ts';
@@ -13,6 +13,10 @@ import { secondsText } from './words.ts';
  */
 export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules): Finding[] {
   const losing = [...runs, ...unknown].filter((run) => lossOf(run) > 0);
+  if (losing.length > 0 && losing.every((run) => wasUnseen(run, history)))
+    return [
+      lossFinding(losing, 'notice', '; the NFS writer of the accepted runs could not see so small a loss'),
+    ];
   const forbidden = losing.filter(
     ({ failed, lossExpected }) => !lossExpected && failed.some(({ name }) => name === lossCheck),
   );
@@ -38,6 +42,15 @@ function lossFinding(runs: readonly RunSummary[], weight: Finding['weight'], mor
     message: `${writes} in ${counted(runs.length, 'run')}${more}`,
     runs: idsOf(runs),
   };
+}
+
+/** Two active servers, for a time that accepted runs ignored. */
+export function shortOverlaps({ runs, history }: CellFigures): Finding[] {
+  const short = runs.filter((run) => wasIgnored(run, history));
+  if (short.length === 0) return [];
+  const ms = Math.round(Math.max(...short.map(({ overlapMs }) => overlapMs)));
+  const message = `two servers were active for ${ms} ms in ${counted(short.length, 'run')}; accepted runs ignored so short an overlap`;
+  return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(short) }];
 }
 
 /** A lost lock that clients kept in all accepted runs. */

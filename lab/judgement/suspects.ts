@@ -7,7 +7,9 @@ import { figuresOf, type CellFigures, type NightRuns } from './night-figures.ts'
 /** Returns the versions in the record of a run; undefined if it is missing. */
 export type VersionsOf = (run: string) => RunRecord['versions'] | undefined;
 
-/** Lists what differs from the newest accepted run: settings, packages, the provider. */
+const newWriter = "lab's NFS writer: it now bypasses the cache of the client, and sees every lost write";
+
+/** Lists what differs from the newest accepted run: settings, the provider, the writer, packages. */
 export function suspectsOf({ runs, unknown, history }: CellFigures, versionsOf: VersionsOf): string[] {
   const now = runs.at(-1) ?? unknown.at(-1);
   const before = history.at(-1);
@@ -15,8 +17,17 @@ export function suspectsOf({ runs, unknown, history }: CellFigures, versionsOf: 
   return [
     ...changes(withImplied(before.settings), withImplied(now.settings)).map((change) => `setting ${change}`),
     ...(before.provider === now.provider ? [] : [`provider: ${before.provider} -> ${now.provider}`]),
+    ...(before.unseenLoss > 0 && now.unseenLoss === 0 ? [newWriter] : []),
     ...packageChanges(before, now, versionsOf),
   ];
+}
+
+/** With nothing but the writer changed, stalls do not differ because of the cluster. Provisioning it again changes no software. */
+export function isOnlyWriter(suspects: readonly string[]): boolean {
+  return (
+    suspects.includes(newWriter) &&
+    suspects.every((each) => each === newWriter || each.startsWith('cluster provisioned'))
+  );
 }
 
 /** Runs whose records `suspectsOf` needs, because versions differ from the newest accepted run. */

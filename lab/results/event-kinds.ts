@@ -15,6 +15,7 @@ export type EventKind =
   | 'broken'
   | 'not-recovered'
   | 'whole-again'
+  | 'replica-not-read'
   | 'replicas-not-compared'
   | 'monitor-ended'
   // faults

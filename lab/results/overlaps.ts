@@ -1,8 +1,10 @@
 import { holderOf } from './record.ts';
 import type { Tenure } from './record.ts';
 
-/** Shorter overlaps prove nothing: a frame may still be under way when the address moves, and two clocks are compared. */
+/** In real time, shorter overlaps prove nothing: a busy host delays frames, and the programs that stamp the events. */
 export const overlapToleranceMs = 250;
+/** In virtual time, only the guest's own scheduler delays the program that stamps an event. */
+const stampDelayMs = 10;
 
 /** A time in which two servers held the same thing. */
 export interface Overlap {
@@ -21,9 +23,15 @@ export function overlapsOf(tenures: readonly Tenure[]): Overlap[] {
     inOrder.slice(i + 1).flatMap((b) => {
       const toMs = Math.min(a.toMs, b.toMs);
       const isSame = a.of === b.of && a.subject === b.subject && holderOf(a) !== holderOf(b);
-      return isSame && toMs - b.fromMs > overlapToleranceMs
+      return isSame && toMs - b.fromMs > toleranceMs(b, a.toMs < b.toMs ? a : b)
         ? [{ of: a.of, subject: a.subject, holders: [holderOf(a), holderOf(b)], fromMs: b.fromMs, toMs }]
         : [];
     }),
   );
+}
+
+/** An overlap lasts from the beginning of one tenure to the end of the same or another one. */
+function toleranceMs({ uncertaintyMs: begins }: Tenure, { uncertaintyMs: ends }: Tenure): number {
+  if (begins === undefined || ends === undefined) return overlapToleranceMs;
+  return Math.min(overlapToleranceMs, begins.from + ends.to + stampDelayMs);
 }

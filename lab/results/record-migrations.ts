@@ -9,6 +9,14 @@ const Version3 = z.looseObject({ schema: z.literal(3), load: z.looseObject({}).n
 const Version4 = z.looseObject({ schema: z.literal(4) });
 const Version5 = z.looseObject({ schema: z.literal(5) });
 const Version6 = z.looseObject({ schema: z.literal(6) });
+const Version7 = z.looseObject({
+  schema: z.literal(7),
+  settings: z.looseObject({}),
+  locks: z.looseObject({ outcome: z.string() }).nullable(),
+});
+
+/** The NFS writer of these versions wrote through the client's cache, which sent a page of 32 records again with each new one. */
+const hiddenByCache = 31;
 
 /**
  * The JSON of a record of an older schema in the shape of this one. What the older one did not hold is null, which means
@@ -21,9 +29,10 @@ const Version6 = z.looseObject({ schema: z.literal(6) });
  * 4 to 5: `cutOff` of what was read back is optional.
  * 5 to 6: `lab` is new.
  * 6 to 7: `twin` is optional.
+ * 7 to 8: `unseenLoss` marks the earlier NFS writer; `missing`, `problem` and `uncertaintyMs` of tenures are optional.
  */
 export function withNewerFields(json: unknown): unknown {
-  return version7(version6(version5(version4(version3(version2(json))))));
+  return version8(version7(version6(version5(version4(version3(version2(json)))))));
 }
 
 function version2(json: unknown): unknown {
@@ -58,4 +67,12 @@ function version6(json: unknown): unknown {
 function version7(json: unknown): unknown {
   const old = Version6.safeParse(json);
   return old.success ? { ...old.data, schema: 7 } : json;
+}
+
+function version8(json: unknown): unknown {
+  const old = Version7.safeParse(json);
+  if (!old.success) return json;
+  const { locks, settings } = old.data;
+  const isNfs = locks === null ? 'nfs.mountOptions' in settings : locks.outcome !== 'none';
+  return { ...old.data, schema: 8, ...(isNfs ? { unseenLoss: hiddenByCache } : {}) };
 }

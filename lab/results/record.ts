@@ -6,7 +6,7 @@ import { TimelineEvent } from './timeline.ts';
 import { TwinFacts } from './twin-facts.ts';
 
 /** Version of the record's schema. A reader refuses newer ones and reads older ones. */
-export const recordSchema = 7;
+export const recordSchema = 8;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
@@ -117,6 +117,8 @@ export const ReadBack = z.strictObject({
   damaged: z.int().nonnegative(),
   /** First few sequence numbers that are lost or damaged. */
   examples: z.array(z.int()),
+  /** All of them, as first and last number of each series. Absent in older records. */
+  missing: z.array(z.tuple([z.int(), z.int()])).optional(),
   /**
    * A replica that the replication itself does not call up to date, as of a server that never came back: what it lacks may
    * still reach it, and is no loss of the service. Absent: false.
@@ -182,6 +184,8 @@ export const Tenure = z.strictObject({
   subject: z.string().optional(),
   fromMs: z.number(),
   toMs: z.number(),
+  /** How well both times are known; only in virtual time. */
+  uncertaintyMs: z.strictObject({ from: z.number().nonnegative(), to: z.number().nonnegative() }).optional(),
 });
 export type Tenure = z.infer<typeof Tenure>;
 
@@ -204,8 +208,10 @@ export const FinalState = z.strictObject({
   active: z.array(z.string()),
   /** The node that should hold the service then, by the stack's settings. */
   expectedActive: z.string(),
-  /** Each of the stack's health conditions. */
-  health: z.array(z.strictObject({ what: z.string(), ok: z.boolean(), found: z.string() })),
+  /** Each of the stack's health conditions. `problem` says what is wrong if one does not hold. */
+  health: z.array(
+    z.strictObject({ what: z.string(), ok: z.boolean(), found: z.string(), problem: z.string().optional() }),
+  ),
   /** Comparison of the replicas; null where it could not be done. */
   replicas: z.strictObject({ method: z.string(), identical: z.boolean(), found: z.string() }).nullable(),
 });
@@ -304,6 +310,8 @@ export const RunRecord = z.strictObject({
   /** Worst client, first fault; null when nothing was exercised. */
   stallSeconds: z.number().nonnegative().nullable(),
   clients: z.array(ClientResult),
+  /** Only in older records: the writer could hide the loss of this many writes of each client. */
+  unseenLoss: z.int().positive().optional(),
   faults: z.array(FaultResult),
   /** Of the first window. */
   phases: z.array(Phase),

@@ -51,6 +51,11 @@ export const RunSummary = z.strictObject({
   /** Acknowledged writes lost or damaged, all clients together; null where nothing could be read back. */
   lost: z.int().nonnegative().nullable(),
   damaged: z.int().nonnegative().nullable(),
+  /** How many lost writes of all clients the writer could hide; 0 but for older runs on NFS. */
+  unseenLoss: z.int().nonnegative(),
+  /** The longest time with two active servers, and the longest one that this run would have ignored regardless of its clocks. */
+  overlapMs: z.number().nonnegative(),
+  unseenOverlapMs: z.number().nonnegative(),
   /** True if the scenario loses writes on purpose, e.g. by a split brain. */
   lossExpected: z.boolean(),
   /** The result for the NFS lock that a client held; null if it was not checked. */

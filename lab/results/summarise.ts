@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { hostClassOf } from './host-class.ts';
+import { overlapsOf, overlapToleranceMs } from './overlaps.ts';
 import type { ClientResult, RunRecord } from './record.ts';
 import type { PhaseSummary, RunSummary } from './run-summary.ts';
 import { sumByName } from '../util/statistics.ts';
@@ -38,6 +39,9 @@ export function summaryOf(record: RunRecord, night: string | null): RunSummary {
     errors: errorsOf(record.clients),
     lost: sumOfKnown(record.clients.map(({ lost }) => lost)),
     damaged: sumOfKnown(record.clients.map(({ damaged }) => damaged)),
+    unseenLoss: (record.unseenLoss ?? 0) * record.clients.length,
+    overlapMs: Math.max(0, ...overlapsOf(record.tenures).map(({ fromMs, toMs }) => toMs - fromMs)),
+    unseenOverlapMs: record.tenures.some(({ uncertaintyMs }) => uncertaintyMs) ? 0 : overlapToleranceMs,
     lossExpected: record.checks.some(({ name }) => name === 'expected-loss-stated'),
     lock: record.locks?.outcome ?? null,
     predicted: band === null ? null : { fromSeconds: band.fromSeconds, toSeconds: band.toSeconds },

@@ -1,19 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { cutIntoPhases } from '../analysis/cut-into-phases.ts';
-import { readBack } from '../writers/written-records.ts';
+import { readBacksOf } from '../writers/written-records.ts';
 import type { WriterData } from '../probe.ts';
 import type { Lab } from '../provider.ts';
-import {
-  recordSchema,
-  type ClientResult,
-  type ReadBack,
-  type RunRecord,
-  type Window,
-} from '../results/record.ts';
+import { recordSchema, type ClientResult, type RunRecord, type Window } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
 import type { PhaseMarker, ReadBackResult } from '../stack.ts';
 import { failingStretches, longestStall, type Stall } from '../results/stall.ts';
-import { tenuresOf } from '../analysis/service-holders.ts';
+import { tenuresOf, withUncertainty } from '../analysis/service-holders.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import { idTime } from '../util/id-time.ts';
 import { round, type Journal } from './journal.ts';
@@ -79,7 +73,9 @@ export function buildRecord(material: RunMaterial): RunRecord {
     faults: stage.faults,
     phases: first?.phases ?? [],
     windows,
-    tenures: tenuresOf(events, durationMs),
+    tenures: tenuresOf(events, durationMs).map((tenure) =>
+      lab.accelerator === 'virtual' ? withUncertainty(tenure, events) : tenure,
+    ),
     final: material.final,
     events,
     clocks: lab.machines.map((machine) => ({
@@ -216,25 +212,15 @@ function clientResult(
   const samples = [...writer.samples].sort((a, b) => a.dueMs - b.dueMs);
   const errors: Record<string, number> = {};
   for (const { error } of samples) if (error !== null) errors[error] = (errors[error] ?? 0) + 1;
-  const found: ReadBack[] = (readBacks?.texts ?? [])
-    .filter((text) => text.client === writer.client)
-    .map(({ reader, text, cutOff = false }) => ({
-      ...readBack(writer, text, reader),
-      ...(cutOff ? { cutOff } : {}),
-    }));
-  const counting = found.filter(({ cutOff }) => cutOff !== true);
-  const worstOf = (count: (one: ReadBack) => number): number | null =>
-    counting.length === 0 ? null : Math.max(...counting.map(count));
+  const texts = (readBacks?.texts ?? []).filter(({ client }) => client === writer.client);
   return {
     name: writer.client,
     stallSeconds: windows[0]?.stalls.find((stall) => stall.client === writer.client)?.seconds ?? null,
     operations: samples.length,
     acknowledged: writer.ledger.length,
     errors,
-    lost: worstOf((one) => one.lost),
-    damaged: worstOf((one) => one.damaged),
+    ...readBacksOf(writer, texts),
     failing: failingStretches(samples),
-    readBacks: found,
     samples: {
       intervalMs: writer.intervalMs,
       dueMs: samples.map((sample) => round(sample.dueMs)),

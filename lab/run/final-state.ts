@@ -1,5 +1,6 @@
 import { messageOf } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
+import { problemsOf } from '../results/health.ts';
 import type { FinalState, RunRecord } from '../results/record.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import { pause } from '../util/wait.ts';
@@ -7,8 +8,9 @@ import type { ReadBackResult } from '../stack.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 
-/** Returns the result of comparing the replicas. If they were not compared, the reason becomes an event. */
+/** Returns the result of comparing the replicas. If they were not read or not compared, the reason becomes an event. */
 export function comparisonOf(readBacks: ReadBackResult | null, journal: Journal): FinalState['replicas'] {
+  for (const text of readBacks?.unread ?? []) journal.note({ source: 'lab', kind: 'replica-not-read', text });
   const replicas = readBacks?.replicas ?? null;
   if (replicas === null || !('notCompared' in replicas)) return replicas;
   journal.note({ source: 'lab', kind: 'replicas-not-compared', text: replicas.notCompared });
@@ -41,7 +43,7 @@ export async function gatherFinalState(
   const look = (): Promise<FinalState['health']> => stack.health(lab, settings, { thorough: true, signal });
   const fromMs = journal.nowMs();
   let health = await look();
-  const lacking = health.filter(({ ok }) => !ok).map(({ what }) => what);
+  const lacking = problemsOf(health);
   while (replicas !== null && health.some(({ ok }) => !ok) && journal.nowMs() - fromMs < wholeWithinMs) {
     await pause(lookEveryMs, signal);
     health = await look();
@@ -50,7 +52,7 @@ export async function gatherFinalState(
     journal.note({
       source: 'lab',
       kind: 'whole-again',
-      text: `healthy after a delay: ${lacking.join('; ')}`,
+      text: `healthy after a delay; until then: ${lacking.join('; ')}`,
     });
   return { active: await stack.active(lab), expectedActive, health, replicas };
 }

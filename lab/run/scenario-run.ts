@@ -194,12 +194,13 @@ async function measure(
  */
 async function runScenario(
   scenario: Scenario,
-  { stage, healAll }: OpenStage,
+  { stage, healAll, noteEnded }: OpenStage,
   journal: Journal,
   progress: Progress,
 ): Promise<boolean> {
   try {
     await scenario.run(stage);
+    await noteEnded();
     return true;
   } catch (error) {
     if (!(error instanceof NotRecoveredError)) throw error;

@@ -4,7 +4,7 @@ import type { RunningWriter } from '../probe.ts';
 import type { Lab } from '../provider.ts';
 import type { FaultResult } from '../results/record.ts';
 import type { Stage } from '../scenario.ts';
-import { UsageError, messageOf } from '../util/errors.ts';
+import { LabError, UsageError, messageOf } from '../util/errors.ts';
 import { round, type Journal } from './journal.ts';
 import type { StageLog } from './stage-log.ts';
 import type { Witnesses } from './witnesses.ts';
@@ -23,6 +23,8 @@ export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
   readonly results: FaultResult[];
   /** Heals what is still broken, the last fault first. Errors become notes, so that every fault gets its turn. Safe to call twice. */
   readonly healAll: (options?: { waitUntilHealed?: boolean }) => Promise<void>;
+  /** Counts the faults as healed that a reboot or the cluster has ended. Heals nothing. */
+  readonly noteEnded: () => Promise<void>;
 }
 
 export function stageFaults(
@@ -37,14 +39,28 @@ export function stageFaults(
   const active: ActiveFault[] = [];
 
   const heal = async (entry: ActiveFault): Promise<void> => {
-    const { fault, context, result } = entry;
+    const { fault, context } = entry;
     const askedMs = labClock.nowMs();
     log.noteSince(askedMs, await healUnlessHealed(entry, signal), 'fault-lifted', context.node);
     await fault.healed(context);
-    [result.healedMs, result.healedAt] = timesNow(journal);
-    log.note(`${fault.title} on ${context.node} is healed`, 'fault-healed', context.node);
-    active.splice(active.indexOf(entry), 1);
+    noteHealed(entry, `${fault.title} on ${context.node} is healed`);
     await witnesses.rejoin(context.node);
+  };
+
+  const noteHealed = (entry: ActiveFault, text: string): void => {
+    [entry.result.healedMs, entry.result.healedAt] = timesNow(journal);
+    log.note(text, 'fault-healed', entry.context.node);
+    active.splice(active.indexOf(entry), 1);
+  };
+
+  const noteIfEnded = async (entry: ActiveFault): Promise<void> => {
+    const { fault, context, injectedMs } = entry;
+    const how = (await fault.liftedByCluster?.(context, injectedMs)) ?? (await fault.ended?.(context));
+    if (how === undefined) return;
+    const isOn = (await lab.powerState(context.node)) === 'running';
+    if (isOn) await fault.healed(context);
+    noteHealed(entry, how);
+    if (isOn) await witnesses.rejoin(context.node);
   };
 
   /** Adds the fault to the record, and to those that have to be healed, before anything is broken. */
@@ -99,6 +115,14 @@ export function stageFaults(
           'pass the same fault and node to inject and heal',
         );
       await log.step(`heal ${fault.title} on ${node}`, () => heal(entry));
+    },
+
+    noteEnded: async () => {
+      for (const entry of [...active].reverse())
+        await noteIfEnded(entry).catch((error: unknown) => {
+          // On a node that does not answer, the fault still counts as active.
+          if (signal.aborted || !(error instanceof LabError)) throw error;
+        });
     },
 
     healAll: async ({ waitUntilHealed = false } = {}) => {

@@ -29,7 +29,7 @@ export interface StageResult {
   expectedActive: string;
 }
 
-export interface OpenStage extends Pick<StageFaults, 'healAll'> {
+export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEnded'> {
   stage: Stage;
   result: StageResult;
 }
@@ -50,7 +50,14 @@ export function openStage(parts: StageParts): OpenStage {
   const { stack, settings } = spec;
   const patience = stack.patience(settings);
   const log = stageLog(journal, progress, signal);
-  const { results, inject, heal, healAll } = stageFaults(lab, journal, witnesses, writers, log, signal);
+  const { results, inject, heal, healAll, noteEnded } = stageFaults(
+    lab,
+    journal,
+    witnesses,
+    writers,
+    log,
+    signal,
+  );
   const result: StageResult = {
     windows: [],
     faults: results,
@@ -114,7 +121,7 @@ export function openStage(parts: StageParts): OpenStage {
     heal,
     window,
   };
-  return { stage, result, healAll };
+  return { stage, result, healAll, noteEnded };
 }
 
 function ignoreBlockedClients(error: unknown): void {

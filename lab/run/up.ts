@@ -12,6 +12,7 @@ import {
 } from './lab-folder.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, LabRequest } from '../provider.ts';
+import { problemsOf } from '../results/health.ts';
 import type { Health } from '../stack.ts';
 import { unlessBroken } from '../util/concurrent.ts';
 import { waitFor } from '../util/wait.ts';
@@ -68,7 +69,7 @@ export async function bringUp(
         try {
           const health = await spec.stack.health(lab, spec.settings, { thorough: false, signal });
           if (health.every((condition) => condition.ok)) return outcome(lab, 'attached', health);
-          progress.note(`the running lab is not healthy: ${failing(health)}`);
+          progress.note(`the running lab is not healthy: ${problemsOf(health).join('; ')}`);
         } catch (error) {
           lab.close();
           throw error;
@@ -205,19 +206,12 @@ async function untilHealthy(
           const health = await spec.stack.health(lab, spec.settings, { thorough, signal: inner });
           return health.every((condition) => condition.ok)
             ? { done: true, value: health }
-            : { done: false, state: failing(health) };
+            : { done: false, state: problemsOf(health).join('; ') };
         },
         { timeoutMs: healthTimeoutMs, everyMs: 500, signal: inner },
       ),
     ),
   );
-}
-
-function failing(health: Health): string {
-  return health
-    .filter((condition) => !condition.ok)
-    .map((condition) => `${condition.what}: ${condition.found}`)
-    .join('; ');
 }
 
 function sameLab(known: LabDescription, spec: LabSpec): boolean {

@@ -2,8 +2,7 @@ import { guestProgram } from '../util/guest-program.ts';
 
 /** The programs that run on clients, each put together from these files in this order. */
 export const clientPrograms = {
-  'nfs-writer': ['common.pl', 'nfs-writer.pl', 'one-after-another.pl'],
-  'block-writer': ['common.pl', 'block-writer.pl', 'one-after-another.pl'],
+  'file-writer': ['common.pl', 'file-writer.pl', 'one-after-another.pl'],
   'http-writer': ['common.pl', 'http-writer.pl'],
   'sql-writer': ['common.pl', 'sql-writer.pl', 'one-after-another.pl'],
   'connection-probe': ['common.pl', 'connection-probe.pl', 'one-after-another.pl'],

@@ -1,8 +1,10 @@
 # Uploads record n to offset 128 n of the file at the path: PUT with Content-Range (RFC 9110, 14.5; Apache's mod_dav accepts it).
 # Like a visitor, each request has a connection of its own and starts when it is due, however many are still under way.
 #
-# A status of 2xx acknowledges an operation. Every so often the record is read back at once with GET, and the operation is
-# acknowledged only if it matches. Errors: HTTP<status> for any other status, ETIMEDOUT after the time limit, EBADMSG for a record
+# A status of 2xx acknowledges an operation. Every so often the record is read back at once with GET, and the operation
+# succeeds only if it matches. The server owes the record either way, so `A <n>` is printed before the GET.
+#
+# Errors: HTTP<status> for any other status, ETIMEDOUT after the time limit, EBADMSG for a record
 # that came back different, ECONNRESET when the connection ended before the answer did.
 #
 # Its own arguments: IPv4 address, port, time limit of an operation in ms, after how many operations to read one back (0: never).
@@ -48,6 +50,7 @@ sub answered {
   }
   return finish($op, "HTTP$status") if $status < 200 or $status > 299;
   return finish($op, '') if $read_every == 0 or $op->{n} % $read_every;
+  print "A $op->{n}\n" or exit 0;
   $op->{method} = 'GET';
   send_request($op, "GET $path HTTP/1.1\r\nRange: bytes=$op->{range}", '');
 }

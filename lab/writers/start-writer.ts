@@ -6,6 +6,9 @@ import type { HttpPut, Workload } from '../stack.ts';
 import { clientProgram } from './client-program.ts';
 import { startWriterProgram, type WriterProgram } from './writer.ts';
 
+/** Enough for most runs; later records extend the file. */
+const allocatedSectors = 4096;
+
 /** Starts the writer that a workload asks for. */
 export const startWriter: StartWriter = (lab, client, workload, zeroMs) => {
   const { directory, intervalMs } = workload;
@@ -20,9 +23,9 @@ function programFor(
 ): Pick<WriterProgram, 'program' | 'further' | 'operationMs'> {
   switch (workload.kind) {
     case 'nfs-append':
-      return { program: clientProgram('nfs-writer') };
+      return { program: clientProgram('file-writer'), further: [0] };
     case 'block-append':
-      return { program: clientProgram('block-writer') };
+      return { program: clientProgram('file-writer'), further: [allocatedSectors] };
     case 'sql-insert': {
       const { engine, address, port, timeoutMs } = workload;
       return { program: clientProgram('sql-writer'), further: [engine, address, port, timeoutMs] };

@@ -53,6 +53,8 @@ export async function startWriterProgram(
 ): Promise<RunningWriter> {
   const machine = lab.machine(client);
   const lives: Life[] = [];
+  /** Writes that the server has acknowledged, even if their operation failed afterwards. */
+  const owed = new Set<number>();
   let acknowledged = 0;
   let lastAcknowledgedMs: number | undefined;
   let behindMs: number | undefined;
@@ -61,15 +63,17 @@ export async function startWriterProgram(
   let mayEnd = false;
 
   const begin = async (): Promise<void> => {
-    const first =
-      1 + Math.max(-1, ...lives.flatMap(({ samples }) => samples.map(({ sequence }) => sequence)));
+    const reported = lives.flatMap(({ samples }) => samples.map(({ sequence }) => sequence));
+    const first = 1 + [...reported, ...owed].reduce((a, b) => Math.max(a, b), -1);
     const life: Life = { samples: [], clock: machine.monotonicClock, startedMs: labClock.nowMs(), first };
     const command = perlCommand(program, client, path, intervalMs, lifetimeSeconds, first, ...further);
     const started = await machine.stream(`exec ${command}`, (line, hostMs) => {
+      if (/^A \d+$/.test(line)) owed.add(Number(line.slice(2)));
       const sample = parseSample(line);
       if (sample === undefined) return;
       life.samples.push(sample);
       if (sample.error !== null) return;
+      owed.add(sample.sequence);
       acknowledged += 1;
       lastAcknowledgedMs = hostMs - zeroMs;
       const due = machine.monotonicClock.toHost(sample.dueMs);
@@ -124,11 +128,9 @@ export async function startWriterProgram(
     stop: async (): Promise<WriterData> => {
       await running?.stop(15_000 + operationMs);
       const samples = lives.flatMap((life) => onRunClock(life, client, zeroMs));
-      const ledger: LedgerEntry[] = lives
-        .flatMap((life) => life.samples)
-        .filter((sample) => sample.error === null)
-        .sort((a, b) => a.sequence - b.sequence)
-        .map(({ sequence }) => ({ sequence, crc: crcOf(payloadOf(client, sequence)) }));
+      const ledger: LedgerEntry[] = [...owed]
+        .sort((a, b) => a - b)
+        .map((sequence) => ({ sequence, crc: crcOf(payloadOf(client, sequence)) }));
       const restarts = lives
         .slice(1)
         .map(({ startedMs, first }) => ({ atMs: startedMs - zeroMs, sequence: first }));

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { LedgerEntry } from '../probe.ts';
-import type { ReadBack } from '../results/record.ts';
+import { seriesOf } from '../results/missing-writes.ts';
+import type { ClientResult, ReadBack } from '../results/record.ts';
 
 /**
  * Bytes of a record with its newline. One size for all, so that a torn record shows by its length, and small enough
@@ -64,33 +65,65 @@ export function parseRecords(text: string): FoundRecord[] {
   });
 }
 
+interface Written {
+  client: string;
+  ledger: readonly LedgerEntry[];
+}
+
 /**
- * Compares what a client was acknowledged with what a reader found. Lost: no record of the sequence at all. Damaged: only
- * torn or altered ones, or one whose CRC is not the ledger's. A record may be there twice (NFS repeats a request whose
- * reply was lost), and unacknowledged ones may be there too.
- * @param text of the records file, as the reader saw it
- * @param reader `client sv02` or `replica nfs01`
+ * Compares what a client was acknowledged with what each reader found. A write is lost or damaged if it is so for any reader but a
+ * replica that is cut off; both counts are null without such a reader.
  */
-export function readBack(
-  written: { client: string; ledger: readonly LedgerEntry[] },
+export function readBacksOf(
+  written: Written,
+  texts: readonly { reader: string; text: string; cutOff?: boolean }[],
+): Pick<ClientResult, 'lost' | 'damaged' | 'readBacks'> {
+  const found = texts.map(({ reader, text, cutOff = false }) => ({
+    reader,
+    cutOff,
+    ...compare(written, text),
+  }));
+  const readBacks = found.map(({ reader, cutOff, records, lost, damaged }): ReadBack => {
+    const missing = [...lost, ...damaged].sort((a, b) => a - b);
+    return {
+      reader,
+      records,
+      lost: lost.length,
+      damaged: damaged.length,
+      examples: missing.slice(0, examplesKept),
+      missing: seriesOf(missing),
+      ...(cutOff ? { cutOff } : {}),
+    };
+  });
+  const counting = found.filter(({ cutOff }) => !cutOff);
+  if (counting.length === 0) return { lost: null, damaged: null, readBacks };
+  const lost = new Set(counting.flatMap((each) => each.lost));
+  const damaged = new Set(counting.flatMap((each) => each.damaged).filter((each) => !lost.has(each)));
+  return { lost: lost.size, damaged: damaged.size, readBacks };
+}
+
+/**
+ * Lost: no record of the sequence at all. Damaged: only torn or altered ones, or one whose CRC is not the ledger's. A record may be
+ * there twice, and unacknowledged ones may be there too.
+ */
+function compare(
+  { client, ledger }: Written,
   text: string,
-  reader: string,
-): ReadBack {
+): { records: number; lost: number[]; damaged: number[] } {
   const whole = new Map<number, string>();
   const seen = new Set<number>();
   for (const record of parseRecords(text)) {
-    if (record.client !== written.client) continue;
+    if (record.client !== client) continue;
     seen.add(record.sequence);
     if (record.crc !== null) whole.set(record.sequence, record.crc);
   }
-  const missing = written.ledger.filter(({ sequence, crc }) => whole.get(sequence) !== crc.toLowerCase());
-  const damaged = missing.filter(({ sequence }) => seen.has(sequence)).length;
+  const missing = ledger
+    .filter(({ sequence, crc }) => whole.get(sequence) !== crc.toLowerCase())
+    .map(({ sequence }) => sequence);
   return {
-    reader,
     records: whole.size,
-    lost: missing.length - damaged,
-    damaged,
-    examples: missing.slice(0, examplesKept).map(({ sequence }) => sequence),
+    lost: missing.filter((sequence) => !seen.has(sequence)),
+    damaged: missing.filter((sequence) => seen.has(sequence)),
   };
 }
 

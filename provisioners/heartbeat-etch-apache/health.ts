@@ -25,7 +25,9 @@ export async function health(
 /** Checks that the last mail about a takeover names the active server. heartbeat also sends mails when it stops; they do not count. */
 async function alertArrived(lab: Reachable, signal: AbortSignal | undefined): Promise<Health[number]> {
   const { mailHost, mailUser, mailbox } = layout;
-  return await tried(`${mailUser}@${mailHost} received the alert about the last takeover`, async () => {
+  const alert = 'the alert about the last takeover';
+  const to = `${mailUser}@${mailHost}`;
+  return await tried(`${to} received ${alert}`, `${to} did not receive ${alert}`, async () => {
     const [server = 'no server'] = await active(lab);
     const { stdout } = await lab
       .machine(mailHost)

@@ -5,7 +5,7 @@ import type { Health, Settings } from '../../lab/stack.ts';
 import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
 import { bondFaults, parseBond } from '../parts/guest/bonding.ts';
 import { clientsReadEachOther } from '../parts/cluster/clients.ts';
-import { tried } from '../parts/guest/conditions.ts';
+import { condition, tried, unlessWrong } from '../parts/guest/conditions.ts';
 import { parseTarget, showTarget, targetFaults } from '../parts/iscsi/iscsi-target.ts';
 import { mysqlFaults, mysqlQuery, parseMysql } from '../parts/guest/mysql.ts';
 import { parseSections, printFiles, printOutput } from '../parts/guest/sections.ts';
@@ -66,20 +66,24 @@ async function furtherServerHealth(
         texts = parseSections(stdout);
       } catch (error) {
         return [
-          { what: `${name} reports on its bond, target and MySQL`, ok: false, found: messageOf(error) },
+          unlessWrong(`${name} reports on its bond, target and MySQL`, `${name} does not respond`, [
+            messageOf(error),
+          ]),
         ];
       }
       const text = (section: string): string => texts.get(section) ?? '';
       targets.push({ name, faults: targetFaults(parseTarget(text('target')), wanted) });
       return [
         ...bonds.map((bond) =>
-          judged(
+          unlessWrong(
             `${name}: ${bond.name} is up with ${bond.slaves.join(', ')}`,
+            `${bond.name} of ${name} is degraded`,
             bondFaults(parseBond(text('bond')), bond, textSetting(settings, 'bond.mode')),
           ),
         ),
-        judged(
+        unlessWrong(
           `${name}: MySQL runs with ${mysql.isolation}, reachable at ${mysql.bindAddress} only`,
+          `MySQL on ${name} does not run as configured`,
           mysqlFaults(parseMysql(text('mysql')), mysql),
         ),
       ];
@@ -87,23 +91,17 @@ async function furtherServerHealth(
   );
   const serving = targets.filter(({ faults }) => faults.length === 0).map(({ name }) => name);
   const [server] = serving;
-  return [
-    ...conditions.flat(),
-    {
-      what: `one server serves ${layout.lunNames.join(', ')}`,
-      ok: serving.length === 1 && (ha || server === layout.preferred),
-      found: serving.length > 0 ? serving.join(' and ') : inWords(targets),
-    },
-  ];
+  const luns = layout.lunNames.join(', ');
+  const found = serving.length > 0 ? serving.join(' and ') : inWords(targets);
+  const isRight = serving.length === 1 && (ha || server === layout.preferred);
+  const problem =
+    server === undefined ? `no server serves ${luns}: ${found}` : `${luns} are wrongly served by ${found}`;
+  return [...conditions.flat(), condition(`one server serves ${luns}`, found, !isRight && problem)];
 }
 
 function inWords(targets: readonly { name: string; faults: readonly string[] }[]): string {
   if (targets.length === 0) return 'no server responds';
   return targets.map(({ name, faults }) => `${name}: ${faults.join(', ')}`).join('; ');
-}
-
-function judged(what: string, faults: readonly string[]): Health[number] {
-  return { what, ok: faults.length === 0, found: faults.length === 0 ? 'yes' : faults.join(', ') };
 }
 
 /** The kernel's own view of the session, and the file system on the disk. */
@@ -133,16 +131,23 @@ async function initiatorHealth(
     const mounted = (texts.get('mounts') ?? '')
       .split('\n')
       .find((line) => line.includes(` ${layout.clientMountPoint} ext4 `));
+    const mount = mounted ?? `nothing at ${layout.clientMountPoint}`;
     return [
-      { what: what.session, ok: found === `${iqn} at ${address}: LOGGED_IN`, found },
-      {
-        what: what.mount,
-        ok: / ext4 rw\b/.test(mounted ?? ''),
-        found: mounted === undefined ? `nothing at ${layout.clientMountPoint}` : mounted,
-      },
+      condition(
+        what.session,
+        found,
+        found !== `${iqn} at ${address}: LOGGED_IN` && `${client} is not logged in at ${address}: ${found}`,
+      ),
+      condition(
+        what.mount,
+        mount,
+        !/ ext4 rw\b/.test(mount) && `${client} has no writable file system on its LUN: ${mount}`,
+      ),
     ];
   } catch (error) {
-    return [what.session, what.mount].map((each) => ({ what: each, ok: false, found: messageOf(error) }));
+    return [what.session, what.mount].map((each) =>
+      unlessWrong(each, `${client} does not respond`, [messageOf(error)]),
+    );
   }
 }
 
@@ -152,7 +157,7 @@ async function clientsWriteTheirDisks(lab: Reachable, signal: AbortSignal | unde
   const path = `${layout.clientMountPoint}/.health`;
   return await Promise.all(
     clientsOf(lab.topology).map(({ name }) =>
-      tried(`${name} can write to its LUN and read it back`, async () => {
+      tried(`${name} can write to its LUN and read it back`, `${name} cannot use its LUN`, async () => {
         const { stdout } = await lab
           .machine(name)
           .exec(

@@ -6,8 +6,9 @@ import type { ReadBackResult, Settings } from '../../lab/stack.ts';
 import { clientsOf } from '../../lab/machines/topology.ts';
 import { awaitDisk, diskPath, loginCommand, logoutCommand } from '../parts/iscsi/iscsi-initiator.ts';
 import { firstLun } from '../parts/iscsi/iscsi-target.ts';
-import { compareReplicas, parseEncoded, readStandbyWith } from '../parts/cluster/replicas.ts';
-import { peerOf } from '../parts/cluster/servers.ts';
+import { compareReplicas } from '../parts/cluster/compare-replicas.ts';
+import { withReplicas } from '../parts/cluster/read-back.ts';
+import { parseEncoded } from '../parts/cluster/replicas.ts';
 import type { Reachable } from '../parts/cluster/servers.ts';
 import { layout, lunFiles, lunOf, portal, replicated } from './layout.ts';
 import { active } from './server-state.ts';
@@ -15,9 +16,8 @@ import { active } from './server-state.ts';
 /**
  * Reads the writers' files from every place that must hold them. A file system on a LUN belongs to one client, so the writers
  * unmount and log out first; then each logs in again, which leaves nothing in any memory, and reads the other's LUN. After that the
- * file behind the LUN is read on the server that serves it and, where it is on the replicated device, from the standby's replica
- * underneath DRBD. Then DRBD compares the replicas block by block, and the clients mount their own again. The
- * writers must have stopped. `replicas` is null when they could not be compared.
+ * file behind the LUN is read from both replicas, or from the one server that has it. Then DRBD compares the replicas block by block,
+ * and the clients mount their own again. The writers must have stopped.
  * @throws RigError when a node that should hold the files cannot be read
  */
 export async function readBack(
@@ -69,34 +69,26 @@ async function fromServers(
   { ha, lunFor }: { ha: boolean; lunFor: (writer: WriterData) => number },
   signal: AbortSignal,
 ): Promise<ReadBackResult> {
-  const [server, ...more] = await active(lab);
+  const servers = await active(lab);
+  const fileOf = (writer: WriterData): string => lunFiles(ha)[lunFor(writer)] ?? '';
+  if (ha) {
+    const commands = writers.map((writer) =>
+      readFrom(`.${fileOf(writer).slice(layout.mountPoint.length)}`, writer),
+    );
+    const script = [records, ...commands].join('\n');
+    return await withReplicas([], { lab, active: servers, writers, replicated, script, signal });
+  }
+  const [server, ...more] = servers;
   if (server === undefined || more.length > 0) return { texts: [], replicas: null };
-  const files = lunFiles(ha);
-  const fileOf = (writer: WriterData): string => files[lunFor(writer)] ?? '';
-  const holder = ha ? server : layout.preferred;
-  const reader = ha ? `replica ${holder}` : `server ${holder}`;
-  const onHolder = parseEncoded(
-    await printed(
-      lab,
-      holder,
-      [
-        'sync; echo 3 > /proc/sys/vm/drop_caches',
-        ...writers.map((writer) => readFrom(fileOf(writer), writer)),
-      ],
-      signal,
-    ),
-    reader,
-    writers,
-  );
-  const replicas = await compareReplicas(lab, server, replicated, signal);
-  if (!ha) return { texts: onHolder, replicas };
-  const standby = peerOf(lab, server);
-  const commands = writers.map((writer) =>
-    readFrom(`.${fileOf(writer).slice(layout.mountPoint.length)}`, writer),
-  );
-  const script = [records, ...commands].join('\n');
-  const onStandby = await readStandbyWith(lab, { server, standby }, replicated, writers, script, signal);
-  return { texts: [...onHolder, ...onStandby], replicas };
+  const commands = [
+    'sync; echo 3 > /proc/sys/vm/drop_caches',
+    ...writers.map((writer) => readFrom(fileOf(writer), writer)),
+  ];
+  const stdout = await printed(lab, layout.preferred, commands, signal);
+  return {
+    texts: parseEncoded(stdout, `server ${layout.preferred}`, writers),
+    replicas: await compareReplicas(lab, server, replicated, signal),
+  };
 }
 
 async function printed(

@@ -2,15 +2,16 @@ import { messageOf } from '../../lab/util/errors.ts';
 import { flagSetting } from '../../lab/stack/settings.ts';
 import type { Health, Settings } from '../../lab/stack.ts';
 import { clientsOf } from '../../lab/machines/topology.ts';
-import { tried } from '../parts/guest/conditions.ts';
+import { condition, tried, unlessWrong } from '../parts/guest/conditions.ts';
 import { serverHealth } from '../parts/cluster/server-health.ts';
-import { peerOf } from '../parts/cluster/servers.ts';
+import { onReplica, whileFrozen } from '../parts/cluster/replicas.ts';
+import { serverNames } from '../parts/cluster/servers.ts';
 import type { Reachable } from '../parts/cluster/servers.ts';
-import { inspectReplicas } from '../parts/vm/vm-disk.ts';
+import { checkDisk, diskProblem } from '../parts/vm/vm-disk.ts';
 import { bootReport } from '../parts/vm/vm-guest.ts';
 import { clientsReadEachOther, httpRequest } from '../parts/web/web-clients.ts';
-import { guest, layout, web } from './layout.ts';
-import { replicated } from './read-back.ts';
+import { layout, web } from './layout.ts';
+import { diskOnReplica, replicated } from './read-back.ts';
 import { active, look, viewOf } from './server-state.ts';
 
 /** Checks the whole cluster. */
@@ -45,9 +46,10 @@ async function checkedAtBoot(lab: Reachable, signal: AbortSignal | undefined): P
         signal,
       });
     const report = Buffer.from(stdout.trim(), 'base64').toString('utf8').trim().replaceAll('\n', ', ');
-    return { what, ok: report.startsWith('status 0,'), found: report };
+    const problem = `the file system of ${layout.vm} was not clean at boot: ${report}`;
+    return condition(what, report, !report.startsWith('status 0,') && problem);
   } catch (error) {
-    return { what, ok: false, found: messageOf(error) };
+    return unlessWrong(what, `${layout.vm} does not respond`, [messageOf(error)]);
   }
 }
 
@@ -55,13 +57,13 @@ async function checkedAtBoot(lab: Reachable, signal: AbortSignal | undefined): P
 async function soundOnReplicas(lab: Reachable, signal: AbortSignal): Promise<Health> {
   const [server, ...more] = await active(lab);
   const what = `the file system of ${layout.vm} is clean on both replicas`;
+  const failure = `the check of the file system of ${layout.vm} failed`;
   if (server === undefined || more.length > 0)
-    return [{ what, ok: false, found: 'none or both of the servers are active' }];
-  const servers = { server, standby: peerOf(lab, server) };
-  return [
-    await tried(what, async () => {
-      const disks = await inspectReplicas(lab, servers, replicated, guest.image, [], signal);
-      return disks.filter(({ check }) => !check.sound).map(({ node, check }) => `on ${node} ${check.found}`);
-    }),
-  ];
+    return [unlessWrong(what, failure, ['none or both of the servers are active'])];
+  const check = async (node: string): Promise<string[]> => {
+    const problem = diskProblem(await onReplica(lab, node, replicated, checkDisk(diskOnReplica), signal));
+    return problem === undefined ? [] : [`on ${node} ${problem}`];
+  };
+  const onBoth = async (): Promise<string[]> => (await Promise.all(serverNames(lab).map(check))).flat();
+  return [await tried(what, failure, () => whileFrozen(lab, server, replicated, onBoth, signal))];
 }

@@ -15,8 +15,9 @@ import { anatomyOf } from './anatomy.ts';
 import { agentsSetting } from './corrections.ts';
 import { designOf, type Design } from './design.ts';
 import { clusterLog, sectionsOf } from './plan.ts';
+import { readBack } from './read-back.ts';
 import { serverNamed } from './servers.ts';
-import { active, health, readBack, replicated } from './state.ts';
+import { active, health, replicated } from './state.ts';
 import { budget, patience, phases } from './takeover.ts';
 import { settingLines, tunablesOf, withDefault } from './tunables.ts';
 
@@ -56,7 +57,7 @@ export function twinOf(cluster: Cluster, { name, path, options, packages }: Twin
     title,
     twin: (values) => ({
       path,
-      writes: usage.read !== undefined,
+      writes: usage.records !== undefined,
       standIns: standIns(values),
       lines: settingLines(design.configuration),
     }),
@@ -125,7 +126,7 @@ function settingsOf({ configuration, usage, storage }: Design): Setting[] {
       sizeSetting(64),
       64 * volumes * (1 + resourcesOf(configuration, 'mariadb', 'postgresql').length),
     ),
-    withDefault(probeIntervalSetting, usage.read === undefined ? 100 : 250),
+    withDefault(probeIntervalSetting, usage.records === undefined ? 100 : 250),
     agentsSetting,
   ];
 }

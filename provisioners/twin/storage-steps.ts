@@ -15,6 +15,9 @@ import { tunedText } from './tunables.ts';
 /** The device-mapper device under a DRBD device, on which faults act. */
 export const backingDisk = (minor: number): string => `lab-data${minor}`;
 
+/** The file behind a device-mapper device. */
+export const imageOf = (disk: string): string => `/var/lib/lab/${disk}.img`;
+
 /** @param fill commands that put the data of the services on the mounted file systems */
 export function storageSection(layout: Layout, settings: Settings, fill: readonly string[]): PlanSection {
   const { servers, nodes, storage } = layout;
@@ -108,8 +111,8 @@ function diskCommands(resources: readonly DrbdResource[], { host }: Server, size
     'modprobe -a loop dm-mod drbd',
     'mkdir -p /var/lib/lab',
     ...[...disks].flatMap(([path, { name, mib }], n) => [
-      `truncate -s ${mib}M /var/lib/lab/${name}.img`,
-      `losetup /dev/loop${100 + n} /var/lib/lab/${name}.img`,
+      `truncate -s ${mib}M ${imageOf(name)}`,
+      `losetup /dev/loop${100 + n} ${imageOf(name)}`,
       `dmsetup create ${name} --table '0 ${mib * 2048} linear /dev/loop${100 + n} 0'`,
       `mkdir -p ${dirname(path)}; ln -sf /dev/mapper/${name} ${path}`,
     ]),

@@ -1,3 +1,4 @@
+import { unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
 import { longestLockWait, type LockWait } from '../../lab/results/lock-wait.ts';
 import { worstOf } from '../../lab/results/record.ts';
@@ -16,16 +17,16 @@ export function shownVerdict(record: RunRecord): Verdict {
 /** Sums up a run in a few short sentences. Of a broken run it gives the reason and nothing else. */
 export function verdictSentence(record: RunRecord): string {
   if (record.broken !== null) return `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`;
+  const unchecked = uncheckedSentence(record);
   return [
+    unchecked,
     stallSentence(record),
     ...record.windows.filter(stillOpen).map((window) => openSentence(window, record)),
     outsideSentence(record),
     silenceSentence(record.clients),
     failureSentence(record.clients),
     splitSentence(record),
-    record.twin?.writes === false
-      ? 'These clients only send requests; no data was checked.'
-      : lossSentence(record.clients),
+    lossSentence(record, unchecked === ''),
     record.locks?.outcome === 'lost' ? 'A file lock was lost.' : '',
   ]
     .filter((sentence) => sentence !== '')
@@ -53,11 +54,13 @@ export function wholeStallSeconds(window: Window, record: RunRecord): number | n
 /** Shorter stalls are mentioned only where there is no longer one. */
 const notableSeconds = 1;
 
-function stallSentence({ windows, stallSeconds }: RunRecord): string {
+function stallSentence({ windows, stallSeconds, clients }: RunRecord): string {
   const worst = worstOf(windows);
   if (worst === undefined)
     return stallSeconds === null
-      ? 'No write was acknowledged.'
+      ? clients.some(({ acknowledged }) => acknowledged > 0)
+        ? 'No stall was measured.'
+        : 'No write was acknowledged.'
       : `Writes stall for up to ${shortSeconds(stallSeconds)}.`;
   if (worst.stallSeconds === 0) return 'No write stalls.';
   const notable = windows.filter((window) => (window.stallSeconds ?? 0) >= notableSeconds);
@@ -142,23 +145,31 @@ function isFenced({ events }: RunRecord): boolean {
   return events.some(({ kind }) => ['fence-asked', 'fence-failed', 'fenced'].includes(kind));
 }
 
-function lossSentence(clients: readonly ClientResult[]): string {
-  if (clients.every((client) => client.acknowledged === 0)) return '';
-  const lost = sum(clients.map((client) => client.lost ?? 0));
-  const damaged = sum(clients.map((client) => client.damaged ?? 0));
-  const unread = clients.filter(
-    (client) => client.acknowledged > 0 && (client.lost === null || client.damaged === null),
-  );
-  const were = (n: number, what: string): string =>
-    n === 0 ? '' : `${counted(n, 'acknowledged write')} ${n === 1 ? 'was' : 'were'} ${what}.`;
+/** Why acknowledged writes may be lost without being counted; empty if all were read back. */
+function uncheckedSentence(record: RunRecord): string {
+  if (record.twin?.writes === false) return 'These clients only send requests; no data was checked.';
+  const clients = record.clients.filter(({ acknowledged }) => acknowledged > 0);
+  if (clients.length === 0) return '';
+  const unread = clients.filter(({ lost, damaged }) => lost === null || damaged === null);
+  if (unread.length > 0)
+    return `The data was not checked: the writes of ${listed(unread.map(({ name }) => name))} could not be read back.`;
+  const [why] = [...clients.flatMap((client) => whyUnchecked(client) ?? []), ...unreadReplicas(record)];
+  // What a failed command printed is in the message of the check.
+  return why === undefined ? '' : `The data was not fully checked: ${why.split(': ')[0] ?? ''}.`;
+}
+
+function lossSentence({ clients, unseenLoss }: RunRecord, isChecked: boolean): string {
+  const were = (n: number, what: string): string[] =>
+    n === 0 ? [] : [`${counted(n, 'acknowledged write')} ${n === 1 ? 'was' : 'were'} ${what}.`];
   const sentences = [
-    were(lost, 'lost'),
-    were(damaged, 'damaged'),
-    unread.length === 0
-      ? ''
-      : `The writes of ${listed(unread.map((client) => client.name))} could not be read back.`,
-  ].filter((sentence) => sentence !== '');
-  return sentences.length === 0 ? 'No data was lost.' : sentences.join(' ');
+    ...were(sum(clients.map(({ lost }) => lost ?? 0)), 'lost'),
+    ...were(sum(clients.map(({ damaged }) => damaged ?? 0)), 'damaged'),
+  ];
+  if (sentences.length > 0 || !isChecked || clients.every(({ acknowledged }) => acknowledged === 0))
+    return sentences.join(' ');
+  return unseenLoss === undefined
+    ? 'No data was lost.'
+    : `No loss was found, but the NFS writer of this older run could not see small losses (up to ${unseenLoss} writes of each client).`;
 }
 
 /** Failed operations of all clients together, by errno or HTTP status. */

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { onStandbyReplica } from '../../provisioners/parts/cluster/replicas.ts';
+import { onReplica } from '../../provisioners/parts/cluster/replicas.ts';
 import { begin, end, lab } from './rig.ts';
 
 const signal = new AbortController().signal;
@@ -35,7 +35,7 @@ describe('a replica whose server died, on a real lab', () => {
   });
 
   const look = async (copyMount: string): Promise<string> =>
-    onStandbyReplica(
+    onReplica(
       await lab(),
       node,
       { dataImage: image, copyMount },

@@ -60,7 +60,8 @@ async function healthOf(lab: KnownLab & { home: string }, context: CliContext): 
     }
   } catch (error) {
     if (context.signal.aborted) throw error;
-    return [{ what: 'the lab responds', ok: false, found: messageOf(error) }];
+    const found = messageOf(error);
+    return [{ what: 'the lab responds', ok: false, found, problem: `the lab does not respond: ${found}` }];
   }
 }
 

@@ -1,5 +1,6 @@
 import type { Fault, FaultContext } from '../../fault.ts';
 import { RigError } from '../../util/errors.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
 import { defaultTtlMs, type FaultBounds } from './bounds.ts';
 import { untilOutput, type OutputCheck } from './node-polling.ts';
 import { healScript, injectScript } from './reversible-command.ts';
@@ -20,13 +21,29 @@ export interface GuestFault {
   /** Returns the proof, given the output that `proven` accepted. */
   proof: (output: string) => string;
   healed: OutputCheck;
+  /** It is stored on a disk. Other faults end with the boot of their node. */
+  outlastsBoot?: true;
 }
+
+const readBootId = 'read -r boot </proc/sys/kernel/random/boot_id';
+const rebooted = 'rebooted';
 
 /** Makes a fault from its commands. It heals itself after its time to live, even if `lab` was killed. */
 export function guestFault(
-  { name, title, id, mustRun, inject, heal, proven, proof, healed }: GuestFault,
+  { name, title, id, mustRun, inject, heal, proven, proof, healed, outlastsBoot }: GuestFault,
   { ttlMs = defaultTtlMs, provenWithinMs = proven.withinMs }: FaultBounds = {},
 ): Fault {
+  /** For each node, the boot in which the fault was injected. */
+  const boots = new Map<string, string>();
+  const gone = (node: string): OutputCheck => {
+    const boot = boots.get(node) ?? '';
+    if (outlastsBoot === true || boot === '') return healed;
+    return {
+      ...healed,
+      command: `${readBootId}; [ "$boot" = ${shellQuote(boot)} ] || { echo ${rebooted}; exit; }\n${healed.command}`,
+      accepts: (output) => output === rebooted || healed.accepts(output),
+    };
+  };
   return {
     name,
     title,
@@ -36,7 +53,9 @@ export function guestFault(
     inject: async (context) => {
       const { lab, node, signal } = context;
       if (mustRun !== undefined) await ensureRunning(context, mustRun);
-      await lab.machine(node).exec(injectScript({ id, inject, heal, ttlMs }), { timeoutMs: 60_000, signal });
+      const script = `${readBootId}; echo "$boot"\n${injectScript({ id, inject, heal, ttlMs })}`;
+      const { stdout } = await lab.machine(node).exec(script, { timeoutMs: 60_000, signal });
+      boots.set(node, stdout.split('\n')[0] ?? '');
     },
 
     proven: async (context) => {
@@ -49,8 +68,19 @@ export function guestFault(
       await lab.machine(node).exec(healScript(id), { timeoutMs: 120_000 });
     },
 
+    ended: async ({ lab, node, signal }) => {
+      if (outlastsBoot === true) return undefined;
+      if ((await lab.powerState(node)) === 'off') return `${title} ended when ${node} lost its power`;
+      const { command, accepts } = gone(node);
+      const { stdout } = await lab
+        .machine(node)
+        .exec(command, { timeoutMs: 20_000, signal, allowFailure: true });
+      if (stdout.trim() === rebooted) return `${title} ended when ${node} rebooted`;
+      return accepts(stdout.trim()) ? `${title} on ${node} has ended without an operator` : undefined;
+    },
+
     healed: async (context) => {
-      await untilOutput(context, healed);
+      await untilOutput(context, gone(context.node));
     },
   };
 }

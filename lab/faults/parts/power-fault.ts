@@ -36,10 +36,16 @@ export function powerFault(
       if ((await lab.powerState(node)) === 'off') await lab.power(node, 'on');
     },
 
+    ended: runsAgain,
+
     healed: async ({ lab, node, signal }) => {
       await lab.reachable(node, bootTimeoutMs, signal);
     },
   };
+}
+
+export async function runsAgain({ lab, node }: FaultContext): Promise<string | undefined> {
+  return (await lab.powerState(node)) === 'running' ? `${node} runs again` : undefined;
 }
 
 export async function untilPowerState(

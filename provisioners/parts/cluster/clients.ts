@@ -19,7 +19,7 @@ export async function clientsReadEachOther(
   const bounded = { timeoutMs: 90_000, signal };
   const written = await Promise.all(
     Object.entries(files).map(([client, path]) =>
-      tried(`${client} can write`, async () => {
+      tried(`${client} can write`, `${client} cannot write`, async () => {
         await lab.machine(client).exec(`echo ${token}-${client} > ${path} && sync ${path}`, bounded);
         return [];
       }),
@@ -27,7 +27,7 @@ export async function clientsReadEachOther(
   );
   const read = await Promise.all(
     clients.map((reader) =>
-      tried(`${reader} can read the files of all clients`, async () => {
+      tried(`${reader} can read the files of all clients`, `${reader} cannot read every file`, async () => {
         const { stdout } = await lab.machine(reader).exec(printFiles(files), bounded);
         const texts = parseSections(stdout);
         return clients

@@ -121,8 +121,22 @@ export function parseProcDrbd(text: string, minor: number): DrbdState | undefine
   return { connection, role, peerRole, disk, peerDisk, outOfSyncKib: Number(outOfSync ?? NaN) };
 }
 
-export function isRedundant(state: DrbdState | undefined): boolean {
-  return state?.connection === 'Connected' && state.disk === 'UpToDate' && state.peerDisk === 'UpToDate';
+/** Returns what keeps the replicas from being connected and up to date, as a server sees it. */
+export function drbdProblems(state: DrbdState | undefined, server: string, peer: string): string[] {
+  if (state === undefined) return [`DRBD is not running on ${server}`];
+  const { connection, disk, peerDisk } = state;
+  const ofDisk = (name: string, found: string): string[] => {
+    if (found === 'UpToDate') return [];
+    return ['Diskless', 'Failed'].includes(found)
+      ? [`${name} has no disk`]
+      : [`the replica of ${name} is not up to date (${found})`];
+  };
+  if (state.peerRole === 'Unknown')
+    return [...ofDisk(server, disk), `DRBD on ${server} is not connected to ${peer} (${connection})`];
+  const disks = [...ofDisk(server, disk), ...ofDisk(peer, peerDisk)].sort();
+  return disks.length > 0 || connection === 'Connected'
+    ? disks
+    : [`DRBD on ${server} is still in ${connection}`];
 }
 
 /** As people know it: `Connected Primary/Secondary UpToDate/UpToDate`. */

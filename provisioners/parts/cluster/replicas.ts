@@ -1,29 +1,34 @@
-import { RigError, messageOf } from '../../../lab/util/errors.ts';
+import { LabError, messageOf } from '../../../lab/util/errors.ts';
 import type { WriterData } from '../../../lab/probe.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import type { ReadBackResult } from '../../../lab/stack.ts';
 import { parseProcDrbd } from './drbd.ts';
-import type { Reachable } from './servers.ts';
+import { peerOf, type Reachable } from './servers.ts';
 
 type Texts = ReadBackResult['texts'];
 
-/** A file system on a DRBD device whose lower device is an image file. */
-export interface ReplicatedFileSystem {
-  resource: string;
+/** A DRBD device whose lower device is an image file. */
+export interface Volume {
   minor: number;
-  mountPoint: string;
   /** File behind the lower device, on both servers. */
   dataImage: string;
-  /** Where in that file the lower device begins; at its start, unless said. */
+  /** Where the data begins in that file (default: at its start). */
   dataOffsetMib?: number;
+  /** Where the active server mounts it; absent if it has no file system. */
+  mountPoint?: string;
   /** Type and options of mount(8) for a copy of it beside the original. */
+  copyMount?: string;
+}
+
+/** A DRBD resource with a file system. */
+export interface ReplicatedFileSystem extends Volume {
+  resource: string;
+  mountPoint: string;
   copyMount: string;
 }
 
-const dropCaches = 'sync; echo 3 > /proc/sys/vm/drop_caches';
-
 /** One line of base64 per file, so that damaged bytes arrive as they are; `-` for a file that is not there. */
-function printEncoded(paths: readonly string[]): string {
+export function printEncoded(paths: readonly string[]): string {
   return paths
     .map(shellQuote)
     .map((path) => `if [ -r ${path} ]; then base64 -w0 ${path}; echo; else echo -; fi`)
@@ -46,23 +51,54 @@ export function parseEncoded(
   });
 }
 
-/** Reads the writers' files on a node, with an empty cache. */
-export async function readFiles(
+/**
+ * Reads the writers' records from both replicas, below DRBD and so past every cache of the service. A replica that DRBD does not call
+ * up to date is `cutOff`, and may be unreadable: its server can be off, or in the middle of a resync.
+ * @param server the active one
+ * @param script for `onReplica`; prints a line of base64 for each writer
+ */
+export async function readReplicas(
   lab: Reachable,
-  node: string,
-  reader: string,
+  server: string,
+  volume: Volume,
   writers: readonly WriterData[],
-  place: (path: string) => string,
+  script: string,
   signal: AbortSignal,
-): Promise<Texts> {
-  const { stdout } = await lab
-    .machine(node)
-    .exec(`${dropCaches}; ${printEncoded(writers.map((writer) => place(writer.path)))}`, {
-      timeoutMs: 180_000,
-      signal,
-    });
-  return parseEncoded(stdout, reader, writers);
+): Promise<Required<Pick<ReadBackResult, 'texts' | 'unread'>>> {
+  const { stdout } = await lab.machine(server).exec('cat /proc/drbd', { timeoutMs: 60_000, signal });
+  const { disk = 'UpToDate', peerDisk = 'UpToDate' } = parseProcDrbd(stdout, volume.minor) ?? {};
+  const read = async (node: string, cutOff: boolean): Promise<Texts | string> => {
+    try {
+      const printed = await onReplica(lab, node, volume, script, signal);
+      return parseEncoded(printed, `replica ${node}`, writers).map((text) => ({ ...text, cutOff }));
+    } catch (error) {
+      if (signal.aborted || !(error instanceof LabError)) throw error;
+      return cutOff ? [] : `the replica of ${node} could not be read: ${complaintOf(error)}`;
+    }
+  };
+  const found = await whileFrozen(
+    lab,
+    server,
+    volume,
+    () =>
+      Promise.all([read(server, disk !== 'UpToDate'), read(peerOf(lab, server), peerDisk !== 'UpToDate')]),
+    signal,
+  );
+  return {
+    texts: found.filter((each) => typeof each !== 'string').flat(),
+    unread: found.filter((each) => typeof each === 'string'),
+  };
 }
+
+/** What a failed command printed, without the command. */
+export function complaintOf(error: unknown): string {
+  const [command = '', ...printed] = messageOf(error).split('\n');
+  return printed.length === 0 ? command : printed.join(' ');
+}
+
+/** With protocols A and B, writes may still be on their way to the standby. */
+const untilReplicated =
+  "for _ in $(seq 100); do grep -A1 ' cs:Connected ' /proc/drbd | grep -q ' pe:[1-9]' || break; sleep 0.1; done";
 
 /**
  * Runs `work` while the active server's file system is frozen, which leaves nothing in its journal. The freeze ends by itself
@@ -71,17 +107,17 @@ export async function readFiles(
 export async function whileFrozen<T>(
   lab: Reachable,
   server: string,
-  { mountPoint }: Pick<ReplicatedFileSystem, 'mountPoint'>,
+  { mountPoint }: Pick<Volume, 'mountPoint'>,
   work: () => Promise<T>,
   signal: AbortSignal,
 ): Promise<T> {
-  const thaw = `fsfreeze -u ${mountPoint}`;
-  await lab
-    .machine(server)
-    .exec(`fsfreeze -f ${mountPoint} && { (sleep 60; ${thaw}) </dev/null >/dev/null 2>&1 & }`, {
-      timeoutMs: 60_000,
-      signal,
-    });
+  const thaw = mountPoint === undefined ? ':' : `fsfreeze -u ${mountPoint}`;
+  const freeze =
+    mountPoint === undefined
+      ? 'sync'
+      : `fsfreeze -f ${mountPoint} && { (sleep 60; ${thaw}) </dev/null >/dev/null 2>&1 & }`;
+  // A file system that cannot be frozen has lost its disks, and writes nothing more.
+  await lab.machine(server).exec(`${freeze}; ${untilReplicated}`, { timeoutMs: 60_000, signal });
   try {
     return await work();
   } finally {
@@ -93,29 +129,24 @@ export async function whileFrozen<T>(
 const changesMib = 64;
 
 /**
- * Runs a script on the standby, in the root of its replica underneath DRBD, and returns what it prints. What is mounted is a
- * snapshot (dm-snapshot), so that a journal is replayed as it would be if this replica were taken for the service, and the replica stays
- * as it is: a replica whose server died in the middle of writing shows what it holds. The file system begins where the lower
- * device does, wherever the meta-data lies. The active server's file system must be frozen.
+ * Runs a script on a snapshot (dm-snapshot) of a server's replica, and returns what it prints. The script starts in the root of the
+ * file system, if there is one, and finds the device in `$snapshot`. A journal is replayed as it would be if this replica were taken for
+ * the service, and the replica stays as it is. The active server's file system must be frozen.
  */
-export async function onStandbyReplica(
+export async function onReplica(
   lab: Reachable,
-  standby: string,
-  {
-    dataImage,
-    dataOffsetMib,
-    copyMount,
-  }: Pick<ReplicatedFileSystem, 'dataImage' | 'dataOffsetMib' | 'copyMount'>,
+  node: string,
+  { dataImage, dataOffsetMib, copyMount }: Pick<Volume, 'dataImage' | 'dataOffsetMib' | 'copyMount'>,
   script: string,
   signal: AbortSignal,
 ): Promise<string> {
   const offset = dataOffsetMib === undefined ? '' : ` -o ${dataOffsetMib}MiB`;
   const { stdout } = await lab
-    .machine(standby)
+    .machine(node)
     .exec(
       [
         'set -e',
-        'name=lab-replica-$$; original=; changes=; file=',
+        'name=lab-replica-$$; snapshot=/dev/mapper/$name; original=; changes=; file=',
         'folder=$(mktemp -d)',
         `trap 'cd /; umount "$folder" 2>/dev/null || :; dmsetup remove --retry $name 2>/dev/null || :; for loop in $original $changes; do losetup -d $loop; done; rm -f "$file"; rmdir "$folder"' EXIT`,
         `original=$(losetup -f --show -r${offset} ${dataImage})`,
@@ -124,115 +155,10 @@ export async function onStandbyReplica(
         'changes=$(losetup -f --show "$file")',
         'rm "$file"',
         'dmsetup create $name --table "0 $(blockdev --getsz $original) snapshot $original $changes N 8"',
-        `mount ${copyMount} /dev/mapper/$name "$folder"`,
-        'cd "$folder"',
+        ...(copyMount === undefined ? [] : [`mount ${copyMount} $snapshot "$folder"`, 'cd "$folder"']),
         script,
       ].join('\n'),
       { timeoutMs: 50_000, signal },
     );
   return stdout;
-}
-
-/**
- * Reads the writers' files from the standby's replica; nothing, where that is cut off and cannot be mounted.
- * @param paths of the files on the active server, below the mount point
- * @throws RigError when a replica that should hold the files cannot be read
- */
-export async function readStandby(
-  lab: Reachable,
-  servers: { server: string; standby: string },
-  fileSystem: ReplicatedFileSystem,
-  writers: readonly WriterData[],
-  paths: readonly string[],
-  signal: AbortSignal,
-): Promise<Texts> {
-  const script = printEncoded(paths.map((path) => `.${path.slice(fileSystem.mountPoint.length)}`));
-  return await readStandbyWith(lab, servers, fileSystem, writers, script, signal);
-}
-
-/** The same by a script that prints a line of base64 for each writer. */
-export async function readStandbyWith(
-  lab: Reachable,
-  { server, standby }: { server: string; standby: string },
-  fileSystem: ReplicatedFileSystem,
-  writers: readonly WriterData[],
-  script: string,
-  signal: AbortSignal,
-): Promise<Texts> {
-  const cutOff = await isStandbyCutOff(lab, server, fileSystem, signal);
-  try {
-    const stdout = await whileFrozen(
-      lab,
-      server,
-      fileSystem,
-      () => onStandbyReplica(lab, standby, fileSystem, script, signal),
-      signal,
-    );
-    return parseEncoded(stdout, `replica ${standby}`, writers).map((text) => ({ ...text, cutOff }));
-  } catch (error) {
-    // In the middle of a resync there may be no file system to mount.
-    if (cutOff && error instanceof RigError && !signal.aborted) return [];
-    throw error;
-  }
-}
-
-/**
- * Whether DRBD itself does not take the standby's replica for up to date, as where it is not connected (DUnknown) or not
- * resynchronised. Then it lacks what the active server wrote since, and DRBD knows.
- */
-export async function isStandbyCutOff(
-  lab: Reachable,
-  server: string,
-  { minor }: Pick<ReplicatedFileSystem, 'minor'>,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const { stdout } = await lab.machine(server).exec('cat /proc/drbd', { timeoutMs: 60_000, signal });
-  const state = parseProcDrbd(stdout, minor);
-  return state !== undefined && state.peerDisk !== 'UpToDate';
-}
-
-const verifyTries = 20;
-
-/** Online verify: DRBD hashes every block on both sides; the rate of a resync would make it last, so it is raised meanwhile. */
-export async function compareReplicas(
-  lab: Reachable,
-  server: string,
-  { resource, minor }: Pick<ReplicatedFileSystem, 'resource' | 'minor'>,
-  signal: AbortSignal,
-): Promise<ReadBackResult['replicas']> {
-  const method = 'DRBD online verify (crc32c of every block)';
-  const command = [
-    'set -e',
-    `trap 'drbdadm adjust ${resource.replace(/\/\d+$/, '')}' EXIT`,
-    `drbdadm disk-options --resync-rate=1G --c-min-rate=0 ${resource}`,
-    // Refused while a state is being changed, as by a cluster manager that still tries to promote the other server.
-    `try=1; until drbdadm verify ${resource}; do`,
-    `  grep -q ' cs:Connected ' /proc/drbd && [ $try -lt ${verifyTries} ] || exit 1`,
-    '  try=$((try + 1)); sleep 2',
-    'done',
-    'for look in $(seq 1200); do grep -q " cs:Verify" /proc/drbd || break; sleep 0.5; done',
-    'cat /proc/drbd',
-  ].join('\n');
-  try {
-    const { stdout } = await lab.machine(server).exec(command, { timeoutMs: 660_000, signal });
-    return judgeVerify(stdout, minor, method);
-  } catch (error) {
-    if (signal.aborted) throw error;
-    const [command = '', ...said] = messageOf(error).split('\n');
-    return { notCompared: said.length === 0 ? command : said.join(' ') };
-  }
-}
-
-/** What an online verify found. One that did not end, or lost its peer, says nothing. */
-export function judgeVerify(procDrbd: string, minor: number, method: string): ReadBackResult['replicas'] {
-  const state = parseProcDrbd(procDrbd, minor);
-  if (state === undefined || Number.isNaN(state.outOfSyncKib))
-    return { notCompared: `DRBD said nothing of device ${minor}` };
-  if (state.connection !== 'Connected')
-    return { notCompared: `DRBD was ${state.connection} after the verify` };
-  return {
-    method,
-    identical: state.outOfSyncKib === 0,
-    found: `${state.outOfSyncKib} KiB out of sync`,
-  };
 }

@@ -1,7 +1,7 @@
 import { messageOf } from '../../../lab/util/errors.ts';
 import type { Health } from '../../../lab/stack.ts';
-import type { Condition } from '../guest/conditions.ts';
-import { describeDrbd, isRedundant } from './drbd.ts';
+import { condition, unlessWrong, type Condition } from '../guest/conditions.ts';
+import { describeDrbd, drbdProblems } from './drbd.ts';
 import type { DrbdState } from './drbd.ts';
 import { peerOf, serverNames } from './servers.ts';
 import type { Reachable } from './servers.ts';
@@ -41,7 +41,7 @@ export async function serverHealth(
   const expected = failsBack ? preferred : (holder ?? preferred);
   return views.flatMap(({ name, view, error }) =>
     view === undefined
-      ? [{ what: `${name} responds`, ok: false, found: error }]
+      ? [silent(name, error)]
       : serverConditions(name, peerOf(lab, name), view, name === expected),
   );
 }
@@ -55,21 +55,44 @@ export function servesWhole({ parts }: ServerView): boolean {
 export function serverConditions(name: string, peer: string, view: ServerView, holds: boolean): Condition[] {
   const { parts, links, drbd } = view;
   const idle = parts.every((part) => !part.here) && drbd?.role === 'Secondary';
+  const contact = [`${peer} ${view.peer}`, ...links.map((link) => `link ${link.name} ${link.state}`)].join(
+    ', ',
+  );
+  const isHeard = view.peer === 'active' && links.every((link) => link.state === 'up');
+  const has = [...parts.map((part) => part.found), `DRBD ${drbd?.role ?? 'unconfigured'}`].join(', ');
+  const serves = servesWhole(view) && drbd?.role === 'Primary';
   return [
-    {
-      what: `${name} sees ${peer}`,
-      ok: view.peer === 'active' && links.every((link) => link.state === 'up'),
-      found: [`${peer} ${view.peer}`, ...links.map((link) => `link ${link.name} ${link.state}`)].join(', '),
-    },
-    {
-      what: holds ? `${name} is active` : `${name} is on standby`,
-      ok: holds ? servesWhole(view) && drbd?.role === 'Primary' : idle,
-      found: [...parts.map((part) => part.found), `DRBD ${drbd?.role ?? 'unconfigured'}`].join(', '),
-    },
-    {
-      what: `${name}: both replicas are connected and up to date`,
-      ok: isRedundant(drbd),
-      found: describeDrbd(drbd),
-    },
+    condition(
+      `${name} sees ${peer}`,
+      contact,
+      !isHeard && `${name} misses heartbeats of ${peer}: ${contact}`,
+    ),
+    holds
+      ? condition(`${name} is active`, has, !serves && `${name} is not active: ${has}`)
+      : condition(`${name} is on standby`, has, !idle && `${name} is not on standby: ${has}`),
+    replicaCondition(name, peer, drbd),
   ];
+}
+
+export function replicaCondition(name: string, peer: string, drbd: DrbdState | undefined): Condition {
+  const problem = drbdProblems(drbd, name, peer).join('; ');
+  return condition(`${name}: both replicas are connected and up to date`, describeDrbd(drbd), problem);
+}
+
+/** The condition of a server that does not answer. */
+export function silent(name: string, error: string): Condition {
+  return unlessWrong(`${name} responds`, `${name} does not respond`, [error]);
+}
+
+/** The condition of a cluster in which either server may be active. @param othersIdle no other server has a part of the service */
+export function rolesCondition(active: readonly string[], othersIdle: boolean, found: string): Condition {
+  const wrong =
+    active.length === 1
+      ? !othersIdle && 'the other server is not on standby'
+      : `${active.length === 0 ? 'no server is' : 'both servers are'} active`;
+  return condition(
+    'one server is active, the other on standby',
+    found,
+    wrong !== false && `${wrong}: ${found}`,
+  );
 }

@@ -2,7 +2,7 @@ import { messageOf } from '../../../lab/util/errors.ts';
 import type { Machine } from '../../../lab/machines/machine.ts';
 import { serversOf } from '../../../lab/machines/topology.ts';
 import type { Topology } from '../../../lab/machines/topology.ts';
-import { describeDrbd, isRedundant, parseProcDrbd } from './drbd.ts';
+import { describeDrbd, drbdProblems, parseProcDrbd } from './drbd.ts';
 import { common } from './machines.ts';
 
 /** The part of a lab that is needed to read its state. */
@@ -39,24 +39,30 @@ export async function serversThat(
 export async function redundant(
   lab: Reachable,
   minors: readonly number[] = [common.minor],
-): Promise<{ ok: boolean; found: string; stuck?: boolean }> {
+): Promise<{ ok: boolean; found: string; problem?: string; stuck?: boolean }> {
   const views = await Promise.all(
     serverNames(lab).map(async (name) => {
       try {
         const { stdout } = await lab.machine(name).exec('cat /proc/drbd', { timeoutMs: 30_000 });
         const devices = minors.map((minor) => parseProcDrbd(stdout, minor));
         return {
-          ok: devices.every(isRedundant),
+          problems: devices.flatMap((drbd) => drbdProblems(drbd, name, peerOf(lab, name))),
           stuck: devices.some((drbd) => drbd?.connection === 'StandAlone'),
           found: `${name}: ${devices.map(describeDrbd).join(', ')}`,
         };
       } catch (error) {
-        return { ok: false, stuck: false, found: `${name}: ${messageOf(error)}` };
+        return {
+          problems: [`${name} does not respond`],
+          stuck: false,
+          found: `${name}: ${messageOf(error)}`,
+        };
       }
     }),
   );
+  const problems = [...new Set(views.flatMap((view) => view.problems))];
   return {
-    ok: views.every((view) => view.ok),
+    ok: problems.length === 0,
+    ...(problems.length === 0 ? {} : { problem: problems.join('; ') }),
     ...(views.some((view) => view.stuck) ? { stuck: true } : {}),
     found: views.map((view) => view.found).join('; '),
   };

@@ -4,12 +4,27 @@ import type { Health } from '../../../lab/stack.ts';
 /** One line of a lab's health. */
 export type Condition = Health[number];
 
-/** A condition that is well when the work names nothing wrong; an error makes it fail with its message. */
-export async function tried(what: string, work: () => Promise<string[]>): Promise<Condition> {
-  try {
-    const wrong = await work();
-    return { what, ok: wrong.length === 0, found: wrong.length === 0 ? 'yes' : wrong.join(', ') };
-  } catch (error) {
-    return { what, ok: false, found: messageOf(error) };
-  }
+/**
+ * @param what should hold, e.g. `nfs01 is active`
+ * @param problem what is wrong, e.g. `nfs01 has no disk`; false or empty if the condition holds
+ */
+export function condition(what: string, found: string, problem: string | false): Condition {
+  return problem === false || problem === ''
+    ? { what, ok: true, found }
+    : { what, ok: false, found, problem };
+}
+
+/** A condition that holds if nothing is wrong. @param failure its opposite, e.g. `sv01 cannot write` */
+export function unlessWrong(what: string, failure: string, wrong: readonly string[]): Condition {
+  const found = wrong.join(', ');
+  return wrong.length === 0 ? condition(what, 'yes', false) : condition(what, found, `${failure}: ${found}`);
+}
+
+/** The same for work that returns what is wrong, or throws. */
+export async function tried(
+  what: string,
+  failure: string,
+  work: () => Promise<string[]>,
+): Promise<Condition> {
+  return unlessWrong(what, failure, await work().catch((error: unknown) => [messageOf(error)]));
 }

@@ -13,16 +13,20 @@ export async function clientsMounted(
   const text = describeMount(wanted.version, wanted.options);
   return await Promise.all(
     clientsOf(lab.topology).map((node) =>
-      tried(`${node.name} has mounted ${text}`, async () => {
-        const { stdout } = await lab
-          .machine(node.name)
-          .exec('cat /proc/mounts', { timeoutMs: 20_000, signal });
-        const found = mountedOptions(stdout, wanted.mountPoint);
-        if (found === undefined) return [`nothing of NFS at ${wanted.mountPoint}`];
-        const version = /(?:^|,)vers=([\d.]+)/.exec(found)?.[1] ?? 'of no version';
-        const here = describeMount(version, found);
-        return here === text ? [] : [here];
-      }),
+      tried(
+        `${node.name} has mounted ${text}`,
+        `${node.name} lacks the mount that the settings ask for`,
+        async () => {
+          const { stdout } = await lab
+            .machine(node.name)
+            .exec('cat /proc/mounts', { timeoutMs: 20_000, signal });
+          const found = mountedOptions(stdout, wanted.mountPoint);
+          if (found === undefined) return [`nothing of NFS at ${wanted.mountPoint}`];
+          const version = /(?:^|,)vers=([\d.]+)/.exec(found)?.[1] ?? 'of no version';
+          const here = describeMount(version, found);
+          return here === text ? [] : [here];
+        },
+      ),
     ),
   );
 }

@@ -1,4 +1,4 @@
-import type { Condition } from '../guest/conditions.ts';
+import { condition, type Condition } from '../guest/conditions.ts';
 import { printFiles, printOutput } from '../guest/sections.ts';
 
 /** What an NFS server keeps of its NFSv4 clients, and for how long; undefined where no server runs. */
@@ -45,12 +45,14 @@ export function reclaimCondition(
 ): Condition {
   const told = (lease: unknown, grace: unknown): string =>
     `lease ${String(lease)} s, grace ${String(grace)} s`;
-  return {
-    what: `${server} lets NFSv4 clients reclaim: ${told(wanted.leaseSeconds, wanted.graceSeconds)}, the list of clients replicated`,
-    ok:
-      leaseSeconds === wanted.leaseSeconds &&
-      graceSeconds === wanted.graceSeconds &&
-      clientsFile !== undefined,
-    found: `${told(leaseSeconds, graceSeconds)}, ${clientsFile ?? 'no list of clients on the replicated device, or no nfsdcld'}`,
-  };
+  const asSet = told(wanted.leaseSeconds, wanted.graceSeconds);
+  const times = told(leaseSeconds, graceSeconds);
+  const found = `${times}, ${clientsFile ?? 'no list of clients on the replicated device, or no nfsdcld'}`;
+  return condition(
+    `${server} lets NFSv4 clients reclaim: ${asSet}, the list of clients replicated`,
+    found,
+    clientsFile === undefined
+      ? `NFSv4 clients of ${server} could not reclaim after a takeover: ${found}`
+      : times !== asSet && `${server} has ${times} instead of ${asSet}`,
+  );
 }

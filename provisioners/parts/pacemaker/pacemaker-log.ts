@@ -8,6 +8,7 @@ const meanings: readonly { pattern: RegExp; kind: EventKind }[] = [
   { pattern: /\[TOTEM *\] A processor failed, forming new configuration/, kind: 'token-lost' },
   { pattern: /\bNode (?<subject>\S+) state is now lost\b/, kind: 'peer-dead' },
   { pattern: /\bNode (?<subject>\S+) state is now member\b/, kind: 'peer-active' },
+  { pattern: /\bPeer (?<subject>\S+) was not terminated\b/, kind: 'fence-failed' },
   {
     pattern: /\bRequesting local execution of (?:start|promote) operation for (?<subject>\S+) on /,
     kind: 'resource-starting',

@@ -1,9 +1,9 @@
 import { messageOf } from '../../../lab/util/errors.ts';
 import type { Health } from '../../../lab/stack.ts';
-import { describeDrbd, isRedundant } from '../cluster/drbd.ts';
+import { replicaCondition, rolesCondition, silent } from '../cluster/server-health.ts';
 import { serverNames } from '../cluster/servers.ts';
 import type { Reachable } from '../cluster/servers.ts';
-import type { Condition } from '../guest/conditions.ts';
+import { condition, type Condition } from '../guest/conditions.ts';
 import { describeNfsState } from '../nfs/nfs-state.ts';
 import type { ServiceNames } from '../nfs/nfs-state.ts';
 import { holdsService } from './service-state.ts';
@@ -43,51 +43,51 @@ export async function serversHealth<State extends ServerState>(
   const states = answers.flatMap((answer) => ('error' in answer ? [] : [answer]));
   const holders = states.filter(({ state }) => holdsService(state) && state.drbd?.role === 'Primary');
   const idle = states.filter(({ state }) => isIdle(state));
+  const roles =
+    states
+      .map(
+        ({ name, state }) =>
+          `${name} ${describeNfsState(state, names)}, ${state.exported ? 'exports' : 'exports nothing'}`,
+      )
+      .join('; ') || 'no server responds';
   return [
     ...answers.flatMap((answer) =>
       'error' in answer
-        ? [{ what: `${answer.name} answers`, ok: false, found: answer.error }]
+        ? [silent(answer.name, answer.error)]
         : conditionsOf(answer.name, servers, answer.state),
     ),
-    {
-      what: 'one server is active, the other on standby',
-      ok: holders.length === 1 && idle.length === answers.length - 1,
-      found:
-        states.length === 0
-          ? 'no server responds'
-          : states
-              .map(
-                ({ name, state }) =>
-                  `${name} ${describeNfsState(state, names)}, ${state.exported ? 'exports' : 'exports nothing'}`,
-              )
-              .join('; '),
-    },
+    rolesCondition(
+      holders.map(({ name }) => name),
+      idle.length === answers.length - 1,
+      roles,
+    ),
     ...holders.flatMap(({ name, state }) => ofHolder(name, state)),
   ];
 }
 
 /** What must hold on each server. */
-function conditionsOf(name: string, servers: readonly string[], state: ServerState): Condition[] {
-  const { cluster, drbd } = state;
-  const ill = cluster?.ill ?? [];
+function conditionsOf(name: string, servers: readonly string[], { cluster, drbd }: ServerState): Condition[] {
+  const others = servers.filter((each) => each !== name).join(', ');
+  const [sees, runs] = [`${name} sees ${others} online, with quorum`, `${name}: no resource has failed`];
+  const replicas = replicaCondition(name, others, drbd);
+  if (cluster === undefined)
+    return [
+      ...[sees, runs].map((what) =>
+        condition(what, 'Pacemaker does not respond', `Pacemaker on ${name} does not respond`),
+      ),
+      replicas,
+    ];
+  const { online, quorate, ill } = cluster;
+  const absent = servers
+    .filter((server) => !online.includes(server))
+    .map((server) => `${server} is not online`);
   return [
-    {
-      what: `${name} sees ${servers.filter((each) => each !== name).join(', ')} online, with quorum`,
-      ok: cluster?.quorate === true && servers.every((server) => cluster.online.includes(server)),
-      found:
-        cluster === undefined
-          ? 'Pacemaker does not respond'
-          : `online: ${cluster.online.join(', ') || 'nobody'}; ${cluster.quorate ? 'with' : 'without'} quorum`,
-    },
-    {
-      what: `${name}: no resource has failed`,
-      ok: cluster !== undefined && ill.length === 0,
-      found: cluster === undefined ? 'Pacemaker does not respond' : ill.join('; ') || 'none',
-    },
-    {
-      what: `${name}: both replicas are connected and up to date`,
-      ok: isRedundant(drbd),
-      found: describeDrbd(drbd),
-    },
+    condition(
+      sees,
+      `online: ${online.join(', ') || 'nobody'}; ${quorate ? 'with' : 'without'} quorum`,
+      [...absent, ...(quorate ? [] : [`${name} has no quorum`])].join('; '),
+    ),
+    condition(runs, ill.join('; ') || 'none', ill.length > 0 && `Pacemaker reports ${ill.join('; ')}`),
+    replicas,
   ];
 }

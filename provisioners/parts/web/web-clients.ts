@@ -42,7 +42,7 @@ export async function clientsReadEachOther(
   const last = addresses.at(-1) ?? '';
   const written = await Promise.all(
     clients.map((client) =>
-      tried(`${client} uploads to ${first}`, async () => {
+      tried(`${client} uploads to ${first}`, `${client} cannot upload to ${first}`, async () => {
         const to = { address: first, port };
         const command = httpRequest(to, 'PUT', pathOf(client), `${token}-${client}`);
         await lab.machine(client).exec(command, bounded);
@@ -52,14 +52,20 @@ export async function clientsReadEachOther(
   );
   const read = await Promise.all(
     clients.map((reader) =>
-      tried(`${reader} reads from ${last} what every client uploaded`, async () => {
-        const commands = clients.map((client) => httpRequest({ address: last, port }, 'GET', pathOf(client)));
-        const { stdout } = await lab.machine(reader).exec(commands.join(' && '), bounded);
-        const texts = stdout.split('\n').map((line) => Buffer.from(line, 'base64').toString('utf8'));
-        return clients
-          .filter((client, n) => texts[n] !== `${token}-${client}`)
-          .map((client) => `not the file of ${client}`);
-      }),
+      tried(
+        `${reader} reads from ${last} what every client uploaded`,
+        `${reader} cannot read every upload from ${last}`,
+        async () => {
+          const commands = clients.map((client) =>
+            httpRequest({ address: last, port }, 'GET', pathOf(client)),
+          );
+          const { stdout } = await lab.machine(reader).exec(commands.join(' && '), bounded);
+          const texts = stdout.split('\n').map((line) => Buffer.from(line, 'base64').toString('utf8'));
+          return clients
+            .filter((client, n) => texts[n] !== `${token}-${client}`)
+            .map((client) => `not the file of ${client}`);
+        },
+      ),
     ),
   );
   return [...written, ...read];

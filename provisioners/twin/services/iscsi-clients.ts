@@ -37,6 +37,9 @@ export function iscsiUsage(layout: Layout, clients: Client[]): Usage {
     awaitDisk(disk),
     `[ -b ${part} ] || dmsetup create lab-part --table '0 ${partMib * 2048} linear ${disk} ${offsetMib(client) * 2048}'`,
   ];
+  // The writer has its file system mounted, so the records are taken from the sectors.
+  const fromSectors = (device: string, client: string, flags = ''): string =>
+    `dd if=${device} of=/dev/shm/part bs=1M skip=${offsetMib(client)} count=${partMib} ${flags}status=none; LC_ALL=C grep -ao 'lab1 [ -~]*' /dev/shm/part || :; rm /dev/shm/part`;
   layout.standIn(lun.user.at, `Two clients with open-iscsi write to LUN ${lun.number}, over one path each.`);
   return {
     title: 'iSCSI',
@@ -63,9 +66,14 @@ export function iscsiUsage(layout: Layout, clients: Client[]): Usage {
       directory: '/mnt',
       intervalMs: numberSetting(settings, 'probe.intervalMs'),
     }),
-    // The other client has this file system mounted, so the records are taken from its sectors.
-    read: ({ client }) =>
-      `dd if=${disk} of=/dev/shm/part bs=1M skip=${offsetMib(client)} count=${partMib} iflag=direct status=none; LC_ALL=C grep -ao 'lab1 [ -~]*' /dev/shm/part || :; rm /dev/shm/part`,
+    records: {
+      read: ({ client }) => fromSectors(disk, client, 'iflag=direct '),
+      path: lun.path,
+      fromReplica: (place, writers) =>
+        writers
+          .map(({ client }) => `found=$(${fromSectors(place, client)}); echo "$found" | base64 -w0; echo`)
+          .join('\n'),
+    },
     phases: (_takeover, settings) => [
       phase('reconnect', {
         governedBy: `iscsi.loginTimeout=${initiatorTimes(settings).loginTimeout}`,

@@ -7,6 +7,7 @@ import type { Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { printEncoded } from '../../parts/cluster/replicas.ts';
 import { mountOptions, oneOf, softMeaning } from '../../parts/guest/setting-values.ts';
 import { run } from '../../parts/guest/steps.ts';
 import {
@@ -103,8 +104,13 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
       directory,
       intervalMs: numberSetting(settings, 'probe.intervalMs'),
     }),
-    read: ({ path }) =>
-      `echo 3 >/proc/sys/vm/drop_caches; ls ${directory} >/dev/null; [ ! -e ${path} ] || cat ${path}`,
+    records: {
+      read: ({ path }) =>
+        `echo 3 >/proc/sys/vm/drop_caches; ls ${directory} >/dev/null; [ ! -e ${path} ] || cat ${path}`,
+      path: posix.join(chosen.directory, recordsFolder),
+      fromReplica: (place, writers) =>
+        `cd ${place}; ${printEncoded(writers.map(({ path }) => posix.basename(path)))}`,
+    },
     phases: ({ to }, settings) => {
       const mount = mountOf(settings);
       const reconnect = phase('reconnect', { governedBy: reconnectGovernedBy(mount) });

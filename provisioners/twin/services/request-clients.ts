@@ -8,7 +8,7 @@ import { wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { withDefault } from '../tunables.ts';
-import { databasePort, postgresPrograms } from './database-servers.ts';
+import { databasePort, dataFolderOf, postgresPrograms } from './database-servers.ts';
 import type { Usage } from './service.ts';
 
 const timeout = 'client.timeout';
@@ -52,11 +52,16 @@ function pace(settings: Settings): { directory: string; intervalMs: number; time
   };
 }
 
-export function databaseUsage(
-  { networks: { service: address } }: Layout,
-  clients: Client[],
-  resource: Resource,
-): Usage {
+/** Commands that recover a copy of a database, as a takeover would, and write all records into a file. They open no port. */
+const dump = {
+  mariadb: (folder: string, file: string) =>
+    `echo "SELECT record FROM lab.records INTO OUTFILE '${file}';" | mariadbd --bootstrap --user=mysql --datadir=${folder} --secure-file-priv= --innodb-use-native-aio=0`,
+  postgresql: (folder: string, file: string) =>
+    `rm -f ${folder}/postmaster.pid; echo "COPY records (record) TO '${file}'" | setpriv --reuid=postgres --regid=postgres --init-groups ${postgresPrograms}/postgres --single -D ${folder} postgres`,
+};
+
+export function databaseUsage(layout: Layout, clients: Client[], resource: Resource): Usage {
+  const address = layout.networks.service;
   const engine = kindOf(resource) === 'mariadb' ? 'mariadb' : 'postgresql';
   const port = databasePort(resource);
   const query = (sql: string): string =>
@@ -77,7 +82,16 @@ export function databaseUsage(
     ],
     probe: (client) => query(`INSERT INTO records VALUES ('health', '${client}')`),
     workload: (settings) => ({ kind: 'sql-insert', engine, address, port, ...pace(settings) }),
-    read: ({ path }) => query(`SELECT record FROM records WHERE writer = '${path}'`),
+    records: {
+      read: ({ path }) => query(`SELECT record FROM records WHERE writer = '${path}'`),
+      path: dataFolderOf(layout, resource),
+      fromReplica: (place, writers) =>
+        [
+          `out=/tmp/lab-records-$$; ${dump[engine](place, '$out')} >&2`,
+          'rows=$(base64 -w0 $out); rm $out',
+          ...writers.map(() => 'echo "$rows"'),
+        ].join('\n'),
+    },
   };
 }
 

@@ -1,4 +1,5 @@
 import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { WriterData } from '../../../lab/probe.ts';
 import type { Budget, PhaseMarker, Setting, Settings, Takeover, Workload } from '../../../lab/stack.ts';
 import type { Timing } from '../../../lab/stack/prediction.ts';
 import type { Client } from '../machines.ts';
@@ -8,6 +9,18 @@ export interface Preparation {
   steps: PlanStep[];
   /** Commands for the first server, while it has the file systems mounted. */
   fill: string[];
+}
+
+type Writer = Pick<WriterData, 'client' | 'path'>;
+
+/** How the records of the writers are read back. */
+export interface Records {
+  /** Prints those of a writer, on another client. */
+  read(writer: Writer): string;
+  /** The folder, file or device in which the servers keep them. */
+  path: string;
+  /** Prints a line of base64 for each writer, on a server. @param place a word for the shell: `path` in a snapshot of the replica */
+  fromReplica(place: string, writers: readonly Writer[]): string;
 }
 
 /** How the clients use the measured service. Commands run on a client. */
@@ -24,8 +37,8 @@ export interface Usage {
   /** Succeeds if the service works. */
   probe(client: string): string;
   workload(settings: Settings): Workload;
-  /** Prints the records of a writer; absent if the clients write nothing. */
-  read?: (writer: { client: string; path: string }) => string;
+  /** Absent if the clients write nothing. */
+  records?: Records;
   /** The phases from the start of the service to the next write. */
   phases(takeover: Takeover, settings: Settings): PhaseMarker[];
   terms(awaySeconds: number, takeover: Takeover, settings: Settings): Budget['terms'];

@@ -1,3 +1,4 @@
+import { missingNumbers } from '../../../lab/results/missing-writes.ts';
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
 import { count, counted } from '../../../lab/util/counted.ts';
@@ -56,9 +57,9 @@ export function clientSection(record: RunRecord): Html {
       readBack.reader,
       count(readBack.records),
       ...(readBack.cutOff === true
-        ? [`${count(readBack.lost)} missing, replica was disconnected`, count(readBack.damaged)]
+        ? [`${count(readBack.lost)} missing, replica is not up to date`, count(readBack.damaged)]
         : [spoiled(readBack.lost), spoiled(readBack.damaged)]),
-      readBack.examples.length === 0 ? '' : `${readBack.examples.join(', ')} …`,
+      missingNumbers(readBack, 10),
     ]),
   );
   return h`<section aria-labelledby="clients"><h2 id="clients">Clients</h2>
@@ -91,7 +92,7 @@ ${
     ? h`<p class="note">Nothing was read back.</p>`
     : table(
         'Acknowledged writes, read back',
-        ['Writes of', 'Read by', 'Records', 'Lost', 'Damaged', 'Numbers of the first ones'],
+        ['Writes of', 'Read by', 'Records', 'Lost', 'Damaged', 'Which ones'],
         readBacks,
         { numeric: [2, 3, 4] },
       )
@@ -164,7 +165,11 @@ export function finalSection(record: RunRecord): Html {
             'Health at the end',
             ['Condition', 'Verdict', 'Found'],
             [
-              ...final.health.map((each) => [each.what, verdictBadge(each.ok ? 'pass' : 'fail'), each.found]),
+              ...final.health.map((each) => [
+                each.what,
+                verdictBadge(each.ok ? 'pass' : 'fail'),
+                each.problem ?? each.found,
+              ]),
               final.replicas === null
                 ? ['replicas compared', verdictBadge('unknown'), 'the replicas were not compared']
                 : [

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { hostClock } from '../../../lab/util/lab-clock.ts';
 import { RigError, TimeoutError } from '../../../lab/util/errors.ts';
@@ -214,4 +215,51 @@ describe('what does not run on a node', () => {
       expect(refused.message).to.match(/^(?:corosync|heartbeat) is not running on nfs02$/);
       expect(machine('nfs02').executed).to.have.length(1);
     });
+});
+
+describe('a fault in a node that nobody has healed', () => {
+  /** The commands that look at the node run in a real shell, on a host whose boot is another one or the same. */
+  async function injected(fault: Fault, { rebooted = false, isOff = false } = {}) {
+    const boot = rebooted ? 'an earlier boot' : readFileSync('/proc/sys/kernel/random/boot_id', 'utf8');
+    let isInjected = false;
+    const { lab } = fakeLab((_node, command) => ({
+      stdout: isInjected ? execFileSync('sh', ['-c', command], { encoding: 'utf8' }) : boot,
+    }));
+    const context: FaultContext = {
+      lab: { ...lab, powerState: () => Promise.resolve(isOff ? 'off' : 'running') },
+      node: 'nfs01',
+      consoleFromByte: 0,
+      signal: never,
+      tell: () => undefined,
+    };
+    await fault.inject(context);
+    isInjected = true;
+    return context;
+  }
+  const kill = (process: string) => killDaemon({ process, service: process });
+
+  it('has ended with a reboot, even if the daemon does not run on that node any more', async () => {
+    const fault = kill('no-such-daemon');
+    const context = await injected(fault, { rebooted: true });
+    expect(await fault.ended?.(context)).to.equal('SIGKILL to no-such-daemon ended when nfs01 rebooted');
+    await fault.healed(context);
+  });
+
+  it('has ended with the power of the node', async () => {
+    const fault = kill('no-such-daemon');
+    expect(await fault.ended?.(await injected(fault, { isOff: true }))).to.match(/nfs01 lost its power$/);
+  });
+
+  it('has ended if the daemon runs again', async () => {
+    const fault = kill('heartbeat');
+    const context = await injected(fault);
+    const { lab } = fakeLab(() => ({ stdout: 'S\n' }));
+    expect(await fault.ended?.({ ...context, lab })).to.match(/has ended without an operator$/);
+  });
+
+  it('is active in the same boot, and after a reboot if it is stored on a disk', async () => {
+    const [dead, full] = [kill('no-such-daemon'), diskFull('/data')];
+    expect(await dead.ended?.(await injected(dead))).to.equal(undefined);
+    expect(await full.ended?.(await injected(full, { rebooted: true }))).to.equal(undefined);
+  });
 });

@@ -108,3 +108,39 @@ describe('a night in virtual time', () => {
     expect(confirmations(nightWith(repeats('tonight', [11.2, 11.6]), { history }))).to.deep.equal([]);
   });
 });
+
+describe('the first night after runs that saw less', () => {
+  const older = { unseenLoss: 62, unseenOverlapMs: 250 };
+  const history = new Map([[key, repeats('before', [9.9, 10.4], older)]]);
+  const failing = (name: string, changes: Partial<RunSummary>) =>
+    repeats('tonight', [9.9, 10.4], {
+      verdict: 'fail',
+      failed: [{ name, verdict: 'fail', message: '' }],
+      ...changes,
+    });
+
+  it('names the new writer as the reason for other stalls', () => {
+    const { verdict, cells } = judged(repeats('tonight', [29.9, 30.4]), { history });
+    expect(verdict).to.equal('unchanged');
+    expect(cells[0]?.suspects.join()).to.contain('NFS writer');
+    expect(cells[0]?.findings[0]?.message).to.match(/the reason is the new NFS writer of lab$/);
+  });
+
+  it('still finds longer stalls if a setting has changed, too', () => {
+    const settings = { ...before[0]?.settings, deadtime: 30 };
+    expect(judged(repeats('tonight', [29.9, 30.4], { settings }), { history }).verdict).to.equal('regressed');
+  });
+
+  for (const [check, small, large, notice] of [
+    ['no-acknowledged-write-lost', { lost: 62 }, { lost: 63 }, 'could not see so small a loss'],
+    ['never-two-active', { overlapMs: 250 }, { overlapMs: 251 }, 'ignored so short an overlap'],
+  ] as const)
+    it(`reports a failure of ${check} that they could not see as a notice, and any other as a regression`, () => {
+      const { verdict, cells } = judged(failing(check, small), { history });
+      expect(verdict).to.equal('unchanged');
+      expect(cells[0]?.findings[0]?.message).to.contain(notice);
+      expect(judged(failing(check, large), { history }).verdict).to.equal('regressed');
+      const current = new Map([[key, repeats('before', [9.9, 10.4], { unseenOverlapMs: 0 })]]);
+      expect(judged(failing(check, small), { history: current }).verdict).to.equal('regressed');
+    });
+});

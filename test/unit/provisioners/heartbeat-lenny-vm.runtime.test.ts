@@ -52,7 +52,7 @@ const report = 'status 0\n/dev/ubda: 83/1024 files (3.6% non-contiguous), 3710/6
 /** A lab whose servers show a state, whose clients get a report of the boot, and whose disks are as given. */
 function answering(
   states: Readonly<Record<string, string>>,
-  { boot = report, disk = '=== check\n0\nvm1.img: clean\n' } = {},
+  { boot = report, disk = '0\nvm1.img: clean\n' } = {},
   commands: string[] = [],
 ): Reachable {
   const uploaded = new Map<string, string>();
@@ -138,7 +138,7 @@ describe('the state of heartbeat-lenny-vm', () => {
     });
 
   it('is not healthy, looked at thoroughly, when a replica holds a damaged file system', async () => {
-    const disk = '=== check\n4\nvm1.img: ********** WARNING: Filesystem still has errors **********\n';
+    const disk = '4\nvm1.img: ********** WARNING: Filesystem still has errors **********\n';
     const found = await failing(answering(well, { disk }), { thorough: true });
     expect(found).to.have.length(1);
     expect(found[0]).to.match(/on nfs01 e2fsck ended with status 4.*on nfs02 e2fsck ended with status 4/);
@@ -166,7 +166,7 @@ describe('reading back from heartbeat-lenny-vm', () => {
   it('asks the clients, then both replicas while nothing is written, and thaws', async () => {
     const commands: string[] = [];
     const text = Buffer.from('lab1 text').toString('base64');
-    const disk = `=== check\n0\nclean\n=== file0\n${text}\n`;
+    const disk = `${text}\n`;
     const { texts, replicas } = await read(answering(well, { disk }, commands));
     expect(texts.map(({ reader }) => reader)).to.deep.equal([
       'client sv01',

@@ -3,6 +3,7 @@ import { cutIntoPhases } from '../../../lab/analysis/cut-into-phases.ts';
 import { RigError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
+import { problemsOf } from '../../../lab/results/health.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { health } from '../../../provisioners/heartbeat-sarge/health.ts';
@@ -10,15 +11,10 @@ import { redundant } from '../../../provisioners/parts/cluster/servers.ts';
 import { replicated, topology } from '../../../provisioners/heartbeat-sarge/layout.ts';
 import { parseState, stateCommand, viewOf } from '../../../provisioners/heartbeat-sarge/server-state.ts';
 import { budget, patience, phases } from '../../../provisioners/heartbeat-sarge/takeover.ts';
-import {
-  isStandbyCutOff,
-  judgeVerify,
-  parseEncoded,
-  readStandby,
-} from '../../../provisioners/parts/cluster/replicas.ts';
+import { judgeVerify } from '../../../provisioners/parts/cluster/compare-replicas.ts';
+import { parseEncoded, readReplicas } from '../../../provisioners/parts/cluster/replicas.ts';
 import { serverConditions } from '../../../provisioners/parts/cluster/server-health.ts';
 import type { Reachable } from '../../../provisioners/parts/cluster/servers.ts';
-import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 
 function settings(overrides: Record<string, string> = {}): Settings {
@@ -91,8 +87,19 @@ describe('the state of heartbeat-sarge', () => {
       what: 'sv02 has mounted NFS 3, hard, timeo=600, retrans=2',
       ok: false,
       found: 'NFS 4.2, soft, timeo=50, retrans=2',
+      problem: 'sv02 lacks the mount that the settings ask for: NFS 4.2, soft, timeo=50, retrans=2',
     });
     expect(broken.slice(1).map(({ what }) => what.slice(0, 4))).to.deep.equal(['sv01', 'sv02']);
+  });
+
+  it('says once that a server has no disk, although both report it', async () => {
+    const diskless = {
+      nfs01: well.nfs01.replace('ds:UpToDate/', 'ds:Diskless/'),
+      nfs02: well.nfs02.replace('/UpToDate', '/Diskless'),
+    };
+    expect(problemsOf(await health(answering(diskless), settings(), { thorough: false }))).to.deep.equal([
+      'nfs01 has no disk',
+    ]);
   });
 
   it('wants the service on the first server where it fails back, and on either one where it does not', async () => {
@@ -160,6 +167,7 @@ describe('the state of heartbeat-sarge', () => {
     const resyncing = { ...well, nfs02: well.nfs02.replace('cs:Connected', 'cs:SyncTarget') };
     expect(await redundant(answering(resyncing))).to.deep.equal({
       ok: false,
+      problem: 'DRBD on nfs02 is still in SyncTarget',
       found:
         'nfs01: Connected Primary/Secondary UpToDate/UpToDate; nfs02: SyncTarget Secondary/Primary UpToDate/UpToDate',
     });
@@ -432,55 +440,69 @@ describe('reading back', () => {
     ]);
   });
 
+  const verify = (printed: string) => judgeVerify(printed, 0, ['nfs01', 'nfs02']);
+
   it('calls replicas identical only when a finished verify found nothing', () => {
-    expect(judgeVerify(procDrbd('Primary/Secondary'), 0, 'm')).to.include({ identical: true });
-    expect(judgeVerify(procDrbd('Primary/Secondary', { oos: 4 }), 0, 'm')).to.include({
+    expect(verify(procDrbd('Primary/Secondary'))).to.include({ identical: true });
+    expect(verify(procDrbd('Primary/Secondary', { oos: 4 }))).to.include({
       identical: false,
       found: '4 KiB out of sync',
     });
-    expect(judgeVerify(procDrbd('Primary/Secondary', { connection: 'VerifyS' }), 0, 'm')).to.deep.equal({
-      notCompared: 'DRBD was VerifyS after the verify',
-    });
-    expect(judgeVerify('', 0, 'm')).to.deep.equal({ notCompared: 'DRBD said nothing of device 0' });
   });
 
-  it('calls a standby cut off that DRBD itself does not call up to date', async () => {
-    const isCutOff = (text: string): Promise<boolean> =>
-      isStandbyCutOff(
-        { ...fakeLab(() => ({ stdout: text })), topology: topology('current') },
-        'nfs01',
-        { minor: 0 },
-        new AbortController().signal,
-      );
-    const connected = procDrbd('Primary/Secondary');
-    expect(await isCutOff(connected)).to.equal(false);
-    expect(
-      await isCutOff(procDrbd('Primary/Secondary', { connection: 'StandAlone', disks: 'UpToDate/DUnknown' })),
-    ).to.equal(true);
-    const comparing = procDrbd('Primary/Secondary', { connection: 'VerifyS' });
-    expect(await isCutOff(comparing), 'being compared').to.equal(false);
-    expect(await isCutOff(procDrbd('Primary/Secondary', { disks: 'UpToDate/Inconsistent' }))).to.equal(true);
-    expect(await isCutOff(''), 'nothing is known').to.equal(false);
-  });
+  for (const [printed, notCompared] of [
+    [procDrbd('Primary/Secondary', { disks: 'Diskless/UpToDate', oos: 6244 }), 'nfs01 has no disk'],
+    [procDrbd('Primary/Secondary', { disks: 'UpToDate/Diskless' }), 'nfs02 has no disk'],
+    [
+      procDrbd('Primary/Secondary', { connection: 'SyncSource', disks: 'UpToDate/Inconsistent', oos: 8 }),
+      'the replica of nfs02 is not up to date (Inconsistent)',
+    ],
+    [
+      procDrbd('Primary/Unknown', { connection: 'StandAlone', disks: 'UpToDate/DUnknown' }),
+      'DRBD on nfs01 is not connected to nfs02 (StandAlone)',
+    ],
+    [procDrbd('Primary/Secondary', { connection: 'VerifyS' }), 'DRBD on nfs01 is still in VerifyS'],
+    [`${procDrbd('Primary/Secondary')}skipped\n`, 'DRBD reported no result for device 0'],
+    ['', 'DRBD is not running on nfs01'],
+  ] as const)
+    it(`does not compare replicas if ${notCompared}`, () => {
+      expect(verify(printed)).to.deep.equal({ notCompared });
+    });
+
+  const read = (disks: string, unmountable?: string) => {
+    const fake = fakeLab((node, command) => {
+      if (!command.includes('dmsetup create')) return { stdout: procDrbd('Primary/Secondary', { disks }) };
+      return node === unmountable
+        ? Promise.reject(new RigError('the script failed\nmount: structure needs cleaning'))
+        : { stdout: `${Buffer.from(node).toString('base64')}\n` };
+    });
+    const writer = { client: 'sv01', path: '/data/lab/a', intervalMs: 100, samples: [], ledger: [] };
+    const lab = { ...fake, topology: topology('current') };
+    return readReplicas(lab, 'nfs01', replicated, [writer], 'print', new AbortController().signal);
+  };
+
+  for (const [disks, cutOff] of [
+    ['UpToDate/UpToDate', [false, false]],
+    ['UpToDate/DUnknown', [false, true]],
+    ['UpToDate/Inconsistent', [false, true]],
+    ['Diskless/UpToDate', [true, false]],
+  ] as const)
+    it(`reads both replicas, and counts only those that are up to date: ${disks}`, async () => {
+      expect(await read(disks)).to.deep.equal({
+        texts: ['nfs01', 'nfs02'].map((node, n) => ({
+          client: 'sv01',
+          reader: `replica ${node}`,
+          text: node,
+          cutOff: cutOff[n],
+        })),
+        unread: [],
+      });
+    });
 
   it('does without a standby that cannot be mounted only where it is cut off', async () => {
-    const read = (disks: string): ReturnType<typeof readStandby> => {
-      const fake = fakeLab((_node, command) =>
-        command.includes('dmsetup create')
-          ? Promise.reject(new RigError('mount: structure needs cleaning'))
-          : { stdout: procDrbd('Primary/Secondary', { disks }) },
-      );
-      const writer = { client: 'sv01', path: '/data/lab/a', intervalMs: 100, samples: [], ledger: [] };
-      return readStandby(
-        { ...fake, topology: topology('current') },
-        { server: 'nfs01', standby: 'nfs02' },
-        replicated,
-        [writer],
-        [writer.path],
-        new AbortController().signal,
-      );
-    };
-    expect(await read('UpToDate/DUnknown')).to.deep.equal([]);
-    expect(await failureOf(read('UpToDate/UpToDate'))).to.be.instanceOf(RigError);
+    expect((await read('UpToDate/DUnknown', 'nfs02')).unread).to.deep.equal([]);
+    const { texts, unread } = await read('UpToDate/UpToDate', 'nfs02');
+    expect(texts.map(({ reader }) => reader)).to.deep.equal(['replica nfs01']);
+    expect(unread).to.deep.equal(['the replica of nfs02 could not be read: mount: structure needs cleaning']);
   });
 });

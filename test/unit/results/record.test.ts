@@ -11,15 +11,31 @@ describe('a record that is read', () => {
 
   it('of schema 1 is the same run, with null for what was not recorded then', () => {
     const read = parseRecord(JSON.stringify(recordOfSchema1()), 'here');
-    expect(read).to.deep.equal(exampleRecord({ lab: null, locks: null }));
+    expect(read).to.deep.equal(exampleRecord({ lab: null, locks: null, unseenLoss: 31 }));
     expect([read.schema, read.blow, read.load]).to.deep.equal([recordSchema, null, null]);
     expect(read.windows.map((window) => window.prediction)).to.deep.equal([null, null]);
   });
 
   it('of schema 2 is the same run, of which nobody knows what became of locks', () => {
     expect(parseRecord(JSON.stringify(recordOfSchema2()), 'here')).to.deep.equal(
-      exampleRecord({ lab: null, locks: null }),
+      exampleRecord({ lab: null, locks: null, unseenLoss: 31 }),
     );
+  });
+
+  it('of schema 7 may have hidden lost writes only if its clients wrote to NFS', () => {
+    const read = (outcome: string) => {
+      const record = exampleRecord();
+      return parseRecord(
+        JSON.stringify({ ...record, schema: 7, locks: { ...record.locks, outcome } }),
+        'here',
+      );
+    };
+    expect(['kept', 'local', 'unknown', 'none'].map((each) => read(each).unseenLoss)).to.deep.equal([
+      31,
+      31,
+      31,
+      undefined,
+    ]);
   });
 
   it('of schema 1 is refused where it does not fit schema 1 either', () => {

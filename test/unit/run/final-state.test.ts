@@ -37,7 +37,9 @@ describe('the final state of a lab', () => {
   it('waits for a server that is taken back late, and says so', async () => {
     const { state, told } = await look(2, identical);
     expect(state.health[0]?.ok).to.equal(true);
-    expect(told).to.deep.equal(['whole-again: healthy after a delay: nfs01 is a member']);
+    expect(told).to.deep.equal([
+      'whole-again: healthy after a delay; until then: the check "nfs01 is a member" failed: ',
+    ]);
   });
 
   it('waits for nothing where the replicas have not met', async () => {

@@ -126,6 +126,26 @@ describe('the stage', () => {
     expect(record?.provenMs).to.be.at.most(record?.healedMs ?? -1);
   });
 
+  it('counts a fault as healed that something else has ended, and no other one', async () => {
+    const told: string[] = [];
+    const { stage, result, noteEnded, texts } = await rig();
+    const ends = {
+      rebooted: { ended: () => Promise.resolve('it rebooted') },
+      fenced: { liftedByCluster: () => Promise.resolve('it was fenced') },
+      active: { ended: () => Promise.resolve(undefined) },
+      silent: { ended: () => Promise.reject(new RigError('no answer')) },
+      unknown: {},
+    };
+    for (const [name, end] of Object.entries(ends)) await stage.inject(toldFault(name, told, end), 'nfs01');
+    await noteEnded();
+    expect(result.faults.filter(({ healedAt }) => healedAt !== null).map(({ name }) => name)).to.deep.equal([
+      'rebooted',
+      'fenced',
+    ]);
+    expect(texts('fault-healed')).to.deep.equal(['it was fenced', 'it rebooted']);
+    expect(told.filter((each) => each.startsWith('heal '))).to.deep.equal([]);
+  });
+
   it('heals what is left in reverse order, each once, whatever one of them throws', async () => {
     const told: string[] = [];
     const { stage, healAll, notes } = await rig();

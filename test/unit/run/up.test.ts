@@ -101,7 +101,7 @@ describe('bringing a lab up', () => {
     });
     expect((await unhealthy.up()).how).to.equal('restored');
     expect(sick.closed).to.equal(true);
-    expect(unhealthy.progress.notes.join()).to.include('DRBD: StandAlone');
+    expect(unhealthy.progress.notes.join()).to.include('the check "DRBD" failed: StandAlone');
   });
 
   it('provisions it anew when there is no snapshot, or one that does not load', async () => {

@@ -107,12 +107,13 @@ describe('the HTTP writer program', () => {
     );
   });
 
-  it('does not take a record for acknowledged that reads back as another one', async () => {
+  it('reports an error for a record that reads back as another one, which the server still owes', async () => {
     const { answer } = store((body) => Buffer.from(body.toString('latin1').replace('sv01', 'sv02')));
     const writer = start(await serve(answer), { readEvery: 2 });
     const samples = await firstOf(writer, 4);
     await writer.stop();
     expect(samples.map((sample) => sample.error)).to.deep.equal(['EBADMSG', null, 'EBADMSG', null]);
+    expect(writer.owed).to.include.members([0, 2]);
   });
 
   it('takes an answer that ends with its connection', async () => {

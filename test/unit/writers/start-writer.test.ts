@@ -46,7 +46,7 @@ describe('the writer of a workload', () => {
       await startWriter(lab, 'sv02', { kind: 'nfs-append', directory: '/data', intervalMs: 100 }, 0)
     ).stop();
     expect(machine('sv02').streams[0]?.command).to.match(
-      / sv02 \/data\/records-sv02-[0-9a-f]{8} 100 3600 0$/,
+      / sv02 \/data\/records-sv02-[0-9a-f]{8} 100 3600 0 0$/,
     );
   });
 

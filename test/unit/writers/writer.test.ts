@@ -29,6 +29,15 @@ describe('a writer', () => {
     expect(writer.ended).to.equal(true);
   });
 
+  it('keeps an acknowledged write in the ledger if its operation then fails or never ends', async () => {
+    const { lab, machine } = fakeLab();
+    const writer = await startWriter(lab, 'sv01', workload, 1000);
+    for (const line of ['A 0', 'S 0 1.0 1.0 2.0 HTTP404', 'S 1 1.0 1.0 2.0 EIO', 'A 2'])
+      machine('sv01').say('perl', line, 2000);
+    machine('sv01').monotonicClock.add({ sentMs: 2000, receivedMs: 2000, guestMs: 1 });
+    expect((await writer.stop()).ledger.map(({ sequence }) => sequence)).to.deep.equal([0, 2]);
+  });
+
   it('goes on with the next record of the same file after a boot of its client, and dates each boot by its own clock', async () => {
     const { lab, machine } = fakeLab();
     const sv01 = machine('sv01');
@@ -48,7 +57,7 @@ describe('a writer', () => {
     await writer.restart();
     expect([writer.ended, writer.away]).to.deep.equal([false, false]);
     const [before = '', after = ''] = sv01.streams.map(({ command }) => command);
-    expect(after).to.equal(before.replace(/ 0$/, ' 8')).and.not.to.equal(before);
+    expect(after).to.equal(before.replace(/ 0 0$/, ' 8 0')).and.not.to.equal(before);
     sv01.streams[1]?.onLine('S 8 30.000 31.000 32.000 -', 60_022);
 
     const data = await writer.stop();

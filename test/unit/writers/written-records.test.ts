@@ -4,7 +4,7 @@ import {
   formatRecord,
   parseRecords,
   payloadOf,
-  readBack,
+  readBacksOf,
   recordBytes,
 } from '../../../lab/writers/written-records.ts';
 
@@ -15,7 +15,7 @@ const records = sequences.map((sequence) => formatRecord(client, sequence));
 const reader = 'replica nfs02';
 
 function read(text: string) {
-  return readBack({ client, ledger }, text, reader);
+  return readBacksOf({ client, ledger }, [{ text, reader }]).readBacks[0] ?? expect.fail('no read-back');
 }
 
 describe('a ledger record', () => {
@@ -49,7 +49,26 @@ describe('reading back', () => {
       lost: 0,
       damaged: 0,
       examples: [],
+      missing: [],
     });
+  });
+
+  it('counts each write once that any current place lacks, and names all of them', () => {
+    const without = (...gone: number[]) => records.filter((_, i) => !gone.includes(i + 1)).join('');
+    const { lost, damaged, readBacks } = readBacksOf({ client, ledger }, [
+      { reader: 'client sv02', text: without(1, 2, 3, 9) },
+      {
+        reader: 'replica nfs01',
+        text: without(3, 20).replace(';', '#').replace(`${client}:0000000007;`, '#'),
+      },
+      { reader: 'replica nfs02', text: '', cutOff: true },
+    ]);
+    expect({ lost, damaged }).to.deep.equal({ lost: 5, damaged: 1 });
+    expect(readBacks.map(({ missing }) => JSON.stringify(missing))).to.deep.equal([
+      '[[1,3],[9,9]]',
+      '[[1,1],[3,3],[7,7],[20,20]]',
+      '[[1,20]]',
+    ]);
   });
 
   it('does not mind another order, duplicates, other clients and unacknowledged records', () => {
@@ -108,7 +127,9 @@ describe('reading back', () => {
 
   it('counts a record whose CRC is not the acknowledged one as damaged', () => {
     const other = [{ sequence: 1, crc: 'ffffffff' }];
-    expect(readBack({ client, ledger: other }, records.join(''), reader)).to.deep.include({
+    expect(
+      readBacksOf({ client, ledger: other }, [{ text: records.join(''), reader }]).readBacks[0],
+    ).to.deep.include({
       lost: 0,
       damaged: 1,
     });

@@ -30,8 +30,21 @@ function withTenures(...tenures: RunRecord['tenures']): RunRecord {
   return exampleRecord({ tenures });
 }
 
+/** Two primaries in virtual time, with clocks that are known to within `uncertaintyMs`. */
+const overlapping = (ms: number, uncertaintyMs: number) =>
+  withTenures(
+    { ...held('replica', 'nfs01', 0, 9000 + ms), uncertaintyMs: { from: 50, to: uncertaintyMs } },
+    { ...held('replica', 'nfs02', 9000, 20_000), uncertaintyMs: { from: uncertaintyMs, to: 50 } },
+  );
+
 export const cases: CheckCases = {
   passes: [
+    { what: '10 ms of two primaries in virtual time', record: overlapping(10, 0.25) },
+    { what: '100 ms of two primaries by uncertain clocks', record: overlapping(100, 50) },
+    {
+      what: '250 ms of two primaries in real time',
+      record: withTenures(held('replica', 'nfs01', 0, 9250), held('replica', 'nfs02', 9000, 20_000)),
+    },
     {
       what: 'one holder after the other',
       record: exampleRecord(),
@@ -66,6 +79,7 @@ export const cases: CheckCases = {
     },
   ],
   condemns: [
+    { what: '11 ms of two primaries in virtual time', record: overlapping(11, 0.25) },
     {
       what: 'two holders of the address',
       record: recordWithTwoActives(),

@@ -5,6 +5,7 @@ import type { CheckCases } from '../check-cases.ts';
 
 export const cases: CheckCases = {
   passes: [
+    { what: 'an older run on NFS, with what it could not see', record: exampleRecord({ unseenLoss: 31 }) },
     {
       what: 'every record found everywhere',
       record: exampleRecord(),
@@ -69,6 +70,20 @@ export const cases: CheckCases = {
     },
   ],
   leavesUnknown: [
+    {
+      what: 'a current replica that could not be read',
+      record: exampleRecord({
+        events: [
+          {
+            atMs: 9,
+            uncertaintyMs: 0,
+            source: 'lab',
+            kind: 'replica-not-read',
+            text: 'the replica of nfs02 could not be read',
+          },
+        ],
+      }),
+    },
     { what: 'a run without clients', record: brokenRecord() },
     {
       what: 'a client that acknowledged nothing',

@@ -11,6 +11,21 @@ export const cases: CheckCases = {
   ],
   condemns: [
     {
+      what: 'a takeover that fencing prevented',
+      record: {
+        ...withFinal({ active: ['nfs01'], expectedActive: 'nfs02' }),
+        tenures: [{ of: 'replica', node: 'nfs01', fromMs: 0, toMs: 9000 }],
+        events: [30_000, 60_000].map((atMs) => ({
+          atMs,
+          uncertaintyMs: 1,
+          source: 'cluster',
+          node: 'nfs02',
+          kind: 'fence-failed',
+          text: 'Peer nfs01 was not terminated',
+        })),
+      },
+    },
+    {
       what: 'the other node',
       record: withFinal({ active: ['nfs02'] }),
     },

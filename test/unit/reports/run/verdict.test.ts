@@ -1,6 +1,9 @@
 import { expect } from 'chai';
+import { parseRecord, type RunRecord } from '../../../../lab/results/record.ts';
 import { shownVerdict, verdictSentence } from '../../../../reports/run/verdict.ts';
+import { keptRecord } from '../../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
+import { withClients } from '../../checks/check-cases.ts';
 
 describe('the summary of a run', () => {
   it('does not claim that nothing was lost if nothing was read back', () => {
@@ -8,6 +11,50 @@ describe('the summary of a run', () => {
     const clients = record.clients.map((client) => ({ ...client, lost: null, damaged: null, readBacks: [] }));
     expect(verdictSentence(record)).to.contain('No data was lost');
     expect(verdictSentence({ ...record, clients })).not.to.contain('lost');
+  });
+
+  const unread = {
+    atMs: 9,
+    uncertaintyMs: 0,
+    source: 'lab' as const,
+    kind: 'replica-not-read' as const,
+    text: 'the replica of nfs02 could not be read: mount: bad superblock',
+  };
+  for (const [record, first] of [
+    [
+      withClients(() => ({ lost: null, damaged: null, readBacks: [] })),
+      'The data was not checked: the writes of sv01 and sv02 could not be read back.',
+    ],
+    [
+      exampleRecord({ events: [unread] }),
+      'The data was not fully checked: the replica of nfs02 could not be read.',
+    ],
+    [
+      withClients(({ name, readBacks }) => ({
+        readBacks: readBacks.slice(0, 1).map((each) => ({ ...each, reader: `client ${name}` })),
+      })),
+      'The data was not fully checked: no other client or replica read the 1515 acknowledged writes of sv01.',
+    ],
+    [
+      exampleRecord({ twin: { path: '.', writes: false, standIns: [], lines: {} } }),
+      'These clients only send requests; no data was checked.',
+    ],
+  ] as [RunRecord, string][])
+    it(`begins with: ${first}`, () => {
+      expect(verdictSentence(record).slice(0, first.length)).to.equal(first);
+      expect(verdictSentence(record)).not.to.contain('No data was lost');
+    });
+
+  it('says of an older run on NFS that small losses could not be seen', () => {
+    const sentence = verdictSentence(parseRecord(keptRecord('schema-7-hard-halt'), 'here'));
+    expect(sentence).to.contain('could not see small losses (up to 31 writes of each client)');
+    expect(sentence).not.to.contain('No data was lost');
+  });
+
+  it('does not deny acknowledged writes in a run without a window', () => {
+    expect(verdictSentence(exampleRecord({ windows: [], stallSeconds: null }))).to.match(
+      /^No stall was measured\./,
+    );
   });
 
   it('is unknown for a broken run, whatever its record says', () => {

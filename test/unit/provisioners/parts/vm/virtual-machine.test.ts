@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import type { MonitorEvent } from '../../../../../lab/stack.ts';
 import { parseConsoleLine } from '../../../../../provisioners/parts/vm/vm-console.ts';
-import { inspectDisk, parseDisk } from '../../../../../provisioners/parts/vm/vm-disk.ts';
+import { checkDisk, diskProblem, printFromDisk } from '../../../../../provisioners/parts/vm/vm-disk.ts';
 import {
   guestBoot,
   guestDisk,
@@ -50,7 +50,7 @@ describe('the scripts of a virtual machine', () => {
   }).join('\n');
   for (const [what, script] of Object.entries({
     'making its disk': disk,
-    'looking into its disk': inspectDisk("/data/it's one.img", ['/srv/www/a']),
+    'looking into its disk': printFromDisk("/data/it's one.img", ['/srv/www/a']),
   }))
     it(`are shell: ${what}`, () => {
       execFileSync('sh', ['-n', '-c', script], { stdio: 'pipe' });
@@ -134,12 +134,7 @@ describe('the console of a virtual machine', () => {
 describe('a look into the disk of a virtual machine', () => {
   const folder = mkdtempSync(join(tmpdir(), 'vm-disk-'));
   const image = join(folder, 'one disk.img');
-  const look = (): ReturnType<typeof parseDisk> =>
-    parseDisk(
-      'nfs01',
-      execFileSync('sh', ['-c', inspectDisk(image, ['/a', '/none'])], { encoding: 'utf8' }),
-      2,
-    );
+  const sh = (script: string) => execFileSync('sh', ['-c', script], { encoding: 'utf8' });
 
   before(() => {
     const tree = join(folder, 'tree');
@@ -152,31 +147,24 @@ describe('a look into the disk of a virtual machine', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('finds a sound file system and the files', () => {
-    const { check, texts } = look();
-    expect(check.sound).to.equal(true);
-    expect(check.found).to.match(/^e2fsck ended with status 0: .*blocks$/);
-    expect(texts).to.deep.equal(['a record\n', '']);
+  it('reads its files, and finds nothing wrong', () => {
+    expect(diskProblem(sh(checkDisk(image)))).to.equal(undefined);
+    expect(sh(printFromDisk(image, ['/a', '/none']))).to.equal(`${btoa('a record\n')}\n\n`);
   });
 
   it('finds a file system that is none', () => {
-    writeFileSync(join(folder, 'broken'), Buffer.alloc(8 << 20));
-    const broken = inspectDisk(join(folder, 'broken'), ['/a']);
-    const found = parseDisk('nfs02', execFileSync('sh', ['-c', broken], { encoding: 'utf8' }), 1);
-    expect(found.check.sound).to.equal(false);
-    expect(found.texts).to.deep.equal(['']);
+    const broken = join(folder, 'broken');
+    writeFileSync(broken, Buffer.alloc(8 << 20));
+    expect(diskProblem(sh(checkDisk(broken)))).to.match(/^e2fsck ended with status 8: /);
+    expect(sh(printFromDisk(broken, ['/a']))).to.equal('\n');
   });
 
   it('finds damage', () => {
     execFileSync('debugfs', ['-w', '-R', 'clri /a', image], { stdio: 'pipe' });
-    expect(look().check).to.have.property('sound', false);
+    expect(diskProblem(sh(checkDisk(image)))).to.match(/^e2fsck ended with status 4: /);
   });
 
   it('does not take silence for a sound disk', () => {
-    expect(parseDisk('nfs01', '', 1)).to.deep.equal({
-      node: 'nfs01',
-      check: { sound: false, found: 'e2fsck did not run' },
-      texts: [''],
-    });
+    expect(diskProblem('')).to.equal('e2fsck did not run');
   });
 });

@@ -7,12 +7,14 @@ import {
   mkdtempSync,
   openSync,
   readFileSync,
-  readSync,
+  readdirSync,
+  readlinkSync,
   rmSync,
-  writeSync,
+  statSync,
+  truncateSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { formatRecord, parseRecords } from '../../../lab/writers/written-records.ts';
 import { clientProgram } from '../../../lab/writers/client-program.ts';
@@ -21,20 +23,29 @@ import { eventually } from '../../fakes/failure.ts';
 import { startProgram, type WriterProcess } from '../../fixtures/writer.ts';
 
 const intervalMs = 10;
+/** Not the folder for temporary files: that may be in memory, where there is no O_DIRECT. */
+const here = fileURLToPath(new URL('.', import.meta.url));
 
 describe('the writer program', () => {
   let folder: string;
   const running: ChildProcess[] = [];
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'lab-writer-test-'));
+    folder = mkdtempSync(join(here, '.file-writer-'));
   });
   afterEach(() => {
     for (const child of running.splice(0)) child.kill('SIGKILL');
     rmSync(folder, { recursive: true });
   });
 
-  function start(path: string, { lifetime = 60 }: { lifetime?: number } = {}): WriterProcess {
-    const writer = startProgram('nfs-writer', ['sv01', path, String(intervalMs), String(lifetime), '0']);
+  function start(path: string, { lifetime = 60, allocated = 0 } = {}): WriterProcess {
+    const writer = startProgram('file-writer', [
+      'sv01',
+      path,
+      String(intervalMs),
+      String(lifetime),
+      '0',
+      String(allocated),
+    ]);
     running.push(writer.child);
     return writer;
   }
@@ -50,17 +61,53 @@ describe('the writer program', () => {
     }
   }
 
-  it('appends the records of the ledger, byte for byte, and ends with its input', async () => {
+  it('writes the records of the ledger in order, and ends with its input', async () => {
     const path = join(folder, 'records');
     const writer = start(path);
     await eventually('ten operations', () => writer.samples.length >= 10);
     expect(await writer.stop()).to.equal(0);
-    const text = readFileSync(path, 'latin1');
-    const expected = writer.samples.map(({ sequence }) => formatRecord('sv01', sequence)).join('');
-    expect(text.slice(0, expected.length)).to.equal(expected);
-    expect(parseRecords(text).every((record) => record.crc !== null)).to.equal(true);
+    const found = parseRecords(readFileSync(path, 'latin1')).filter(({ crc }) => crc !== null);
+    expect(found.map(({ sequence }) => sequence)).to.include.ordered.members(
+      writer.samples.map(({ sequence }) => sequence),
+    );
     expect(writer.samples.every((sample) => sample.error === null)).to.equal(true);
     expectGrid(writer.samples);
+  });
+
+  it('puts each record into a sector of its own, which it has allocated before', async () => {
+    const path = join(folder, 'records');
+    const writer = start(path, { allocated: 4096 });
+    await eventually('ten operations', () => writer.samples.length >= 10);
+    await writer.stop();
+    const text = readFileSync(path, 'latin1');
+    for (const { sequence } of writer.samples)
+      expect(text.slice(512 * sequence, 512 * (sequence + 1))).to.equal(
+        formatRecord('sv01', sequence).padEnd(512, '\n'),
+      );
+    expect(statSync(path).size).to.equal(4096 * 512);
+  });
+
+  it('writes past the cache, and does not put back records that have disappeared', async () => {
+    const path = join(folder, 'records');
+    const writer = start(path);
+    await eventually('five operations', () => writer.samples.length >= 5);
+    const files = `/proc/${String(writer.child.pid)}`;
+    const fd = readdirSync(`${files}/fd`).find((each) => readlinkSync(`${files}/fd/${each}`) === path);
+    const flags = /^flags:\s+(\d+)/m.exec(readFileSync(`${files}/fdinfo/${String(fd)}`, 'utf8'))?.[1];
+    const wanted = constants.O_DIRECT | constants.O_DSYNC;
+    expect(parseInt(flags ?? '', 8) & wanted).to.equal(wanted);
+    truncateSync(path);
+    await eventually('a further record', () => statSync(path).size > 0);
+    await writer.stop();
+    expect(parseRecords(readFileSync(path, 'latin1'))[0]?.sequence).to.be.at.least(5);
+  });
+
+  it('keeps its buffer aligned when it fills it, as some disks and kernels demand', () => {
+    const program = readFileSync(new URL('../../../lab/writers/file-writer.pl', import.meta.url), 'utf8');
+    const setUp = program.slice(0, program.indexOf('my $file;'));
+    const address = 'unpack("J", pack "p", $buffer) + $shift';
+    const test = `${setUp} substr $buffer, $shift, 4, "lab1"; print ((${address}) % 512)`;
+    expect(execFileSync('perl', ['-e', test]).toString()).to.equal('0');
   });
 
   it('keeps to its schedule through a stop of 300 ms and makes up for what it missed', async () => {
@@ -80,31 +127,28 @@ describe('the writer program', () => {
   it('waits in the operation that blocks, and tells how long it took', async () => {
     const path = join(folder, 'fifo');
     execFileSync('mkfifo', [path]);
-    const pipe = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
-    const records = (count: number): Buffer => Buffer.alloc(count * formatRecord('sv01', 0).length);
-    const room = 5;
-    // A pipe holds 64 KiB (pipe(7)).
-    writeSync(pipe, records(512 - room));
     const writer = start(path);
+    // open(2) waits for a reader of the pipe.
+    const isWaiting = () => readFileSync(`/proc/${String(writer.child.pid)}/stat`, 'utf8').includes(') S ');
+    await eventually('the writer waits', isWaiting);
+    await new Promise((resolve) => setTimeout(resolve, 300));
+    expect(writer.samples).to.have.length(0);
+    const pipe = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
     try {
-      await eventually('the pipe is full', () => writer.samples.length === room);
-      await new Promise((resolve) => setTimeout(resolve, 300));
-      expect(writer.samples).to.have.length(room);
-      readSync(pipe, records(512));
-      await eventually('the operations go on', () => writer.samples.length >= room + 12);
+      await eventually('the operations go on', () => writer.samples.length >= 12);
       await writer.stop();
     } finally {
       closeSync(pipe);
     }
-    const blocked = writer.samples[room];
+    const [blocked] = writer.samples;
     expect((blocked?.endMs ?? 0) - (blocked?.startMs ?? 0)).to.be.within(100, 8000);
-    // A pipe cannot be synchronised (fsync(2)), so no operation counts as acknowledged.
+    // A pipe cannot be opened with O_DIRECT, so no operation counts as acknowledged.
     expect(new Set(writer.samples.map((sample) => sample.error))).to.deep.equal(new Set(['EINVAL']));
     expectGrid(writer.samples);
   });
 
   const refusals: [string, () => string, string][] = [
-    ['a full device', () => '/dev/full', 'ENOSPC'],
+    ['a file that cannot be written past the cache', () => '/proc/self/comm', 'EINVAL'],
     ['a folder that is not there', () => join(folder, 'none', 'records'), 'ENOENT'],
     [
       'a folder in place of the file',
@@ -125,7 +169,7 @@ describe('the writer program', () => {
     });
 
   it('calls every errno by its name', () => {
-    const names = /my %name;[\s\S]*?\n(?=sub now)/.exec(clientProgram('nfs-writer'))?.[0] ?? '';
+    const names = /my %name;[\s\S]*?\n(?=sub now)/.exec(clientProgram('file-writer'))?.[0] ?? '';
     const program = `use Errno; ${names} print join ',', map { $name{$_} } 1, 5, 13, 28, 30, 110, 116`;
     expect(execFileSync('perl', ['-e', program]).toString()).to.equal(
       'EPERM,EIO,EACCES,ENOSPC,EROFS,ETIMEDOUT,ESTALE',

@@ -1,0 +1,41 @@
+import type { ClientResult, ReadBack, RunRecord } from './record.ts';
+
+/** Returns ascending numbers as the first and the last one of each series. */
+export function seriesOf(numbers: readonly number[]): [number, number][] {
+  const series: [number, number][] = [];
+  for (const number of numbers) {
+    const last = series.at(-1);
+    if (last?.[1] === number - 1) last[1] = number;
+    else series.push([number, number]);
+  }
+  return series;
+}
+
+/** Returns the numbers of the lost and damaged writes, e.g. `7, 29 to 53`. Older records have only the first few. */
+export function missingNumbers({ missing, examples, lost, damaged }: ReadBack, most: number): string {
+  const all = missing?.map(([from, to]) => (from === to ? String(from) : `${from} to ${to}`)) ?? examples;
+  const isComplete = all.length <= most && (missing !== undefined || all.length === lost + damaged);
+  return `${all.slice(0, most).join(', ')}${isComplete ? '' : ' ...'}`;
+}
+
+/** Returns the read-backs that count: not that of the writer's own client, nor that of an outdated replica. */
+export function independentReads({ name, readBacks }: ClientResult): ReadBack[] {
+  return readBacks.filter(({ reader, cutOff }) => reader !== `client ${name}` && cutOff !== true);
+}
+
+/** Returns why acknowledged writes of a client may be lost without being counted; undefined if all were checked. */
+export function whyUnchecked(client: ClientResult): string | undefined {
+  const writes = `${client.acknowledged} acknowledged writes of ${client.name}`;
+  const reads = independentReads(client);
+  if (reads.length === 0 || client.lost === null || client.damaged === null)
+    return `no other client or replica read the ${writes}`;
+  const short = reads.find(
+    ({ records, lost, damaged }) => lost + damaged === 0 && records < client.acknowledged,
+  );
+  return short && `${short.reader} read only ${short.records} of the ${writes}, but reports none missing`;
+}
+
+/** Returns a sentence for each replica that should have the records, and could not be read. */
+export function unreadReplicas({ events }: RunRecord): string[] {
+  return events.filter(({ kind }) => kind === 'replica-not-read').map(({ text }) => text);
+}
