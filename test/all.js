@@ -42,10 +42,10 @@ async function check(title, program, args) {
   else failed += 1;
 }
 
-async function suite(title, folder) {
+async function suite(title, folder, ...options) {
   process.stdout.write(`\n== ${title}\n`);
   const args = folder === undefined ? [] : ['--config', join('test', folder, '.mocharc.json')];
-  const { status, output } = await run(bin('mocha'), args);
+  const { status, output } = await run(bin('mocha'), [...args, ...options]);
   const failures = count(output, 'failing');
   passed += count(output, 'passing');
   failed += status !== 0 && failures === 0 ? 1 : failures;
@@ -66,6 +66,7 @@ await suite('a failover on real machines', 'failover');
 await suite('own clusters: audit and two twins', 'own-clusters');
 if (complete) {
   await suite('the installed package', 'package');
+  await suite('calibration of the NFS writer', 'calibration', '--grep', 'planted faults: NFS');
   const beganMs = performance.now();
   await suite('commands on real machines', 'e2e');
   const tookMs = performance.now() - beganMs;
