@@ -66,7 +66,7 @@ await suite('a failover on real machines', 'failover');
 await suite('own clusters: audit and two twins', 'own-clusters');
 if (complete) {
   await suite('the installed package', 'package');
-  await suite('calibration of the NFS writer', 'calibration', '--grep', 'planted faults: NFS');
+  await suite('calibration of the NFS writer', 'calibration', '--grep', 'planted faults: NFSv3');
   const beganMs = performance.now();
   await suite('commands on real machines', 'e2e');
   const tookMs = performance.now() - beganMs;

@@ -21,9 +21,10 @@ export const serviceOnExpectedNode: Check = {
   },
 };
 
-/** Returns a sentence if the server has held no part of the service in the whole run. */
+/** Returns a sentence if the server never had the service address. It may have been primary for a moment. */
 function missedTakeover(server: string, { tenures, events }: RunRecord): string | undefined {
-  if (tenures.length === 0 || tenures.some(({ node }) => node === server)) return undefined;
+  const reachable = tenures.filter(({ of }) => of !== 'replica');
+  if (reachable.length === 0 || reachable.some(({ node }) => node === server)) return undefined;
   const failures = events.filter(({ kind, node }) => kind === 'fence-failed' && node === server);
   // The host and the cluster manager may both report an attempt.
   const bySource = (source: string): number => failures.filter((each) => each.source === source).length;

@@ -56,10 +56,10 @@ describe('hard-halt on twins', () => {
     for (const version of Object.values(twinVersions)) expect(stdout).to.include(version);
   });
 
-  it('passes on Pacemaker with PostgreSQL, and reads every committed row back', () => {
+  it('passes on Pacemaker with PostgreSQL, and reads every committed row back, also from both replicas', () => {
     expect(notPassed(pacemaker)).to.deep.equal([]);
     for (const { acknowledged, readBacks } of pacemaker.clients)
-      expect(readBacks[0]?.records).to.be.at.least(Math.max(acknowledged, 20));
+      expect(readBacks.filter(({ records }) => records >= Math.max(acknowledged, 20))).to.have.length(3);
   });
 
   it("observes a phase for each kind of resource, and the delay of the user's fence device", () => {

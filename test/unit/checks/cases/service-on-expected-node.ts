@@ -14,7 +14,10 @@ export const cases: CheckCases = {
       what: 'a takeover that fencing prevented',
       record: {
         ...withFinal({ active: ['nfs01'], expectedActive: 'nfs02' }),
-        tenures: [{ of: 'replica', node: 'nfs01', fromMs: 0, toMs: 9000 }],
+        tenures: [
+          { of: 'address', node: 'nfs01', fromMs: 0, toMs: 9000 },
+          { of: 'replica', node: 'nfs02', fromMs: 64_000, toMs: 64_500 },
+        ],
         events: [30_000, 60_000].map((atMs) => ({
           atMs,
           uncertaintyMs: 1,

@@ -18,6 +18,11 @@ describe('lines of Corosync and Pacemaker', () => {
     ['pacemaker-controld[645]:  notice: Node nfs01 state is now lost ', 'peer-dead', 'nfs01'],
     ['pacemaker-controld[680]:  notice: Node nfs02 state is now member ', 'peer-active', 'nfs02'],
     [
+      'pacemaker-controld[516]:  notice: Peer ash was not terminated (reboot) by elm on behalf of pacemaker-controld.516@elm: Timed Out',
+      'fence-failed',
+      'ash',
+    ],
+    [
       'pacemaker-controld[645]:  notice: Requesting local execution of promote operation for drbd on nfs02 ',
       'resource-starting',
       'drbd',
