@@ -116,7 +116,7 @@ export async function whileFrozen<T>(
     mountPoint === undefined
       ? 'sync'
       : `fsfreeze -f ${mountPoint} && { (sleep 60; ${thaw}) </dev/null >/dev/null 2>&1 & }`;
-  // A file system that cannot be frozen has lost its disks, and writes nothing more.
+  // If the freeze fails, the replicas are read as a crash would leave them.
   await lab.machine(server).exec(`${freeze}; ${untilReplicated}`, { timeoutMs: 60_000, signal });
   try {
     return await work();
