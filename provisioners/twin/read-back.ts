@@ -5,6 +5,7 @@ import type { WriterData } from '../../lab/probe.ts';
 import type { ReadBackResult } from '../../lab/stack.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { compareReplicas } from '../parts/cluster/compare-replicas.ts';
+import { withoutReplicas } from '../parts/cluster/read-back.ts';
 import { readReplicas } from '../parts/cluster/replicas.ts';
 import type { Reachable } from '../parts/cluster/servers.ts';
 import type { Design } from './design.ts';
@@ -29,8 +30,9 @@ export async function readBack(
       .exec(`set -e; ${records.read(writer)}`, { timeoutMs: 180_000, signal });
     byClients.push({ client: writer.client, reader: `client ${reader}`, text: `${stdout}\n` });
   }
-  const [server, ...more] = await active(design, lab);
-  if (server === undefined || more.length > 0) return { texts: byClients, replicas: null };
+  const servers = await active(design, lab);
+  const [server, ...more] = servers;
+  if (server === undefined || more.length > 0) return withoutReplicas(byClients, servers);
   const { texts, unread } = await fromReplicas(design, lab, server, writers, signal);
   return { texts: [...byClients, ...texts], unread, replicas: await compareAll(design, lab, server, signal) };
 }

@@ -62,11 +62,17 @@ export async function withReplicas(
   { lab, active, writers, replicated, script, signal }: ReplicaRequest,
 ): Promise<ReadBackResult> {
   const [server, ...more] = active;
-  if (server === undefined || more.length > 0) return { texts: byClients, replicas: null };
+  if (server === undefined || more.length > 0) return withoutReplicas(byClients, active);
   const { texts, unread } = await readReplicas(lab, server, replicated, writers, script, signal);
   return {
     texts: [...byClients, ...texts],
     unread,
     replicas: await compareReplicas(lab, server, replicated, signal),
   };
+}
+
+/** Without a single active server, what the clients have read proves nothing: one side of a split brain will be discarded. */
+export function withoutReplicas(texts: ReadBackResult['texts'], active: readonly string[]): ReadBackResult {
+  const why = `${active.length === 0 ? 'no server is' : 'both servers are'} active`;
+  return { texts, unread: [`the replicas were not read, because ${why}`], replicas: null };
 }
