@@ -2,12 +2,21 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compile, removeOrphans } from './compile.js';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
 await compile(folder);
 removeOrphans(folder);
+
+// The package contains the plugin for virtual time. Without a compiler here, lab builds it when it needs it.
+if (process.env.npm_command !== 'ci' && process.platform === 'linux' && process.arch === 'x64') {
+  const module = pathToFileURL(join(folder, 'dist/lab/providers/qemu/virtual-time/plugin.js'));
+  const { buildPlugin, pluginSources } = await import(module.href);
+  await buildPlugin(pluginSources, pluginSources).catch((error) => {
+    process.stderr.write(`note: virtual time: ${error.message}\n`);
+  });
+}
 
 // An installation without development packages needs no type declarations.
 const tsc = join(folder, 'node_modules', 'typescript', 'bin', 'tsc');

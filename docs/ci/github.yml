@@ -53,12 +53,13 @@ jobs:
           path: ~/.cache/lab/images
           key: lab-images-${{ hashFiles('package-lock.json') }}
       # 1 and 2 are verdicts, and the merge gives the one that counts; anything else is a job that failed.
-      - run: ./node_modules/.bin/lab nightly ${{ matrix.args }} || test $? -le 2
+      - run: ./node_modules/.bin/lab nightly ${{ matrix.args }} --out shards/${{ matrix.shard }} || test $? -le 2
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:
           name: shard-${{ matrix.shard }}
-          path: lab-results/
+          # Each has its folder inside, because GitHub gives a download its own folder only if there are several.
+          path: shards/
           if-no-files-found: error
 
   night:
@@ -80,6 +81,7 @@ jobs:
         with:
           pattern: shard-*
           path: shards
+          merge-multiple: true
       - run: ./node_modules/.bin/lab report merge shards/* --out lab-results --reports night
       - if: ${{ !cancelled() }}
         run: cat night/night.md >> "$GITHUB_STEP_SUMMARY"

@@ -78,7 +78,7 @@ function withoutLinux({ candidates, host, nodeVersion }: Findings): Diagnosis {
     ready: virtualbox.some(({ usable }) => usable),
     installable: [],
     provider: bestProvider(candidates, host.platform),
-    pace: 'The first start downloads a public box and installs packages in it. Later clusters are clones of that.',
+    pace: 'The first start downloads about 600 MB from Debian and makes a box of it. Later clusters are clones of that.',
   };
 }
 

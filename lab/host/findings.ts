@@ -34,7 +34,7 @@ export interface Findings {
   kvm: KvmDevice;
   /** Tested by booting a kernel; or why that was not possible. */
   accelerator: Accelerator | { name: null; why: string };
-  /** Why QEMU does not load what virtual time needs; undefined if it does. */
+  /** Why virtual time is not possible; undefined if it is. */
   virtualTimeRefusal: string | undefined;
   /** Providers that use Vagrant, the preferred one first. */
   candidates: Candidate[];

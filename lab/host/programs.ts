@@ -54,8 +54,9 @@ export function isNeeded(requirement: Requirement, host: Pick<HostKind, 'root'>)
 }
 
 export function whereIs(requirement: Requirement, host: Pick<HostKind, 'path'>): string | undefined {
-  if (requirement.kind === 'program') return findProgram(requirement.name, host.path);
-  return isFile(requirement.name) ? requirement.name : undefined;
+  const { kind, name, elsewhere = '' } = requirement;
+  if (kind === 'file') return isFile(name) ? name : undefined;
+  return findProgram(name, host.path) ?? (isExecutable(elsewhere) ? elsewhere : undefined);
 }
 
 /**

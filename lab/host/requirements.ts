@@ -1,4 +1,4 @@
-import { oldestQemu } from '../providers/qemu/versions.ts';
+import { oldestQemu, redHatQemu } from '../providers/qemu/versions.ts';
 
 /** Something this host must have for a job of lab, and where it comes from. */
 export interface Requirement {
@@ -6,6 +6,8 @@ export interface Requirement {
   kind: 'program' | 'file';
   /** Name of the program, or path of the file. */
   name: string;
+  /** The path of a program on systems that have it under another name. */
+  elsewhere?: string;
   why: string;
   /** Oldest version that will do, and how to ask for it. */
   version?: { least: string; argument: string };
@@ -19,10 +21,11 @@ export const requirements: readonly Requirement[] = [
   {
     kind: 'program',
     name: 'qemu-system-x86_64',
+    elsewhere: redHatQemu,
     why: 'runs the virtual machines',
     version: { least: oldestQemu, argument: '--version' },
     who: 'everyone',
-    packages: { debian: 'qemu-system-x86', fedora: 'qemu-system-x86-core', homebrew: 'qemu' },
+    packages: { debian: 'qemu-system-x86', fedora: 'qemu-kvm-core', homebrew: 'qemu' },
   },
   {
     kind: 'program',
@@ -89,6 +92,24 @@ export const requirements: readonly Requirement[] = [
     why: 'builds the system image without root',
     who: 'not root',
     packages: { debian: 'uidmap', fedora: 'shadow-utils', homebrew: null },
+  },
+];
+
+/** What a checkout needs to build the plugin for virtual time. */
+export const compilerRequirements: readonly Requirement[] = [
+  {
+    kind: 'program',
+    name: 'gcc',
+    why: 'builds the plugin for virtual time',
+    who: 'everyone',
+    packages: { debian: 'gcc', fedora: 'gcc', homebrew: null },
+  },
+  {
+    kind: 'file',
+    name: '/usr/include/pthread.h',
+    why: 'belongs to the C library, with which the plugin for virtual time is built',
+    who: 'everyone',
+    packages: { debian: 'libc6-dev', fedora: 'glibc-devel', homebrew: null },
   },
 ];
 

@@ -1,5 +1,6 @@
 import type { Box } from '../platforms/box.ts';
 import { kvmDevice } from '../host/capacity.ts';
+import { hasVirtualisation } from '../host/processor.ts';
 import type { PackageSource } from '../platforms/package-source.ts';
 import type { Platform } from '../platforms/platform.ts';
 import type { Provider } from '../provider.ts';
@@ -25,12 +26,16 @@ export function libvirtProvider({
     home,
     hypervisor: libvirtHypervisor(),
     emulated: async (platform, progress, signal) => {
-      // Only a kernel of ours can be booted for a proof; without one the device must do.
+      const { LAB_KVM: chosen } = process.env;
+      if (chosen === 'on' || chosen === 'off') return chosen === 'off';
+      // Only a kernel of ours can be booted for a proof, and only if this user may use KVM. libvirt may, even if the user may not.
+      const device = await kvmDevice();
+      if (device === 'no permission') return !hasVirtualisation();
       const isPacked = sourceBox(platform, 'libvirt', thisBoxHost(), boxFor(platform)).use === 'packed';
       const kernel = isPacked
         ? (await ensureImage(platform, progress, signal, packages)).kernel
         : finishedKernel(cacheDirectory());
-      if (kernel === undefined) return (await kvmDevice()) !== 'usable';
+      if (kernel === undefined) return device === 'absent' || !hasVirtualisation();
       const proven = await progress.step('prove the accelerator', () => proveAccelerator(kernel));
       progress.note(proven.why);
       return proven.name === 'tcg';

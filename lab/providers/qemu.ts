@@ -19,7 +19,7 @@ import { chooseAccelerator } from './qemu/choose-accelerator.ts';
 import { giveIdentity } from './qemu/give-identity.ts';
 import { ensureImage } from './qemu/image.ts';
 import { openLab, resumeFrom, snapshotDirectory } from './qemu/lab.ts';
-import { keepMachines, readMachines, type WantedMachines } from './qemu/kept-machines.ts';
+import { keepMachines, readMachines, savedStateFormat, type WantedMachines } from './qemu/kept-machines.ts';
 import { machineSpec, outgoingFile } from './qemu/place.ts';
 import type { LabPlace, Machines } from './qemu/place.ts';
 import { endRuntime, prepareRuntime } from './qemu/runtime.ts';
@@ -34,7 +34,7 @@ import {
   runtimeRoot,
 } from './qemu/paths.ts';
 import { endMachine, livingProcess } from './qemu/process.ts';
-import { qemuVersion, savedStateFormat } from './qemu/versions.ts';
+import { qemuVersion } from './qemu/versions.ts';
 import type { Qmp } from '../machines/qmp.ts';
 import { makeFolder } from '../util/make-folder.ts';
 
@@ -82,7 +82,8 @@ export function qemuProvider(options: QemuOptions): Provider {
  * @returns the state folders of the labs that were ended
  */
 export async function endEverything(): Promise<string[]> {
-  for (const kind of ['images', 'bases', 'boxes']) await removeKilledBuilds(join(cacheDirectory(), kind));
+  for (const kind of ['images', 'bases', 'boxes', 'plugins'])
+    await removeKilledBuilds(join(cacheDirectory(), kind));
   const root = runtimeRoot();
   if (!isOurs(root)) return [];
   const ended = await together(
@@ -165,7 +166,7 @@ async function restore(
   const directory = snapshotDirectory(join(options.home, request.name), snapshot);
   if (machines === undefined || !(await exists(join(directory, 'complete')))) return undefined;
   if (!(await exists(machines.kernel))) return undefined;
-  if (machines.stateVersion !== (await savedStateFormat())) return undefined;
+  if (machines.stateVersion !== (await savedStateFormat(machines.accelerator))) return undefined;
   const place = await withHostFacts(placeOf(options.home, request, machines));
   return await progress.step('restore the frozen lab', async () => {
     for (const { name } of request.topology.nodes) await endMachine(machineSockets(place.runtime, name));
@@ -225,7 +226,7 @@ async function cloneFromBase(
 ): Promise<Lab> {
   const image = await ensureImage(request.platform, progress, signal, packages);
   const accelerator = await progress.step('prove the accelerator', (inner) =>
-    chooseAccelerator({ time, virtualTime }, image.kernel, inner),
+    chooseAccelerator({ time, virtualTime }, image.kernel, inner, signal),
   );
   ensureMemory(request);
   const state = join(home, request.name);
@@ -240,7 +241,7 @@ async function cloneFromBase(
     ]),
   );
   const machines: Machines = {
-    stateVersion: await savedStateFormat(),
+    stateVersion: await savedStateFormat(accelerator),
     kernel: image.kernel,
     initrd: image.initrd,
     accelerator,

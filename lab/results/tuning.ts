@@ -168,12 +168,30 @@ export function soonerRepeated(
     to,
     set: [`nfs.mountOptions=${[...others, `timeo=${to}`].join(',')}`],
     timeoSeconds: timeo / 10,
-    // Each pause is longer than the one before by timeo.
-    repeatedAfterSeconds: [1, 3, 6, 10, 15].map((times) => times * shortTimeoSeconds),
+    repeatedAfterSeconds: repetitions(others, timeo / 10 / shortTimeoSeconds).map(
+      (times) => times * shortTimeoSeconds,
+    ),
     reason: 'the client did not repeat its request sooner',
     risk: 'a slow server gets requests twice, and a soft mount fails sooner',
     source: 'nfs(5), timeo',
   };
+}
+
+/**
+ * When a client repeats a request, in multiples of timeo, up to `most`. Each pause is longer by timeo than the one before, until
+ * retrans + 1 times timeo have passed. Then a hard mount begins again, and a soft one gives up (Linux, net/sunrpc/xprt.c).
+ */
+function repetitions(options: readonly string[], most: number): number[] {
+  const retrans = Number(options.findLast((option) => option.startsWith('retrans='))?.split('=')[1] ?? 2);
+  const isSoft = options.findLast((option) => /^(?:hard|soft|softerr)$/.test(option))?.startsWith('soft');
+  const times: number[] = [];
+  for (let at = 1, pause = 1, begun = 0; at <= most; at += pause) {
+    const isMajor = at - begun > retrans;
+    if (isMajor && isSoft === true) break;
+    times.push(at);
+    [pause, begun] = isMajor ? [1, at] : [pause + 1, begun];
+  }
+  return times;
 }
 
 function numberOf(value: Settings[string] | undefined): number {

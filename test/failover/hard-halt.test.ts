@@ -2,6 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { judge } from '../../lab/check.ts';
+import { finishedKernel } from '../../lab/host/findings.ts';
+import { proveAccelerator } from '../../lab/providers/qemu/accelerator.ts';
+import { cacheDirectory } from '../../lab/providers/qemu/paths.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { hardHalt } from '../../scenarios/hard-halt.ts';
 import { lab, processesLeft, removeWorkFolder, runtimeFilesLeft, workFolder } from '../e2e/rig.ts';
@@ -20,6 +23,11 @@ describe('lab scenario hard-halt --stack heartbeat-sarge, on a cluster that it b
 
   it('passes every check, except those that a busy host spoils', () => {
     expectVerdict(run, hardHalt.checks.length);
+  });
+
+  it('has a kernel that passes the test of the accelerator', async () => {
+    const proven = await proveAccelerator(finishedKernel(cacheDirectory()) ?? '', { again: true });
+    expect(proven, proven.why).to.include({ threads: 'multi' });
   });
 
   it('measures two stalls, and the failover takes longer than deadtime', () => {

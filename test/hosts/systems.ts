@@ -5,6 +5,13 @@ import { execa } from 'execa';
 const project = join(import.meta.dirname, '..', '..');
 const installTimeoutMs = 20 * 60_000;
 
+/** Folders in the system. Their names have what programs take for separators, and another alphabet. */
+export const places = {
+  checkout: '/my lab: тест, 1',
+  work: '/my work: 作業, 2',
+  cache: '/my cache: δοκιμή, 3',
+};
+
 export interface System {
   suite: string;
   packages: string;
@@ -18,7 +25,7 @@ export const systems: readonly System[] = [
   { suite: 'sid', packages: 'nodejs' },
 ];
 
-/** Makes a Debian system in a folder, with a copy of this checkout at /lab, and mounts what its programs need. */
+/** Makes a Debian system in a folder, with a copy of this checkout, and mounts what its programs need. */
 export async function install({ suite, packages, copiesNode = false }: System, root: string): Promise<void> {
   await writeFile(`${root}.apt`, await aptSettings());
   const options = ['--mode=root', '--variant=minbase', `--aptopt=${root}.apt`];
@@ -27,8 +34,12 @@ export async function install({ suite, packages, copiesNode = false }: System, r
     timeout: installTimeoutMs,
   });
   if (copiesNode) await copyFile(process.execPath, join(root, 'usr', 'bin', 'node'));
-  await cp(project, join(root, 'lab'), { recursive: true, verbatimSymlinks: true, filter: isNeeded });
-  await mkdir(join(root, 'work'));
+  await cp(project, join(root, places.checkout), {
+    recursive: true,
+    verbatimSymlinks: true,
+    filter: isNeeded,
+  });
+  await mkdir(join(root, places.work));
   const mounts = [
     // unshare(1) needs a root folder that is a mount point.
     ['--bind', root, root],

@@ -5,9 +5,10 @@ import { stacks } from '../../lab/cli/registry.ts';
 import { hostClock } from '../../lab/util/lab-clock.ts';
 import { RunSummary } from '../../lab/results/run-summary.ts';
 import { problemOf } from './judge.ts';
-import { install, systems } from './systems.ts';
+import { install, places, systems } from './systems.ts';
 
 const readme = join(import.meta.dirname, '..', '..', 'README.md');
+const lab = join(places.checkout, 'bin', 'lab.js');
 const commandTimeoutMs = 45 * 60_000;
 
 /** Installs a system in a folder and uses lab there. @throws Error when something does not work */
@@ -25,15 +26,15 @@ export async function tryLab(folder: string, name: string, { quick }: { quick: b
   say(command.join(' '));
   const started = hostClock.nowMs();
   // Status 2: the verdict is unknown, for which a busy host is reason enough.
-  await runIn(root, ['/lab/bin/lab.js', ...command.slice(1)], [0, 2]);
+  await runIn(root, [lab, ...command.slice(1)], [0, 2]);
   const seconds = Math.round((hostClock.nowMs() - started) / 1000);
-  const problem = problemOf(await onlySummary(join(root, 'work', 'lab-results')));
+  const problem = problemOf(await onlySummary(join(root, places.work, 'lab-results')));
   if (problem !== undefined) throw new Error(problem);
 
   const start = async (stack: string, ...options: string[]): Promise<void> => {
     say(`lab up ${stack} ${options.join(' ')}`);
-    await runIn(root, ['/lab/bin/lab.js', 'up', stack, ...options]);
-    await runIn(root, ['/lab/bin/lab.js', 'down', stack, '--purge']);
+    await runIn(root, [lab, 'up', stack, ...options]);
+    await runIn(root, [lab, 'down', stack, '--purge']);
   };
   if (!quick) {
     for (const { name: stack } of stacks) await start(stack);
@@ -81,9 +82,10 @@ async function runIn(
   command: readonly string[],
   accepted: readonly number[] = [0],
 ): Promise<void> {
-  const end = await execa('chroot', [root, 'env', '--chdir=/work', ...command], {
+  const end = await execa('chroot', [root, 'env', `--chdir=${places.work}`, ...command], {
     env: {
       HOME: '/root',
+      XDG_CACHE_HOME: places.cache,
       PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
       LC_ALL: 'C.UTF-8',
     },

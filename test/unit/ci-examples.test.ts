@@ -6,6 +6,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
+import { z } from 'zod';
 import { ciJobs, gitlabPipeline } from '../../lab/nightly/ci-matrix.ts';
 import { durationSeconds } from '../../lab/util/duration.ts';
 import { examples, jobsOf, Pipeline, read, runsOf, Workflow, type Files } from '../fixtures/ci-files.ts';
@@ -16,7 +17,8 @@ import { inFolder } from './cli/run-lab.ts';
 function snippets(): { file: string; shell: string }[] {
   const github = Object.values(Workflow.parse(parse(read('github.yml'))).jobs)
     .flatMap(runsOf)
-    .map((run) => run.replaceAll('${{ matrix.args }}', "--shard 1/4 --seed 7 --budget 4h --set 'a.b=c d'"));
+    .map((run) => run.replaceAll('${{ matrix.args }}', "--shard 1/4 --seed 7 --budget 4h --set 'a.b=c d'"))
+    .map((run) => run.replaceAll('${{ matrix.shard }}', '1'));
   const gitlab = ['gitlab-ci.yml', 'gitlab-merge.yml'].flatMap((file) => [
     ...(Pipeline.parse(parse(read(file))).default?.before_script ?? []).map((shell) => ({ file, shell })),
     ...jobsOf(read(file)).flatMap(([, { before_script = [], script = [], after_script = [] }]) =>
@@ -189,6 +191,14 @@ describe('the examples for CI', () => {
     expect(jobsOf(read('gitlab-merge.yml'))[0]?.[1].artifacts?.reports?.junit).to.equal('night/junit.xml');
   });
 
+  it('include one for KVM, which runs the commands of the README', async () => {
+    const { jobs } = Workflow.extend({ on: z.array(z.string()) }).parse(parse(read('github-kvm.yml')));
+    const runs = Object.values(jobs).flatMap(runsOf).join('\n');
+    const [, commands = ''] = /```sh\n([^`]*)\n```/.exec(readFileSync('README.md', 'utf8')) ?? [];
+    for (const command of commands.split('\n')) expect(runs).to.contain(command.replace(/ +#.*/, ''));
+    for (const [, words = ''] of runs.matchAll(/lab\.js ([^|\n]*)/g)) await accepted(words.trim().split(' '));
+  }).timeout(60_000);
+
   it('are a Jenkinsfile whose blocks close, with what a declarative pipeline has to have', () => {
     const text = read('Jenkinsfile')
       .replaceAll(/\/\/.*$/gm, '')
@@ -256,6 +266,10 @@ const demands: Record<string, (files: Files) => boolean> = {
     const minutes = durationSeconds(budgetIn(files['github.yml']), 'budget') / 60;
     return (jobs['shard']?.['timeout-minutes'] ?? 0) >= minutes + 60;
   },
+  'GitHub: a single shard arrives in a folder, as several do': (files) =>
+    /--out shards\/\$\{\{ matrix\.shard \}\}[^]*path: shards\/\n[^]*merge-multiple: true/.test(
+      files['github.yml'] ?? '',
+    ),
   'the verdict of a part does not fail its job': (files) =>
     ['github.yml', 'Jenkinsfile'].every((file) =>
       (files[file] ?? '')
@@ -288,7 +302,8 @@ describe('the demands of CI systems', () => {
     ['gitlab-merge.yml', /.*doctor.*\n/, '', /privileges/],
     ['gitlab-ci.yml', '--budget 2h', '--budget 4h', /GitLab\.com/],
     ['github.yml', 'timeout-minutes: 350', 'timeout-minutes: 240', /before the job/],
-    ['github.yml', '${{ matrix.args }} || test $? -le 2', '${{ matrix.args }}', /verdict/],
+    ['github.yml', ' || test $? -le 2', '', /verdict/],
+    ['github.yml', /.*merge-multiple.*\n/, '', /single shard/],
     ['Jenkinsfile', ' || test $? -le 2', '', /verdict/],
     ['crontab', /^PATH=.*\n/m, '', /Node/],
     ['lab-nightly.service', /^Environment=.*\n/m, '', /Node/],

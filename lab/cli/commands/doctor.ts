@@ -7,8 +7,14 @@ import { finishedKernel, gatherFindings } from '../../host/findings.ts';
 import { cacheFolder } from '../../host/folders.ts';
 import { ensureHostPackages } from '../../host/install.ts';
 import { thisHost } from '../../host/programs.ts';
-import { mendCommand, packageManagerOf, requirements } from '../../host/requirements.ts';
+import {
+  compilerRequirements,
+  mendCommand,
+  packageManagerOf,
+  requirements,
+} from '../../host/requirements.ts';
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
+import { lacksCompiler } from '../../providers/qemu/virtual-time/plugin.ts';
 import { labsHome } from '../../run/lab-folder.ts';
 import type { Progress } from '../../util/progress.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
@@ -37,6 +43,8 @@ export function defineDoctor(program: Program, context: CliContext): void {
       const options = command.optsWithGlobals();
       const progress = progressOf(context, options);
       try {
+        // Virtual time is optional, so a user who cannot install the compiler gets only a note.
+        const compiler = thisHost(context.env).root && (await lacksCompiler()) ? compilerRequirements : [];
         if (options.fix === true && process.platform === 'linux')
           await ensureHostPackages({
             host: thisHost(context.env),
@@ -45,7 +53,7 @@ export function defineDoctor(program: Program, context: CliContext): void {
             progress,
             signal: context.signal,
             // Whoever calls this with sudo, e.g. in CI, runs clusters as an ordinary user afterwards.
-            wanted: requirements.map((each) => ({ ...each, who: 'everyone' })),
+            wanted: [...requirements, ...compiler].map((each) => ({ ...each, who: 'everyone' })),
           });
         const findings = await progress.step('check this host', (inner) => look(context, inner));
         progress.end();
@@ -71,7 +79,7 @@ function look(context: CliContext, progress: Progress): Promise<Findings> {
     namespaceRefusal: () => namespaceRefusal(host),
     prove: () => proveByBoot(cache, progress),
     virtualTimeRefusal: async () => {
-      const { proveGate } = await import('../../providers/qemu/virtual-time/plugin.ts');
+      const { proveGate } = await import('../../providers/qemu/virtual-time/prove.ts');
       const gate = await proveGate();
       return 'why' in gate ? gate.why : undefined;
     },
@@ -85,7 +93,7 @@ async function proveByBoot(cache: string, progress: Progress): Promise<Findings[
   if (kernel === undefined) return { name: null, why: "can be tested after the first 'lab up'" };
   const { proveAccelerator } = await import('../../providers/qemu/accelerator.ts');
   return progress.step('boot a kernel to test the accelerator', () =>
-    proveAccelerator(kernel).catch((error: unknown) => ({
+    proveAccelerator(kernel, { again: true }).catch((error: unknown) => ({
       name: null,
       why: `the test kernel did not boot: ${messageOf(error)}`,
     })),

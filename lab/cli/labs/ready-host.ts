@@ -4,6 +4,7 @@ import { cacheFolder } from '../../host/folders.ts';
 import { ensureHostPackages } from '../../host/install.ts';
 import { missingRequirements, outdatedRequirements, thisHost } from '../../host/programs.ts';
 import type { HostKind } from '../../host/programs.ts';
+import { ensureQemuParts } from '../../providers/qemu/versions.ts';
 import { HostError } from '../../util/errors.ts';
 import { vagrantCandidates } from './candidates.ts';
 import { listLabs } from './known-labs.ts';
@@ -33,7 +34,7 @@ export async function readyHost(context: CliContext, spec: LabSpec, progress: Pr
     await ensureHostPackages({ host, env: context.env, folder: cache, progress, signal: context.signal });
   const known = (await listLabs(spec.home)).find((lab) => lab.description.name === spec.name);
   if (known?.state === 'running') return;
-  if (known === undefined) await refuseOutdated(host);
+  if (known === undefined) await refuseOutdated(host).then(ensureQemuParts);
   const folders = { cache, labs: labsHome(context.cwd) };
   const nodes = spec.stack.topology(spec.edition).nodes;
   ensureCapacity(

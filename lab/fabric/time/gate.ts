@@ -24,6 +24,8 @@ export interface Report {
   wakeNs: number;
   /** A machine that was paused is `coming` when it is let go. Its next report comes by itself. */
   state: 'paused' | 'at gate' | 'coming';
+  /** A bit for each wrapper of door.c that has acted. */
+  wrappers?: number | undefined;
 }
 
 /** A frame or characters for the guest. */
@@ -120,7 +122,7 @@ function readReport(bytes: Buffer): Report & { answers: number } {
   const state = states[bytes[20] ?? 0] ?? 'paused';
   const isIdle = bytes[21] !== 0;
   const wakeNs = !isIdle ? nowNs : untilTimerNs < 0 ? Infinity : nowNs + untilTimerNs;
-  return { nowNs, wakeNs, state, answers };
+  return { nowNs, wakeNs, state, answers, wrappers: bytes[22] };
 }
 
 function encode(order: Order, number: number, untilNs: number, deliveries: readonly Delivery[]): Buffer {

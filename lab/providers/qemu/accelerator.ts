@@ -4,12 +4,13 @@ import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { kvmDevice } from '../../host/capacity.ts';
+import { hasVirtualisation } from '../../host/processor.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { messageOf } from '../../util/errors.ts';
 import { diesWithParent } from '../../util/run-program.ts';
-import type { Accelerator } from './arguments.ts';
+import { processors, type Accelerator } from './arguments.ts';
 import { cacheDirectory, makePrivate } from './paths.ts';
-import { qemuVersion } from './versions.ts';
+import { qemuProgram, qemuVersion } from './versions.ts';
 
 export interface ProvenAccelerator extends Accelerator {
   /** What was tried and seen, as a sentence. */
@@ -31,12 +32,13 @@ const emulatedBootLimitMs = 60_000;
  * Which accelerator really boots this kernel here. /dev/kvm may open and a stock kernel still never start under it, so the
  * kernel is booted without a root, under KVM and emulated at the same time: a panic for want of one is the success that counts. The
  * answer is kept per host, kernel and QEMU.
+ * @param again true tests even if there is an answer
  */
-export async function proveAccelerator(kernel: string): Promise<ProvenAccelerator> {
+export async function proveAccelerator(kernel: string, { again = false } = {}): Promise<ProvenAccelerator> {
   const processor = cpus()[0]?.model ?? '';
   const { number: qemu } = await qemuVersion();
   const host = [release(), processor, qemu, kernel, String((await kvmDevice()) === 'usable')].join(' | ');
-  const kept = await keptAnswer();
+  const kept = again ? undefined : await keptAnswer();
   if (kept?.host === host) return { name: kept.name, threads: kept.threads, why: kept.why };
   const proven = await prove(kernel);
   await makePrivate(cacheDirectory());
@@ -53,9 +55,15 @@ function answerFile(): string {
   return join(cacheDirectory(), 'accelerator.json');
 }
 
+/** A test also fails on a busy host, and KVM while VirtualBox holds the processor. So only the best possible answer is final. */
+export function isFinal({ name, threads }: Accelerator, kvmShouldWork: boolean): boolean {
+  return name === 'kvm' || (threads === 'multi' && !kvmShouldWork);
+}
+
 async function keptAnswer(): Promise<z.infer<typeof Kept> | undefined> {
   try {
-    return Kept.safeParse(JSON.parse(await readFile(answerFile(), 'utf8'))).data;
+    const kept = Kept.parse(JSON.parse(await readFile(answerFile(), 'utf8')));
+    return isFinal(kept, (await kvmDevice()) === 'usable' && hasVirtualisation()) ? kept : undefined;
   } catch {
     return undefined;
   }
@@ -64,8 +72,8 @@ async function keptAnswer(): Promise<z.infer<typeof Kept> | undefined> {
 async function prove(kernel: string): Promise<ProvenAccelerator> {
   const hasKvm = (await kvmDevice()) === 'usable';
   return await compareBoots(
-    hasKvm ? startBoot(kernel, 'kvm', 'host', bootLimitMs) : undefined,
-    startBoot(kernel, 'tcg,thread=multi', 'qemu64', emulatedBootLimitMs),
+    hasKvm ? startBoot(kernel, 'kvm', processors.kvm, bootLimitMs) : undefined,
+    startBoot(kernel, 'tcg,thread=multi', processors.tcg, emulatedBootLimitMs),
   );
 }
 
@@ -103,7 +111,7 @@ export interface Boot {
 
 function startBoot(kernel: string, accel: string, cpu: string, limitMs: number): Boot {
   const started = hostClock.nowMs();
-  const words = [...diesWithParent('KILL'), 'qemu-system-x86_64'];
+  const words = [...diesWithParent('KILL'), qemuProgram()];
   const child = spawn(
     words[0] ?? '',
     [
@@ -126,7 +134,8 @@ function startBoot(kernel: string, accel: string, cpu: string, limitMs: number):
     const timer = setTimeout(finish, limitMs, false);
     const read = (chunk: Buffer): void => {
       output += chunk.toString('latin1');
-      if (output.includes('Kernel panic') || output.includes('Unable to mount root')) finish(true);
+      // Any other panic is a kernel that does not run.
+      if (/Kernel panic.*\r/.test(output)) finish(output.includes('Unable to mount root'));
     };
     child.stdout.on('data', read);
     child.stderr.on('data', read);
@@ -134,8 +143,8 @@ function startBoot(kernel: string, accel: string, cpu: string, limitMs: number):
       output += messageOf(error);
       finish(false);
     });
-    child.on('exit', () => {
-      finish(output.includes('Kernel panic'));
+    child.on('close', () => {
+      finish(false);
     });
   });
   return { end, output: () => output, kill: () => child.kill('SIGKILL') };

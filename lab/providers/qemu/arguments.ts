@@ -97,6 +97,13 @@ export const kernelArguments = [
   'rodata=off',
 ];
 
+export const processors = {
+  // User-Mode Linux from before October 2024 has no room for the registers of AMX, and crashes.
+  kvm: 'host,-amx-tile,-amx-int8,-amx-bf16',
+  // The newer instructions of `max` are slower to emulate than what programs use instead.
+  tcg: 'qemu64',
+} as const;
+
 /** Drivers that the kernel would load for devices of QEMU that no cluster uses. */
 const unusedModules = [
   ...['ata_generic', 'ata_piix', 'button', 'ccp', 'evdev', 'floppy', 'i2c_piix4'],
@@ -132,8 +139,7 @@ export function qemuArguments(spec: MachineSpec): string[] {
   const args = [
     ...['-name', `guest=${spec.name}`],
     ...['-machine', 'pc,usb=off,vmport=off', '-accel', accel],
-    // qemu64: the newer instructions of `max` are slower to emulate than what programs use instead.
-    ...['-cpu', accelerator.name === 'kvm' ? 'host' : 'qemu64'],
+    ...['-cpu', processors[accelerator.name]],
     ...['-smp', isVirtual ? '1' : String(hardware.cpus), '-m', String(hardware.memoryMib)],
     ...['-nodefaults', '-no-user-config', '-display', 'none', '-vga', 'none'],
     ...['-kernel', files.kernel, '-initrd', files.initrd, '-append', append],
@@ -206,15 +212,21 @@ function portsOf(spec: MachineSpec): { argument: string; socket: string }[] {
 /** Later than any release of a guest system, because systemd sets an earlier clock to the date of its own. */
 export const firstDate = '2035-01-01T00:00:00';
 
+/** A clock that follows the instructions, and one thread for all disk requests, which never ends. */
+export function clockArguments(mips: number): string[] {
+  return [
+    ...['-icount', `shift=${Math.log2(1000 / mips)},sleep=off,align=off`],
+    ...['-object', 'main-loop,id=main-loop,thread-pool-min=1,thread-pool-max=1'],
+  ];
+}
+
 function virtualTime(spec: MachineSpec): string[] {
   const { name, gateSocket = '' } = spec;
   const { mips, flushMs } = keptHardware(spec.accelerator);
   const ports = portsOf(spec).map(({ argument }) => argument);
   const seed = createHash('sha256').update(name).digest().readUInt32BE();
   return [
-    ...['-icount', `shift=${Math.log2(1000 / mips)},sleep=off,align=off`, '-seed', String(seed)],
-    // One thread for all disk requests, which never ends.
-    ...['-object', 'main-loop,id=main-loop,thread-pool-min=1,thread-pool-max=1'],
+    ...[...clockArguments(mips), '-seed', String(seed)],
     // No clock and no random number comes from the host.
     ...['-rtc', `base=${spec.date ?? firstDate},clock=vm`],
     // The announcements of a restored machine go by the host's clock, but for the first. Without any, QEMU 7.2 crashes.
@@ -222,7 +234,7 @@ function virtualTime(spec: MachineSpec): string[] {
     ...[
       '-plugin',
       [
-        `file=${escape(gatePlugin)}`,
+        `file=${gatePlugin}`,
         `socket=${escape(gateSocket)}`,
         `flush-ns=${Math.round(flushMs * 1e6)}`,
         ...ports,
@@ -236,7 +248,7 @@ function fabricChardev(id: string, socket: string | undefined): string {
   return socket === undefined ? `null,id=${id}` : `socket,id=${id},path=${escape(socket)},server=off`;
 }
 
-function escape(value: string): string {
+export function escape(value: string): string {
   return value.replaceAll(',', ',,');
 }
 

@@ -7,6 +7,7 @@ import { cachedBuild } from '../../util/cached-build.ts';
 import { connectFabric } from '../../fabric/client.ts';
 import { endsWithItsCommand } from '../../fabric/config.ts';
 import { startFabric, stopFabric } from '../../fabric/start.ts';
+import { processorId } from '../../host/processor.ts';
 import { commandMachine } from '../../machines/commands/client.ts';
 import type { Progress } from '../../util/progress.ts';
 import { waitFor } from '../../util/wait.ts';
@@ -44,8 +45,12 @@ export async function ensureBase(
   const { build } = await qemuVersion();
   // All clusters in virtual time share one, whatever their flushes take.
   const time = accelerator.gateVersion === undefined ? {} : { firstDate, flushMs: 0 };
+  // With KVM, a guest has seen the processor of the host.
+  const host = accelerator.name === 'kvm' ? [processorId()] : [];
   const id = createHash('sha256')
-    .update(JSON.stringify([savedStateVersion, image.id, hardware, { ...accelerator, ...time }, build]))
+    .update(
+      JSON.stringify([savedStateVersion, image.id, hardware, { ...accelerator, ...time }, build, ...host]),
+    )
     .digest('hex')
     .slice(0, 16);
   const bases = join(cacheDirectory(), 'bases');

@@ -5,18 +5,20 @@ import { knownAccelerator, proveAccelerator } from './accelerator.ts';
 import type { Accelerator } from './arguments.ts';
 import type { LabTime } from './virtual-time/choice.ts';
 import { defaultHardware, type VirtualHardware } from './virtual-time/hardware.ts';
-import { proveGate } from './virtual-time/plugin.ts';
+import { ensureCompiler, lacksCompiler } from './virtual-time/plugin.ts';
+import { proveGate } from './virtual-time/prove.ts';
 import { qemuVersion } from './versions.ts';
 
 /**
  * How new machines run: with KVM in real time, emulated in virtual time if possible.
  * @param time the kind of time that was asked for
- * @throws HostError if virtual time was asked for and QEMU does not load the plugin
+ * @throws HostError if virtual time was asked for and is not possible
  */
 export async function chooseAccelerator(
   { time, virtualTime }: { time?: LabTime | undefined; virtualTime?: VirtualHardware | undefined },
   kernel: string,
   progress: Progress,
+  signal: AbortSignal = new AbortController().signal,
 ): Promise<Accelerator> {
   const emulationWith = (gateVersion: number): Accelerator => ({
     ...{ name: 'tcg', threads: 'single', gateVersion },
@@ -24,22 +26,32 @@ export async function chooseAccelerator(
     ...virtualTime,
   });
   if (time === 'virtual') {
-    const gate = await proveGate();
+    const gate = await readyGate(progress, signal);
     if ('version' in gate) return emulationWith(gate.version);
     throw new HostError(`virtual time is not possible here: ${gate.why}`, 'use --time real');
   }
   const { why, ...proven } = await proveAccelerator(kernel);
   progress.note(why);
   if (time === 'real' || proven.name === 'kvm') return proven;
-  const gate = await proveGate();
+  const gate = await readyGate(progress, signal);
   if ('version' in gate) return emulationWith(gate.version);
   progress.note(`the machines run in real time, because virtual time is not possible here: ${gate.why}`);
   return proven;
 }
 
+async function readyGate(progress: Progress, signal: AbortSignal): ReturnType<typeof proveGate> {
+  try {
+    await ensureCompiler(progress, signal);
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    return { why: `its plugin needs a C compiler (${error.hint ?? error.message})` };
+  }
+  return await proveGate();
+}
+
 /**
  * The kind of time that new machines get if nobody asks for one, as far as it is known before there is a kernel to boot; undefined
- * before QEMU is installed and KVM was tested.
+ * before QEMU and the compiler are installed and KVM was tested.
  */
 export async function expectedTime(): Promise<LabTime | undefined> {
   const isInstalled = await qemuVersion().then(
@@ -48,6 +60,6 @@ export async function expectedTime(): Promise<LabTime | undefined> {
   );
   if (!isInstalled) return undefined;
   const accelerator = (await kvmDevice()) === 'usable' ? await knownAccelerator() : 'tcg';
-  if (accelerator === undefined) return undefined;
+  if (accelerator === undefined || (accelerator === 'tcg' && (await lacksCompiler()))) return undefined;
   return accelerator === 'tcg' && 'version' in (await proveGate()) ? 'virtual' : 'real';
 }

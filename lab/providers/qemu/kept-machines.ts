@@ -1,9 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { processorId } from '../../host/processor.ts';
 import type { LabRequest } from '../../provider.ts';
 import { replaceFile } from '../../util/files.ts';
 import { timeOf } from './arguments.ts';
 import { Machines } from './place.ts';
+import { qemuVersion, savedStateVersion } from './versions.ts';
 import type { LabTime } from './virtual-time/choice.ts';
 import { keptHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 
@@ -14,6 +16,13 @@ export interface WantedMachines {
   time?: LabTime | undefined;
   /** Only in virtual time. */
   virtualTime?: VirtualHardware | undefined;
+}
+
+/** A state saved under another value does not load; kept with each lab. */
+export async function savedStateFormat({ name }: { name: 'kvm' | 'tcg' }): Promise<string> {
+  // With KVM, a guest has seen the processor of the host.
+  const processor = name === 'kvm' ? `, processor ${processorId()}` : '';
+  return `${savedStateVersion} on QEMU ${(await qemuVersion()).number}${processor}`;
 }
 
 function fileOf(state: string): string {

@@ -9,7 +9,7 @@ import { qemuArguments, type MachineSpec } from './arguments.ts';
 import { endMachine, startQemu } from './process.ts';
 import { connectQmp, type Qmp } from '../../machines/qmp.ts';
 import { forwardedPort, savedState } from './versions.ts';
-import { gateEnvironment } from './virtual-time/plugin.ts';
+import { gateEnvironment, pluginFolder } from './virtual-time/plugin.ts';
 
 export interface StartOptions {
   /** File with a saved state to load instead of booting. The machine is then paused. */
@@ -26,9 +26,10 @@ export async function startMachine(spec: MachineSpec, { incoming, outgoing }: St
   const { files, name } = spec;
   await endMachine(files);
   const args = qemuArguments({ ...spec, loadsState: incoming !== undefined });
-  await startQemu(args, dirname(files.disk), name, {
+  const { gateVersion } = spec.accelerator;
+  await startQemu(args, gateVersion === undefined ? dirname(files.disk) : await pluginFolder(), name, {
     ...savedState.environment({ incoming, outgoing }),
-    ...gateEnvironment(spec.accelerator.gateVersion),
+    ...gateEnvironment(gateVersion),
   });
   const qmp = await connectQmp(files.qmp, name);
   try {

@@ -4,6 +4,10 @@ import { together } from '../../util/concurrent.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { waitFor } from '../../util/wait.ts';
+import { qemuProgram } from './versions.ts';
+
+const withoutKvm =
+  "stop VirtualBox's machines, which KVM cannot run beside; or emulate yours with --time virtual";
 
 /** Starts QEMU in the background. @throws RigError with its output when it does not start */
 export async function startQemu(
@@ -12,14 +16,17 @@ export async function startQemu(
   name: string,
   env: Record<string, string>,
 ): Promise<void> {
-  const end = await runProgram('qemu-system-x86_64', args, {
+  const end = await runProgram(qemuProgram(), args, {
     cwd: workingDirectory,
     env,
     timeoutMs: 60_000,
     detaches: true,
   });
   if (!end.succeeded)
-    throw new RigError(`${name}: QEMU did not start; it ${end.how}: ${lastLines(end.stderr, 10)}`);
+    throw new RigError(
+      `${name}: QEMU did not start; it ${end.how}: ${lastLines(end.stderr, 10)}`,
+      /\bkvm\b[: ]/i.test(end.stderr) ? withoutKvm : undefined,
+    );
 }
 
 /** The process that a pid file names, if it lives and has `mark` on its command line; a reused pid is never taken for it. */
@@ -90,7 +97,7 @@ export async function strayProcesses(mark: string): Promise<number[]> {
     if (!Number.isInteger(pid)) continue;
     const commandLine = await readFile(`/proc/${entry}/cmdline`, 'utf8').catch(() => '');
     const program = commandLine.split('\0')[0]?.split('/').at(-1) ?? '';
-    if (program.startsWith('qemu-system') && holds(commandLine, mark)) found.push(pid);
+    if (/^qemu-(?:system|kvm)/.test(program) && holds(commandLine, mark)) found.push(pid);
   }
   return found;
 }

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { HostError } from '../../util/errors.ts';
 import { runProgram } from '../../util/run-program.ts';
 
@@ -12,6 +14,42 @@ export const oldestQemu = '7.2';
 /** Raise it when the command line of machines changes so that older saved states no longer load. */
 export const savedStateVersion = 4;
 
+/** RHEL and its rebuilds have QEMU only under this name. */
+export const redHatQemu = '/usr/libexec/qemu-kvm';
+
+export function qemuProgram(): string {
+  const usual = 'qemu-system-x86_64';
+  const isInPath = (process.env['PATH'] ?? '').split(delimiter).some((each) => existsSync(join(each, usual)));
+  return isInPath || !existsSync(redHatQemu) ? usual : redHatQemu;
+}
+
+/** What machines are made of. Red Hat leaves many devices out, and some systems have packages for them. */
+const neededParts = {
+  '-machine': ['pc'],
+  '-netdev': ['user', 'stream', 'hubport'],
+  '-device': [
+    ...['virtio-blk-pci', 'virtio-net-pci', 'virtio-rng-pci', 'virtio-serial-pci'],
+    ...['virtserialport', 'isa-serial', 'vmgenid'],
+  ],
+};
+
+/** @throws HostError if this QEMU was built without something that machines need */
+export async function ensureQemuParts(): Promise<void> {
+  const missing = await Promise.all(
+    Object.entries(neededParts).map(async ([option, names]) => {
+      const { output } = await runProgram(qemuProgram(), [option, 'help'], { timeoutMs: 20_000 });
+      return names
+        .filter((name) => !new RegExp(`^(?:name ")?${name}(?:["\\s]|$)`, 'm').test(output))
+        .map((name) => `${option} ${name}`);
+    }),
+  );
+  if (missing.flat().length > 0)
+    throw new HostError(
+      `${qemuProgram()} was built without ${missing.flat().join(', ')}`,
+      'put a complete qemu-system-x86_64 into PATH, or use --provider libvirt',
+    );
+}
+
 export interface QemuVersion {
   /** As `7.2.22`. */
   number: string;
@@ -21,16 +59,11 @@ export interface QemuVersion {
 
 /** Asks the QEMU of this host. @throws HostError when it is missing or does not answer */
 export async function qemuVersion(): Promise<QemuVersion> {
-  const end = await runProgram('qemu-system-x86_64', ['--version'], { timeoutMs: 20_000 });
+  const end = await runProgram(qemuProgram(), ['--version'], { timeoutMs: 20_000 });
   const [build = ''] = end.stdout.split('\n');
   const number = /version (\S+)/.exec(build)?.[1];
   if (number !== undefined) return { number, build };
-  throw new HostError(`qemu-system-x86_64 --version ${end.how}: ${end.output}`, 'run lab doctor --fix');
-}
-
-/** A state saved under another value does not load; kept with each lab. */
-export async function savedStateFormat(): Promise<string> {
-  return `${savedStateVersion} on QEMU ${(await qemuVersion()).number}`;
+  throw new HostError(`${qemuProgram()} --version ${end.how}: ${end.output}`, 'run lab doctor --fix');
 }
 
 /** Value of `-netdev` for a NIC that is connected to a Unix socket. */

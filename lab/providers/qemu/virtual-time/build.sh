@@ -1,8 +1,8 @@
 #!/bin/sh
-# Builds gate.so from its sources. It is kept beside them, so that users need no compiler. A test compares the hash.
+# Builds the plugin from the sources beside this file, as the file $1. $2 is the hash of the sources, by which lab recognises it.
+# Further arguments go to the compiler.
 set -e
+plugin=$1 hash=$2
+shift 2
 cd "$(dirname "$0")"
-hash=$(cat door.c door.h flush.c flush.h gate.c qemu.h room.c | sha256sum | cut -d ' ' -f 1)
-gcc -O2 -Wall -Wextra -Werror -fPIC -shared -fvisibility=hidden "-DSOURCES=\"$hash\"" -o gate.so.new gate.c door.c flush.c room.c
-strip gate.so.new
-mv gate.so.new gate.so
+gcc -O2 -Wall -Wextra -fPIC -shared -s -fvisibility=hidden "-DSOURCES=\"$hash\"" "$@" -o "$plugin" gate.c door.c flush.c room.c

@@ -46,7 +46,7 @@ __attribute__((constructor)) static void find_libc(void)
     libc_timedwait = of_libc("pthread_cond_timedwait");
     libc_signal = of_libc("pthread_cond_signal");
     const char *preloaded = getenv("LD_PRELOAD");
-    wraps = (preloaded && strstr(preloaded, "gate")) || getenv("LAB_GATE_PRELOADED");
+    wraps = preloaded && strstr(preloaded, "gate");
     /* Programs that QEMU starts must not inherit it. A shell that starts QEMU does not export QEMU's functions. */
     if (dlsym(RTLD_DEFAULT, "qemu_clock_get_ns")) unsetenv("LD_PRELOAD");
 }
@@ -58,6 +58,10 @@ static enum door_wish wish;
 static int bell = -1;
 static pthread_t guest_thread;
 static bool guest_thread_known;
+
+static uint8_t acted;
+static void note(enum wrapper wrapper) { __atomic_or_fetch(&acted, wrapper, __ATOMIC_RELAXED); }
+uint8_t wrappers_that_acted(void) { return __atomic_load_n(&acted, __ATOMIC_RELAXED); }
 
 static bool is_main_thread(void) { return getpid() == gettid(); }
 static bool is_guest_thread(void) { return guest_thread_known && pthread_equal(pthread_self(), guest_thread); }
@@ -154,6 +158,7 @@ static bool has_own_timer_due(void)
 WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *timeout, const sigset_t *mask)
 {
     if (!wraps || !is_main_thread()) return libc_ppoll(fds, count, timeout, mask);
+    note(PPOLL);
     pthread_mutex_lock(&door);
     main_is_inside = false;
     pthread_cond_broadcast(&door_changed);
@@ -207,6 +212,7 @@ WRAPPER int pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex)
         door_open();
         return libc_wait(condition, mutex);
     }
+    note(COND_WAIT);
     working = true;
     /* It holds the lock of the devices. Newer versions of QEMU note that it does not, because it waits. */
     bool is_noted = devices_are_locked();
@@ -231,6 +237,7 @@ static unsigned idle_servers, served;
 WRAPPER int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *until)
 {
     if (!wraps || is_main_thread() || is_guest_thread()) return libc_timedwait(condition, mutex, until);
+    note(COND_TIMEDWAIT);
     work_for_server = condition;
     __atomic_add_fetch(&served, 1, __ATOMIC_SEQ_CST);
     __atomic_add_fetch(&idle_servers, 1, __ATOMIC_SEQ_CST);
@@ -243,6 +250,7 @@ WRAPPER int pthread_cond_signal(pthread_cond_t *condition)
 {
     bool is_request = wraps && condition == work_for_server && (is_main_thread() || is_guest_thread());
     bool is_awaited = is_request && __atomic_load_n(&idle_servers, __ATOMIC_SEQ_CST) > 0;
+    if (is_request) note(COND_SIGNAL);
     unsigned before = __atomic_load_n(&served, __ATOMIC_SEQ_CST);
     int result = libc_signal(condition);
     for (int tries = 0; is_awaited && __atomic_load_n(&served, __ATOMIC_SEQ_CST) == before; tries++)

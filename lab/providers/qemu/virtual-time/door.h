@@ -3,6 +3,11 @@
 #define LAB_DOOR_H
 
 #include <stdbool.h>
+#include <stdint.h>
+
+/* Each is a bit. A QEMU that is built in another way may bypass one. */
+enum wrapper { PPOLL = 1, COND_WAIT = 2, COND_TIMEDWAIT = 4, COND_SIGNAL = 8 };
+uint8_t wrappers_that_acted(void);
 
 /* Names the calling thread as the one that runs the guest. The others are called by it, with the lock of the devices held. */
 void door_belongs_to_this_thread(void);

@@ -44,7 +44,8 @@ struct report {
     uint32_t answers; /* number of an order, or 0 from a guest that came to its gate by itself */
     uint8_t state;
     uint8_t is_idle;
-    uint8_t unused[2];
+    uint8_t wrappers;
+    uint8_t unused;
 };
 struct order {
     int64_t until_ns;
@@ -234,6 +235,7 @@ static void report(int64_t now, uint32_t answers, uint8_t state)
         .answers = answers,
         .state = state,
         .is_idle = all_cpu_threads_idle(),
+        .wrappers = wrappers_that_acted(),
     };
     send_all(&report, sizeof report);
 }
@@ -317,7 +319,6 @@ EXPORT int qemu_plugin_install(uint64_t id, const void *info, int argc, char **a
         char *value = strchr(argv[i], '=');
         if (!value) return refuse(argv[i], "has no value");
         *value++ = '\0';
-        if (strcmp(argv[i], "probe") == 0) return refuse("ready", "this was only a test");
         if (strcmp(argv[i], "socket") == 0) {
             if (strlen(value) >= sizeof address.sun_path) return refuse(value, "is too long for a socket");
             strcpy(address.sun_path, value);

@@ -1,8 +1,26 @@
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ensureHostPackages } from '../../../host/install.ts';
+import { missingRequirements, thisHost } from '../../../host/programs.ts';
+import { compilerRequirements } from '../../../host/requirements.ts';
+import { cachedBuild } from '../../../util/cached-build.ts';
+import { HostError } from '../../../util/errors.ts';
+import { silent, type Progress } from '../../../util/progress.ts';
 import { lastLines, runProgram } from '../../../util/run-program.ts';
+import { cacheDirectory, makePrivate } from '../paths.ts';
 
-/** The plugin for QEMU, which is also loaded with LD_PRELOAD. build.sh makes it. */
-export const gatePlugin = fileURLToPath(new URL('gate.so', import.meta.url));
+/**
+ * The plugin for QEMU, which is also loaded with LD_PRELOAD. QEMU starts in its folder, because the loader would split a whole path
+ * at spaces and colons.
+ */
+export const gatePlugin = './gate.so';
+
+/** The npm package has the plugin here too. */
+export const pluginSources = fileURLToPath(new URL('.', import.meta.url));
+const sourceFiles = ['build.sh', 'door.c', 'door.h', 'flush.c', 'flush.h', 'gate.c', 'qemu.h', 'room.c'];
+const buildTimeoutMs = 120_000;
 
 /** Added to the environment of a QEMU that loads it. */
 export function gateEnvironment(version: number | undefined): Record<string, string> {
@@ -10,32 +28,77 @@ export function gateEnvironment(version: number | undefined): Record<string, str
   return { LD_PRELOAD: gatePlugin, LD_BIND_NOW: '1', LAB_GATE_PLUGIN_VERSION: String(version) };
 }
 
-/** QEMU 7.2 wants version 1 of its interface, 10.0 wants 4. Each accepts a range, which moves on. */
-const newestVersion = 9;
+/**
+ * Returns the folder that has the plugin. It is built in the cache the first time, unless it came with lab.
+ * @throws HostError if it cannot be built
+ */
+export async function pluginFolder(): Promise<string> {
+  const hash = await sourcesHash(pluginSources);
+  const built = await builtPlugin(hash);
+  if (built !== undefined) return built;
+  const folder = join(cacheDirectory(), 'plugins');
+  await makePrivate(folder);
+  return await cachedBuild(
+    {
+      ...{ folder, id: hash, target: hash, verb: 'building', waitMs: buildTimeoutMs },
+      ...{ what: 'the plugin for virtual time', title: 'build the plugin for virtual time' },
+      find: () => builtPlugin(hash),
+      build: ({ out }) => buildPlugin(pluginSources, out),
+    },
+    silent,
+    new AbortController().signal,
+  );
+}
 
-/** Tries whether the installed QEMU loads the plugin. */
-export async function proveGate(): Promise<{ version: number } | { why: string }> {
-  if (process.platform !== 'linux' || process.arch !== 'x64')
-    return { why: `there is none for ${process.platform} on ${process.arch}` };
-  let why = '';
-  for (let version = 1; version <= newestVersion; version++) {
-    const args = ['-machine', 'none', '-accel', 'tcg', '-display', 'none'];
-    const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
-    // env(1) keeps the environment from setpriv(1), which lacks what the plugin needs.
-    const { stderr } = await runProgram(
-      'env',
-      [
-        ...environment,
-        'qemu-system-x86_64',
-        ...args,
-        '-plugin',
-        `file=${gatePlugin.replaceAll(',', ',,')},flush-ns=0,probe=`,
-      ],
-      { timeoutMs: 20_000, endWith: 'TERM' },
+/** Whether the plugin has yet to be built, on a host that has no compiler. */
+export async function lacksCompiler(): Promise<boolean> {
+  if (process.platform !== 'linux' || process.arch !== 'x64') return false;
+  if (missingRequirements(thisHost(process.env), compilerRequirements).length === 0) return false;
+  return (await builtPlugin(await sourcesHash(pluginSources))) === undefined;
+}
+
+/** Installs the compiler as QEMU is installed, if it is needed. @throws HostError with the command to type where lab may not */
+export async function ensureCompiler(progress: Progress, signal: AbortSignal): Promise<void> {
+  if (!(await lacksCompiler())) return;
+  const { env } = process;
+  const folder = cacheDirectory();
+  await ensureHostPackages({
+    host: thisHost(env),
+    env,
+    folder,
+    progress,
+    signal,
+    wanted: compilerRequirements,
+  });
+}
+
+/** @throws HostError with the reason */
+export async function buildPlugin(sources: string, folder: string, ...flags: string[]): Promise<void> {
+  const missing = missingRequirements(thisHost(process.env), compilerRequirements);
+  if (missing.length > 0)
+    throw new HostError(
+      `its plugin cannot be built without ${missing.map(({ name }) => name).join(' and ')}`,
+      'run lab doctor --fix',
     );
-    if (stderr.includes('gate: ready')) return { version };
-    why = lastLines(stderr, 1);
-    if (!/version/i.test(why)) break;
+  const words = [join(sources, 'build.sh'), join(folder, gatePlugin), await sourcesHash(sources), ...flags];
+  const end = await runProgram('sh', words, { timeoutMs: buildTimeoutMs, endWith: 'TERM' });
+  if (!end.succeeded)
+    throw new HostError(
+      `its plugin cannot be built: ${/^.*error.*$/m.exec(end.stderr)?.[0] ?? lastLines(end.stderr, 1)}`,
+      'check that gcc can compile a C program',
+    );
+}
+
+async function builtPlugin(hash: string): Promise<string | undefined> {
+  for (const folder of [pluginSources, join(cacheDirectory(), 'plugins', hash)]) {
+    const plugin = await readFile(join(folder, gatePlugin)).catch(() => undefined);
+    if (plugin?.includes(hash) === true) return folder;
   }
-  return { why: `QEMU does not load it: ${why}` };
+  return undefined;
+}
+
+async function sourcesHash(sources: string): Promise<string> {
+  const hash = createHash('sha256');
+  for (const name of sourceFiles) hash.update(await readFile(join(sources, name)));
+  return hash.digest('hex').slice(0, 16);
 }

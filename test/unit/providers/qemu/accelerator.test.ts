@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect } from 'chai';
-import { compareBoots, type Boot } from '../../../../lab/providers/qemu/accelerator.ts';
+import { compareBoots, isFinal, type Boot } from '../../../../lab/providers/qemu/accelerator.ts';
 
 /** A boot that the test ends. */
 function boot(output = '') {
@@ -23,6 +23,13 @@ function boot(output = '') {
 }
 
 describe('the accelerator', () => {
+  it('is tested again after a failure that may pass', () => {
+    expect(isFinal({ name: 'kvm', threads: 'multi' }, true)).to.equal(true);
+    expect(isFinal({ name: 'tcg', threads: 'multi' }, false)).to.equal(true);
+    expect(isFinal({ name: 'tcg', threads: 'multi' }, true)).to.equal(false);
+    expect(isFinal({ name: 'tcg', threads: 'single' }, false)).to.equal(false);
+  });
+
   it('is KVM if a kernel boots under it, and the emulated one is ended', async () => {
     const kvm = boot('Linux version');
     const emulated = boot();

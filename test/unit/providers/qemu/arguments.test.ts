@@ -153,10 +153,10 @@ describe('the command line of a machine', () => {
     ]);
   });
 
-  it('gives KVM the processor of the host', () => {
+  it('gives KVM the processor of the host, without AMX', () => {
     const args = qemuArguments(spec({ accelerator: { name: 'kvm', threads: 'multi' } }));
     expect(valuesOf(args, '-accel')).to.deep.equal(['kvm']);
-    expect(valuesOf(args, '-cpu')).to.deep.equal(['host']);
+    expect(valuesOf(args, '-cpu')).to.deep.equal(['host,-amx-tile,-amx-int8,-amx-bf16']);
   });
 
   for (const { hardware, icount, flush } of [

@@ -3,15 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { chooseAccelerator, expectedTime } from '../../../../lab/providers/qemu/choose-accelerator.ts';
+import { findProgram } from '../../../../lab/host/programs.ts';
+import { ensureQemuParts } from '../../../../lab/providers/qemu/versions.ts';
+import { proveGate } from '../../../../lab/providers/qemu/virtual-time/prove.ts';
 import type { Progress } from '../../../../lab/util/progress.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
 /** A QEMU that cannot use KVM, boots emulated machines and does not load the plugin. */
-const qemu = (version: string): string => `#!/bin/sh
+const qemu = (version: string, panic: string): string => `#!/bin/sh
 case "$*" in
   --version) echo 'QEMU emulator version ${version}' ;;
   *'-accel kvm'*) exit 1 ;;
-  *) echo 'Kernel panic - not syncing' ;;
+  *) printf '%s\\r\\n' 'Kernel panic - not syncing: ${panic}' ;;
 esac
 `;
 
@@ -19,8 +22,8 @@ describe('the time of new machines', () => {
   const { PATH = '', XDG_CACHE_HOME } = process.env;
   let folder = '';
   const notes: string[] = [];
-  const install = (version: string): void => {
-    writeFileSync(join(folder, 'qemu-system-x86_64'), qemu(version), { mode: 0o755 });
+  const install = (version: string, panic = 'VFS: Unable to mount root fs'): void => {
+    writeFileSync(join(folder, 'qemu-system-x86_64'), qemu(version, panic), { mode: 0o755 });
   };
   const progress: Progress = {
     step: (_title, work) => work(progress),
@@ -38,6 +41,31 @@ describe('the time of new machines', () => {
     if (XDG_CACHE_HOME === undefined) delete process.env['XDG_CACHE_HOME'];
     else process.env['XDG_CACHE_HOME'] = XDG_CACHE_HOME;
     rmSync(folder, { recursive: true });
+  });
+
+  it('is real without a compiler, which one line explains', async () => {
+    install('7.2.22');
+    process.env['PATH'] = folder;
+    expect(await expectedTime()).to.equal(undefined);
+    expect(await proveGate()).to.deep.equal({ why: 'its plugin cannot be built without gcc' });
+  });
+
+  it('is chosen by a kernel that gets as far as its root, not by one that crashes', async () => {
+    install('7.2.21');
+    expect(await chooseAccelerator({ time: 'real' }, 'vmlinuz', progress)).to.include({ threads: 'multi' });
+    install('7.2.22', 'Attempted to kill init!');
+    expect(await chooseAccelerator({ time: 'real' }, 'vmlinuz', progress)).to.include({ threads: 'single' });
+  });
+
+  it('needs a QEMU that has all devices', async () => {
+    await ensureQemuParts();
+    const real = findProgram('qemu-system-x86_64', PATH) ?? '';
+    writeFileSync(
+      join(folder, 'qemu-system-x86_64'),
+      `#!/bin/sh\n${real} "$@" | grep -v -e vmgenid -e '^pc '`,
+      { mode: 0o755 },
+    );
+    expect((await failureOf(ensureQemuParts())).message).to.match(/without -machine pc, -device vmgenid$/);
   });
 
   it('is real if QEMU does not load the plugin, which one line explains', async () => {

@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { soonerRepeated } from '../../../../lab/results/tuning.ts';
 import { parseRecord, type RunRecord } from '../../../../lab/results/record.ts';
 import { changesOf, ungovernedIn } from '../../../../reports/run/changes.ts';
 import { recordWithOpenStall } from '../../../fixtures/bad-records.ts';
@@ -64,6 +65,14 @@ describe('what could be changed', () => {
       "--set 'nfs.mountOptions=hard,proto=tcp,timeo=100'",
       30,
     ]);
+  });
+
+  it('knows when a client repeats its request with that timeo', () => {
+    const times = (options: string) => soonerRepeated({ 'nfs.mountOptions': options })?.repeatedAfterSeconds;
+    expect(times('hard,timeo=700')).to.deep.equal([10, 30, 40, 60, 70]);
+    expect(times('hard,timeo=1200,retrans=5')).to.deep.equal([10, 30, 60, 70, 90, 120]);
+    expect(times('timeo=300,retrans=0')).to.deep.equal([10, 20, 30]);
+    expect(times('soft')).to.deep.equal([10]);
   });
 
   it('ignores what older records say about deadtime', () => {

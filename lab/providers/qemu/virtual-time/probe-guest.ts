@@ -1,0 +1,73 @@
+/*
+ * The smallest guest that uses a disk as Linux does. It is its own firmware: a few instructions in real mode that ask a virtio disk
+ * for a write and for a flush, and halt. See "Legacy Interface" in the specification of virtio 1.1, sections 2.6.2 and 4.1.4.8.
+ */
+
+/** Where the disk has to be on the PCI bus. */
+export const diskSlot = 4;
+
+/** Bytes of its memory that the disk sets to 0 when it has done a request. They are 0xff once the guest runs. */
+export const statusAt = { write: 0x8100, flush: 0x8104 } as const;
+
+const ports = 0xc000;
+const descriptorsAt = 0x1000;
+const headerAt = { write: 0x8000, flush: 0x8010 };
+const flags = { next: 1, deviceWrites: 2 };
+
+const le = (value: number, bytes: number): number[] =>
+  Array.from({ length: bytes }, (_, i) => (value >>> (8 * i)) & 0xff);
+
+/** mov dx, port; mov eax, value; out dx, al or ax or eax */
+function out(port: number, value: number, bytes: 1 | 2 | 4): number[] {
+  const opcodes = { 1: [0xee], 2: [0xef], 4: [0x66, 0xef] };
+  return [0xba, ...le(port, 2), 0x66, 0xb8, ...le(value, 4), ...opcodes[bytes]];
+}
+
+/** mov dword [address], value */
+function store(address: number, value: number): number[] {
+  return [0x66, 0xc7, 0x06, ...le(address, 2), ...le(value, 4)];
+}
+
+/** The list of requests follows the descriptors, whose number is QEMU's choice: mov dx, port; in ax, dx; imul bx, ax, 16 */
+const findList = [0xba, ...le(ports + 12, 2), 0xed, 0x6b, 0xd8, 16];
+
+/** mov dword [bx + address], value */
+function storeInList(offset: number, value: number): number[] {
+  return [0x66, 0xc7, 0x87, ...le(descriptorsAt + offset, 2), ...le(value, 4)];
+}
+
+function configure(register: number, value: number): number[] {
+  return [...out(0xcf8, 0x8000_0000 + (diskSlot << 11) + register, 4), ...out(0xcfc, value, 4)];
+}
+
+function descriptor(index: number, address: number, length: number, flag: number): number[] {
+  const at = descriptorsAt + 16 * index;
+  return [...store(at, address), ...store(at + 8, length), ...store(at + 12, flag + ((index + 1) << 16))];
+}
+
+/** Returns the file for QEMU's -bios. */
+export function probeFirmware(): Buffer {
+  const code = [
+    ...[configure(0x10, ports + 1), configure(0x04, 5)], // its ports; it may use them, and the memory
+    ...[out(ports + 18, 3, 1), out(ports + 4, 1 << 9, 4)], // here is a driver, which knows flushes
+    ...[out(ports + 8, descriptorsAt >> 12, 4), out(ports + 18, 7, 1)], // its queue; it is ready
+    ...[store(headerAt.write, 1), store(statusAt.write, 0xff)],
+    descriptor(0, headerAt.write, 16, flags.next),
+    descriptor(1, descriptorsAt, 512, flags.next),
+    descriptor(2, statusAt.write, 1, flags.deviceWrites),
+    ...[store(headerAt.flush, 4), store(statusAt.flush, 0xff)],
+    descriptor(3, headerAt.flush, 16, flags.next),
+    descriptor(4, statusAt.flush, 1, flags.deviceWrites),
+    // QEMU may start its thread for disks only at the first request, so the write comes twice.
+    ...[findList, storeInList(0, 1 << 16), out(ports + 16, 0, 2)],
+    [0x80, 0x3e, ...le(statusAt.write, 2), 0x00, 0x75, 0xf9], // cmp byte [status], 0; jne back
+    ...[store(statusAt.write, 0xff), storeInList(8, 3)], // the third request begins at descriptor 3
+    ...[storeInList(0, 3 << 16), out(ports + 16, 0, 2)],
+    [0xf4, 0xeb, 0xfd], // hlt, again and again
+  ];
+  const firmware = Buffer.alloc(0x10000);
+  firmware.set(code.flat());
+  // The processor begins 16 bytes before the end: jmp 0
+  firmware.set([0xe9, 0x0d, 0x00], 0xfff0);
+  return firmware;
+}

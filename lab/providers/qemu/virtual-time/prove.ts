@@ -1,0 +1,115 @@
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { openGate } from '../../../fabric/time/gate.ts';
+import { HostError, messageOf } from '../../../util/errors.ts';
+import { lastLines, runProgram } from '../../../util/run-program.ts';
+import { clockArguments, escape } from '../arguments.ts';
+import { makePrivate, runtimeRoot } from '../paths.ts';
+import { qemuProgram } from '../versions.ts';
+import { gateEnvironment, gatePlugin, pluginFolder } from './plugin.ts';
+import { diskSlot, probeFirmware, statusAt } from './probe-guest.ts';
+
+/** QEMU 7.2 wants version 1 of its interface, 10.0 wants 4. Each accepts a range, which moves on. */
+const newestVersion = 9;
+const flushMs = 10;
+const lateMs = flushMs + 2;
+const timeoutMs = 60_000;
+/** In the order of their bits in door.h. */
+const wrappers = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
+
+/**
+ * Runs a tiny guest in virtual time, and checks that the plugin holds its clock, QEMU's threads and its flush.
+ * @param folder has the plugin; another one only in tests
+ */
+export async function proveGate(folder?: string): Promise<{ version: number } | { why: string }> {
+  if (process.platform !== 'linux' || process.arch !== 'x64')
+    return { why: `there is no plugin for ${process.platform} on ${process.arch}` };
+  try {
+    const plugin = folder ?? (await pluginFolder());
+    for (let version = 1; ; version++) {
+      const why = await flawWith(plugin, version);
+      if (why === undefined) return { version };
+      if (version === newestVersion || !/version \d/i.test(why)) return { why };
+    }
+  } catch (error) {
+    if (error instanceof HostError) return { why: error.message };
+    throw error;
+  }
+}
+
+async function flawWith(plugin: string, version: number): Promise<string | undefined> {
+  await makePrivate(runtimeRoot());
+  const work = await mkdtemp(join(runtimeRoot(), 'probe-'));
+  const server = createServer();
+  const over = new AbortController();
+  let qemu: Promise<string> | undefined;
+  try {
+    await writeFile(join(work, 'firmware'), probeFirmware());
+    await writeFile(join(work, 'disk'), Buffer.alloc(4096));
+    await once(server.listen(join(work, 'gate')), 'listening');
+    // env(1) keeps the environment from setpriv(1), which lacks what the plugin needs.
+    const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
+    qemu = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
+      ...{ cwd: plugin, timeoutMs, signal: over.signal },
+      ...{ endWith: 'TERM', graceMs: 500 },
+    }).then(
+      ({ timedOut, stderr }) =>
+        timedOut
+          ? 'a test guest hangs with the plugin'
+          : `QEMU ends with the plugin: ${lastLines(stderr, 1)}`,
+      messageOf,
+    );
+    const ended = qemu;
+    const judged = once(server, 'connection').then(([socket]) => flawOfRun(socket as Socket, work));
+    return await Promise.race([ended, judged.catch(() => ended)]);
+  } finally {
+    over.abort();
+    await qemu;
+    server.close();
+    await rm(work, { recursive: true, force: true });
+  }
+}
+
+function probeArguments(work: string): string[] {
+  const at = (name: string): string => escape(join(work, name));
+  return [
+    ...['-machine', 'pc,memory-backend=memory', '-accel', 'tcg,thread=single', '-m', '2'],
+    ...['-object', `memory-backend-file,id=memory,size=2M,share=on,mem-path=${at('memory')}`],
+    ...['-nodefaults', '-no-user-config', '-display', 'none', '-bios', join(work, 'firmware')],
+    ...['-blockdev', `driver=file,node-name=disk,filename=${at('disk')},cache.no-flush=on`],
+    ...['-device', `virtio-blk-pci,drive=disk,addr=${diskSlot},ioeventfd=off`],
+    ...clockArguments(1000),
+    ...['-plugin', `file=${gatePlugin},socket=${at('gate')},flush-ns=${flushMs * 1e6}`],
+  ];
+}
+
+async function flawOfRun(socket: Socket, work: string): Promise<string | undefined> {
+  const gate = await new Promise<ReturnType<typeof openGate>>((resolve, reject) => {
+    const opened = openGate('the test guest', socket, {
+      onReport: ({ state }) => {
+        if (state === 'at gate') resolve(opened);
+      },
+      onEnd: () => {
+        reject(new Error('QEMU has ended'));
+      },
+    });
+  });
+  const runUntil = async (ms: number) => {
+    const report = await gate.ask('run', ms * 1e6);
+    const memory = await readFile(join(work, 'memory'));
+    return { ...report, write: memory[statusAt.write], flush: memory[statusAt.flush] };
+  };
+  // The guest asks for the flush within its first millisecond, or right after it.
+  await runUntil(1);
+  const [early, late] = [await runUntil(flushMs - 1), await runUntil(lateMs)];
+  const bypassed = wrappers.filter((_, bit) => ((late.wrappers ?? 0) & (1 << bit)) === 0);
+  if (bypassed.length > 0) return `QEMU bypasses the plugin when it calls ${bypassed.join(', ')}`;
+  if (late.nowNs !== lateMs * 1e6)
+    return `a test guest stopped at ${late.nowNs / 1e6} ms, not at ${lateMs} ms`;
+  if (early.flush === 0) return 'the plugin cannot delay the flushes of this QEMU';
+  return early.write === 0 && late.flush === 0
+    ? undefined
+    : 'the disk of a test guest does not answer in time';
+}
