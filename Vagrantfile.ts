@@ -1,11 +1,12 @@
 import type { Topology } from './lab/machines/topology.ts';
 import { addressOf } from './lab/machines/topology.ts';
-import { boxSource, defaultBootTimeoutSeconds } from './lab/vagrantfile/box.ts';
+import { boxMaking, boxSource, defaultBootTimeoutSeconds } from './lab/vagrantfile/box.ts';
 import { dialects } from './lab/vagrantfile/dialects.ts';
 import { block } from './lab/vagrantfile/lines.ts';
 import { nicsInOrder } from './lab/vagrantfile/machine.ts';
 import { oldSshPreamble, oldSshSettings } from './lab/vagrantfile/old-ssh.ts';
 import type { VagrantProvider, VagrantfileRequest } from './lab/vagrantfile/request.ts';
+import { asFolder, asOneFile, type Draft, type VagrantFolderFile } from './lab/vagrantfile/ruby-files.ts';
 import { rubyComment, rubyString } from './lab/vagrantfile/ruby.ts';
 
 const providerTitles: Readonly<Record<VagrantProvider, string>> = {
@@ -19,35 +20,44 @@ const providerTitles: Readonly<Record<VagrantProvider, string>> = {
  * @throws UsageError for NICs that are not numbered from eth1 without a gap
  */
 export function vagrantfile(request: VagrantfileRequest): string {
+  return asOneFile(draftOf(request));
+}
+
+/** The same, with its machinery in files beside it. */
+export function vagrantFolder(request: VagrantfileRequest): VagrantFolderFile[] {
+  return asFolder(draftOf(request));
+}
+
+function draftOf(request: VagrantfileRequest): Draft {
   const { topology, provider, options = {} } = request;
   const dialect = dialects[provider];
-  const lines = [
+  const heading = [
     '# -*- mode: ruby -*-',
     '# vi: set ft=ruby :',
     '',
     ...introduction(request),
     ...oldSshPreamble(request.platform),
+  ];
+  const body = block('Vagrant.configure("2") do |config|', [
+    ...box(request),
     '',
-    ...block('Vagrant.configure("2") do |config|', [
-      ...box(request),
+    `config.vm.boot_timeout = ${options.bootTimeoutSeconds ?? defaultBootTimeoutSeconds}`,
+    ...rubyComment('No folders are shared with the host.'),
+    'config.vm.synced_folder ".", "/vagrant", disabled: true',
+    ...ssh(request),
+    '',
+    ...dialect.shared(request),
+    ...topology.nodes.flatMap((node) => [
       '',
-      `config.vm.boot_timeout = ${options.bootTimeoutSeconds ?? defaultBootTimeoutSeconds}`,
-      ...rubyComment('No folders are shared with the host.'),
-      'config.vm.synced_folder ".", "/vagrant", disabled: true',
-      ...ssh(request),
-      '',
-      ...dialect.shared(request),
-      ...topology.nodes.flatMap((node) => [
-        '',
-        ...block(`config.vm.define ${rubyString(node.name)} do |node|`, [
-          `node.vm.hostname = ${rubyString(node.name)}`,
-          ...nicsInOrder(node).flatMap((nic) => dialect.nic(request, nic)),
-          ...dialect.machine(request, node),
-        ]),
+      ...block(`config.vm.define ${rubyString(node.name)} do |node|`, [
+        `node.vm.hostname = ${rubyString(node.name)}`,
+        ...nicsInOrder(node).flatMap((nic) => dialect.nic(request, nic)),
+        ...dialect.machine(request, node),
       ]),
     ]),
-  ];
-  return `${lines.join('\n')}\n`;
+    ...(options.lastLines ?? []),
+  ]);
+  return { heading, body };
 }
 
 /** Returns a comment that describes the lab. */
@@ -72,10 +82,11 @@ function serviceAddresses(topology: Topology): string[] {
   );
 }
 
-function box({ box }: VagrantfileRequest): string[] {
+function box(request: VagrantfileRequest): string[] {
   return [
-    `config.vm.box = ${rubyString(box.name)}`,
-    ...boxSource(box),
+    `config.vm.box = ${rubyString(request.box.name)}`,
+    ...boxSource(request),
+    ...boxMaking(request),
     ...rubyComment('Keep the version of the box, so that results stay comparable.'),
     'config.vm.box_check_update = false',
   ];

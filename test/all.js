@@ -1,5 +1,5 @@
 // `npm test`: installs what is missing, then runs the checks, the unit tests, one failover and two twins on real virtual machines.
-// `npm test -- --complete` adds the installed package and the other tests on machines, and `--minutes 60` leaves out the last suite if
+// `npm test -- --complete` adds the installed package, Vagrant, VirtualBox and the other tests on machines, and `--minutes 60` leaves out the last suite if
 // this host is too slow to finish it in time. The last line is "N passed, N failed".
 import { spawn } from 'node:child_process';
 import { dirname, join } from 'node:path';
@@ -42,13 +42,21 @@ async function check(title, program, args) {
   else failed += 1;
 }
 
-async function suite(title, folder, ...options) {
+const script = (file, ...args) => ['--import', 'tsx', join(folder, 'test', file), ...args];
+
+/** Runs a program that prints the results of Mocha. Status 69 says that this host cannot run the tests. */
+async function tally(title, program, args) {
   process.stdout.write(`\n== ${title}\n`);
-  const args = folder === undefined ? [] : ['--config', join('test', folder, '.mocharc.json')];
-  const { status, output } = await run(bin('mocha'), [...args, ...options]);
+  const { status, output } = await run(program, args);
   const failures = count(output, 'failing');
   passed += count(output, 'passing');
-  failed += status !== 0 && failures === 0 ? 1 : failures;
+  if (status === 69 && program === process.execPath) process.stdout.write(`== ${title}: left out\n`);
+  else failed += status !== 0 && failures === 0 ? 1 : failures;
+}
+
+function suite(title, folder, ...options) {
+  const args = folder === undefined ? [] : ['--config', join('test', folder, '.mocharc.json')];
+  return tally(title, bin('mocha'), [...args, ...options]);
 }
 
 const problem = await ensureDependencies(folder, { withDevelopment: true });
@@ -57,7 +65,7 @@ if (problem !== undefined) {
   process.exit(problem.exitCode);
 }
 await check('programs of this host', process.execPath, [join(folder, 'bin', 'lab.js'), 'doctor', '--fix']);
-await run(process.execPath, ['--import', 'tsx', join(folder, 'test', 'install-shellcheck.ts')]);
+await run(process.execPath, script('install-packages.ts', 'shellcheck'));
 const found = await staticChecks(folder, { cached: false });
 passed += found.passed;
 failed += found.failed;
@@ -66,6 +74,9 @@ await suite('a failover on real machines', 'failover');
 await suite('own clusters: audit and two twins', 'own-clusters');
 if (complete) {
   await suite('the installed package', 'package');
+  await run(process.execPath, script('install-packages.ts', 'vagrant'));
+  await tally('Vagrant, without guests', process.execPath, script('vagrant/run.ts', '--no-guests'));
+  await tally('VirtualBox, without Linux guests', process.execPath, script('virtualbox/run.ts'));
   await suite('calibration of the NFS writer', 'calibration', '--grep', 'planted faults: NFSv3');
   const beganMs = performance.now();
   await suite('commands on real machines', 'e2e');

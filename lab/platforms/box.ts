@@ -7,7 +7,7 @@ export const Box = strictShape({
   name: z
     .string()
     .regex(/^[A-Za-z0-9][A-Za-z0-9._/-]{0,120}$/, 'letters, digits, dots, slashes, hyphens and underscores')
-    .describe('Name, as vagrant box list shows it, e.g. debian/bookworm64'),
+    .describe('Name, as vagrant box list shows it, e.g. mine/debian-12'),
   version: z
     .string()
     .regex(/^[A-Za-z0-9 .,<>=~!+-]{1,60}$/, 'a version constraint, e.g. 202.1 or ~> 12.0')
@@ -17,7 +17,7 @@ export const Box = strictShape({
     .string()
     .regex(/^[^\s]{1,2000}$/, 'an address without spaces')
     .optional()
-    .describe("Where Vagrant downloads it. Default: Vagrant's catalogue"),
+    .describe('Where Vagrant downloads it. Needed unless Vagrant has the box'),
   checksum: strictShape({
     type: oneOf(['md5', 'sha1', 'sha256', 'sha384', 'sha512']),
     value: z.string().regex(/^[0-9a-f]{32,128}$/, 'lower-case hexadecimal digits'),

@@ -11,7 +11,7 @@ export const debian12: Platform = {
   // articles use, does that at the first -f already.
   haltNowCommand: 'halt -f -f',
   box: { name: 'debian/bookworm64' },
-  // Debian's own box does not run on Apple silicon (hashicorp/vagrant, issue 13615).
-  virtualboxBox: { name: 'bento/debian-12', version: '202510.26.0' },
+  virtualboxBox: { name: 'bento/debian-12' },
+  cloudImage: true,
   image: debianImage('bookworm'),
 };

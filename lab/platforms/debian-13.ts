@@ -8,6 +8,6 @@ export const debian13: Platform = {
   name: 'debian-13',
   title: 'Debian 13 (trixie)',
   box: { name: 'debian/trixie64' },
-  virtualboxBox: { name: 'bento/debian-13', version: '202510.26.0' },
+  virtualboxBox: { name: 'bento/debian-13' },
   image: debianImage('trixie'),
 };

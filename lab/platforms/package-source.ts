@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { z } from 'zod';
 import { strictShape } from '../util/strict-schema.ts';
 
@@ -29,5 +30,28 @@ export const PackageSource = strictShape({
   proxy: matching(`none|${address}`, 'expected none or an address such as http://proxy.example.com:3128')
     .optional()
     .describe('HTTP proxy for these packages; none connects directly'),
+  cloudImage: z
+    .string()
+    .regex(/^[^\p{Cc}]{1,2000}$/u, 'expected an address or a path')
+    .optional()
+    .describe(
+      'For the base box of Vagrant: a mirror of https://cloud.debian.org/images/cloud, or a .qcow2 file',
+    ),
 });
 export type PackageSource = z.infer<typeof PackageSource>;
+
+/** Returns the environment variables that tell a Vagrantfile the same. A path is relative to `cwd`. */
+export function sourceVariables(
+  { mirror, proxy, cloudImage }: PackageSource,
+  cwd: string,
+): Record<string, string> {
+  const isPath = cloudImage !== undefined && !/^\w+:\/\//.test(cloudImage);
+  const proxies = ['http_proxy', 'https_proxy', 'HTTP_PROXY', 'HTTPS_PROXY'];
+  return {
+    ...(mirror === undefined ? {} : { LAB_MIRROR: mirror }),
+    ...(cloudImage === undefined ? {} : { LAB_CLOUD_IMAGE: isPath ? resolve(cwd, cloudImage) : cloudImage }),
+    ...(proxy === undefined
+      ? {}
+      : Object.fromEntries(proxies.map((name) => [name, proxy === 'none' ? '' : proxy]))),
+  };
+}

@@ -19,10 +19,12 @@ export interface Platform {
     disabledUnits?: readonly string[];
     own?: OwnPackages;
   };
-  /** A public Vagrant box of it; absent where only a user's own box can serve. */
+  /** A public Vagrant box of it. A platform with `cloudImage` uses it only if the user gives a version or an address. */
   box?: Box;
   /** The public box for VirtualBox, if it is another one. */
   virtualboxBox?: Box;
+  /** Debian has a cloud image under this platform's name and suite, from which each host makes a box. */
+  cloudImage?: boolean;
   /** Devices that its kernel has drivers for; absent means virtio. */
   nicModel?: 'virtio' | 'e1000';
   diskBus?: 'virtio' | 'ide';
@@ -37,9 +39,16 @@ export interface OwnPackages {
   apt?: { source: string; key: string; packages: readonly string[] };
 }
 
-export function publicBox(
-  { box, virtualboxBox }: Pick<Platform, 'box' | 'virtualboxBox'>,
-  provider: string,
-): Box | undefined {
+/** Its name has no slash, so Vagrant never looks for it in a registry. */
+export function baseBox({ name, cloudImage }: Pick<Platform, 'name' | 'cloudImage'>): Box | undefined {
+  return cloudImage === true ? { name: `lab-base-${name}` } : undefined;
+}
+
+export function publicBox({ box, virtualboxBox }: Platform, provider: string): Box | undefined {
   return provider === 'virtualbox' ? (virtualboxBox ?? box) : box;
+}
+
+/** The box for users who name none. */
+export function defaultBox(platform: Platform, provider: string): Box | undefined {
+  return baseBox(platform) ?? publicBox(platform, provider);
 }

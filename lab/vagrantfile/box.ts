@@ -1,11 +1,12 @@
-import type { Box } from '../platforms/box.ts';
-import { rubyString } from './ruby.ts';
+import { baseBox, type Platform } from '../platforms/platform.ts';
+import type { VagrantfileRequest } from './request.ts';
+import { rubyComment, rubyString } from './ruby.ts';
 
 /** Machines answer within seconds on hardware; emulated ones take minutes to boot. */
 export const defaultBootTimeoutSeconds = 600;
 
 /** Returns the lines that say which version of a box to use, and where to get it. */
-export function boxSource({ version, url, checksum }: Box): string[] {
+export function boxSource({ box: { version, url, checksum } }: VagrantfileRequest): string[] {
   const settings = {
     version,
     url,
@@ -15,4 +16,20 @@ export function boxSource({ version, url, checksum }: Box): string[] {
   return Object.entries(settings).flatMap(([name, value]) =>
     value === undefined ? [] : [`config.vm.box_${name} = ${rubyString(value)}`],
   );
+}
+
+/** Returns the lines that make the base box, if the request names that one. */
+export function boxMaking({ box, platform, options }: VagrantfileRequest): string[] {
+  if (box.name !== baseBox(platform)?.name || box.url !== undefined) return [];
+  return [
+    ...rubyComment('The first "vagrant up" on a host makes this box from Debian\'s cloud image.'),
+    ...Object.entries(options?.sources ?? {}).map(
+      ([name, value]) => `ENV[${rubyString(name)}] ||= ${rubyString(value)}`,
+    ),
+    `Lab::BaseBox.provide(config, ${rubyString(box.name)}, ${releaseOf(platform)})`,
+  ];
+}
+
+function releaseOf({ name, image }: Platform): string {
+  return `system: ${rubyString(name)}, suite: ${rubyString(image?.suite ?? '')}`;
 }

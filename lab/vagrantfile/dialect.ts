@@ -20,6 +20,4 @@ export interface Dialect {
   receiver: string;
   /** Disks and ports of a machine, inside such a block. `name` is a Ruby expression for the machine's name. */
   devices: (request: VagrantfileRequest, node: Node, name: string) => string[];
-  /** A Ruby expression for the options of a NIC, from the variables `network` (its name) and `shared` (with the host). */
-  networkOptions: string;
 }

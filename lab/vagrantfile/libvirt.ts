@@ -12,12 +12,10 @@ export const defaultManagementCidr = '192.168.124.0/24';
 export const libvirt: Dialect = {
   receiver: 'libvirt',
   devices,
-  networkOptions:
-    '{ libvirt__network_name: network, **isolated, **(shared ? { libvirt__forward_mode: "none" } : {}) }',
 
   shared: (request, chosen) => [
     ...xmlPreamble(request),
-    ...segment,
+    ...(chosen === undefined ? segment : []),
     ...reconnect(request),
     ...block('config.vm.provider "libvirt" do |libvirt|', [
       `libvirt.default_prefix = ${rubyString(machineName(request.lab, ''))}`,
@@ -65,13 +63,7 @@ function processor(accelerator: 'kvm' | 'tcg' | undefined): string[] {
   const kvm = ['libvirt.driver, libvirt.cpu_mode = "kvm", "host-passthrough"'];
   const emulated = ['libvirt.driver, libvirt.cpu_mode, libvirt.cpu_model = "qemu", "custom", "qemu64"'];
   if (accelerator !== undefined) return accelerator === 'kvm' ? kvm : emulated;
-  return [
-    'if File.exist?("/dev/kvm") && ENV["LAB_KVM"] != "off"',
-    ...indented(kvm),
-    'else',
-    ...indented(emulated),
-    'end',
-  ];
+  return ['if Lab::Host.kvm?', ...indented(kvm), 'else', ...indented(emulated), 'end'];
 }
 
 /** eth0, over which Vagrant reaches the machines. */
@@ -131,9 +123,7 @@ function reconnect({ topology }: VagrantfileRequest): string[] {
   const { renamedIn, before, since } = reconnectEachSecond;
   return [
     `# QEMU ${renamedIn} renamed the option that connects a serial cable again.`,
-    'qemu = IO.popen("qemu-system-x86_64 --version 2>&1", &:read)[/version ([0-9.]+)/, 1]',
-    `renamed = qemu.nil? || Gem::Version.new(qemu) >= Gem::Version.new(${rubyString(renamedIn)})`,
-    `reconnect = renamed ? ${rubyString(since)} : ${rubyString(before)}`,
+    `reconnect = Lab::Host.qemu_at_least?(${rubyString(renamedIn)}) ? ${rubyString(since)} : ${rubyString(before)}`,
     '',
   ];
 }

@@ -29,4 +29,8 @@ export interface VagrantfileOptions {
   internet?: boolean;
   /** Address range of the management network of labs without a way out. */
   managementCidr?: string;
+  /** Ruby at the end of `Vagrant.configure`. */
+  lastLines?: readonly string[];
+  /** Defaults of the environment variables that say where the base box comes from. */
+  sources?: Readonly<Record<string, string>>;
 }

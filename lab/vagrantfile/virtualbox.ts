@@ -12,7 +12,6 @@ const nicTypes = { virtio: 'virtio', e1000: '82540EM' } as const;
 export const virtualbox: Dialect = {
   receiver: 'vb',
   devices,
-  networkOptions: 'shared ? {} : { virtualbox__intnet: network }',
 
   shared: ({ platform, topology }, chosen) =>
     block('config.vm.provider "virtualbox" do |vb|', [
@@ -45,30 +44,10 @@ function devices(request: VagrantfileRequest, node: Node, name: string): string[
   return [...disks(node, name), ...promiscuity(node), ...console(request, node), ...cable(request, node)];
 }
 
-/**
- * A controller of their own, since every box calls its own in another way. Vagrant's disks would need its experimental
- * features, which a Vagrantfile cannot turn on, and lose their names with the first snapshot.
- */
 function disks({ name: node, disks = [] }: Node, name: string): string[] {
   if (disks.length === 0) return [];
-  const words = (text: string): string[] => text.split(' ').map(rubyString);
-  const controller = manage('storagectl', ':id', ...words('--name Disks --add scsi --controller LSILogic'));
-  return [
-    `created = File.exist?(File.join(__dir__, ".vagrant", "machines", ${name}, "virtualbox", "id"))`,
-    ...disks.flatMap((disk, i) => [
-      `disk = File.join(__dir__, ${rubyString(plain(`${node}-${disk.name}.vdi`))})`,
-      `${manage('createmedium', ...words('disk --filename'), 'disk', ...words(`--size ${disk.sizeMib}`))} unless File.exist?(disk)`,
-      ...block('unless created && File.exist?(disk)', [
-        ...(i === 0 ? [controller] : []),
-        manage(
-          'storageattach',
-          ':id',
-          ...words(`--storagectl Disks --port ${i} --type hdd --medium`),
-          'disk',
-        ),
-      ]),
-    ]),
-  ];
+  const files = disks.map((disk) => `${rubyString(plain(`${node}-${disk.name}.vdi`))} => ${disk.sizeMib}`);
+  return [`Lab::VirtualboxDisks.attach(vb, __dir__, ${name}, ${files.join(', ')}) # MiB`];
 }
 
 /** Adapter 1 is Vagrant's own, so eth1 is adapter 2. */

@@ -10,6 +10,12 @@ Vagrant:
       VirtualBox connects all machines with the same network name, so two clusters from this Vagrantfile would
       share their addresses.
     handling: Vagrantfiles of lab contain the name of the cluster.
+  - says: config.vm.box = "bento/centos-7.2"
+    right: Give the address of a box.
+    why: Vagrant finds that name in HashiCorp's registry, which closes at the end of 2026.
+    handling: >-
+      period: the box of CentOS 7.8 from cloud.centos.org. Its packages are now only at vault.centos.org.
+      current: Debian.
   - says: config.ssh.insert_key = false
     right: Use true, the default, so that every machine gets its own key.
     why: Anyone who can reach the machines can log in with the public default key.

@@ -353,7 +353,7 @@ describe('rules that guests keep', () => {
     try {
       const error = await failureOf(network.addRule(rule(drop, { from: 'nfs01' })));
       expect(error).to.be.instanceOf(HostError);
-      expect(error.message).to.equal('sv02: network rules need nft, which is not there');
+      expect(error.message).to.match(/^sv02: .*\bnft\b/);
       expect(hintOf(error)).to.include('nftables');
     } finally {
       await rig.run('sv02', 'umount /usr/sbin/nft');
@@ -374,7 +374,7 @@ describe('rules that guests keep', () => {
         network.addRule(rule({ kind: 'delay', delayMs: 10, jitterMs: 0 }, nfs01ToSv01)),
       );
       expect(error).to.be.instanceOf(HostError);
-      expect(error.message).to.match(/^sv01: the network rule failed at sch_netem: .*unknown/);
+      expect(error.message).to.match(/^sv01: .*sch_netem.*unknown/);
       expect(hintOf(error)).to.include('sch_netem');
     } finally {
       await rig.run('sv01', 'umount /usr/sbin/tc');

@@ -79,6 +79,8 @@ describe('the package', function () {
       'bin/lab.js',
       'dist/index.js',
       'dist/index.d.ts',
+      'dist/lab/providers/qemu/virtual-time/gate.so',
+      'dist/lab/vagrantfile/lib/base_box.rb',
       'README.md',
       'LICENSE',
     ]);

@@ -143,6 +143,30 @@ describe('vagrant up of a standalone cluster, on imitated machines', () => {
       expect(await read(folder, 'nfs01.sh')).to.not.match(/[\r\ufeff]/);
     }));
 
+  it('gives the scripts the disks of the Vagrantfile', () =>
+    inLab(async (folder) => {
+      const text = await read(folder, 'Vagrantfile');
+      await folder.write(
+        'Vagrantfile',
+        text.replace('"/var/lib/lab/drbd-r0.img", mib: 64', '"/big", mib: 100'),
+      );
+      await up(folder);
+      const lines = (await read(folder, 'nfs01.sh')).match(
+        /truncate -s .*|losetup \/dev\/loop0 .*|\d+ linear/g,
+      );
+      expect(lines).to.include.members(['truncate -s 100M /big', 'losetup /dev/loop0 /big', '204800 linear']);
+    }));
+
+  it('keeps the box of a cluster that was built before there was a base box', () =>
+    inLab(async (folder) => {
+      const text = await read(folder, 'Vagrantfile');
+      await folder.write('Vagrantfile', text.replace('box: "lab-base-debian-12"', 'box: "bento/debian-12"'));
+      await up(folder);
+      await folder.write('Vagrantfile', text);
+      expect(await up(folder)).to.deep.include({ status: 0, calls: [] });
+      await expectRefusal(folder, { LAB_BOX: 'a/b' }, 'box bento/debian-12, not a/b');
+    }));
+
   it('refuses to build a new cluster around old machines', () =>
     inLab(async (folder) => {
       await up(folder);

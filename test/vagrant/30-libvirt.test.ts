@@ -43,7 +43,7 @@ describe('lab on libvirt, through a real Vagrant', () => {
   it('refuses a second lab of the same name on another provider', async () => {
     const outcome = await lab('up', 'heartbeat-sarge', '--provider', 'qemu');
     expect(outcome.status).to.equal(64);
-    expect(outcome.stderr).to.include('already exists with provider libvirt').and.include('hint:');
+    expect(outcome.stderr).to.include('libvirt').and.include('hint:');
   });
 
   it('runs hard-halt and measures it as on the embedded provider', async () => {

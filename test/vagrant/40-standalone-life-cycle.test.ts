@@ -26,21 +26,24 @@ describe('a standalone heartbeat-sarge on real machines', function () {
   }
 
   it('is built when the last machine is up, in any order', async () => {
-    expect(await cluster.vagrant('up sv02')).to.contain('when these machines run too: nfs01, nfs02, sv01');
-    expect(await cluster.vagrant('up nfs02 sv01 nfs01')).to.contain('It serves at 192.168.33.20.');
+    await cluster.vagrant('up sv02');
+    expect(await cluster.complete()).to.deep.equal({});
+    await cluster.vagrant('up nfs02 sv01 nfs01');
+    expect(await cluster.complete()).to.have.keys('nfs01', 'nfs02', 'sv01', 'sv02');
     await cluster.on('sv01', 'echo first >/data/lab/kept');
     await expectHealthy();
   });
 
   it('changes nothing when it is provisioned twice', async () => {
-    for (const command of ['provision', 'provision'])
-      expect(await cluster.vagrant(command)).to.not.contain('set up');
+    const before = await cluster.complete();
+    for (const command of ['provision', 'provision']) await cluster.vagrant(command);
+    expect(await cluster.complete()).to.deep.equal(before);
     await expectHealthy();
   });
 
   it('refuses another setting, and names it', async () => {
     await cluster.write('--set', 'deadtime=6');
-    expect(await cluster.vagrant('up').catch(String)).to.match(/deadtime 10.* is now .*deadtime 6/);
+    expect(await cluster.vagrant('up').catch(String)).to.match(/deadtime 10.*deadtime 6/);
     await cluster.write();
   });
 

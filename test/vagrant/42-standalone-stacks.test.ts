@@ -14,7 +14,8 @@ describe('a client of a standalone cluster writes through a failover', function 
 
   async function up(stack: string, flags: string[] = [], env: NodeJS.ProcessEnv = {}): Promise<void> {
     cluster = await standaloneCluster(stack, ['--clients', '1', ...flags]);
-    expect(await cluster.vagrant('up', env)).to.contain('The cluster is ready');
+    await cluster.vagrant('up', env);
+    expect(Object.keys(await cluster.complete())).to.have.length(3);
   }
 
   async function crash(active = 'nfs01', standby = 'nfs02'): Promise<void> {

@@ -20,6 +20,9 @@ const libvirtdConf = ['auth_unix_ro = "none"', 'auth_unix_rw = "none"', 'unix_so
   '\n',
 );
 
+/** An address of the host in these namespaces that machines can reach. */
+export const hostAddress = '192.0.2.1';
+
 /**
  * Gives the namespaces of the test a libvirt of their own: its folders, sysfs of this network namespace (libvirt sets bridge
  * options through it) and both daemons. To be called inside network, mount and process namespaces: nothing is undone.
@@ -30,6 +33,7 @@ export async function furnishLibvirt(folder: string): Promise<Record<string, str
     execaSync(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
   };
   run('ip', 'link', 'set', 'lo', 'up');
+  run('ip', 'address', 'add', `${hostAddress}/32`, 'dev', 'lo');
   run('mount', '-t', 'sysfs', 'sysfs', '/sys');
   const own = (name: string, place: string): void => {
     mkdirSync(join(folder, name), { recursive: true });

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stackNamed } from '../../lab/cli/registry.ts';
 import { debian12 } from '../../lab/platforms/debian-12.ts';
@@ -26,7 +27,6 @@ async function writeFasterBoot(cwd: string): Promise<void> {
   const text = `load File.join(__dir__, "Vagrantfile")
 Vagrant.configure("2") do |config|
   config.vm.provider "libvirt" do |libvirt|
-    next unless VALUES["box"].start_with?("lab/")
     libvirt.kernel = ${rubyString(kernel)}
     libvirt.initrd = File.join(__dir__, "initrd")
     libvirt.cmd_line = "${kernelArguments.join(' ')} norandmaps transparent_hugepage=never"
@@ -36,28 +36,36 @@ end
   await writeFile(join(cwd, 'faster.rb'), text);
 }
 
-/** Writes the folder of a standalone cluster for libvirt. Its box is the packed one, unless the flags name another. */
-export async function standaloneCluster(stack: string, flags: readonly string[] = []) {
-  const cwd = join(workFolder(), `standalone-${stack}`);
-  const box = await ownBox(debian12, 'libvirt', silent, AbortSignal.timeout(20 * 60_000));
+/** Writes the folder of a standalone cluster for libvirt. */
+export async function standaloneCluster(
+  stack: string,
+  flags: readonly string[] = [],
+  box: 'packed' | 'default' = 'packed',
+) {
+  const cwd = join(workFolder(), `standalone ${stack}, ${box}`);
+  const packed =
+    box === 'packed'
+      ? await ownBox(debian12, 'libvirt', silent, AbortSignal.timeout(20 * 60_000))
+      : undefined;
   const write = async (...more: string[]): Promise<void> => {
     const { status, stderr } = await lab(
       ...['vagrantfile', stack, '--standalone', '--provider', 'libvirt', '--out', cwd, '--force'],
-      ...['--box', box.name, ...flags, ...more],
+      ...(packed === undefined ? [] : ['--box', packed.name]),
+      ...[...flags, ...more],
     );
     expect(status, stderr).to.equal(0);
   };
-  await mkdir(cwd, { recursive: true });
-  await writeFasterBoot(cwd);
   await write();
+  if (packed !== undefined) await writeFasterBoot(cwd);
+  const faster = packed === undefined ? {} : { VAGRANT_VAGRANTFILE: 'faster.rb' };
   const logins = new Map<string, string>();
   const run = async (command: string, env: NodeJS.ProcessEnv = {}): Promise<string> => {
     const { stdout } = await execa('vagrant', command.split(' '), {
       cwd,
-      env: { LAB_KVM: 'off', VAGRANT_DEFAULT_PROVIDER: 'libvirt', VAGRANT_VAGRANTFILE: 'faster.rb', ...env },
+      env: { VAGRANT_DEFAULT_PROVIDER: 'libvirt', ...faster, ...env },
       stdin: 'ignore',
       stdout: process.env['LAB_TEST_VERBOSE'] === undefined ? 'pipe' : ['pipe', 'inherit'],
-      timeout: 40 * 60_000,
+      timeout: 60 * 60_000,
     });
     return stdout;
   };
@@ -69,8 +77,8 @@ export async function standaloneCluster(stack: string, flags: readonly string[] 
   const on = async (node: string, script: string): Promise<string> => {
     const login = logins.get(node) ?? (await run(`ssh-config ${node}`));
     logins.set(node, login);
-    await writeFile(join(cwd, 'ssh-config'), login);
-    const { stdout } = await execa('ssh', ['-F', 'ssh-config', node, 'sudo sh -e'], {
+    await writeFile(join(cwd, `${node}.ssh`), login);
+    const { stdout } = await execa('ssh', ['-F', `${node}.ssh`, node, 'sudo sh -e'], {
       cwd,
       input: script,
       timeout: 600_000,
@@ -88,7 +96,15 @@ export async function standaloneCluster(stack: string, flags: readonly string[] 
       { timeoutMs: 420_000, everyMs: 5000 },
     );
   };
-  return { stack, write, vagrant, on, until };
+  /** Names of the machines that are marked as complete, with the time of the mark. */
+  const complete = async (): Promise<Record<string, number>> => {
+    const machines = join(cwd, '.vagrant', 'machines');
+    const marks = (await readdir(machines, { recursive: true })).filter((path) => path.endsWith('/ready'));
+    return Object.fromEntries(
+      marks.map((path) => [path.split('/')[0] ?? '', statSync(join(machines, path)).mtimeMs]),
+    );
+  };
+  return { stack, complete, write, vagrant, on, until };
 }
 
 /**

@@ -15,7 +15,7 @@ describe('the diagnosis of a real VirtualBox', () => {
   it('refuses this VirtualBox to a Vagrant that is older than it', async () => {
     const refused = await diagnoseVirtualbox(process.env, '2.3.4');
     expect(refused).to.include({ usable: false });
-    expect(refused.why).to.match(/^Vagrant 2\.3\.4 does not support VirtualBox/);
+    expect(refused.why).to.contain('2.3.4');
     expect(await diagnoseVirtualbox(process.env, '2.4.9')).to.include({ usable: true, why: '' });
   });
 

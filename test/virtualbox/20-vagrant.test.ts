@@ -2,10 +2,10 @@ import { expect } from 'chai';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HostError } from '../../lab/util/errors.ts';
 import { silent } from '../../lab/util/progress.ts';
 import type { Lab, Provider } from '../../lab/provider.ts';
 import { rememberedLabs } from '../../lab/providers/vagrant/all-labs.ts';
+import { VagrantFailure } from '../../lab/providers/vagrant/command.ts';
 import { machineId } from '../../lab/providers/vagrant/state.ts';
 import { installedHypervisor, virtualboxProvider } from '../../lab/providers/virtualbox.ts';
 import { VBoxManageRefusal } from '../../lab/providers/virtualbox/refusal.ts';
@@ -90,8 +90,9 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
       killVagrantUp();
     });
     const failure = await failureOf(provider.up(room.request, killer, signal));
-    expect(failure, failure.message).to.be.instanceOf(HostError);
-    expect(failure).to.have.property('hint').that.contains('lab up to continue');
+    expect(failure, failure.message)
+      .to.be.instanceOf(VagrantFailure)
+      .and.include({ what: 'other', exitCode: 69 });
     expect(killed).to.equal(true);
     expect(await provider.attach(room.request, signal)).to.equal(undefined);
     expect(await provider.restore(room.request, 'healthy', silent, signal)).to.equal(undefined);
@@ -153,7 +154,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     const before = lastCount('sv01');
     await sleep(500);
     expect(await lab.consoleBytes('sv01')).to.equal(stood);
-    expect((await failureOf(lab.machine('sv01').exec('true'))).message).to.contain('its power is off');
+    expect(await failureOf(lab.machine('sv01').exec('true'))).to.include({ exitCode: 2 });
     expect(await open().attach(room.request, signal)).to.equal(undefined);
     // What stands in for the internal network has put its own in its place; VirtualBox keeps the name that Vagrant gave it.
     await room.tools.manage(['modifyvm', await idOf('sv01'), '--nic2', 'intnet']);
@@ -178,7 +179,6 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     await lab.power('nfs02', 'off');
     const failure = await failureOf(lab.power('nfs02', 'on'));
     expect(failure).to.be.instanceOf(VBoxManageRefusal).with.property('what', 'did not start');
-    expect(failure, failure.message).to.have.property('hint').that.contains('its serial line');
     expect(await states()).to.deep.equal({ ...all('running'), nfs01: 'off', nfs02: 'off' });
     for (const name of ['nfs01', 'nfs02']) {
       await lab.power(name, 'on');
@@ -310,42 +310,30 @@ describe('what a real vagrant up refuses on VirtualBox becomes an error of the h
     );
   });
 
-  const refusal = async (box: VagrantRoom['box']): Promise<HostError> => {
+  const expectRefusal = async (box: VagrantRoom['box'], what: VagrantFailure['what']): Promise<void> => {
     const provider = virtualboxProvider({ home: room.home, boxFor: () => ({ ...box, prepare: false }) });
     const failure = await failureOf(provider.up({ ...room.request, name: 'refused' }, silent, signal));
-    if (!(failure instanceof HostError)) throw failure;
-    return failure;
+    expect(failure, failure.message).to.be.instanceOf(VagrantFailure).and.include({ what, exitCode: 69 });
   };
 
   it('VirtualBox is not there', async () => {
     const path = (process.env['PATH'] ?? '').split(':');
     process.env['PATH'] = path.filter((folder) => !existsSync(join(folder, 'VBoxManage'))).join(':');
-    const failure = await refusal(room.box);
-    expect(failure.message, failure.message).to.contain('Vagrant could not detect VirtualBox');
-    expect(failure.hint, failure.message).to.contain('run lab doctor');
+    await expectRefusal(room.box, 'no provider');
   });
 
   it('VirtualBox is newer than Vagrant knows', async () => {
     process.env['LAB_TEST_VIRTUALBOX_VERSION'] = '';
-    const failure = await refusal(room.box);
-    expect(failure.message, failure.message).to.match(
-      /version of VirtualBox installed\s+that is not supported/,
-    );
-    expect(failure.hint, failure.message).to.contain('update Vagrant');
+    await expectRefusal(room.box, 'virtualbox too new');
   });
 
   it('the box is nowhere', async () => {
-    const known = await refusal({ name: 'test/nowhere' });
-    expect(known.message, known.message).to.contain('test/nowhere');
-    const fetched = await refusal({ name: 'test/nowhere', url: '/nowhere/none.box' });
-    expect(fetched.message, fetched.message).to.contain('/nowhere/none.box');
-    for (const { hint } of [known, fetched]) expect(hint).to.contain('run vagrant box add yourself');
+    await expectRefusal({ name: 'test/nowhere' }, 'no box');
+    await expectRefusal({ name: 'test/nowhere', url: '/nowhere/none.box' }, 'no box');
   });
 
   it('the box is another file than was meant', async () => {
     const checksum = { type: 'sha256' as const, value: '0'.repeat(64) };
-    const failure = await refusal({ ...room.box, name: 'test/other', checksum });
-    expect(failure.message, failure.message).to.match(/checksum of the downloaded box did not match/i);
-    expect(failure.hint, failure.message).to.contain('correct the checksum in lab.yaml');
+    await expectRefusal({ ...room.box, name: 'test/other', checksum }, 'wrong checksum');
   });
 });

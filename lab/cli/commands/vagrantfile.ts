@@ -1,14 +1,15 @@
 import { join, resolve } from 'node:path';
-import { vagrantfile } from '../../../Vagrantfile.ts';
+import { vagrantFolder, vagrantfile } from '../../../Vagrantfile.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
 import type { Box } from '../../platforms/box.ts';
 import { parseBox } from '../../platforms/box.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import type { Platform } from '../../platforms/platform.ts';
+import { sourceVariables, type PackageSource } from '../../platforms/package-source.ts';
+import { defaultBox, publicBox, type Platform } from '../../platforms/platform.ts';
 import { providerCapabilities } from '../../providers/capabilities.ts';
 import type { VagrantProvider } from '../../vagrantfile/request.ts';
-import { boxFor, configFile, readConfig } from '../labs/config.ts';
+import { configFile, readConfig } from '../labs/config.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
@@ -17,7 +18,8 @@ import type { Program } from '../program.ts';
 import type { PlanRequest } from '../labs/request.ts';
 import { checkedName, planRequest } from '../labs/request.ts';
 import { standaloneFolder } from '../../vagrantfile/standalone.ts';
-import type { StandaloneCluster, VagrantFolderFile } from '../../vagrantfile/standalone.ts';
+import type { VagrantFolderFile } from '../../vagrantfile/ruby-files.ts';
+import type { StandaloneCluster } from '../../vagrantfile/standalone.ts';
 import { writeOut } from '../files/write-out.ts';
 
 const vagrantProviders: readonly VagrantProvider[] = ['virtualbox', 'libvirt'];
@@ -36,9 +38,9 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
     .addOption(sameStackOption)
     .addOption(editionOption)
     .addOption(setOption)
-    .option('--box <name>', 'Vagrant box (default: from lab.yaml, then the public box of the system)')
+    .option('--box <name>', "Vagrant box (default: from lab.yaml, then one made from Debian's cloud image)")
     .option('--box-version <version>', 'version of the box, e.g. 12.20240905.1 or "~> 12.0"')
-    .option('--box-url <url>', 'address of the box, if it is not in the public catalogue')
+    .option('--box-url <url>', 'address from which Vagrant downloads the box')
     .option('--standalone', "include provisioning, so that 'vagrant up' builds the cluster")
     .option('--memory <mib>', 'standalone: memory of each machine')
     .option('--cpus <n>', 'standalone: processors of each machine')
@@ -76,10 +78,12 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
           'start it with lab up',
         );
       const platform = request.stack.platform(request.edition, request.settings);
-      const files = vagrantFolder(request, {
+      const files = filesOf(request, {
         name: checkedName(options.name ?? request.stack.name),
         provider,
-        box: chosenBox(options, platform, boxFor(platform, config, provider)),
+        box: chosenBox(options, platform, provider, config.boxes?.[platform.name]),
+        sources: sharedSources(config.image ?? {}, context.cwd),
+        oneFile: options.out === undefined,
         standalone: standaloneOf(options),
       });
       if (options.out !== undefined) {
@@ -101,11 +105,13 @@ interface FolderOptions {
   name: string;
   provider: VagrantProvider;
   box: Box;
-  standalone: Pick<StandaloneCluster, 'chosen' | 'realDisks' | 'oneFile'> | undefined;
+  sources: Record<string, string>;
+  oneFile: boolean;
+  standalone: Pick<StandaloneCluster, 'chosen' | 'realDisks'> | undefined;
 }
 
 type StandaloneFlags = Partial<
-  Record<'memory' | 'cpus' | 'clients' | 'clientPrefix' | 'servers' | 'network' | 'out', string | undefined> &
+  Record<'memory' | 'cpus' | 'clients' | 'clientPrefix' | 'servers' | 'network', string | undefined> &
     Record<'standalone' | 'hostAccess' | 'console' | 'disk', true | undefined>
 >;
 
@@ -118,8 +124,7 @@ function standaloneOf(flags: StandaloneFlags): FolderOptions['standalone'] {
     host_access: flags.hostAccess && 'on',
     console: flags.console && 'on',
   };
-  if (flags.standalone === true)
-    return { chosen, realDisks: disk === true, oneFile: flags.out === undefined };
+  if (flags.standalone === true) return { chosen, realDisks: disk === true };
   const [name] = Object.entries({ ...chosen, disk }).find(([, value]) => value !== undefined) ?? [];
   if (name === undefined) return undefined;
   throw new UsageError(
@@ -129,9 +134,9 @@ function standaloneOf(flags: StandaloneFlags): FolderOptions['standalone'] {
 }
 
 /** The Vagrantfile, and what it needs beside it. */
-function vagrantFolder(
+function filesOf(
   { stack, edition, settings }: PlanRequest,
-  { name, provider, box, standalone }: FolderOptions,
+  { name, provider, box, sources, oneFile, standalone }: FolderOptions,
 ): VagrantFolderFile[] {
   const anatomy = stack.anatomy(edition, settings);
   const capabilities = new Set(providerCapabilities[provider]);
@@ -139,12 +144,21 @@ function vagrantFolder(
   if (standalone !== undefined && anatomy?.fences === true) capabilities.add('fence');
   ensureAble({ name: provider, capabilities }, stack, settings);
   const platform = stack.platform(edition, settings);
-  const request = { lab: name, topology: stack.topology(edition, settings), platform, provider, box };
-  if (standalone === undefined) return [{ path: 'Vagrantfile', text: vagrantfile(request) }];
+  const request = {
+    lab: name,
+    topology: stack.topology(edition, settings),
+    platform,
+    provider,
+    box,
+    options: { sources },
+  };
+  if (standalone === undefined)
+    return oneFile ? [{ path: 'Vagrantfile', text: vagrantfile(request) }] : vagrantFolder(request);
   return standaloneFolder(request, {
     plan: (secrets) => stack.plan(edition, settings, secrets),
     secretNames: stack.secretNames,
     anatomy,
+    oneFile,
     ...standalone,
   });
 }
@@ -161,10 +175,22 @@ function checkedProvider(given: string | undefined): VagrantProvider {
   );
 }
 
-/** @throws UsageError if no box is given and the platform has no public one */
-function chosenBox(options: BoxOptions, platform: Platform, usual: Box | undefined): Box {
+/** The mirrors of lab.yaml. People share a Vagrantfile, so it gets neither their logins nor their proxy. */
+function sharedSources(source: PackageSource, cwd: string): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(sourceVariables({ ...source, proxy: undefined }, cwd)).map(([name, address]) => [
+      name,
+      address.replace(/^(\w+:\/\/)[^/]*@/, '$1'),
+    ]),
+  );
+}
+
+/** @throws UsageError if no box is given and the platform has none */
+function chosenBox(options: BoxOptions, platform: Platform, provider: string, configured?: Box): Box {
   const { box: name, boxVersion: version, boxUrl: url } = options;
-  const known = name === undefined ? usual : { name };
+  // The base box has neither versions nor an address.
+  const usual = version === undefined && url === undefined ? defaultBox : publicBox;
+  const known = name === undefined ? (configured ?? usual(platform, provider)) : { name };
   if (known === undefined)
     throw new UsageError(
       `there is no public Vagrant box of ${platform.title}`,
@@ -173,8 +199,8 @@ function chosenBox(options: BoxOptions, platform: Platform, usual: Box | undefin
   if (version === undefined && url === undefined) return parseBox(known, '--box');
   // A checksum is that of one file.
   const { checksum: _checksum, ...rest } = known;
-  // Vagrant refuses a version for a plain file, so the pin of a public box does not apply to another address.
-  if (known === platform.virtualboxBox) delete rest.version;
+  // Vagrant refuses a version for a plain file.
+  if (known === publicBox(platform, provider)) delete rest.url;
   return parseBox(
     { ...rest, ...(version === undefined ? {} : { version }), ...(url === undefined ? {} : { url }) },
     '--box',

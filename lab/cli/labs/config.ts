@@ -6,7 +6,6 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { PackageSource } from '../../platforms/package-source.ts';
 import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
-import { publicBox, type Platform } from '../../platforms/platform.ts';
 import type { LineOf } from '../../util/yaml.ts';
 import { readYaml, yamlComplaint } from '../../util/yaml.ts';
 import { platforms } from '../registry.ts';
@@ -32,9 +31,9 @@ const Config = z.strictObject({
     .max(86_400)
     .optional()
     .describe('Longest stall in seconds that passes. Default: calculated from the settings'),
-  /** By platform: the box that takes the place of its public one. */
+  /** By platform: the box that takes the place of the default one. */
   boxes: z.record(z.string(), z.unknown()).optional(),
-  image: PackageSource.optional().describe('Where the packages of the system image come from'),
+  image: PackageSource.optional().describe("Where Debian's packages and cloud images come from"),
   twin: TwinOptions.optional().describe('For the twin of your own cluster, see docs/own-clusters.md'),
   virtualTime: VirtualHardware.optional().describe('Hardware of machines in virtual time'),
 });
@@ -75,16 +74,6 @@ export function parseConfig(text: string): LabConfig {
   return { ...rest, ...(boxes === undefined ? {} : { boxes: parsedBoxes(boxes, lineOf) }), lineOf };
 }
 
-/** The box of lab.yaml for this platform, else its public one; undefined where there is neither. */
-export function boxFor(
-  platform: Pick<Platform, 'name' | 'box' | 'virtualboxBox'>,
-  config: Pick<LabConfig, 'boxes'>,
-  provider: string,
-): Box | undefined {
-  const { boxes = {} } = config;
-  return Object.hasOwn(boxes, platform.name) ? boxes[platform.name] : publicBox(platform, provider);
-}
-
 /** What lab.yaml has for providers. */
 export function providerSettings(config: LabConfig): Omit<ProviderOptions, 'home'> {
   return {
@@ -111,6 +100,6 @@ export function labJsonSchema(): z.core.JSONSchema.BaseSchema {
   const boxes = z
     .record(z.string(), Box)
     .optional()
-    .describe('Vagrant boxes instead of the public ones, by guest system, e.g. debian-12');
+    .describe('Vagrant boxes instead of the default ones, by guest system, e.g. debian-12');
   return { ...z.toJSONSchema(Config.extend({ boxes }), { io: 'input' }), title: 'lab.yaml of lab' };
 }

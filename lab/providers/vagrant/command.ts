@@ -94,50 +94,70 @@ function lastNote(messages: readonly VagrantMessage[]): string {
  * Vagrant's own class of error (lib/vagrant/errors.rb and its plugins), or words of its message where machines are made in
  * parallel and the class is always BatchMultiError; and what a user of lab does about it.
  */
-const hints: readonly (readonly [RegExp, string])[] = [
+const hints = [
   // Before it checks a machine, Vagrant reports problems of VirtualBox as ProviderNotUsable; only the text differs.
   [
+    'virtualbox too new',
     /VirtualBoxInvalidVersion|version of VirtualBox installed\s+that is not supported/,
     'update Vagrant; lab doctor shows which version supports this VirtualBox',
   ],
   [
+    'no kernel module',
     /VirtualBoxKernelModuleNotLoaded|complaining that the kernel module\s+is not loaded/,
     'run sudo modprobe vboxdrv; if the module does not exist, run sudo /sbin/vboxconfig',
   ],
-  [/VERR_VMX_IN_VMX_ROOT_MODE|VERR_SVM_IN_USE/, kvmHint],
+  ['kvm in the way', /VERR_VMX_IN_VMX_ROOT_MODE|VERR_SVM_IN_USE/, kvmHint],
   [
+    'no provider',
     /ProviderNotUsable|NoDefaultProvider|VBoxManageNotFound|VirtualBoxNotDetected|VirtualBoxInstallIncomplete/,
     'run lab doctor to see what is missing',
   ],
   [
+    'no libvirt',
     /FogLibvirtConnectionError|Error while connecting to Libvirt/,
     'sudo systemctl start libvirtd; your user must be in the group libvirt',
   ],
   [
+    'wrong checksum',
     /BoxChecksumMismatch|checksum of the downloaded box did not match/,
     'the downloaded file is damaged or has changed; correct the checksum in lab.yaml',
   ],
   [
+    'no box',
     /Box\w*(NotFound|NotExist|DownloadError|NoMatching)|DownloaderError|could not be found or\s+could not be accessed|downloading the remote file|doesn't support the provider/,
     'run vagrant box add yourself, or choose another box under boxes: in lab.yaml',
   ],
   [
+    'name taken',
     /(Domain|VM)NameExists|domain about to create is already taken|another VM with that name already exists|machine with the name '.*' already exists|VERR_ALREADY_EXISTS/,
     'another folder or user has machines with these names; name this lab differently, e.g. --name lab2',
   ],
   [
+    'network taken',
     /NetworkAddress|NetworkCollision|InvalidHostSubnet|(Create|Activate|Management)NetworkError|NetworkNotAvailable|NetworkNameAndAddressMismatch|(creating new|activating) network|management network|match with network name|collides with a non-hostonly network/,
     'another network uses this address range; find it with virsh net-list or VBoxManage list hostonlyifs',
   ],
   [
+    'locked',
     /Machine(Action)?Locked|EnvironmentLocked|another Vagrant process|another process|another instance of Vagrant/,
     'wait until the other vagrant command for this cluster has ended',
   ],
   [
+    'no boot',
     /VMBootTimeout|VMBootBadState|SSH|Timed out while waiting/,
     'run lab logs to see the console, and lab up to continue',
   ],
-];
+] as const;
+
+/** A vagrant command has failed. `what` names the cause, as far as lab knows it. */
+export class VagrantFailure extends HostError {
+  readonly what: (typeof hints)[number][0] | 'other';
+
+  constructor(what: VagrantFailure['what'], message: string, hint: string) {
+    super(message, hint);
+    this.what = what;
+  }
+}
 
 /**
  * Returns the error for a vagrant command that failed, with Vagrant's reason and a hint.
@@ -154,10 +174,13 @@ export function vagrantFailure(
     .map(({ target, data }) => `${target === '' ? '' : `${target}: `}${data.slice(1).join(',').trim()}`);
   const text = exit?.data.slice(1).join(',').trim() ?? '';
   const reason = text !== '' ? text : (said.length > 0 ? said : stray.slice(-10)).join('\n');
+  // The Ruby files of lab bring their own hint.
+  const [, problem, ownHint] = /^([^]*)\nhint: (.*)$/.exec(reason) ?? [];
+  if (problem !== undefined) return new HostError(problem, ownHint);
   const kind = `${exit?.data[0] ?? ''} ${reason}`;
-  const hint =
-    hints.find(([pattern]) => pattern.test(kind))?.[1] ?? 'run lab doctor, then lab up to continue';
-  return new HostError(`${command} failed: ${reason === '' ? 'no reason given' : reason}`, hint);
+  const [what, , hint] = hints.find(([, pattern]) => pattern.test(kind)) ?? [];
+  const message = `${command} failed: ${reason === '' ? 'no reason given' : reason}`;
+  return new VagrantFailure(what ?? 'other', message, hint ?? 'run lab doctor, then lab up to continue');
 }
 
 /** Returns the version as `2.3.4`. @throws HostError when Vagrant is missing or does not work */

@@ -4,6 +4,9 @@ set -e
 umask 077
 mkdir -p /root/.ssh
 grep -qxF "$1" /root/.ssh/authorized_keys 2>/dev/null || printf '%s\n' "$1" >> /root/.ssh/authorized_keys
+# Vagrant has its own key in the machine by now, but before 2.4 it leaves the second well-known one.
+keys=/home/${SUDO_USER:-}/.ssh/authorized_keys
+if grep -qsv 'vagrant insecure public key' "$keys"; then sed -i '/^ssh-ed25519 .*vagrant insecure public key/d' "$keys"; fi
 # udev tries the new NICs before Vagrant has configured them, which leaves the system degraded.
 systemctl reset-failed 'ifup@*' 2>/dev/null || true
 [ "$2" = emulated ] || exit 0

@@ -9,7 +9,7 @@ import { daemonSettings, quietSystem } from '../qemu/image-content.ts';
 const ofTheBox = /^(?:linux-image-|grub-|isc-dhcp-client$)/;
 
 /**
- * Returns the scripts that prepare a public box and prove the result.
+ * Returns the scripts that prepare a box and prove the result.
  * @param arch of the host, as `process.arch`; hypervisors run guests of the same one
  */
 export function preparationScripts(

@@ -4,6 +4,7 @@ import { delimiter, join } from 'node:path';
 import { vagrantfile } from '../../../Vagrantfile.ts';
 import type { Topology } from '../../machines/topology.ts';
 import type { Box } from '../../platforms/box.ts';
+import { sourceVariables, type PackageSource } from '../../platforms/package-source.ts';
 import type { Platform } from '../../platforms/platform.ts';
 import { HostError } from '../../util/errors.ts';
 import { holdLock } from '../../util/file-lock.ts';
@@ -21,9 +22,11 @@ export interface Preparation {
   provider: BoxProvider;
   source: Box;
   emulated: boolean;
+  packages?: PackageSource | undefined;
 }
 
-const timeoutMs = 90 * 60_000;
+/** The first step may download 450 MB. */
+const timeoutMs = 240 * 60_000;
 
 /** eth1 has no address, so that nothing of it stays in the box. */
 const oneMachine: Topology = {
@@ -35,14 +38,12 @@ const oneMachine: Topology = {
   serviceAddresses: [],
 };
 
-const provisioners = `
-Vagrant.configure("2") do |config|
-  # The new box has to accept Vagrant's well-known key.
-  config.ssh.insert_key = false
-  config.vm.provision "prepare", type: "shell", path: "prepare.sh"
-  config.vm.provision "prove", type: "shell", path: "prove.sh", run: "never"
-end
-`;
+const provisioners = (provider: BoxProvider): string[] => [
+  "# The new box has to accept Vagrant's well-known key.",
+  'config.ssh.insert_key = false',
+  `config.vm.provision "prepare", type: "shell", path: "prepare.sh", env: Lab::Host.proxies(:${provider})`,
+  'config.vm.provision "prove", type: "shell", path: "prove.sh", run: "never"',
+];
 
 /** Returns a box of Vagrant that has the packages and settings of the system image, and makes it from another one the first time. */
 export async function preparedBox(
@@ -66,7 +67,7 @@ export async function preparedBox(
       await progress.step(`prepare ${source.name}, once for all clusters`, (inner) =>
         withScratchMachine(work, async () => {
           await writeFolder(work, id, preparation);
-          await prepare(work, name, provider, inner, signal);
+          await prepare(work, name, preparation, inner, signal);
         }),
       );
   } finally {
@@ -83,9 +84,13 @@ async function writeFolder(
   await makeFolder(join(work, 'nodes', 'base'));
   const machine = vagrantfile({
     ...{ lab: `lab-${id}`, topology: oneMachine, platform, provider, box: source },
-    options: { accelerator: emulated ? 'tcg' : 'kvm', consoleDirectory: join(work, 'nodes') },
+    options: {
+      accelerator: emulated ? 'tcg' : 'kvm',
+      consoleDirectory: join(work, 'nodes'),
+      lastLines: provisioners(provider),
+    },
   });
-  await writeFile(join(work, 'Vagrantfile'), machine + provisioners);
+  await writeFile(join(work, 'Vagrantfile'), machine);
   for (const [name, text] of Object.entries(preparationScripts(platform, process.arch, emulated)))
     await writeFile(join(work, `${name}.sh`), text);
   // vagrant-libvirt calls these to clean a disk. prove.sh has done that, so nobody has to install libguestfs.
@@ -96,13 +101,19 @@ async function writeFolder(
 async function prepare(
   cwd: string,
   name: string,
-  provider: BoxProvider,
+  { provider, packages }: Preparation,
   progress: Progress,
   signal: AbortSignal,
 ): Promise<void> {
-  const env = provider === 'libvirt' ? { PATH: `${cwd}${delimiter}${process.env['PATH'] ?? ''}` } : {};
+  const { LAB_MIRROR: mirror = packages?.mirror, LAB_CLOUD_IMAGE: cloudImage = packages?.cloudImage } =
+    process.env;
+  const env = {
+    ...sourceVariables({ ...packages, mirror, cloudImage }, process.cwd()),
+    // Not the whole path, which may have a colon.
+    ...(provider === 'libvirt' ? { PATH: `.${delimiter}${process.env['PATH'] ?? ''}` } : {}),
+  };
   const steps = {
-    'install the packages of all stacks': `up --provider=${provider}`,
+    'start it, and install the packages of all stacks': `up --provider=${provider}`,
     'reboot, and check kernel modules, NICs and console': 'reload --provision-with prove',
     'shut it down': 'halt',
     'pack the box': 'package base --output prepared.box',

@@ -2,7 +2,7 @@ import { missingRequirements, thisHost } from '../../host/programs.ts';
 import { boxRequirements } from '../../host/requirements.ts';
 import type { Box } from '../../platforms/box.ts';
 import type { PackageSource } from '../../platforms/package-source.ts';
-import { publicBox, type Platform } from '../../platforms/platform.ts';
+import { baseBox, defaultBox, type Platform } from '../../platforms/platform.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { BoxProvider } from './box/formats.ts';
@@ -25,7 +25,7 @@ export function thisBoxHost(): BoxHost {
 }
 
 /**
- * Chooses the box of lab.yaml, else the system image where it can be built, else a public box.
+ * Chooses the box of lab.yaml, else the system image where it can be built, else the default box.
  * @throws HostError if there is none of them
  */
 export function sourceBox(
@@ -46,14 +46,15 @@ export function sourceBox(
   }
   const obstacle = platform.image === undefined ? `lab has none of ${platform.title}` : buildObstacle(host);
   if (obstacle === undefined) return { use: 'packed', why: 'packed from the system image' };
-  const box = publicBox(platform, provider);
+  const box = defaultBox(platform, provider);
   if (box === undefined)
     throw new HostError(
       `there is no public box of ${platform.title}, and no system image: ${obstacle}`,
       `use --edition current, or name your own box under boxes.${platform.name} in lab.yaml`,
     );
   const use = platform.image === undefined ? 'as it is' : 'prepared';
-  return { use, box, why: `${title(box)} (public; no system image, because ${obstacle})` };
+  const origin = baseBox(platform) === undefined ? 'public' : "from Debian's cloud image";
+  return { use, box, why: `${title(box)} (${origin}; no system image, because ${obstacle})` };
 }
 
 function buildObstacle({ platform, arch, missing }: BoxHost): string | undefined {
@@ -81,7 +82,12 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
     return await preparedBox({ ...request, source: source.box }, progress, signal);
   } catch (error) {
     // Somebody's own box may have all that their stack needs, and no way to get the packages of the other stacks.
-    if (configured === undefined || !(error instanceof HostError)) throw error;
+    if (
+      configured === undefined ||
+      configured.name === baseBox(platform)?.name ||
+      !(error instanceof HostError)
+    )
+      throw error;
     progress.note(
       `using ${configured.name} as it is; "prepare: false" in lab.yaml skips this attempt: ${error.message}`,
     );

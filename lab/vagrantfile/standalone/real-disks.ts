@@ -1,6 +1,7 @@
 import type { Disk, Topology } from '../../machines/topology.ts';
 import type { Plan, PlanStep } from '../../plans/plan.ts';
 import { UsageError } from '../../util/errors.ts';
+import { diskCreation, loopDisksOf } from './loop-disks.ts';
 
 const smallestDiskMib = 8;
 
@@ -10,14 +11,13 @@ const smallestDiskMib = 8;
  * @throws UsageError if the plan has no such loop devices
  */
 export function withRealDisks(plan: Plan, topology: Topology): { plan: Plan; topology: Topology } {
-  const steps = plan.sections.flatMap((section) => section.steps);
-  const creation = steps.find((step) => imageSizesMib(step).length > 0);
+  const creation = diskCreation(plan);
   if (creation === undefined || plan.edition === 'period')
     throw new UsageError(
       `the ${plan.edition} edition of ${plan.stack} has no loop devices that --disk could replace`,
       'leave out --disk',
     );
-  const disks = imageSizesMib(creation).map((sizeMib, i) => ({
+  const disks = loopDisksOf(creation).map(({ sizeMib }, i) => ({
     name: `disk${i}`,
     sizeMib: Math.max(sizeMib, smallestDiskMib),
   }));
@@ -29,11 +29,6 @@ export function withRealDisks(plan: Plan, topology: Topology): { plan: Plan; top
     creation.nodes.includes(node.name) ? { ...node, disks } : node,
   );
   return { plan: { ...plan, sections }, topology: { ...topology, nodes } };
-}
-
-function imageSizesMib(step: PlanStep): number[] {
-  if (step.kind !== 'run') return [];
-  return [...step.commands.join('\n').matchAll(/^truncate -s (\d+)M \//gm)].map(([, size]) => Number(size));
 }
 
 function naming({ nodes }: PlanStep, disks: readonly Disk[]): PlanStep[] {

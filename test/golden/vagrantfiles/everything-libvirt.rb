@@ -8,6 +8,8 @@
 # Network bonded, 192.168.77.0/24: two links that the servers bond.
 # Address 10.20.0.20 on lan is the service address. The cluster sets it on the active server.
 
+require_relative "lib/host"
+
 Vagrant.configure("2") do |config|
   config.vm.box = "example.org/odd_box-1.0"
   config.vm.box_version = "~> 1.2, != 1.2.3"
@@ -29,9 +31,7 @@ Vagrant.configure("2") do |config|
   # Without the host in them, labs can use the same addresses. Spanning tree would block a new cable for seconds.
   isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }
   # QEMU 9.2 renamed the option that connects a serial cable again.
-  qemu = IO.popen("qemu-system-x86_64 --version 2>&1", &:read)[/version ([0-9.]+)/, 1]
-  renamed = qemu.nil? || Gem::Version.new(qemu) >= Gem::Version.new("9.2")
-  reconnect = renamed ? "reconnect-ms=1000" : "reconnect=1"
+  reconnect = Lab::Host.qemu_at_least?("9.2") ? "reconnect-ms=1000" : "reconnect=1"
 
   config.vm.provider "libvirt" do |libvirt|
     libvirt.default_prefix = "everything-"

@@ -8,6 +8,8 @@
 # Network bonded, 192.168.77.0/24: two links that the servers bond.
 # Address 10.20.0.20 on lan is the service address. The cluster sets it on the active server.
 
+require_relative "lib/virtualbox_disks"
+
 Vagrant.configure("2") do |config|
   config.vm.box = "example.org/odd_box-1.0"
   config.vm.box_version = "~> 1.2, != 1.2.3"
@@ -66,18 +68,7 @@ Vagrant.configure("2") do |config|
       vb.name = "everything-nfs01"
       vb.memory = 1024
       vb.cpus = 2
-      created = File.exist?(File.join(__dir__, ".vagrant", "machines", "nfs01", "virtualbox", "id"))
-      disk = File.join(__dir__, "nfs01-data.vdi")
-      vb.customize ["createmedium", "disk", "--filename", disk, "--size", "2048"] unless File.exist?(disk)
-      unless created && File.exist?(disk)
-        vb.customize ["storagectl", :id, "--name", "Disks", "--add", "scsi", "--controller", "LSILogic"]
-        vb.customize ["storageattach", :id, "--storagectl", "Disks", "--port", "0", "--type", "hdd", "--medium", disk]
-      end
-      disk = File.join(__dir__, "nfs01-meta.vdi")
-      vb.customize ["createmedium", "disk", "--filename", disk, "--size", "150"] unless File.exist?(disk)
-      unless created && File.exist?(disk)
-        vb.customize ["storageattach", :id, "--storagectl", "Disks", "--port", "1", "--type", "hdd", "--medium", disk]
-      end
+      Lab::VirtualboxDisks.attach(vb, __dir__, "nfs01", "nfs01-data.vdi" => 2048, "nfs01-meta.vdi" => 150) # MiB
       # eth1 also receives frames for other machines.
       vb.customize ["modifyvm", :id, "--nicpromisc2", "allow-all"]
       # eth4 also receives frames for other machines.
@@ -110,13 +101,7 @@ Vagrant.configure("2") do |config|
       vb.name = "everything-nfs02"
       vb.memory = 1024
       vb.cpus = 2
-      created = File.exist?(File.join(__dir__, ".vagrant", "machines", "nfs02", "virtualbox", "id"))
-      disk = File.join(__dir__, "nfs02-data.vdi")
-      vb.customize ["createmedium", "disk", "--filename", disk, "--size", "2048"] unless File.exist?(disk)
-      unless created && File.exist?(disk)
-        vb.customize ["storagectl", :id, "--name", "Disks", "--add", "scsi", "--controller", "LSILogic"]
-        vb.customize ["storageattach", :id, "--storagectl", "Disks", "--port", "0", "--type", "hdd", "--medium", disk]
-      end
+      Lab::VirtualboxDisks.attach(vb, __dir__, "nfs02", "nfs02-data.vdi" => 2048) # MiB
       # eth1 also receives frames for other machines.
       vb.customize ["modifyvm", :id, "--nicpromisc2", "allow-all"]
       # ttyS0, the console

@@ -18,6 +18,8 @@ require "net/ssh"
   offered.concat(names - offered)
 end
 
+require_relative "lib/host"
+
 Vagrant.configure("2") do |config|
   config.vm.box = "own/debian-sarge"
   config.vm.box_version = "1.0"
@@ -40,7 +42,7 @@ Vagrant.configure("2") do |config|
   isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }
   config.vm.provider "libvirt" do |libvirt|
     libvirt.default_prefix = "heartbeat-sarge-"
-    if File.exist?("/dev/kvm") && ENV["LAB_KVM"] != "off"
+    if Lab::Host.kvm?
       libvirt.driver, libvirt.cpu_mode = "kvm", "host-passthrough"
     else
       libvirt.driver, libvirt.cpu_mode, libvirt.cpu_model = "qemu", "custom", "qemu64"

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { stacks } from '../../../lab/cli/registry.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 async function printed(folder: string, argv: readonly string[]): Promise<string> {
@@ -11,10 +12,12 @@ async function printed(folder: string, argv: readonly string[]): Promise<string>
 }
 
 describe('lab vagrantfile', () => {
-  it('prints a Vagrantfile for VirtualBox, with the public box', () =>
+  it('prints a Vagrantfile for VirtualBox, which makes its box itself', () =>
     inFolder(async (folder) => {
       const text = await printed(folder, []);
-      expect(text).to.contain('config.vm.box = "bento/debian-12"');
+      expect(text).to.contain('config.vm.box = "lab-base-debian-12"');
+      expect(text).to.contain('class BaseBox').and.contain('SCRIPTS["first-boot.sh"]');
+      expect(text).to.not.contain('require_relative');
       expect(text).to.contain('vb.name = "heartbeat-sarge-nfs02"');
       expect(text).to.not.contain('provision');
     }));
@@ -29,6 +32,43 @@ describe('lab vagrantfile', () => {
       expect(text).to.contain('config.vm.box_version = "~> 1.0"');
       expect(text).to.contain('config.vm.box_url = "file:///srv/mine.box"');
       expect(text).to.contain('libvirt.default_prefix = "second-"');
+      expect(text).to.not.contain('BaseBox');
+    }));
+
+  it('never names a box that only a registry could find, unless the user asks for a version', () =>
+    inFolder(async (folder) => {
+      for (const provider of ['virtualbox', 'libvirt']) {
+        const of = async (...words: string[]) =>
+          await runLab(folder, ['vagrantfile', ...words, '--provider', provider]);
+        for (const { name, editions } of stacks)
+          for (const edition of editions) {
+            const { code, stdout, stderr } = await of(name, '--edition', edition);
+            if (code === 0)
+              expect(stdout).to.match(/BaseBox\.provide|box_url = "https:\/\/cloud\.centos\.org/);
+            else if (code !== 69) expect(stderr).to.contain('there is no public Vagrant box');
+          }
+        expect((await of('heartbeat-sarge', '--set', 'system=debian-13')).stdout).to.contain(
+          'system: "debian-13", suite: "trixie"',
+        );
+        for (const flag of ['--box-version=1', '--box-url=/my.box'])
+          expect((await of('heartbeat-sarge', flag)).stdout)
+            .to.match(/box = "(bento|debian)\//)
+            .and.not.contain('BaseBox');
+      }
+    }));
+
+  it('names the mirrors of lab.yaml, but neither their logins nor the proxy', () =>
+    inFolder(async (folder) => {
+      const image = {
+        mirror: 'http://me:s3cret@m/debian',
+        proxy: 'http://s3cret:8',
+        cloudImage: 'my image.qcow2',
+      };
+      await writeFile(join(folder, 'lab.yaml'), JSON.stringify({ image }));
+      expect(await printed(folder, ['--standalone']))
+        .to.contain('ENV["LAB_MIRROR"] ||= "http://m/debian"')
+        .and.contain(`ENV["LAB_CLOUD_IMAGE"] ||= "${folder}/my image.qcow2"`)
+        .and.not.contain('s3cret');
     }));
 
   it('takes the box of the platform from lab.yaml, without its checksum for another version', () =>
@@ -71,8 +111,8 @@ describe('lab vagrantfile', () => {
       const out = join(folder, 'with space');
       const stdout = await printed(folder, ['--standalone', '--out', out]);
       const scripts = await readdir(join(out, 'scripts'));
-      expect(scripts).to.have.members(['common.sh', 'server.sh', 'client.sh']);
-      expect(stdout.trim().split('\n')).to.have.members([
+      expect(scripts).to.have.members(['common.sh', 'server.sh', 'client.sh', 'first-boot.sh']);
+      expect(stdout.trim().split('\n')).to.include.members([
         join(out, 'Vagrantfile'),
         ...scripts.map((name) => join(out, 'scripts', name)),
       ]);
@@ -83,8 +123,8 @@ describe('lab vagrantfile', () => {
       const text = await printed(folder, ['--standalone', '--memory', '1024', '--host-access']);
       expect(text).to.contain(`SCRIPTS["server.sh"] = <<~'SCRIPT'`);
       expect(text)
-        .to.match(/"memory" +=> \["1024"/)
-        .and.match(/"network" +=> \["192.168.56"/);
+        .to.match(/memory: 1024,/)
+        .and.match(/network: "192.168.56"/);
     }));
 
   for (const [words, message] of [

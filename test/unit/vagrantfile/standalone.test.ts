@@ -6,7 +6,6 @@ import { stacks } from '../../../lab/cli/registry.ts';
 import type { Plan, PlanStep } from '../../../lab/plans/plan.ts';
 import { scriptsOf } from '../../../lab/vagrantfile/standalone/scripts.ts';
 import { stagesOf } from '../../../lab/vagrantfile/standalone/stages.ts';
-import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { file, run, wait } from '../../../provisioners/parts/guest/steps.ts';
 import { standaloneFiles, vagrantProviders } from '../../fixtures/vagrant-labs.ts';
 import { inFolder } from '../cli/run-lab.ts';
@@ -155,10 +154,19 @@ describe('the scripts of a standalone cluster', () => {
         .and.not.match(loop);
     });
   }
+});
 
-  for (const provider of vagrantProviders)
-    it(`and the Vagrantfile for ${provider} have at most 500 lines for heartbeat-sarge`, () => {
-      const files = standaloneFiles(heartbeatSarge, 'current', provider);
-      expect(files.flatMap(({ text }) => text.trimEnd().split('\n'))).to.have.length.at.most(500);
+describe('the Vagrantfile of a standalone cluster', () => {
+  for (const stack of stacks)
+    it(`of ${stack.name} has at most 100 lines of at most 130 characters`, () => {
+      for (const provider of vagrantProviders)
+        for (const edition of stack.editions)
+          for (const realDisks of new Set([false, edition === 'current'])) {
+            const [{ text } = { text: '' }] = standaloneFiles(stack, edition, provider, { realDisks });
+            expect(text.trimEnd().split('\n'), `${provider}, ${edition}`).to.have.length.within(30, 100);
+            expect(text.match(/.{131,}/g)).to.equal(null);
+            if (edition === 'current')
+              expect(text.includes('cluster.loop_disk "loop0"')).to.equal(!realDisks);
+          }
     });
 });

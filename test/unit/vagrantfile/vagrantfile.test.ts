@@ -5,7 +5,7 @@ import { UsageError } from '../../../lab/util/errors.ts';
 import type { Topology } from '../../../lab/machines/topology.ts';
 import { machineName } from '../../../lab/vagrantfile/names.ts';
 import type { VagrantfileRequest } from '../../../lab/vagrantfile/request.ts';
-import { vagrantfile } from '../../../Vagrantfile.ts';
+import { vagrantFolder } from '../../../Vagrantfile.ts';
 import {
   everythingRequest,
   goldenRequests,
@@ -15,6 +15,9 @@ import {
 import { hostile } from './hostile.ts';
 import { readRuby } from './read-ruby.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
+
+/** Without the Ruby files beside it, which are the same for every request. */
+const vagrantfile = (request: VagrantfileRequest) => vagrantFolder(request)[0]?.text ?? '';
 
 const golden = fileURLToPath(new URL('../../golden/vagrantfiles/', import.meta.url));
 

@@ -1,6 +1,6 @@
 import { boxUser, rootLabel } from '../../qemu/image-content.ts';
 import { kernelArguments } from '../../qemu/arguments.ts';
-import { insecureKeys } from './insecure-keys.ts';
+import { insecureKey } from './insecure-key.ts';
 
 /** Differences between a box and its system image. Paths are absolute; owners are user and group ids. */
 export interface BoxChanges {
@@ -19,7 +19,7 @@ const units = '/etc/systemd/system';
 
 /**
  * A box boots without help and lets Vagrant log in: a boot loader's menu, a root found by its label on any controller, eth0 by DHCP,
- * Vagrant's user with its well-known keys and sudo. The keys of the image go; a machine makes its host key at its first boot.
+ * Vagrant's user with its well-known key and sudo. The keys of the image go; a machine makes its host key at its first boot.
  * @param hostName of machines that Vagrant gave none yet
  */
 export function boxChanges(hostName: string): BoxChanges {
@@ -55,7 +55,7 @@ export function boxChanges(hostName: string): BoxChanges {
       added('/boot/grub/grub.cfg', grubMenu()),
       added(`${units}/${hostKeyUnit}`, hostKeyService),
       {
-        ...added(`${home}/.ssh/authorized_keys`, `${insecureKeys.join('\n')}\n`),
+        ...added(`${home}/.ssh/authorized_keys`, `${insecureKey}\n`),
         mode: 0o600,
         owner: boxUser.id,
       },
@@ -76,7 +76,8 @@ export const bootLinks = { linux: '/vmlinuz', initrd: '/initrd.img' } as const;
  * falls back to the first, where it would otherwise have none and its init could not start.
  */
 function grubMenu(): string {
-  const words = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments];
+  // User-Mode Linux cannot run on a processor with AMX.
+  const words = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments, 'clearcpuid=amx_tile'];
   return `linux ${bootLinks.linux} ${words.join(' ')}\ninitrd ${bootLinks.initrd}\nboot\n`;
 }
 

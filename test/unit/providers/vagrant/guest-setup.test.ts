@@ -36,11 +36,11 @@ describe('what a guest of a box is given', () => {
   }
   /** Runs a command of the guest with the folder in place of its root. */
   function run(command: string, uid = '0'): { status: number | null; stdout: string } {
-    const moved = command.replaceAll(/(?<![\w/])\/(?=(root|etc|proc|sys)\b)/g, `${guest}/`);
+    const moved = command.replaceAll(/(?<![\w/])\/(?=(root|home|etc|proc|sys)\b)/g, `${guest}/`);
     return spawnSync('sh', ['-c', moved], {
       encoding: 'utf8',
       cwd: guest,
-      env: { PATH: `${guest}/bin:${process.env['PATH'] ?? ''}`, LAB_TEST_UID: uid },
+      env: { PATH: `${guest}/bin:${process.env['PATH'] ?? ''}`, LAB_TEST_UID: uid, SUDO_USER: 'vagrant' },
     });
   }
   const authorized = (): string => readFileSync(join(guest, 'root/.ssh/authorized_keys'), 'utf8');
@@ -51,6 +51,20 @@ describe('what a guest of a box is given', () => {
     for (let i = 0; i < 2; i++) expect(run(guestSetupCommand(key, { emulated: false })).status).to.equal(0);
     expect(authorized()).to.equal(`${key} of another\n${key}\n`);
     expect(existsSync(join(guest, 'sudo.calls'))).to.equal(false);
+  });
+
+  it("takes away Vagrant's second well-known key, unless it is the only one", () => {
+    const file = join(guest, 'home/vagrant/.ssh/authorized_keys');
+    const [known, own] = ['ssh-ed25519 AAAA vagrant insecure public key\n', 'ssh-rsa BBBB vagrant\n'];
+    mkdirSync(join(file, '..'), { recursive: true });
+    for (const [before, after] of [
+      [known + own, own],
+      [known, known],
+    ] as const) {
+      writeFileSync(file, before);
+      expect(run(guestSetupCommand(key, { emulated: false })).status).to.equal(0);
+      expect(readFileSync(file, 'utf8')).to.equal(after);
+    }
   });
 
   it('is for nobody else to read', () => {

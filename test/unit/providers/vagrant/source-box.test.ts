@@ -19,15 +19,15 @@ describe('the box of a lab', () => {
     ['win32', 'x64'],
     ['linux', 'arm64'],
   ] as const)
-    it(`is a pinned public one on ${platform}, ${arch}`, () => {
+    it(`is made from Debian's cloud image on ${platform}, ${arch}`, () => {
       const { use, why } = sourceBox(debian12, 'virtualbox', { platform, arch, missing: [] });
       expect(use).to.equal('prepared');
-      expect(why).to.match(/^bento\/debian-12 \d+\.\d+\.\d+ .*needs Linux on x86-64/);
+      expect(why).to.match(/^lab-base-debian-12 .*needs Linux on x86-64/);
     });
 
-  it('is a public one where a program is missing, which it names', () => {
+  it('is the same where a program is missing, which it names', () => {
     expect(sourceBox(debian12, 'libvirt', { ...linux, missing: ['mmdebstrap'] }).why).to.match(
-      /^debian\/bookworm64 .*lacks mmdebstrap/,
+      /^lab-base-debian-12 .*lacks mmdebstrap/,
     );
   });
 

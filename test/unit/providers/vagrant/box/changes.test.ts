@@ -51,7 +51,7 @@ describe('the changing of a file system', () => {
       expect(ask(image, 'ls -p /etc/ssh')).not.to.contain('ssh_host');
       expect(ask(image, 'ls -p /root/.ssh')).not.to.contain('authorized_keys');
       expect(ask(image, 'cat /etc/hostname')).to.equal('debian-12\n');
-      expect(ask(image, 'cat /home/vagrant/.ssh/authorized_keys')).to.match(/^ssh-rsa .*\nssh-ed25519 .*\n$/);
+      expect(ask(image, 'cat /home/vagrant/.ssh/authorized_keys')).to.match(/^ssh-rsa .*\n$/);
       expect(ask(image, 'stat /home/vagrant/.ssh')).to.match(
         /directory +Mode: +0700[^]*User: +1000 +Group: +1000/,
       );

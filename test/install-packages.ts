@@ -1,9 +1,10 @@
-// `npm test` installs shellcheck, which users of lab do not need. Where that fails, the tests use `sh -n` instead.
-import { HostError } from '../lab/util/errors.ts';
+// `npm test` installs programs that only the tests need: `install-packages.ts shellcheck`, or `vagrant`. A failure is only a note.
 import { cacheFolder } from '../lab/host/folders.ts';
 import { ensureHostPackages } from '../lab/host/install.ts';
 import { thisHost } from '../lab/host/programs.ts';
+import { HostError } from '../lab/util/errors.ts';
 import { silent } from '../lab/util/progress.ts';
+import { shellcheckNeeds, vagrantNeeds } from './needs.ts';
 
 try {
   await ensureHostPackages({
@@ -12,15 +13,7 @@ try {
     folder: cacheFolder(process.env),
     progress: silent,
     signal: AbortSignal.timeout(10 * 60_000),
-    wanted: [
-      {
-        kind: 'program',
-        name: 'shellcheck',
-        why: 'checks the shell programs of the guests',
-        who: 'everyone',
-        packages: { debian: 'shellcheck', fedora: 'ShellCheck', homebrew: 'shellcheck' },
-      },
-    ],
+    wanted: process.argv[2] === 'vagrant' ? vagrantNeeds : shellcheckNeeds,
   });
 } catch (error) {
   if (!(error instanceof HostError)) throw error;

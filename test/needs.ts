@@ -1,0 +1,35 @@
+import type { Requirement } from '../lab/host/requirements.ts';
+
+/** @param packages the package of Debian for each program, or for each path */
+function needs(packages: Record<string, string>): Requirement[] {
+  return Object.entries(packages).map(([name, debian]) => ({
+    kind: name.startsWith('/') ? 'file' : 'program',
+    name,
+    why: 'is used by the tests',
+    who: 'everyone',
+    packages: { debian, fedora: null, homebrew: null },
+  }));
+}
+
+/** Without it, the tests use `sh -n`. */
+export const shellcheckNeeds = needs({ shellcheck: 'shellcheck' });
+
+/** For test:vagrant and test:virtualbox. */
+export const vagrantNeeds = needs({
+  vagrant: 'vagrant',
+  '/usr/share/vagrant-plugins/plugins.d/vagrant-libvirt.json': 'vagrant-libvirt',
+  virsh: 'libvirt-clients',
+  '/etc/libvirt/qemu.conf': 'libvirt-daemon-system',
+  dnsmasq: 'dnsmasq-base',
+  iptables: 'iptables',
+  ip: 'iproute2',
+  pgrep: 'procps',
+  bsdtar: 'libarchive-tools',
+  curl: 'curl',
+  gcc: 'gcc',
+  'qemu-system-x86_64': 'qemu-system-x86',
+  'qemu-img': 'qemu-utils',
+  'nfs-cat': 'libnfs-utils',
+  sfdisk: 'fdisk',
+  'mkfs.vfat': 'dosfstools',
+});
