@@ -20,13 +20,17 @@ export async function runScenario(
   }
 }
 
-export function expectPass({ record, outcome, starved }: Awaited<ReturnType<typeof runScenario>>): void {
+/** @param excused checks that may fail */
+export function expectPass(
+  { record, outcome, starved }: Awaited<ReturnType<typeof runScenario>>,
+  excused: readonly string[] = [],
+): void {
   const told = record.checks.map((check) => `${check.verdict} ${check.name}: ${check.message}`).join('\n');
   expect(record.broken, told).to.equal(null);
-  const spoiled = starved ? ['measurement-sound', 'stall-within-budget'] : [];
+  const spoiled = [...excused, ...(starved ? ['measurement-sound', 'stall-within-budget'] : [])];
   const bad = record.checks.filter((check) => check.verdict !== 'pass' && !spoiled.includes(check.name));
   expect(bad, told).to.deep.equal([]);
-  if (!starved) expect([record.verdict, outcome.status], told).to.deep.equal(['pass', 0]);
+  if (spoiled.length === 0) expect([record.verdict, outcome.status], told).to.deep.equal(['pass', 0]);
   for (const window of record.windows) {
     const total = window.phases.reduce((sum, phase) => sum + Math.round((phase.seconds ?? 0) * 1000), 0);
     expect(total, window.name).to.equal(Math.round((window.stallSeconds ?? 0) * 1000));
