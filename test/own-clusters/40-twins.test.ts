@@ -27,7 +27,7 @@ describe('hard-halt on twins', () => {
   });
 
   it('loses the lock of a heartbeat cluster whose NFS state stays behind, as the audit warns', () => {
-    expect(notPassed(heartbeat)).to.deep.equal(['locks-kept']);
+    expect(notPassed(heartbeat), JSON.stringify(heartbeat.checks)).to.deep.equal(['locks-kept']);
     expect(heartbeat.locks?.outcome).to.equal('lost');
   });
 

@@ -102,6 +102,8 @@ export const processors = {
   kvm: 'host,-amx-tile,-amx-int8,-amx-bf16',
   // The newer instructions of `max` are slower to emulate than what programs use instead.
   tcg: 'qemu64',
+  // In QEMU 7.2, cmpxchg16b leaves garbage in the flags. Only in virtual time can an interrupt come right then; the kernel crashes.
+  virtual: 'qemu64,-cx16',
 } as const;
 
 /** Drivers that the kernel would load for devices of QEMU that no cluster uses. */
@@ -139,7 +141,7 @@ export function qemuArguments(spec: MachineSpec): string[] {
   const args = [
     ...['-name', `guest=${spec.name}`],
     ...['-machine', 'pc,usb=off,vmport=off', '-accel', accel],
-    ...['-cpu', processors[accelerator.name]],
+    ...['-cpu', processors[isVirtual ? 'virtual' : accelerator.name]],
     ...['-smp', isVirtual ? '1' : String(hardware.cpus), '-m', String(hardware.memoryMib)],
     ...['-nodefaults', '-no-user-config', '-display', 'none', '-vga', 'none'],
     ...['-kernel', files.kernel, '-initrd', files.initrd, '-append', append],
