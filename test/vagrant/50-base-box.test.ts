@@ -55,6 +55,7 @@ describe("a base box from an image like Debian's", function () {
           'systemctl is-active systemd-networkd || true': 'inactive',
           'command -v netplan cloud-init || true': '',
           'grep -c insecure ~vagrant/.ssh/authorized_keys || true': '0',
+          'findmnt --fstab -n -o OPTIONS /boot/efi': 'defaults,nofail',
           'grep -c ^nameserver /etc/resolv.conf': '1',
           'df --output=size -BG / | tail -n 1': '10G',
         };

@@ -67,6 +67,8 @@ GRUB_TERMINAL=console
 GRUB_GFXPAYLOAD_LINUX=text
 END
 update-grub
+# On a busy host, systemd gives up waiting for the EFI partition, and would then stop the boot. The root has grown already.
+sed -i -E 's/,x-systemd.growfs//; s|(/boot/efi[[:space:]]+vfat[[:space:]]+[^[:space:]]+)|\1,nofail|' /etc/fstab
 
 apt-get clean
 rm -rf /var/lib/apt/lists/*_* /var/lib/dbus/machine-id /var/lib/systemd/random-seed
