@@ -29,6 +29,7 @@ export { diskStall } from './lab/faults/disk-stall.ts';
 export { flap } from './lab/faults/flap.ts';
 export { freeze } from './lab/faults/freeze.ts';
 export { halt } from './lab/faults/halt.ts';
+export { interfaceDown } from './lab/faults/interface-down.ts';
 export { killDaemon } from './lab/faults/kill-daemon.ts';
 export { linkCut } from './lab/faults/link-cut.ts';
 export { memoryPressure } from './lab/faults/memory-pressure.ts';

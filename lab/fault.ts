@@ -8,7 +8,7 @@ export interface FaultContext {
   signal: AbortSignal;
   /**
    * Records each change of a fault that comes and goes, e.g. of a flapping link.
-   * @param askedMs when the change was requested, on the host's monotonic clock: it took effect between then and now
+   * @param askedMs when the change was requested, on `labClock`: it took effect between then and now
    */
   tell: (kind: 'fault-struck' | 'fault-lifted', text: string, askedMs: number) => void;
 }
@@ -17,7 +17,7 @@ export interface FaultContext {
 export interface Proof {
   /** Sentences that each name their source. */
   proof: string[];
-  /** Time of the node's last frame on the host's monotonic clock, in milliseconds; only for faults that take a node down. */
+  /** Time of the node's last frame on `labClock`, in milliseconds; only for faults that take a node down. */
   lostMs?: number;
 }
 
@@ -44,7 +44,7 @@ export interface Fault {
   /**
    * Returns a sentence if the cluster has healed the fault itself, e.g. by fencing the node; `heal` is then skipped. Only for faults
    * that a cluster can heal.
-   * @param injectedMs when the fault was injected, on the host's monotonic clock
+   * @param injectedMs when the fault was injected, on `labClock`
    */
   liftedByCluster?(context: FaultContext, injectedMs: number): Promise<string | undefined>;
   /** Returns a sentence if the fault is over although the scenario did not heal it, e.g. after a reboot. Does not wait. */

@@ -6,7 +6,7 @@ import { UsageError, inQuotes } from '../util/errors.ts';
 
 export const stackOption = new Option(
   '--stack <name>',
-  'cluster to test (default: lab.yaml, then the running one)',
+  'cluster to test: a stack, its file, or your own folder or archive (default: lab.yaml, then the running one)',
 ).env('LAB_STACK');
 
 /** For commands whose first word is the stack. */
@@ -41,7 +41,7 @@ export const repeatOption = new Option('--repeat <n>', 'run each scenario n time
 
 export const seedOption = new Option(
   '--seed <n>',
-  'seed for the timing of the faults (default: random, stored with the results)',
+  'seed for the timing of the faults (default: random with --repeat, else no delay)',
 );
 
 export const maxStallOption = new Option(

@@ -49,7 +49,7 @@ import type { Provider, ProviderName } from '../provider.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stack } from '../stack.ts';
 
-/** All stacks, scenarios and providers. No other file lists them. */
+/** All stacks, scenarios and providers. index.ts exports the stacks, too. */
 export const stacks: readonly Stack[] = [
   pacemakerNfs,
   heartbeatSarge,

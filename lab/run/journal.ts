@@ -10,13 +10,13 @@ interface HostTime {
 
 /** The clock of a run, and its events. */
 export interface Journal {
-  /** Host monotonic time of the clock's zero, in milliseconds. */
+  /** The run's zero on `labClock`, in milliseconds. */
   readonly zeroMs: number;
   readonly startedAt: Date;
   /** Their times are computed on each read, because the clocks of the nodes become better known until the end. */
   readonly events: TimelineEvent[];
   nowMs(): number;
-  /** Records an event with a time of the host's monotonic clock (default: now). Drops and counts it if there are too many. */
+  /** Records an event with a time of `labClock` (default: now). Drops and counts it if there are too many. */
   note(event: Undated, hostMs?: number, uncertaintyMs?: number): void;
   /** Records an event whose time will be known better later. */
   noteDatedBy(event: Undated, when: () => HostTime): void;

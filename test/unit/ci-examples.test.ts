@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import { expect } from 'chai';
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -11,6 +10,7 @@ import { ciJobs, gitlabPipeline } from '../../lab/nightly/ci-matrix.ts';
 import { durationSeconds } from '../../lab/util/duration.ts';
 import { examples, jobsOf, Pipeline, read, runsOf, Workflow, type Files } from '../fixtures/ci-files.ts';
 import { exampleCell } from '../fixtures/night-plans.ts';
+import { accepted } from './cli/accepted.ts';
 import { inFolder } from './cli/run-lab.ts';
 
 /** Shell that is in the files, with what the CI system would put into it. */
@@ -54,34 +54,6 @@ function isTime(times: readonly string[]): boolean {
     times.length === 5 &&
     times.every((time, i) => time === '*' || (/^\d+$/.test(time) && Number(time) <= (ranges[i] ?? 0)))
   );
-}
-
-/** Whether the command line of this release takes it; nothing of it is done. @throws CommanderError */
-async function accepted(argv: readonly string[]): Promise<void> {
-  const { createProgram } = await import('../../lab/cli/program.ts');
-  const { verbs } = await import('../../lab/cli/verbs.ts');
-  const verb = verbs.find(({ name }) => name === argv[0]);
-  if (verb === undefined) throw new Error(`there is no command ${String(argv[0])}`);
-  const program = createProgram();
-  const nowhere = { write: () => true } as unknown as NodeJS.WritableStream;
-  (await verb.load())(program, {
-    cwd: '/',
-    env: {},
-    stdin: Readable.from([]),
-    stdout: nowhere,
-    stderr: nowhere,
-    signal: new AbortController().signal,
-    exitWith: () => undefined,
-  });
-  const ended = { writeErr: () => undefined, outputError: () => undefined };
-  program.exitOverride().configureOutput(ended);
-  for (const command of program.commands)
-    for (const each of [command, ...command.commands])
-      each
-        .exitOverride()
-        .configureOutput(ended)
-        .action(() => undefined);
-  await program.parseAsync([...argv], { from: 'user' });
 }
 
 const run = promisify(execFile);

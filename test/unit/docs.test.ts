@@ -9,6 +9,8 @@ import { configFile, logFile, pidFile } from '../../lab/fabric/config.ts';
 import { logFileIn } from '../../lab/host/install.ts';
 import { nightlyJsonSchema } from '../../lab/nightly/config.ts';
 import { fenceSocket, machineSockets, nicSocket, nodeFiles } from '../../lab/providers/qemu/paths.ts';
+import { messageOf } from '../../lab/util/errors.ts';
+import { accepted } from './cli/accepted.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const pages = [
@@ -54,13 +56,29 @@ function namedFiles(markdown: string): string[] {
   ].map(([, path = '']) => path);
 }
 
-/** The verbs of commands that are shown: in `code`, or at the beginning of an indented line. */
-function shownVerbs(markdown: string): string[] {
+/** The words of commands that are shown: in `code`, or at the beginning of a line of a block. */
+function shownCommands(markdown: string): string[][] {
+  const blocks = markdown.match(/^```sh\n[^`]*```|^ {4}.*/gm) ?? [];
   const commands = [
-    ...markdown.matchAll(/`(?:lab|\.\/bin\/lab\.js) ([a-z]+)[^`]*`/g),
-    ...markdown.matchAll(/^ {4}(?:lab|\.\/bin\/lab\.js) ([a-z]+)/gm),
+    ...markdown.matchAll(/`(?:lab|\.\/bin\/lab\.js) ([a-z][^`]*)`/g),
+    ...blocks.join('\n').matchAll(/^ *(?:lab|\.\/bin\/lab\.js) ([a-z].*)/gm),
   ];
-  return commands.map(([, verb = '']) => verb);
+  return commands.map(([, command = '']) =>
+    (command.replace(/ (?:#|\||&&|>).*/, '').match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? []).map((word) =>
+      word.replaceAll(/['"]/g, ''),
+    ),
+  );
+}
+
+/** Commands that lab would refuse, with the reason. A page may leave out arguments and values. */
+async function refusedCommands(markdown: string): Promise<string[]> {
+  const refused: string[] = [];
+  for (const words of shownCommands(markdown))
+    await accepted(words).catch((error: unknown) => {
+      const reason = messageOf(error);
+      if (!/missing|outputHelp/.test(reason)) refused.push(`${words.join(' ')}: ${reason}`);
+    });
+  return refused;
 }
 
 /** What code calls its files, with the placeholders of the page instead of a lab's names. */
@@ -120,14 +138,15 @@ describe('the documentation', () => {
       expect(namedFiles(read(page)).filter((path) => !existsSync(join(root, path)))).to.deep.equal([]);
     });
 
-    it(`shows commands that exist in ${page}`, () => {
-      const known = verbs.map((verb) => verb.name);
-      expect(shownVerbs(read(page)).filter((verb) => !known.includes(verb))).to.deep.equal([]);
-    });
+    it(`shows commands that lab accepts in ${page}`, async () => {
+      expect(await refusedCommands(read(page))).to.deep.equal([]);
+    }).timeout(60_000);
   }
 
   it('shows every command in README.md', () => {
-    expect(shownVerbs(read('README.md'))).to.include.members(verbs.map((verb) => verb.name));
+    expect(shownCommands(read('README.md')).map(([verb]) => verb)).to.include.members(
+      verbs.map((verb) => verb.name),
+    );
   });
 
   const files = read('docs/lab-folder.md') + read('docs/store.md');
@@ -162,11 +181,13 @@ describe('the readers of the documentation', () => {
     ]);
   });
 
-  it('find the verb of a command in code and in a block, not in prose', () => {
+  it('find unknown commands and options in code and in blocks, not in prose', async () => {
     const text =
-      'With `lab explode now`, lab itself ends.\n\n    ./bin/lab.js implode --all\n    lab collapse\n';
-    expect(shownVerbs(text)).to.deep.equal(['explode', 'implode', 'collapse']);
-  });
+      "`lab explode now`, `lab up` and lab itself\n\n    ./bin/lab.js down --al\n```sh\nlab up a 'b c' # d\n```\n";
+    expect(shownCommands(text).at(-1)).to.deep.equal(['up', 'a', 'b c']);
+    const refused = (await refusedCommands(text)).map((line) => line.split(':')[0]);
+    expect(refused).to.deep.equal(['explode now', 'down --al', 'up a b c']);
+  }).timeout(60_000);
 
   it('tell a described file from one whose name is a part of another', () => {
     expect(isDescribed('| `images/<id>/disk.raw` |', 'disk.raw')).to.equal(true);

@@ -54,6 +54,7 @@ export function defineScenario(program: Program, context: CliContext): void {
       'after',
       examples([
         ['lab scenario hard-halt --stack heartbeat-sarge', 'start here'],
+        ['lab scenario hard-halt --stack ./my-cluster', 'on a twin of your own cluster'],
         ['lab scenario hard-halt --set deadtime=5 --repeat 5', 'median and worst of five runs'],
         ['lab scenario hard-halt --max-stall 30', 'fail if a client waits for more than 30 s'],
         ["lab scenario 'kill-*'", 'all that apply to the cluster'],

@@ -1,0 +1,53 @@
+import { expect } from 'chai';
+import { readFile, writeFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
+import { format, resolveConfig } from 'prettier';
+import { verbs } from '../../lab/cli/verbs.ts';
+import { inFolder, runLab } from './cli/run-lab.ts';
+
+const page = fileURLToPath(new URL('../../docs/reference.md', import.meta.url));
+
+interface Setting {
+  name: string;
+  unit: string;
+  current: unknown;
+  description: string;
+}
+
+const escaped = (text: string): string => text.replaceAll(/[*_<[\\]/g, '\\$&');
+
+function settingLine({ name, unit, current, description }: Setting): string {
+  const value = typeof current === 'boolean' ? (current ? 'on' : 'off') : String(current);
+  return `- \`${name}=${value}\`${unit === '' ? '' : ` (${unit})`}: ${escaped(description)}`;
+}
+
+/** Returns the page, from what lab itself prints. */
+async function reference(cwd: string): Promise<string> {
+  const printed = async (...words: string[]): Promise<string> => (await runLab(cwd, words)).stdout.trimEnd();
+  const parts = [
+    '# Reference',
+    'This page is generated from the program. To write it again, run `LAB_UPDATE_GOLDEN=1 npx mocha test/unit/docs-reference.test.ts`.',
+    '## Commands',
+  ];
+  for (const { name } of verbs)
+    parts.push(`### lab ${name}`, `\`\`\`text\n${await printed(name, '--help')}\n\`\`\``);
+  parts.push(
+    '## Settings',
+    'Each has its default here. Change it with `--set`, or in [`lab.yaml`](command-line.md#settings).',
+  );
+  for (const { name } of JSON.parse(await printed('list', 'stacks', '--json')) as { name: string }[]) {
+    const settings = JSON.parse(await printed('list', 'settings', '--stack', name, '--json')) as Setting[];
+    parts.push(`### ${name}`, settings.map(settingLine).join('\n'));
+  }
+  return await format(parts.join('\n\n'), { ...(await resolveConfig(page)), parser: 'markdown' });
+}
+
+describe('docs/reference.md', () => {
+  it('is what the program says (LAB_UPDATE_GOLDEN=1 writes it)', () =>
+    inFolder(async (cwd) => {
+      const text = await reference(cwd);
+      if (process.env['LAB_UPDATE_GOLDEN'] === '1') await writeFile(page, text);
+      expect(text).to.contain('--max-stall <seconds>').and.contain('`deadtime=10` (s)');
+      expect(await readFile(page, 'utf8')).to.equal(text);
+    })).timeout(60_000);
+});
