@@ -26,7 +26,7 @@ describe('the test of virtual time', function () {
     const proven = await provenWith();
     // Other systems build QEMU in other ways.
     if (/^ID=debian$/m.test(thisHost({}).osRelease)) expect(proven).to.have.keys('version');
-    else expect(JSON.stringify(proven)).to.match(/version|cannot delay|bypasses/);
+    else expect(JSON.stringify(proven)).to.match(/^\{"version":|cannot delay|bypasses/);
   });
 
   for (const [flaw, file, from, to, why] of [
