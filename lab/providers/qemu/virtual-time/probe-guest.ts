@@ -3,7 +3,7 @@
  * for a write and for a flush, and halt. See "Legacy Interface" in the specification of virtio 1.1, sections 2.6.2 and 4.1.4.8.
  */
 
-/** Where the disk has to be on the PCI bus. */
+/** The PCI slot of the disk. */
 export const diskSlot = 4;
 
 /** Bytes of its memory that the disk sets to 0 when it has done a request. They are 0xff once the guest runs. */
