@@ -10,7 +10,8 @@ const root = import.meta.dirname;
 export const mayImport = {
   // the contracts: what a stack, a scenario, a fault, a check, a writer and a provider are
   'lab/stack.ts': 'lab/machines lab/plans lab/platforms lab/probe.ts lab/provider.ts lab/results lab/stack',
-  'lab/scenario.ts': 'lab/check.ts lab/fault.ts lab/plans lab/provider.ts lab/stack lab/stack.ts',
+  'lab/scenario.ts':
+    'lab/check.ts lab/fault.ts lab/plans lab/provider.ts lab/results lab/stack lab/stack.ts lab/state',
   'lab/fault.ts': 'lab/provider.ts',
   'lab/check.ts': 'lab/results lab/util',
   'lab/probe.ts': 'lab/provider.ts lab/results lab/stack.ts',
@@ -19,6 +20,7 @@ export const mayImport = {
   // what they are made of
   'lab/util': '',
   'lab/results': 'lab/util',
+  'lab/state': 'lab/results',
   'lab/machines': 'lab/util',
   'lab/platforms': 'lab/util',
   'lab/plans': 'lab/util',
@@ -36,7 +38,7 @@ export const mayImport = {
   // what the package exports
   'index.ts':
     'lab/check.ts lab/checks lab/fault.ts lab/faults lab/plans lab/provider.ts lab/results lab/scenario.ts lab/stack ' +
-    'lab/stack.ts provisioners',
+    'lab/stack.ts lab/state provisioners',
 
   // implementations of the contracts
   provisioners:
@@ -44,7 +46,7 @@ export const mayImport = {
     'lab/fabric lab/machines lab/plans lab/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   scenarios: 'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/util',
   'lab/faults': 'lab/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
-  'lab/checks': 'lab/check.ts lab/results',
+  'lab/checks': 'lab/check.ts lab/results lab/state',
   'lab/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack.ts lab/util',
   'lab/providers':
     'lab/fabric lab/host lab/machines lab/platforms lab/provider.ts lab/util ' +
@@ -61,16 +63,16 @@ export const mayImport = {
   'lab/providers/virtualbox': 'lab/host lab/machines lab/providers/vagrant/hypervisor.ts lab/util',
 
   // running, keeping, judging and showing
-  'lab/analysis': 'lab/results lab/scenario.ts lab/stack lab/stack.ts',
+  'lab/analysis': 'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/state',
   'lab/run':
     'lab/analysis lab/check.ts lab/checks lab/fabric lab/fault.ts lab/machines lab/plans lab/probe.ts lab/provider.ts ' +
-    'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/store lab/util lab/writers',
+    'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/state lab/store lab/util lab/writers',
   'lab/store': 'lab/results lab/util',
   'lab/judgement': 'lab/results lab/store lab/util',
   'lab/nightly':
     'lab/host lab/judgement lab/machines lab/plans lab/provider.ts lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts ' +
     'lab/store lab/util',
-  reports: 'lab/audit lab/results lab/util',
+  reports: 'lab/audit lab/results lab/state lab/util',
 };
 const importers = ['lab/cli', 'test', 'bench'];
 const places = [...Object.keys(mayImport), ...importers].sort((a, b) => b.length - a.length);

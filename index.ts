@@ -5,7 +5,8 @@ export type { Fault, FaultContext, Proof } from './lab/fault.ts';
 export type { Edition, Plan, PlanSection, PlanStep, SettingValue } from './lab/plans/plan.ts';
 export type { Capability, Lab } from './lab/provider.ts';
 export type { RunRecord } from './lab/results/record.ts';
-export type { Look, Scenario, Stage, WindowRequest } from './lab/scenario.ts';
+export type { AwaitedEvent, AwaitedState, Look, Scenario, Stage, WindowRequest } from './lab/scenario.ts';
+export type { ClusterState, ServerState } from './lab/state/cluster-state.ts';
 export type { Secrets, Setting, Settings, Stack } from './lab/stack.ts';
 
 export { expectedLossStated } from './lab/checks/expected-loss-stated.ts';

@@ -3,6 +3,8 @@ import type { Check } from './check.ts';
 import type { Fault } from './fault.ts';
 import type { Capability } from './provider.ts';
 import type { Edition } from './plans/plan.ts';
+import type { EventKind } from './results/event-kinds.ts';
+import type { ClusterState } from './state/cluster-state.ts';
 import type { Patience, Settings, Stack } from './stack.ts';
 
 /** Faults and waits in order, while clients write; its checks judge the record. */
@@ -18,7 +20,10 @@ export interface Scenario {
   readonly checks: readonly Check[];
 }
 
-/** What a scenario can do. Every call becomes an event of the record. Waits without a `timeoutMs` take the one from `patience`. */
+/**
+ * What a scenario can do. Every call becomes an event of the record. Waits without a `timeoutMs` take the one from `patience`,
+ * and end early if the cluster comes to rest in another state.
+ */
 export interface Stage {
   readonly settings: Settings;
   /** Time limits of waits, derived from the settings; never a pass mark. */
@@ -67,6 +72,14 @@ export interface Stage {
   readonly order: (order: Order) => Promise<void>;
   /** Waits until the output of a command matches, returns it, and adds it to the record. */
   readonly see: (look: Look, options?: { timeoutMs?: number }) => Promise<string>;
+  /**
+   * Waits for an event or a state of the cluster, then for `afterMs` from that moment, and returns the state. An event counts if it
+   * came after the last `inject`, `heal` or `order` began, and after the event of the previous `until`.
+   */
+  readonly until: (
+    awaited: AwaitedEvent | AwaitedState,
+    options?: { timeoutMs?: number; afterMs?: number },
+  ) => Promise<ClusterState>;
   /** Restarts the writer of a client that has rebooted; it continues in the same file. */
   readonly writerReturns: (client: string) => Promise<void>;
   /** Waits while the clients write. */
@@ -106,6 +119,19 @@ export interface ServiceStays extends AnyWindow {
   outageEnds?: 'fault-lifted' | 'replication-lost' | 'service-started' | 'service-restarted';
   /** For `service-started`: the settings that make a booted server wait for its peer. */
   waitsFor?: string;
+}
+
+/** E.g. `{ event: 'promoted', node: 'nfs02' }`. */
+export interface AwaitedEvent {
+  event: EventKind;
+  node?: string;
+  subject?: string;
+}
+
+export interface AwaitedState {
+  /** What is awaited, in words. */
+  what: string;
+  state: (state: ClusterState) => boolean;
 }
 
 /** A command that is repeated on a node until its output matches. */

@@ -119,6 +119,20 @@ export interface Patience {
   failbackMs: number;
 }
 
+/** What a cluster may wait for without reporting anything. Once all of it is over, the cluster has come to rest. */
+export interface Waits {
+  /** The longest timer that always runs, such as the interval of a monitor. */
+  quietMs: number;
+  /** The same while a fault may make a check of the manager hang. */
+  faultyMs: number;
+  /** How long a server waits for the others after its manager has started. */
+  startMs: number;
+  /** Times after which the manager tries again if a resource has failed, and if fencing has. */
+  retryMs: { resource: readonly number[]; fencing: readonly number[] };
+  /** The settings behind the phases `wait-for-peer` and `form`. */
+  governedBy: Readonly<Record<string, string>>;
+}
+
 export interface Service {
   address: string;
   /** Addresses that move together with the first one, where there are more. */
@@ -201,6 +215,8 @@ export interface Stack {
   timing(takeover: Takeover, settings: Settings): Timing;
   /** How long to wait for the clients after a takeover, for a node to be redundant again, and so on: never a pass mark. */
   patience(settings: Settings): Patience;
+  /** Without it, a wait that will fail lasts until its time limit. */
+  waits?(settings: Settings): Waits;
   /** Reads acknowledged records back: by the other clients, then on each replica; compares the replicas. */
   readBack(
     lab: Lab,

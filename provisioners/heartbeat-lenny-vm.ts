@@ -1,104 +1,52 @@
-import { debianLenny } from '../lab/platforms/debian-lenny.ts';
-import { numberSetting } from '../lab/stack/settings.ts';
-import type { Stack } from '../lab/stack.ts';
+import type { Settings, Stack } from '../lab/stack.ts';
+import { article } from './heartbeat-lenny-vm/article.ts';
 import { currentPlan } from './heartbeat-lenny-vm/current.ts';
-import { errataOf } from './parts/errata.ts';
-import { health } from './heartbeat-lenny-vm/health.ts';
-import { guest, layout, topology, web } from './heartbeat-lenny-vm/layout.ts';
+import { layout, topology } from './heartbeat-lenny-vm/layout.ts';
 import { periodPlan } from './heartbeat-lenny-vm/period.ts';
-import { readBack } from './heartbeat-lenny-vm/read-back.ts';
-import { active } from './heartbeat-lenny-vm/server-state.ts';
+import { vmHealth, vmService } from './heartbeat-lenny-vm/service.ts';
 import { settings, validate } from './heartbeat-lenny-vm/settings.ts';
-import { budget, patience, phases, timing } from './heartbeat-lenny-vm/takeover.ts';
-import { drbdAnatomy, heartbeatAnatomy, heartbeatDaemon, heartbeatPaths } from './parts/heartbeat/anatomy.ts';
-import { serverMonitors } from './parts/cluster/monitors.ts';
-import { parseHeartbeatLine } from './parts/heartbeat/heartbeat-log.ts';
-import { haresourcesTimers } from './parts/heartbeat/haresources-timing.ts';
-import { parseConsoleLine } from './parts/vm/vm-console.ts';
-import { redundant } from './parts/cluster/servers.ts';
-import { versionsOf } from './parts/guest/versions.ts';
-import { consoleLog, consoleTag } from './parts/vm/vm-host.ts';
-import { systemOf } from './parts/guest/system.ts';
+import type { ClusterModel } from './model/cluster-model.ts';
+import { stackOf } from './model/stack-of.ts';
+import { volumeOf } from './parts/cluster/machines.ts';
+import { heartbeat } from './parts/heartbeat/manager.ts';
 import { safeguarded } from './parts/heartbeat/safeguards.ts';
+import { withPeriodEdition } from './parts/period-edition.ts';
+import { parseConsoleLine } from './parts/vm/vm-console.ts';
+import { consoleLog, consoleTag } from './parts/vm/vm-host.ts';
 
 /** Virtual machines on DRBD, moved by heartbeat over a cable: "Redundante Servervirtualisierung" of 2009. */
-export const heartbeatLennyVm: Stack = {
-  name: 'heartbeat-lenny-vm',
-  title: 'Redundant virtual machines with DRBD and heartbeat (haresources)',
-  article: {
-    title: 'Redundante Servervirtualisierung (Redundant server virtualisation)',
-    author: 'not named; a project at the company Sylphen',
-    date: 'undated; its listing is of 19 June 2009',
-    language: 'de',
-  },
-  editions: ['current', 'period'],
-  settings,
-  recommended: safeguarded,
-  validate,
-  topology,
-  platform: (edition, values) => (edition === 'period' ? debianLenny : systemOf(values)),
-  plan: (edition, values) => (edition === 'period' ? periodPlan(values) : currentPlan(values)),
-  get errata() {
-    return errataOf('heartbeat-lenny-vm');
-  },
-  secretNames: [],
-  anatomy: (edition, values) =>
-    edition === 'period'
-      ? undefined
-      : {
-          ...heartbeatAnatomy(values),
-          networks: { service: 'cluster', replication: 'crossover', ...heartbeatPaths(values, 'crossover') },
-          daemons: [heartbeatDaemon],
-          replication: drbdAnatomy(layout),
-        },
-  // The article names no virtual machine: that of the period edition stands for any.
-  service: (edition) => ({
-    address: edition === 'period' ? '192.168.0.20' : layout.service,
-    network: edition === 'period' ? 'lan' : 'cluster',
-    tcpPort: layout.port,
-    path: '/',
+export const heartbeatLennyVm: Stack = withPeriodEdition(
+  stackOf({
+    name: 'heartbeat-lenny-vm',
+    title: 'Redundant virtual machines with DRBD and heartbeat (haresources)',
+    settings,
+    recommended: safeguarded,
+    validate,
+    topology,
+    plan: currentPlan,
+    cluster,
   }),
-  preferredActive: (edition) => (edition === 'period' ? 'hauptserver' : layout.preferred),
-  health,
-  active,
-  redundant,
-  monitors: (lab) =>
-    serverMonitors(
-      lab,
-      [layout.haLog, consoleLog],
-      (line) => parseConsoleLine(line, consoleTag) ?? parseHeartbeatLine(line),
-    ),
-  workload: (values) => ({
-    kind: 'http-put',
-    addresses: web.addresses,
-    port: web.port,
-    directory: guest.uploads,
-    intervalMs: numberSetting(values, 'probe.intervalMs'),
-    timeoutMs: 1000 * numberSetting(values, 'http.timeoutSeconds'),
-    readEvery: 20,
-  }),
-  ...haresourcesTimers,
-  phases,
-  budget,
-  timing,
-  patience,
-  readBack: (lab, writers, _values, signal) => readBack(lab, writers, signal),
-  versionsCommand: versionsOf([
-    'heartbeat',
-    'drbd-utils',
-    'user-mode-linux',
-    'busybox-static',
-    'e2fsprogs',
-    'chrony',
-    'rsyslog',
-  ]),
-  logFiles: [
-    '/var/log/syslog',
-    layout.haLog,
-    layout.kernelLog,
-    consoleLog,
-    '/etc/ha.d/ha.cf',
-    '/etc/ha.d/haresources',
-    `/etc/drbd.d/${layout.resource}.res`,
-  ],
-};
+  article,
+  periodPlan,
+);
+
+function cluster(values: Settings): ClusterModel {
+  const manager = heartbeat(values, {
+    networks: ['crossover'],
+    links: [layout.crossoverNic],
+    log: layout.haLog,
+  });
+  return {
+    // The console of the virtual machine is followed with heartbeat's log.
+    manager: {
+      ...manager,
+      logs: [...manager.logs, consoleLog],
+      parse: (line) => parseConsoleLine(line, consoleTag) ?? manager.parse(line),
+    },
+    volumes: [volumeOf(layout, 'crossover', values)],
+    services: [vmService(values)],
+    health: vmHealth,
+    packages: ['e2fsprogs'],
+    files: [consoleLog],
+  };
+}

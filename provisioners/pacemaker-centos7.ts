@@ -1,119 +1,118 @@
-import { centos7 } from '../lab/platforms/centos-7.ts';
-import { numberSetting } from '../lab/stack/settings.ts';
-import type { Stack } from '../lab/stack.ts';
+import type { PhaseName } from '../lab/results/phases.ts';
+import type { PhaseMarker, Settings, Stack } from '../lab/stack.ts';
+import { phase } from '../lab/stack/phase-marker.ts';
+import { numberSetting, textSetting } from '../lab/stack/settings.ts';
+import type { ClusterModel } from './model/cluster-model.ts';
+import { stackOf } from './model/stack-of.ts';
+import { article } from './pacemaker-centos7/article.ts';
 import { clientMountCommand, currentPlan } from './pacemaker-centos7/current.ts';
-import { errataOf } from './parts/errata.ts';
-import { health } from './pacemaker-centos7/health.ts';
-import { layout, recordsDirectory, replicated, topology } from './pacemaker-centos7/layout.ts';
+import { layout, topology } from './pacemaker-centos7/layout.ts';
 import { periodPlan } from './pacemaker-centos7/period.ts';
-import { nfsVersion, recommended } from './pacemaker-centos7/safeguards.ts';
-import { active } from './pacemaker-centos7/server-state.ts';
-import { fences, settings, validate } from './pacemaker-centos7/settings.ts';
-import { budget, patience, phases, timing } from './pacemaker-centos7/takeover.ts';
+import { groupOrder } from './pacemaker-centos7/resources.ts';
 import {
-  clusterServiceAnatomy,
-  drbdAnatomy,
-  mountDaemon,
-  mountsAgain,
-  pacemakerBootAlone,
-  pacemakerMoves,
-} from './parts/heartbeat/anatomy.ts';
-import { tokenRetransmitMs } from './parts/pacemaker/corosync.ts';
-import { detectionMs } from './parts/pacemaker/pacemaker-takeover.ts';
+  fencingDelaySeconds,
+  hasNfsdcld,
+  hasPortblock,
+  nfs4State,
+  nfsVersion,
+  recommended,
+} from './pacemaker-centos7/safeguards.ts';
+import { fences, settings, validate } from './pacemaker-centos7/settings.ts';
+import { volumeOf } from './parts/cluster/machines.ts';
+import { exportPart, nfsdPart, nfsService } from './parts/nfs/service.ts';
+import { pacemaker } from './parts/pacemaker/manager.ts';
 import { agentMonitorCommand } from './parts/pacemaker/nfsserver-agent.ts';
-import { readBack } from './parts/cluster/read-back.ts';
-import { clientMonitors, serverMonitors } from './parts/cluster/monitors.ts';
-import { parsePacemakerLine } from './parts/pacemaker/pacemaker-log.ts';
-import { redundant, serverNames } from './parts/cluster/servers.ts';
-import { versionsOf } from './parts/guest/versions.ts';
-import { systemOf } from './parts/guest/system.ts';
-import { graceWatch } from './parts/nfs/nfs-grace.ts';
+import { withPeriodEdition } from './parts/period-edition.ts';
 
-/** NFS on DRBD, moved by Pacemaker: an article on CentOS 7 of 2016. */
-export const pacemakerCentos7: Stack = {
+/** DRBD where nothing says otherwise: 1.6 MB/s, as the article's own status shows (1,720 K/sec). */
+const ownResyncMib = 1.6;
+
+const stack = stackOf({
   name: 'pacemaker-centos7',
   title: 'Highly available NFS with DRBD, Pacemaker and Corosync',
-  article: {
-    title: 'CentOS 7 で DRBD/Pacemaker/Corosync で High Availability NFS',
-    author: 'not named',
-    date: '06/2016',
-    language: 'ja',
-  },
-  editions: ['current', 'period'],
   settings,
   recommended,
   validate,
   needs: (values) => (fences(values) ? [{ capability: 'fence', setting: 'fencing=host' }] : []),
   topology,
-  platform: (edition, values) => (edition === 'period' ? centos7 : systemOf(values)),
-  plan: (edition, values) => (edition === 'period' ? periodPlan(values) : currentPlan(values)),
-  get errata() {
-    return errataOf('pacemaker-centos7');
-  },
-  secretNames: [],
-  anatomy: (edition, values) =>
-    edition === 'period'
-      ? undefined
-      : {
-          networks: { service: 'cluster', replication: 'cluster', heartbeat: ['cluster'] },
-          ...clusterServiceAnatomy('pacemaker'),
-          daemons: [
-            { process: 'corosync', service: 'pacemaker' },
-            { process: 'pacemakerd', service: 'pacemaker' },
-            mountDaemon,
-          ],
-          fences: fences(values),
-          bootAlone: pacemakerBootAlone,
-          replication: drbdAnatomy(layout),
-          moves: pacemakerMoves('drbd-master'),
-          clientReturns: mountsAgain(() => clientMountCommand(values)),
-        },
-  service: () => ({ address: layout.service, network: 'cluster', tcpPort: 2049, path: layout.exported }),
-  preferredActive: () => layout.preferred,
-  health,
-  active,
-  redundant,
-  monitors: (lab, values) => [
-    ...(nfsVersion(values) === '3' ? [] : serverNames(lab).map(graceWatch)),
-    ...serverMonitors(lab, [layout.clusterLog], parsePacemakerLine),
-    ...clientMonitors(lab),
-  ],
-  workload: (values) => ({
-    kind: 'nfs-append',
-    directory: recordsDirectory,
+  plan: currentPlan,
+  cluster,
+});
+const agentVersion = `[ ! -e ${layout.nfsserverAgent} ] || echo "monitor-of-nfsserver-agent $(${agentMonitorCommand(layout.nfsserverAgent)})"`;
+
+/** NFS on DRBD, moved by Pacemaker: an article on CentOS 7 of 2016. */
+export const pacemakerCentos7: Stack = withPeriodEdition(
+  { ...stack, versionsCommand: `${stack.versionsCommand}; ${agentVersion}` },
+  article,
+  periodPlan,
+);
+
+function cluster(values: Settings): ClusterModel {
+  const version = nfsVersion(values);
+  const nfs = nfsService(layout, {
+    version,
+    options: textSetting(values, 'nfs.mountOptions'),
+    state: version === '3' ? undefined : nfs4State,
+    isReset: hasPortblock(values),
+    graceEndsEarly: hasNfsdcld(values),
     intervalMs: numberSetting(values, 'probe.intervalMs'),
-  }),
-  detectionMs,
-  heartbeatIntervalMs: (values) => tokenRetransmitMs(numberSetting(values, 'token')),
-  failsBack: () => false,
-  phases,
-  budget,
-  timing,
-  patience,
-  readBack: async (lab, writers, _values, signal) =>
-    await readBack(lab, await active(lab), writers, replicated, signal),
-  versionsCommand:
-    versionsOf([
-      'corosync',
-      'pacemaker',
-      'resource-agents',
-      'drbd-utils',
-      'nfs-kernel-server',
-      'nfs-common',
-      'xfsprogs',
-      'chrony',
-      'rsyslog',
-    ]) +
-    '; ' +
-    `[ ! -e ${layout.nfsserverAgent} ] || echo "monitor-of-nfsserver-agent $(${agentMonitorCommand(layout.nfsserverAgent)})"`,
-  logFiles: [
-    '/var/log/syslog',
-    layout.clusterLog,
-    layout.kernelLog,
-    layout.corosyncLog,
-    layout.pacemakerLog,
-    '/etc/corosync/corosync.conf',
-    layout.cib,
-    `/etc/drbd.d/${layout.resource}.res`,
-  ],
-};
+    attach: () => clientMountCommand(values),
+  });
+  const parts = nfs.parts.map((part) => ({
+    ...part,
+    shared: part === nfsdPart && values['nfsserver'] !== 'agent',
+  }));
+  return {
+    manager: pacemaker(values, {
+      networks: ['cluster'],
+      log: layout.clusterLog,
+      files: [layout.corosyncLog, layout.cib],
+      drbd: 'drbd',
+      promotable: 'drbd-master',
+      fences: fences(values),
+      fenceDelays: () => [{ setting: 'fencing.delay', seconds: fencingDelaySeconds(values) }],
+      monitors: {
+        intervalSeconds: Math.max(
+          30,
+          numberSetting(values, 'monitorInterval'),
+          numberSetting(values, 'drbd.monitorInterval'),
+        ),
+        timeoutSeconds: Math.max(100, numberSetting(values, 'nfsserver.monitorTimeout')),
+      },
+      failureTimeouts: [numberSetting(values, 'failureTimeout')],
+      // A transition that waits for the delayed first monitors comes first.
+      joinDelaySeconds:
+        numberSetting(values, 'drbd.monitorDelay') + numberSetting(values, 'nfsserver.monitorDelay'),
+    }),
+    volumes: [volumeOf(layout, 'cluster', values, ownResyncMib)],
+    services: [
+      {
+        ...nfs,
+        parts: [...parts, exportPart([layout.exported, layout.mountPoint])],
+        starts: (on) => starts(on, values),
+      },
+    ],
+    packages: ['xfsprogs'],
+  };
+}
+
+/** Follows the order of the group. A cloned server and its exports run already, so no phase waits for them. */
+function starts(on: string, values: Settings): PhaseMarker[] {
+  const phaseOf: Record<string, PhaseName> = {
+    fs: 'mount',
+    vip: 'address',
+    nfsserver: 'serve',
+    exportfs: 'export',
+  };
+  const names = groupOrder(values).flatMap((member) => phaseOf[member] ?? []);
+  return [
+    phase('promote', { on }),
+    ...names.map((name) => {
+      if (hasPortblock(values) && name === names.at(-1))
+        return phase(name, { on, ends: [['resource-started', 'unblock']] });
+      return name === 'serve'
+        ? phase(name, { on, ends: [['resource-started', 'nfsserver']] })
+        : phase(name, { on });
+    }),
+  ];
+}

@@ -24,7 +24,7 @@ export function explainByRetries<W extends Pick<Window, 'stalls' | 'worst' | 'ph
   window: W,
   events: readonly TimelineEvent[],
 ): { window: W; retries: TimelineEvent[] } {
-  const reconnect = window.phases.find((phase) => phase.name === 'reconnect' && phase.startMs !== null);
+  const reconnect = window.phases.findLast((phase) => phase.name === 'reconnect' && phase.startMs !== null);
   // If the phase includes others, the time at which the service was back is unknown.
   const serviceMs = reconnect?.includes.length === 0 ? reconnect.startMs : null;
   const retries = window.stalls.flatMap((stall) => retriesOf(stall.client, stall, serviceMs, events) ?? []);

@@ -146,7 +146,7 @@ function boundaryAt(event: TimelineEvent, stall: Stall): Boundary {
   return { offsetMs, atMs: event.atMs, uncertaintyMs: event.uncertaintyMs };
 }
 
-function told(event: TimelineEvent): string {
+export function told(event: TimelineEvent): string {
   const witness = event.node === undefined ? event.source : `${event.source} on ${event.node}`;
   return `${event.text} (${witness}, ±${event.uncertaintyMs.toFixed(1)} ms)`;
 }

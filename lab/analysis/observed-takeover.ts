@@ -18,6 +18,7 @@ const arrivals: ReadonlySet<EventKind> = new Set([
  * although it should stay, restarted in place, or stayed although it should move.
  * @param events those of the window
  * @param expected the takeover that the window expects, or from the active server to its peer if it expects none
+ * @param servers all that may take over
  * @returns undefined if the service stayed. For an open stall it is the expected takeover, which may have failed to start.
  */
 export function takeoverSeen(
@@ -25,8 +26,9 @@ export function takeoverSeen(
   stall: Pick<Stall, 'startMs' | 'endMs' | 'open'>,
   cause: WindowRequest['cause'],
   expected: Takeover,
+  servers: readonly string[] = [],
 ): Takeover | undefined {
-  const seen = moveSeen(events, stall, cause, expected);
+  const seen = moveSeen(events, stall, cause, expected, [expected.from, expected.to, ...servers]);
   if (seen === undefined) return undefined;
   const during = events.filter(
     ({ node, atMs }) => node === seen.to && atMs >= stall.startMs && atMs <= stall.endMs,
@@ -45,17 +47,19 @@ function moveSeen(
   events: readonly TimelineEvent[],
   { startMs, endMs, open }: Pick<Stall, 'startMs' | 'endMs' | 'open'>,
   cause: WindowRequest['cause'],
-  expected: Takeover,
+  guessed: Takeover,
+  servers: readonly string[],
 ): Takeover | undefined {
-  const { from, to } = expected;
-  const seen = events
-    .filter(({ kind, node }) => arrivals.has(kind) && (node === from || node === to))
+  const last = events
+    .filter(({ kind, node = '' }) => arrivals.has(kind) && servers.includes(node))
     .filter(({ atMs, uncertaintyMs }) => atMs + uncertaintyMs >= startMs && atMs <= endMs)
-    .sort((a, b) => a.atMs - b.atMs);
-  const last = seen.at(-1)?.node;
+    .sort((a, b) => a.atMs - b.atMs)
+    .at(-1)?.node;
+  const expected = last === undefined || last === guessed.from ? guessed : { ...guessed, to: last };
+  const { from, to } = expected;
   const lost = events.some(({ kind, node }) => kind === 'peer-dead' && node === to);
   if (last === to) return cause === 'none' && lost ? { ...expected, cause: 'node-lost' } : expected;
-  if (cause !== 'none' && open) return expected;
-  if (last === undefined) return undefined;
+  if (cause === 'node-lost' && open) return expected;
+  if (last === undefined) return cause === 'planned' && open ? expected : undefined;
   return cause === 'node-lost' ? expected : { ...expected, cause: 'planned', from: to, to: from };
 }

@@ -59,6 +59,12 @@ const outageTerms = {
   'service-restarted': 'allowance for the restart of the service, which is the repair',
 } as const;
 
+/** What may happen until servers without power serve again. */
+const startPhases =
+  'detect fence no-server no-data server-boot wait-for-peer form connect decide promote mount address start serve export'.split(
+    ' ',
+  );
+
 /** Returns the longest stall that is acceptable if the service stays where it is. */
 export function undisturbedBudget({ outageMs, outageEnds = 'fault-lifted' }: Outage): Window['budget'] {
   const outageSeconds = (outageMs ?? 0) / 1000;
@@ -70,9 +76,10 @@ export function undisturbedBudget({ outageMs, outageEnds = 'fault-lifted' }: Out
             name: 'outage',
             seconds: outageSeconds,
             from: outageTerms[outageEnds],
-            phases: outagePhases({ outageMs, outageEnds }).flatMap(({ name }) =>
-              name === 'reconnect' ? [] : [name],
-            ),
+            phases:
+              outageEnds === 'service-started'
+                ? startPhases
+                : [outageEnds === 'service-restarted' ? 'restart' : 'outage'],
           },
           // After `replication-lost` the server answers at once: it kept the connections of its clients.
           ...(outageEnds === 'replication-lost' ? [] : [retransmission(outageSeconds)]),

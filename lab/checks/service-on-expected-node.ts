@@ -1,5 +1,6 @@
 import type { Check, Judgement } from '../check.ts';
 import type { RunRecord } from '../results/record.ts';
+import { incidentsOf } from '../state/incidents.ts';
 
 /** At the end the service is on the server that the settings define, and only there. */
 export const serviceOnExpectedNode: Check = {
@@ -22,13 +23,9 @@ export const serviceOnExpectedNode: Check = {
 };
 
 /** Returns a sentence if the server never had the service address. It may have been primary for a moment. */
-function missedTakeover(server: string, { tenures, events }: RunRecord): string | undefined {
-  const reachable = tenures.filter(({ of }) => of !== 'replica');
+function missedTakeover(server: string, record: RunRecord): string | undefined {
+  const reachable = record.tenures.filter(({ of }) => of !== 'replica');
   if (reachable.length === 0 || reachable.some(({ node }) => node === server)) return undefined;
-  const failures = events.filter(({ kind, node }) => kind === 'fence-failed' && node === server);
-  // The host and the cluster manager may both report an attempt.
-  const bySource = (source: string): number => failures.filter((each) => each.source === source).length;
-  const times = Math.max(bySource('cluster'), bySource('fabric'));
-  const why = times === 0 ? '' : `: fencing failed ${['once', 'twice'][times - 1] ?? `${times} times`}`;
-  return `${server} did not take over${why}`;
+  const [first] = incidentsOf(record);
+  return `${server} did not take over${first === undefined ? '' : `: ${first.text}`}`;
 }

@@ -15,7 +15,7 @@ import {
 import { verdictSentence } from './sentence.ts';
 import { repeatedRunFindings } from './repeated-runs.ts';
 import { creepFinding, stallFindings } from './stall-findings.ts';
-import { isOnlyWriter, suspectsOf, type VersionsOf } from './suspects.ts';
+import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
 import { counted } from '../util/counted.ts';
 
 export interface Judged extends NightRuns {
@@ -65,7 +65,7 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
     ...shortOverlaps(figures),
     ...verdictRate(figures, failLevel, rules),
     ...newErrors(figures, rules),
-    ...(isOnlyWriter(suspects) ? stalls.findings.map(byWriter) : stalls.findings),
+    ...stalls.findings.map((finding) => unlessByLab(finding, onlyChangeOfLab(suspects))),
     ...firstFails(figures, rules.leastHistory),
     ...outsidePrediction(figures),
     ...infrastructure(figures),
@@ -86,12 +86,13 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
   };
 }
 
-function byWriter({ message, runs }: Finding): Finding {
+function unlessByLab(finding: Finding, reason: string | undefined): Finding {
+  if (reason === undefined) return finding;
   return {
     kind: 'moved',
     weight: 'notice',
-    message: `${message}; the reason is the new NFS writer of lab`,
-    runs,
+    message: `${finding.message}; the reason is ${reason}`,
+    runs: finding.runs,
   };
 }
 

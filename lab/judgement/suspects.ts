@@ -1,7 +1,7 @@
 import type { RunRecord } from '../results/record.ts';
 import { withImplied } from '../results/implied-settings.ts';
 import type { RunSummary } from '../results/run-summary.ts';
-import { ofHost } from '../results/summarise.ts';
+import { ofHost, ofObserver } from '../results/summarise.ts';
 import { figuresOf, type CellFigures, type NightRuns } from './night-figures.ts';
 
 /** Returns the versions in the record of a run; undefined if it is missing. */
@@ -22,12 +22,14 @@ export function suspectsOf({ runs, unknown, history }: CellFigures, versionsOf: 
   ];
 }
 
-/** With nothing but the writer changed, stalls do not differ because of the cluster. Provisioning it again changes no software. */
-export function isOnlyWriter(suspects: readonly string[]): boolean {
-  return (
-    suspects.includes(newWriter) &&
-    suspects.every((each) => each === newWriter || each.startsWith('cluster provisioned'))
-  );
+/** Returns what has changed in `lab` itself, if nothing else has. Provisioning a cluster again changes no software. */
+export function onlyChangeOfLab(suspects: readonly string[]): string | undefined {
+  const changed = suspects.filter((each) => !each.startsWith('cluster provisioned'));
+  if (changed.length === 0 || changed.some((each) => each !== newWriter && !each.startsWith(ofObserver)))
+    return undefined;
+  return changed.includes(newWriter)
+    ? 'the new NFS writer of lab'
+    : 'a new version of lab, which moves the moment of the fault';
 }
 
 /** Runs whose records `suspectsOf` needs, because versions differ from the newest accepted run. */

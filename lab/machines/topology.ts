@@ -54,7 +54,8 @@ export type Disk = z.infer<typeof Disk>;
 
 export const Node = strictShape({
   name,
-  role: oneOf(['client', 'server']),
+  /** A helper, such as a quorum device, neither serves nor writes. */
+  role: oneOf(['client', 'server', 'helper']),
   memoryMib: z.int().min(256).max(65536),
   cpus: z.int().min(1).max(64),
   nics: z.array(Nic).min(1),

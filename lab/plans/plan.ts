@@ -5,7 +5,7 @@ export interface Plan {
   title: string;
   /** What the reader should know before the first step. */
   introduction: readonly string[];
-  nodes: readonly { name: string; role: 'client' | 'server'; addresses: readonly string[] }[];
+  nodes: readonly { name: string; role: 'client' | 'server' | 'helper'; addresses: readonly string[] }[];
   settings: Readonly<Record<string, SettingValue>>;
   sections: readonly PlanSection[];
   errata: readonly Erratum[];

@@ -88,6 +88,7 @@ export type EventKind =
   | 'resync-finished'
   | 'verify-finished'
   // kernels of the nodes
+  | 'kernel-crashed'
   | 'mounted'
   | 'unmounted'
   | 'address-added'

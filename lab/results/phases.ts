@@ -197,6 +197,38 @@ const table = {
     ends: served,
   },
 
+  // no server can take over (lab/analysis/obstacles.ts); `server-boot` and `form` belong here, too
+  'no-server': {
+    label: 'no server is up',
+    endsWhen: 'a server gets power',
+    colour: 8,
+    ends: [],
+    notTunable: true,
+  },
+  'wait-for-peer': {
+    label: 'wait for the other server',
+    endsWhen: 'the server has found its peer, or stops waiting',
+    colour: 7,
+    ends: [],
+    notTunable: true,
+  },
+  connect: { label: 'connect replicas', endsWhen: 'the replicas are connected', colour: 2, ends: [] },
+  'no-data': {
+    label: 'no current data',
+    endsWhen: 'a server with current data is back',
+    colour: 5,
+    ends: [],
+    notTunable: true,
+  },
+  'fence-failed': {
+    label: 'fencing fails',
+    endsWhen: 'the lost server is fenced, or is back',
+    colour: 5,
+    ends: [],
+    notTunable: true,
+  },
+  unexplained: { label: 'unexplained', endsWhen: 'the next event', colour: 8, ends: [], notTunable: true },
+
   // the client finds its way back
   arp: {
     label: 'stale ARP entry',
@@ -278,6 +310,17 @@ export function phaseFacts(name: string): PhaseFacts | undefined {
 /** Its name in reports. */
 export function phaseLabel(name: string): string {
   return phaseFacts(name)?.label ?? name;
+}
+
+/** A phase can occur twice in a stall. For comparisons, this adds the later times to the first. */
+export function summedByName<P extends { name: string; seconds: number | null }>(all: readonly P[]): P[] {
+  const byName = new Map<string, P>();
+  for (const phase of all) {
+    const known = byName.get(phase.name);
+    const seconds = Math.round(1000 * ((known?.seconds ?? 0) + (phase.seconds ?? 0))) / 1000;
+    byName.set(phase.name, known === undefined || known.seconds === null ? phase : { ...known, seconds });
+  }
+  return [...byName.values()];
 }
 
 /** Number of its colour, 1 to 8. A phase that is not in the table gets one by its name. */

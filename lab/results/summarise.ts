@@ -1,3 +1,4 @@
+import { summedByName } from './phases.ts';
 import { createHash } from 'node:crypto';
 import { hostClassOf } from './host-class.ts';
 import { overlapsOf, overlapToleranceMs } from './overlaps.ts';
@@ -52,11 +53,16 @@ export function summaryOf(record: RunRecord, night: string | null): RunSummary {
 }
 
 function phasesOf({ phases }: Pick<RunRecord, 'phases'>): PhaseSummary[] {
-  return phases.map(({ name, seconds, governedBy }) => ({ name, seconds, governedBy: governedBy ?? null }));
+  return summedByName(phases).map(({ name, seconds, governedBy }) => ({
+    name,
+    seconds,
+    governedBy: governedBy ?? null,
+  }));
 }
 
 /** Where `versionsBehind` has the versions of the host, beside those of the nodes. */
 export const ofHost = 'the host';
+export const ofObserver = "lab's way of observing";
 
 /**
  * The versions of all nodes, and in virtual time all else on which every figure depends: QEMU, the build of the system image, and the
@@ -74,6 +80,7 @@ export function versionsBehind({
     [ofHost]: {
       QEMU: host['qemu'] ?? 'unknown',
       'system image': `${host['image'] ?? 'unknown'}-${host['imageBuild'] ?? 'unknown'}`,
+      ...(host['observer'] !== undefined && { [ofObserver]: host['observer'] }),
       'cluster provisioned': lab?.createdAt ?? 'unknown',
     },
   };

@@ -1,24 +1,26 @@
 import { randomBytes } from 'node:crypto';
-import { cutIntoPhases } from '../analysis/cut-into-phases.ts';
+import { explainStall } from '../analysis/explain-stall.ts';
+import { tightBudget } from '../analysis/tight-budget.ts';
+import { markersOf } from '../analysis/window-markers.ts';
+import { historyOf, type StateChange } from '../state/history.ts';
 import { readBacksOf } from '../writers/written-records.ts';
 import type { WriterData } from '../probe.ts';
 import type { Lab } from '../provider.ts';
 import { recordSchema, type ClientResult, type RunRecord, type Window } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
-import type { PhaseMarker, ReadBackResult } from '../stack.ts';
-import { failingStretches, longestStall, type Stall } from '../results/stall.ts';
+import type { ReadBackResult } from '../stack.ts';
+import { failingStretches, longestStall } from '../results/stall.ts';
 import { tenuresOf, withUncertainty } from '../analysis/service-holders.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import { idTime } from '../util/id-time.ts';
 import { round, type Journal } from './journal.ts';
 import { withStaleArp } from '../analysis/stale-arp.ts';
-import { takeoverSeen } from '../analysis/observed-takeover.ts';
-import { predictWindow } from './predict-window.ts';
+import { predictWindow, timingOf } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';
 import type { OpenedWindow, StageResult } from './stage.ts';
 import { withDecidingTimer } from '../analysis/deciding-timer.ts';
 import { explainByRetries } from '../analysis/client-retries.ts';
-import { outagePhases, replicationOutage, resyncPhases, undisturbedBudget } from '../analysis/outage.ts';
+import { undisturbedBudget } from '../analysis/outage.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 
 export interface RunMaterial {
@@ -49,10 +51,11 @@ export function buildRecord(material: RunMaterial): RunRecord {
   );
   const empty = { ...emptyRecord(spec, scenario, material.broken), accelerator: lab.accelerator };
   const kind = { stack: spec.stack, settings: spec.settings, record: { ...empty, host: material.hostFacts } };
+  const history = historyOf({ events: seen, faults: stage.faults });
   const measured = stage.windows.map((window) =>
     explainByRetries(
       {
-        ...withDecidingTimer(measureWindow(window, data, seen, spec), seen),
+        ...withDecidingTimer(measureWindow(window, material, seen, history), seen),
         prediction: predictWindow(window, kind, material.earlier),
       },
       seen,
@@ -136,9 +139,9 @@ function runId(startedAt: Date, spec: LabSpec, scenario: Scenario): string {
 
 function measureWindow(
   window: OpenedWindow,
-  data: readonly WriterData[],
+  { data, spec, lab }: RunMaterial,
   events: readonly TimelineEvent[],
-  spec: LabSpec,
+  history: readonly StateChange[],
 ): Omit<Window, 'prediction'> {
   const { name, title, startMs, endMs, without } = window;
   const stalls = data.flatMap((writer) => {
@@ -153,6 +156,21 @@ function measureWindow(
     undefined,
   );
   const inWindow = events.filter((event) => event.atMs >= startMs - 1000 && event.atMs <= endMs);
+  const { stack, settings } = spec;
+  const phases =
+    worst === undefined
+      ? []
+      : explainStall(worst, {
+          events: inWindow,
+          history,
+          governedBy: stack.waits?.(settings).governedBy ?? {},
+          markersOf: (episode) =>
+            withStaleArp(
+              markersOf(window, episode, inWindow, (seen) => stack.phases(seen, settings)),
+              episode,
+              events,
+            ),
+        });
   return {
     name,
     title,
@@ -162,46 +180,29 @@ function measureWindow(
     ...(without === undefined ? {} : { without }),
     worst: worst?.client ?? null,
     stallSeconds: worst?.seconds ?? null,
-    phases:
-      worst === undefined
-        ? []
-        : cutIntoPhases(
-            worst,
-            withStaleArp(markersOf(window, worst, inWindow, spec), worst, events),
-            inWindow,
-          ),
-    budget: budgetOf(window, spec),
+    phases,
+    budget: budgetOf(window, spec, lab.accelerator === 'virtual' ? phases : undefined),
   };
 }
 
+/** @param phases of the stall, if it was in virtual time */
 function budgetOf(
   window: OpenedWindow,
   { stack, settings, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
+  phases: Window['phases'] | undefined,
 ): Window['budget'] {
   if (maxStallSeconds !== undefined)
     return {
       seconds: maxStallSeconds,
       terms: [{ name: 'max-stall', seconds: maxStallSeconds, from: 'set by the user' }],
     };
-  return window.cause === 'none' ? undisturbedBudget(window) : stack.budget(window.takeover, settings);
-}
-
-/** Returns the phases into which a stall is cut: those of the takeover that it was part of, or those of an outage. */
-function markersOf(
-  window: OpenedWindow,
-  stall: Stall,
-  events: readonly TimelineEvent[],
-  { stack, settings }: LabSpec,
-): readonly PhaseMarker[] {
-  const { cause, takeover } = window;
-  const outageEnds = window.cause === 'none' ? window.outageEnds : undefined;
-  const seen = takeoverSeen(events, stall, cause, takeover);
-  // After a boot or a repair, the start of the service looks like a takeover, but is none.
-  const own =
-    outageEnds === 'service-started' || (outageEnds === 'service-restarted' && seen?.to === window.from);
-  if (seen !== undefined && !own) return stack.phases(seen, settings);
-  const markers = window.cause === 'none' ? outagePhases(window) : replicationOutage(events, stall);
-  return markers.length > 0 ? markers : resyncPhases(events, stall);
+  const budget =
+    window.cause === 'none' ? undisturbedBudget(window) : stack.budget(window.takeover, settings);
+  if (phases === undefined) return budget;
+  // A service that was to stay may restart, and its clients then wait as after a crash.
+  const ofRestart =
+    window.cause === 'none' ? [stack.timing({ ...window.takeover, cause: 'node-lost' }, settings)] : [];
+  return tightBudget({ budget, phases }, [timingOf(window, stack, settings), ...ofRestart]);
 }
 
 function clientResult(

@@ -1,10 +1,13 @@
-import { messageOf } from '../util/errors.ts';
+import { NotRecoveredError, messageOf } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import { problemsOf } from '../results/health.ts';
 import type { FinalState, RunRecord } from '../results/record.ts';
+import { isKernelCrash } from '../results/kernel-crash.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import { pause } from '../util/wait.ts';
+import type { Seen } from '../util/wait.ts';
 import type { ReadBackResult } from '../stack.ts';
+import { waitForCluster, type Waiting } from './cluster-waits.ts';
+import { isRedundant, recovery } from './stage-cluster.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 
@@ -22,7 +25,6 @@ export function comparisonOf(readBacks: ReadBackResult | null, journal: Journal)
  * waits for deadtime and a second when it restarts itself.
  */
 const wholeWithinMs = 120_000;
-const lookEveryMs = 1000;
 
 /** Reads the state of the cluster after the scenario. Waits a while for it to be healthy, if at least the replicas are connected. */
 export async function gatherFinalState(
@@ -32,22 +34,31 @@ export async function gatherFinalState(
     expectedActive,
     replicas,
     journal,
-    signal,
+    waiting,
   }: {
     expectedActive: string;
     replicas: FinalState['replicas'];
     journal: Journal;
-    signal: AbortSignal;
+    waiting: Waiting;
   },
 ): Promise<FinalState> {
-  const look = (): Promise<FinalState['health']> => stack.health(lab, settings, { thorough: true, signal });
-  const fromMs = journal.nowMs();
-  let health = await look();
-  const lacking = problemsOf(health);
-  while (replicas !== null && health.some(({ ok }) => !ok) && journal.nowMs() - fromMs < wholeWithinMs) {
-    await pause(lookEveryMs, signal);
-    health = await look();
-  }
+  const check = (): Promise<FinalState['health']> =>
+    stack.health(lab, settings, { thorough: true, signal: waiting.signal });
+  const first = await check();
+  const lacking = problemsOf(first);
+  let [health, looks] = [first, 0];
+  const look = async (): Promise<Seen<undefined>> => {
+    if (looks++ > 0) health = await check();
+    const problems = problemsOf(health);
+    return problems.length === 0
+      ? { done: true, value: undefined }
+      : { done: false, state: problems.join('; ') };
+  };
+  const awaited = { what: 'a healthy cluster', timeoutMs: wholeWithinMs, look, isLikely: isRedundant };
+  if (replicas !== null)
+    await recovery(waitForCluster(awaited, waiting)).catch((error: unknown) => {
+      if (!(error instanceof NotRecoveredError)) throw error;
+    });
   if (lacking.length > 0 && health.every(({ ok }) => ok))
     journal.note({
       source: 'lab',
@@ -72,6 +83,32 @@ export async function readVersions(lab: Lab, command: string): Promise<RunRecord
     }),
   );
   return Object.fromEntries(entries);
+}
+
+/** Returns a function that records the kernel crashes from now until its call. A panic reaches only the console, which has no times. */
+export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => Promise<void>> {
+  const fromBytes = new Map<string, number>();
+  for (const { name } of lab.machines) fromBytes.set(name, await lab.consoleBytes(name));
+  return async () => {
+    for (const [node, fromByte] of fromBytes) {
+      const lines = (await lab.console(node, 2000, fromByte)).split('\n');
+      const text = lines.map((line) => line.replace(/^.*?\[ *\d+\.\d+\] +/, '').trim()).find(isKernelCrash);
+      if (
+        text === undefined ||
+        journal.events.some((event) => event.kind === 'kernel-crashed' && event.node === node)
+      )
+        continue;
+      // It happened before the others missed the node, if they did.
+      const missedMs =
+        journal.events.find(({ kind, subject }) => kind === 'peer-dead' && subject === node)?.atMs ??
+        journal.nowMs();
+      journal.note(
+        { source: 'console', node, kind: 'kernel-crashed', text },
+        journal.zeroMs + missedMs,
+        missedMs,
+      );
+    }
+  };
 }
 
 const keptBytes = 2_000_000;

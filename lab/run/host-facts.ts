@@ -3,6 +3,12 @@ import { arch, cpus, loadavg, release, totalmem, type as osType } from 'node:os'
 import type { Lab } from '../provider.ts';
 
 /**
+ * Raise it when `lab` runs other commands in the guests during a scenario. In virtual time that moves the moment of each fault, and
+ * nights must not blame the cluster for it.
+ */
+const observerVersion = 2;
+
+/**
  * Returns a function to call at the end of the run. It returns facts about this host, and how busy it was. `steal` is the share of
  * CPU time that a hypervisor withheld from this host (proc(5), /proc/stat).
  */
@@ -20,7 +26,7 @@ export function hostFacts(lab: Lab): () => Record<string, string> {
       memoryMib: String(Math.round(totalmem() / 1_048_576)),
       node: process.version,
       ...(lab.accelerator === 'virtual'
-        ? {}
+        ? { observer: String(observerVersion) }
         : {
             loadAverage: loadavg()
               .map((load) => load.toFixed(2))

@@ -20,6 +20,8 @@ export interface Journal {
   note(event: Undated, hostMs?: number, uncertaintyMs?: number): void;
   /** Records an event whose time will be known better later. */
   noteDatedBy(event: Undated, when: () => HostTime): void;
+  /** Calls back with each further event, dated as well as is known at that moment. */
+  listen(listener: (event: TimelineEvent) => void): void;
   /** Converts a time on the run's clock to ISO 8601. */
   iso(atMs: number): string;
   readonly dropped: number;
@@ -32,19 +34,23 @@ export function startJournal(): Journal {
   const startedAt = new Date();
   const noted: { event: Undated; when: () => HostTime }[] = [];
   let dropped = 0;
+  const listeners: ((event: TimelineEvent) => void)[] = [];
+  const dated = ({ event, when }: (typeof noted)[number]): TimelineEvent => {
+    const { hostMs, uncertaintyMs } = when();
+    return { ...event, atMs: round(hostMs - zeroMs), uncertaintyMs: round(uncertaintyMs) };
+  };
   const noteDatedBy: Journal['noteDatedBy'] = (event, when) => {
     if (noted.length >= eventLimit) dropped += 1;
     else noted.push({ event, when });
+    for (const listener of listeners) listener(dated({ event, when }));
   };
   return {
     zeroMs,
     startedAt,
     get events() {
-      return noted.map(({ event, when }) => {
-        const { hostMs, uncertaintyMs } = when();
-        return { ...event, atMs: round(hostMs - zeroMs), uncertaintyMs: round(uncertaintyMs) };
-      });
+      return noted.map(dated);
     },
+    listen: (listener) => void listeners.push(listener),
     nowMs: () => labClock.nowMs() - zeroMs,
     note: (event, hostMs = labClock.nowMs(), uncertaintyMs = 0) => {
       noteDatedBy(event, () => ({ hostMs, uncertaintyMs }));

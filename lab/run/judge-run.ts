@@ -2,6 +2,7 @@ import { judge, overall } from '../check.ts';
 import { locksKept } from '../checks/locks-kept.ts';
 import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
+import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import type { CheckResult, RunRecord } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
 
@@ -26,7 +27,11 @@ export function judgeRun(
     record,
     always.filter((each) => !isNamedIn(own, each)),
   );
-  const results = [...own, ...others, ...further].filter(
+  // It is listed only if it fails, because older records could not see a panic.
+  const crash = judge(record, [noKernelCrash]).filter(
+    (each) => each.verdict === 'fail' && !isNamedIn(own, each),
+  );
+  const results = [...crash, ...own, ...others, ...further].filter(
     ({ name }) => record.twin?.writes !== false || name !== noAcknowledgedWriteLost.name,
   );
   return { ...record, checks: results, verdict: overall(results, record.broken) };

@@ -36,7 +36,7 @@ export function predictWindow(
 }
 
 /** Returns the timers that govern a window: those of a takeover, or the length of the fault itself if the service stays. */
-function timingOf(window: OpenedWindow, stack: Stack, settings: Settings): Timing {
+export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings): Timing {
   if (window.cause !== 'none') {
     const timing = stack.timing(window.takeover, settings);
     const idle = timing.timers.map((timer) => ({ ...timer, leastSeconds: 0, likelySeconds: 0 }));

@@ -6,7 +6,6 @@ import { startLockWatch } from '../writers/lock-watch.ts';
 import { startWriter } from '../writers/start-writer.ts';
 import { emptyRecord } from './build-record.ts';
 import { labDirectory, withLock } from './lab-folder.ts';
-import { runScenario } from './run.ts';
 import { keepRecord, runOnLab, type ScenarioOptions } from './scenario-run.ts';
 import type { LabSpec } from './spec.ts';
 
@@ -18,9 +17,11 @@ interface FinishedRun {
   directory: string;
 }
 
-/** Runs a scenario once, with the writers that the stack needs. */
+/** Runs a scenario once on the lab, which is restored or provisioned first. */
 export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOptions): Promise<FinishedRun> {
-  return await runScenario(spec, scenario, { ...options, startWriter, startLockWatch });
+  return await withLock(labDirectory(spec.home, spec.name), `running ${scenario.name}`, () =>
+    runOnLab(spec, scenario, { ...options, startWriter, startLockWatch }),
+  );
 }
 
 /**

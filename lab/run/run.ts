@@ -5,13 +5,10 @@ import type { Fault } from '../fault.ts';
 import { failedLogsDirectory, labDirectory, markDirty, readDescription, withLock } from './lab-folder.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, Provider } from '../provider.ts';
-import type { RunRecord } from '../results/record.ts';
 import { injectManually, ensureSupported, type ManualFaultOptions } from './manual-fault.ts';
-import { runOnLab, type ScenarioOptions } from './scenario-run.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { letSettle } from './settle.ts';
 import { attachTo, bringUp } from './up.ts';
-import type { Scenario } from '../scenario.ts';
 import { makeFolder } from '../util/make-folder.ts';
 
 /**
@@ -74,17 +71,6 @@ export async function onRunningLab<T>(
       lab.close();
     }
   });
-}
-
-/** Runs a scenario on the lab, which is restored or provisioned first. */
-export async function runScenario(
-  spec: LabSpec,
-  scenario: Scenario,
-  options: ScenarioOptions,
-): Promise<{ record: RunRecord; directory: string }> {
-  return await withLock(labDirectory(spec.home, spec.name), `running ${scenario.name}`, () =>
-    runOnLab(spec, scenario, options),
-  );
 }
 
 /** Stops a lab. `purge` also deletes its folder and snapshot. Safe to call twice. @throws HostError if another command uses it */

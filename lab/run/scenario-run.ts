@@ -13,7 +13,7 @@ import type { Progress } from '../util/progress.ts';
 import type { StartLockWatch } from '../writers/nfs-lock.ts';
 import { buildRecord, emptyRecord } from './build-record.ts';
 import { delayFirstFault, drawFaultDelay, type Repeat } from './fault-delay.ts';
-import { comparisonOf, gatherFinalState, keepLogs, readVersions } from './final-state.ts';
+import { comparisonOf, gatherFinalState, keepLogs, readVersions, watchConsoles } from './final-state.ts';
 import { hostFacts } from './host-facts.ts';
 import { startJournal, type Journal } from './journal.ts';
 import { judgeRun } from './judge-run.ts';
@@ -123,6 +123,7 @@ async function measure(
     });
   const delay = repeat === undefined ? null : drawFaultDelay(spec, scenario.name, repeat);
   const facts = hostFacts(lab);
+  const noteCrashes = await watchConsoles(lab, journal);
   const session = newSession({ spec, lab, journal, startWriter, startLockWatch, captureFolder });
   const found: Aftermath = { readBacks: null, final: null, versions: {} };
   let opened: OpenStage | undefined;
@@ -132,7 +133,8 @@ async function measure(
     const { writers } = session;
     opened = openStage({ spec, lab, journal, witnesses, writers, progress, signal: inner });
     if (delay !== null) opened.stage = delayFirstFault(opened.stage, delay, journal, inner);
-    const recovered = await runScenario(scenario, opened, journal, progress);
+    const recovered = await perform(scenario, opened, journal, progress);
+    const { waiting } = opened;
     const { expectedActive } = opened.result;
     const data = await session.stopWriters();
     await progress.step('check the file lock', () =>
@@ -149,7 +151,7 @@ async function measure(
     await progress.step('read the final state', async () => {
       const replicas = comparisonOf(found.readBacks, journal);
       [found.final, found.versions] = await Promise.all([
-        gatherFinalState(spec, lab, { expectedActive, replicas, journal, signal: inner }),
+        gatherFinalState(spec, lab, { expectedActive, replicas, journal, waiting }),
         readVersions(lab, stack.versionsCommand),
       ]);
     });
@@ -169,6 +171,7 @@ async function measure(
     journal.note({ source: 'lab', kind: 'broken', text: failure.error.message });
     progress.note(`the run broke: ${failure.error.message}`);
   }
+  await noteCrashes();
   const files = await keepLogs(lab, stack.logFiles);
   const record = buildRecord({
     spec,
@@ -192,7 +195,7 @@ async function measure(
  * state of the cluster.
  * @returns false if the cluster did not recover
  */
-async function runScenario(
+async function perform(
   scenario: Scenario,
   { stage, healAll, noteEnded }: OpenStage,
   journal: Journal,

@@ -1,4 +1,5 @@
-import { labClock } from '../util/lab-clock.ts';
+import { isActive, isInSync, serversThat, type ClusterState } from '../state/cluster-state.ts';
+import { waitForCluster, type Waiting } from './cluster-waits.ts';
 import { InterruptedError, NotRecoveredError, RigError, TimeoutError, UsageError } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import type { Stage } from '../scenario.ts';
@@ -17,12 +18,10 @@ export type StageCluster = Pick<
 export interface StageClusterParts {
   spec: LabSpec;
   lab: Lab;
-  signal: AbortSignal;
+  waiting: Waiting;
   log: Pick<StageLog, 'step' | 'note'>;
   /** Sets the server that should be active at the end of the run. */
   expectActive: (node: string) => void;
-  /** Pause between two queries of the cluster. */
-  everyMs?: number;
   /** Replicas that refuse to connect for this long do not recover without help. */
   stuckAfterMs?: number;
 }
@@ -33,25 +32,32 @@ const orderTimeoutMs = 120_000;
 const lookTimeoutMs = 20_000;
 
 export function stageCluster(parts: StageClusterParts): StageCluster {
-  const { spec, lab, signal, log, expectActive, everyMs = 1000, stuckAfterMs = 5000 } = parts;
+  const { spec, lab, waiting, log, expectActive, stuckAfterMs = 5000 } = parts;
+  const { watch, signal, everyMs = 1000 } = waiting;
   const { stack, edition, settings } = spec;
   const { takeoverMs, redundancyMs, failbackMs } = stack.patience(settings);
-  const untilActive = async <T>(
-    awaited: string,
+  /** @param accept returns a result for the active servers that end the wait */
+  const untilActive = <T>(
+    what: string,
     timeoutMs: number,
-    look: (holders: string[]) => T | undefined,
-  ): Promise<T> =>
-    await recovery(
-      waitFor(
-        awaited,
-        async (): Promise<Seen<T>> => {
-          const holders = await stack.active(lab);
-          const value = look(holders);
-          return value === undefined ? { done: false, state: describe(holders) } : { done: true, value };
-        },
-        { timeoutMs, everyMs, signal },
+    accept: (holders: string[]) => T | undefined,
+    {
+      isLikely = (holders: string[]) => accept(holders) !== undefined,
+      dueMs = (): number | undefined => undefined,
+    } = {},
+  ): Promise<T> => {
+    const look = async (): Promise<Seen<T>> => {
+      const holders = await stack.active(lab);
+      const value = accept(holders);
+      return value === undefined ? { done: false, state: describe(holders) } : { done: true, value };
+    };
+    return recovery(
+      waitForCluster(
+        { what, timeoutMs, look, dueMs, isLikely: (state) => isLikely(serversThat(state, isActive)) },
+        waiting,
       ),
     );
+  };
 
   return {
     anatomy: () => faultTargetsOf(stack, edition, settings),
@@ -88,13 +94,15 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     },
     settled: async ({ timeoutMs = failbackMs, forMs = settledForMs } = {}) => {
       let held: { by: string; sinceMs: number } | undefined;
+      const accept = ([by, ...others]: string[]): string | undefined => {
+        if (by === undefined || others.length > 0) held = undefined;
+        else if (held?.by !== by) held = { by, sinceMs: watch.nowMs() };
+        return held !== undefined && watch.nowMs() - held.sinceMs >= forMs ? held.by : undefined;
+      };
       const node = await log.step('wait until a single server is active', () =>
-        untilActive(`a single server to be active for ${forMs / 1000} s`, timeoutMs, (holders) => {
-          const [by, ...others] = holders;
-          const nowMs = labClock.nowMs();
-          if (by === undefined || others.length > 0) held = undefined;
-          else if (held?.by !== by) held = { by, sinceMs: nowMs };
-          return held !== undefined && nowMs - held.sinceMs >= forMs ? held.by : undefined;
+        untilActive(`a single server to be active for ${forMs / 1000} s`, timeoutMs, accept, {
+          isLikely: (holders) => (held === undefined ? holders.length === 1 : holders.join() !== held.by),
+          dueMs: () => held && held.sinceMs + forMs,
         }),
       );
       expectActive(node);
@@ -110,20 +118,18 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       log.note(`${holders.join(' and ')} are both active`, 'both-active');
     },
     redundant: async ({ timeoutMs = redundancyMs } = {}) => {
-      let stuckSinceMs = Infinity;
+      let giveUpMs: number | undefined;
+      const look = async (): Promise<Seen<{ ok: boolean; found: string }>> => {
+        const { ok, found, stuck = false } = await stack.redundant(lab);
+        giveUpMs = stuck ? (giveUpMs ?? watch.nowMs() + stuckAfterMs) : undefined;
+        return ok || watch.nowMs() >= (giveUpMs ?? Infinity)
+          ? { done: true, value: { ok, found } }
+          : { done: false, state: found };
+      };
+      const what = 'both replicas to be connected and up to date';
       const end = await log.step('wait until both replicas are up to date', () =>
         recovery(
-          waitFor(
-            'both replicas to be connected and up to date',
-            async () => {
-              const { ok, found, stuck = false } = await stack.redundant(lab);
-              stuckSinceMs = stuck ? Math.min(stuckSinceMs, labClock.nowMs()) : Infinity;
-              return ok || labClock.nowMs() - stuckSinceMs >= stuckAfterMs
-                ? { done: true, value: { ok, found } }
-                : { done: false, state: found };
-            },
-            { timeoutMs, everyMs, signal },
-          ),
+          waitForCluster({ what, timeoutMs, look, isLikely: isRedundant, dueMs: () => giveUpMs }, waiting),
         ),
       );
       if (!end.ok) throw new NotRecoveredError(`the replicas refuse to reconnect: ${end.found}`);
@@ -159,6 +165,12 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       return text;
     },
   };
+}
+
+export function isRedundant({ servers }: ClusterState): boolean {
+  return Object.values(servers).every(
+    ({ power, replicas }) => power === 'up' && Object.values(replicas).every(isInSync),
+  );
 }
 
 function describe(holders: readonly string[]): string {

@@ -41,7 +41,7 @@ export function stageFaults(
   const heal = async (entry: ActiveFault): Promise<void> => {
     const { fault, context } = entry;
     const askedMs = labClock.nowMs();
-    log.noteSince(askedMs, await healUnlessHealed(entry, signal), 'fault-lifted', context.node);
+    log.noteSince(askedMs, await healUnlessHealed(entry, signal), 'fault-lifted', context.node, fault.name);
     await fault.healed(context);
     noteHealed(entry, `${fault.title} on ${context.node} is healed`);
     await witnesses.rejoin(context.node);
@@ -49,7 +49,7 @@ export function stageFaults(
 
   const noteHealed = (entry: ActiveFault, text: string): void => {
     [entry.result.healedMs, entry.result.healedAt] = timesNow(journal);
-    log.note(text, 'fault-healed', entry.context.node);
+    log.note(text, 'fault-healed', entry.context.node, entry.fault.name);
     active.splice(active.indexOf(entry), 1);
   };
 
@@ -80,14 +80,14 @@ export function stageFaults(
       proof: [],
     };
     const tell: FaultContext['tell'] = (kind, text, askedMs) => {
-      log.noteSince(askedMs, text, kind, node);
+      log.noteSince(askedMs, text, kind, node, fault.name);
     };
     const entry = { fault, context: { lab, node, consoleFromByte, signal, tell }, injectedMs, result };
     results.push(result);
     active.push(entry);
     witnesses.leave(node);
     writers.find(({ client }) => client === node)?.leave();
-    log.note(`${fault.title} on ${node}`, 'fault-injected', node);
+    log.note(`${fault.title} on ${node}`, 'fault-injected', node, fault.name);
     return entry;
   };
 

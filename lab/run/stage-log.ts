@@ -8,30 +8,41 @@ import type { Journal } from './journal.ts';
 export interface StageLog {
   /** Runs a step. @throws InterruptedError if the run was interrupted before */
   step<T>(text: string, work: () => Promise<T>): Promise<T>;
-  note(text: string, kind?: EventKind, node?: string): void;
+  /** How many steps are under way. */
+  running(): number;
+  note(text: string, kind?: EventKind, node?: string, subject?: string): void;
   /** Shows something on the terminal that does not belong into the record. */
   warn(text: string): void;
   /** Records something that a node did between `askedMs`, on the host's monotonic clock, and now. */
-  noteSince(askedMs: number, text: string, kind: EventKind, node: string): void;
+  noteSince(askedMs: number, text: string, kind: EventKind, node: string, subject: string): void;
 }
 
 export function stageLog(journal: Journal, progress: Progress, signal: AbortSignal): StageLog {
-  const note: StageLog['note'] = (text, kind = 'step', node) => {
-    journal.note({ source: 'lab', kind, text, ...(node === undefined ? {} : { node }) });
+  const note: StageLog['note'] = (text, kind = 'step', node, subject) => {
+    journal.note({
+      source: 'lab',
+      kind,
+      text,
+      ...(node !== undefined && { node }),
+      ...(subject !== undefined && { subject }),
+    });
   };
+  let running = 0;
   return {
     note,
+    running: () => running,
     warn: (text) => {
       progress.note(text);
     },
     step: async (text, work) => {
       if (signal.aborted) throw new InterruptedError();
       note(text);
-      return await progress.step(text, work);
+      running += 1;
+      return await progress.step(text, work).finally(() => (running -= 1));
     },
-    noteSince: (askedMs, text, kind, node) => {
+    noteSince: (askedMs, text, kind, node, subject) => {
       const halfMs = (labClock.nowMs() - askedMs) / 2;
-      journal.note({ source: 'lab', kind, text, node }, askedMs + halfMs, halfMs);
+      journal.note({ source: 'lab', kind, text, node, subject }, askedMs + halfMs, halfMs);
     },
   };
 }

@@ -1,11 +1,13 @@
 import type { RunningWriter } from '../probe.ts';
 import type { Stage } from '../scenario.ts';
 import type { Patience } from '../stack.ts';
+import { isPrimary, serversInWords, serversThat } from '../state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
+import { atRest, type Waiting } from './cluster-waits.ts';
 import { recovery } from './stage-cluster.ts';
 import type { StageLog } from './stage-log.ts';
-import { caughtUp, keepSchedule, writing } from './writers.ts';
+import { caughtUp, keepSchedule, writing, type Bounds } from './writers.ts';
 
 /** The part of a stage that waits for the clients' writers. */
 export type StageWriters = Pick<
@@ -13,13 +15,31 @@ export type StageWriters = Pick<
   'clients' | 'baseline' | 'clientsWrite' | 'caughtUp' | 'writerReturns' | 'observe'
 >;
 
+/** The longest pause of TCP, and then a grace period. */
+const slowestClientMs = 120_000 + 90_000;
+
 export function stageWriters(
   writers: readonly RunningWriter[],
   { takeoverMs }: Patience,
   intervalMs: number,
   log: StageLog,
-  signal: AbortSignal,
+  { watch, signal, isAlone, tell }: Waiting,
 ): StageWriters {
+  const boundsOf = (timeoutMs: number): Bounds => {
+    const deadlineMs = watch.nowMs() + timeoutMs;
+    let told = '';
+    const whileBlocked = (awaited: string, found: string): void => {
+      const servers = serversInWords(watch.state);
+      if (watch.isComplete && servers !== told && watch.nowMs() - watch.changedMs > 5000)
+        tell(`clients are blocked; now: ${(told = servers)}`);
+      // With a server, the clients' own timers can still end the wait. The time limit of a takeover is three budgets.
+      const clientsMs =
+        serversThat(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
+      if (isAlone() && watch.nowMs() >= watch.restMs(deadlineMs) + clientsMs)
+        throw atRest(awaited, `${found}; ${servers}`, watch, ClientsBlockedError);
+    };
+    return { timeoutMs, signal, whileBlocked };
+  };
   return {
     clients: writers.map(({ client }) => client),
 
@@ -37,13 +57,13 @@ export function stageWriters(
 
     clientsWrite: async ({ timeoutMs = takeoverMs } = {}) => {
       await log.step('wait until all clients write again', () =>
-        recovery(writing(writers, { timeoutMs, signal }), ClientsBlockedError),
+        recovery(writing(writers, boundsOf(timeoutMs)), ClientsBlockedError),
       );
     },
 
     caughtUp: async ({ timeoutMs = takeoverMs } = {}) => {
       const slow = await log.step('wait until all writers are back on schedule', () =>
-        recovery(caughtUp(writers, { timeoutMs, signal }), ClientsBlockedError),
+        recovery(caughtUp(writers, boundsOf(timeoutMs)), ClientsBlockedError),
       );
       if (slow !== undefined)
         log.note(`writers are too slow to get back on schedule (${slow})`, 'schedule-not-made-up');

@@ -8,9 +8,12 @@ import { ClientsBlockedError, NotRecoveredError, UsageError } from '../util/erro
 import type { Progress } from '../util/progress.ts';
 import { round, type Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
+import type { Waiting } from './cluster-waits.ts';
+import { watchCluster } from './cluster-watch.ts';
 import { stageCluster } from './stage-cluster.ts';
 import { stageFaults, type StageFaults } from './stage-faults.ts';
 import { stageLog } from './stage-log.ts';
+import { stageUntil } from './stage-until.ts';
 import { stageWriters } from './stage-writers.ts';
 import type { Witnesses } from './witnesses.ts';
 
@@ -18,6 +21,7 @@ import type { Witnesses } from './witnesses.ts';
 export type OpenedWindow = WindowRequest & {
   startMs: number;
   endMs: number;
+  /** What is expected. Who really took over follows from the events. */
   takeover: Takeover;
 };
 
@@ -32,6 +36,7 @@ export interface StageResult {
 export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEnded'> {
   stage: Stage;
   result: StageResult;
+  waiting: Waiting;
 }
 
 export interface StageParts {
@@ -50,6 +55,22 @@ export function openStage(parts: StageParts): OpenStage {
   const { stack, settings } = spec;
   const patience = stack.patience(settings);
   const log = stageLog(journal, progress, signal);
+  const servers = serversOf(lab.topology).map(({ name }) => name);
+  const waiting: Waiting = {
+    watch: watchCluster(journal, servers, stack.waits?.(settings)),
+    signal,
+    tell: (text) => {
+      progress.note(text);
+    },
+    isAlone: () => log.running() <= 1,
+  };
+  const { until, forget } = stageUntil(journal, waiting, log, patience.failbackMs);
+  const acting =
+    <A extends unknown[], R>(act: (...args: A) => R) =>
+    (...args: A): R => {
+      forget();
+      return act(...args);
+    };
   const { results, inject, heal, healAll, noteEnded } = stageFaults(
     lab,
     journal,
@@ -63,18 +84,18 @@ export function openStage(parts: StageParts): OpenStage {
     faults: results,
     expectedActive: stack.preferredActive(spec.edition),
   };
-  const ofWriters = stageWriters(writers, patience, stack.workload(settings).intervalMs, log, signal);
+  const ofWriters = stageWriters(writers, patience, stack.workload(settings).intervalMs, log, waiting);
   const ofCluster = stageCluster({
     spec,
     lab,
-    signal,
+    waiting,
     log,
     expectActive: (node) => {
       result.expectedActive = node;
     },
   });
   const peerOf = (node: string): string => {
-    const peer = serversOf(lab.topology).find((each) => each.name !== node)?.name;
+    const peer = servers.find((each) => each !== node);
     if (peer === undefined) throw new UsageError(`${node} has no peer`);
     return peer;
   };
@@ -117,11 +138,13 @@ export function openStage(parts: StageParts): OpenStage {
     failsBack: stack.failsBack(settings),
     detectionMs: stack.detectionMs(settings),
     peerOf,
-    inject,
-    heal,
+    inject: acting(inject),
+    heal: acting(heal),
+    order: acting(ofCluster.order),
+    until,
     window,
   };
-  return { stage, result, healAll, noteEnded };
+  return { stage, result, waiting, healAll, noteEnded };
 }
 
 function ignoreBlockedClients(error: unknown): void {

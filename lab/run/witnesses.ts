@@ -38,6 +38,7 @@ export async function startWitnesses(
   const away = new Set<string>();
   const fenced = new Set<string>();
   const booting: Promise<void>[] = [];
+  const rejoining = new Map<string, Promise<unknown>>();
   let stopped = false;
   const over = new AbortController();
   const source = lab.network.witness === 'fabric' ? 'fabric' : 'capture';
@@ -84,14 +85,14 @@ export async function startWitnesses(
       }),
     );
   };
-  /** Restarts the monitors of a fenced node after its boot. If the node has a fault, `rejoin` is called when that is healed. */
+  /** Restarts the monitors of a fenced node after its boot. It may serve again long before its fault is healed. */
   const watchAfterBoot = async (node: string): Promise<void> => {
     fenced.add(node);
     lab.machine(node).disconnect();
-    if (away.has(node)) return;
+    const isFaulty = away.has(node);
     away.add(node);
     try {
-      await witnesses.rejoin(node);
+      if (!isFaulty || (await lab.powerState(node)) === 'running') await witnesses.rejoin(node);
     } catch {
       if (!over.signal.aborted)
         journal.note({
@@ -122,10 +123,18 @@ export async function startWitnesses(
     leave: (node) => {
       away.add(node);
     },
-    rejoin: async (node) => {
-      if (fenced.delete(node)) await lab.reachable(node, fencedBootMs, over.signal);
-      away.delete(node);
-      await watch(node);
+    // One at a time, so that no monitor is started twice.
+    rejoin: (node) => {
+      const rejoined = (rejoining.get(node) ?? Promise.resolve()).then(async () => {
+        if (fenced.delete(node)) await lab.reachable(node, fencedBootMs, over.signal);
+        away.delete(node);
+        await watch(node);
+      });
+      rejoining.set(
+        node,
+        rejoined.catch(() => undefined),
+      );
+      return rejoined;
     },
     stop: async ({ hurry } = { hurry: false }) => {
       cancelTimer();

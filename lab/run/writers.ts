@@ -1,7 +1,7 @@
 import { labClock } from '../util/lab-clock.ts';
 import { RigError, TimeoutError } from '../util/errors.ts';
 import type { RunningWriter } from '../probe.ts';
-import { waitFor, type Seen } from '../util/wait.ts';
+import { pause, waitFor, type Seen } from '../util/wait.ts';
 
 /** A client writes again after this many acknowledged writes. */
 const writesAgain = 20;
@@ -14,8 +14,13 @@ const paceMs = 15_000;
 /** Time to get on schedule at the start. A host that is fast enough needs a second or two. */
 const warmUpMs = 30_000;
 
-interface Bounds {
+/** Writers without an acknowledgement for this long are blocked, not slow. */
+const blockedMs = 10_000;
+
+export interface Bounds {
   timeoutMs: number;
+  /** Is called while no write is acknowledged, and throws to end the wait. */
+  whileBlocked?: (awaited: string, found: string) => void;
   signal: AbortSignal;
 }
 
@@ -103,19 +108,29 @@ function lateness({ behindMs }: RunningWriter, mostMs: number): string | undefin
 async function forAll(
   writers: readonly RunningWriter[],
   awaited: string,
-  { timeoutMs, signal }: Bounds,
+  { timeoutMs, signal, whileBlocked }: Bounds,
   lacks: (writer: RunningWriter) => string | undefined,
 ): Promise<void> {
+  const waitedFor = new Map<RunningWriter, string>();
   const look = (): Seen<RunningWriter | undefined> => {
     const gone = writers.find((writer) => writer.ended);
-    const waitedFor = writers.flatMap((writer) => {
+    waitedFor.clear();
+    for (const writer of writers) {
       const what = writer.away ? undefined : lacks(writer);
-      return what === undefined ? [] : [`${writer.client}: ${what}`];
-    });
-    return waitedFor.length === 0 || gone !== undefined
+      if (what !== undefined) waitedFor.set(writer, `${writer.client}: ${what}`);
+    }
+    return waitedFor.size === 0 || gone !== undefined
       ? { done: true, value: gone }
-      : { done: false, state: waitedFor.join(', ') };
+      : { done: false, state: [...waitedFor.values()].join(', ') };
   };
-  const ended = await waitFor(awaited, () => Promise.resolve(look()), { timeoutMs, everyMs: 100, signal });
+  const progress = (): string =>
+    writers.map((writer) => (waitedFor.has(writer) ? writer.acknowledged : '')).join();
+  let [written, writtenMs] = [progress(), labClock.nowMs()];
+  const between = async (found: string): Promise<void> => {
+    if (progress() !== written) [written, writtenMs] = [progress(), labClock.nowMs()];
+    else if (labClock.nowMs() - writtenMs >= blockedMs) whileBlocked?.(awaited, found);
+    await pause(100, signal);
+  };
+  const ended = await waitFor(awaited, () => Promise.resolve(look()), { timeoutMs, signal, between });
   if (ended !== undefined) throw new RigError(`the writer on ${ended.client} ended unexpectedly`);
 }

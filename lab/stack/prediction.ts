@@ -15,6 +15,8 @@ export interface Timing {
   /** What clients add at most once the service is there again. */
   clients: {
     mostSeconds: (awaySeconds: number) => number;
+    /** The same without timers that the cluster is set up to cut short, such as a grace period that ends early. */
+    expectedSeconds?: (awaySeconds: number) => number;
     /** True when it grows with the time for which the service was away. */
     grows: boolean;
     from: string;

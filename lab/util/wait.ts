@@ -9,6 +9,8 @@ export interface WaitOptions {
   timeoutMs: number;
   /** Shortest pause between two checks. */
   everyMs?: number;
+  /** Instead of that pause: returns when the next check is worth it, or throws to end the wait. */
+  between?: (state: string) => Promise<void>;
   signal?: AbortSignal | undefined;
   /** Default: the lab's. Give the host's to wait for something on this host. */
   clock?: LabClock;
@@ -33,7 +35,7 @@ export async function waitFor<T>(
 async function lookUntilDone<T>(
   awaited: string,
   look: () => Promise<Seen<T>>,
-  { timeoutMs, everyMs = 250, signal, clock = labClock }: WaitOptions,
+  { timeoutMs, everyMs = 250, between, signal, clock = labClock }: WaitOptions,
 ): Promise<T> {
   const deadline = clock.nowMs() + timeoutMs;
   let state = '';
@@ -51,7 +53,7 @@ async function lookUntilDone<T>(
     const leftMs = deadline - clock.nowMs();
     if (leftMs <= 0) throw new TimeoutError(awaited, timeoutMs, state);
     const politeMs = Math.min(politeness * (clock.nowMs() - beganMs), longestPoliteMs);
-    await pause(Math.min(Math.max(everyMs, politeMs), leftMs), signal, clock);
+    await (between?.(state) ?? pause(Math.min(Math.max(everyMs, politeMs), leftMs), signal, clock));
   }
 }
 

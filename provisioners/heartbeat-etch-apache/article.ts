@@ -1,3 +1,46 @@
+import { Topology } from '../../lab/machines/topology.ts';
+import { debianEtch } from '../../lab/platforms/debian-etch.ts';
+import { nic, node } from '../parts/cluster/machines.ts';
+import type { Article } from '../parts/period-edition.ts';
+
+/**
+ * The article's machines; it mentions no client. Its network cards eth0 and eth1 are eth1 and eth2 here, because providers use eth0
+ * themselves.
+ */
+const machines = Topology.parse({
+  domain: 'morot.local',
+  networks: [
+    { name: 'lan', purpose: 'the clients', cidr: '192.168.69.0/24' },
+    { name: 'crossover', purpose: 'a crossed cable between the servers', cidr: '10.0.0.0/8' },
+  ],
+  nodes: [
+    node('debian1', 'server', [
+      nic('eth1', 'lan', '192.168.69.14/24'),
+      nic('eth2', 'crossover', '10.0.0.1/8'),
+    ]),
+    node('debian2', 'server', [
+      nic('eth1', 'lan', '192.168.69.15/24'),
+      nic('eth2', 'crossover', '10.0.0.2/8'),
+    ]),
+  ],
+  serviceAddresses: [
+    { address: '192.168.69.16/24', network: 'lan' },
+    { address: '192.168.69.100/24', network: 'lan' },
+  ],
+  serialLines: [{ between: ['debian1', 'debian2'] }],
+});
+
+export const article: Article = {
+  title: 'Serveur Linux haute disponibilité (Highly available Linux server)',
+  author: 'not named; the machines are of morot.local',
+  date: 'undated; its listings are of 18 and 19 September 2007',
+  language: 'fr',
+  platform: debianEtch,
+  topology: () => machines,
+  service: { address: '192.168.69.16', furtherAddresses: ['192.168.69.100'], network: 'lan' },
+  preferred: 'debian1',
+};
+
 /** Section titles of the article, as it prints them, without the colon behind. */
 export const section = {
   principle: '1.1 Principe de fonctionnement',

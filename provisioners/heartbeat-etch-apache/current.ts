@@ -24,7 +24,7 @@ import { layout, serviceAddresses, topology } from './layout.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
 
-const machines = topology('current');
+const machines = topology();
 const all = machines.nodes.map((node) => node.name);
 const servers = serversOf(machines).map((node) => node.name);
 const clients = clientsOf(machines).map((node) => node.name);
@@ -151,7 +151,7 @@ function content(): PlanSection {
 function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
   const serial = hasSerialLine(settings);
   const options = textSetting(settings, 'filesystem.options');
-  const [one = '', ...others] = serviceAddresses;
+  const [one, ...others] = serviceAddresses;
   const inPlace = (address: string): string => `${address}/24/${nic}`;
   return {
     title: 'heartbeat',

@@ -1,6 +1,5 @@
-import { Topology } from '../../lab/machines/topology.ts';
-import type { Edition } from '../../lab/plans/plan.ts';
-import { common, fourMachines, nic, node } from '../parts/cluster/machines.ts';
+import type { Topology } from '../../lab/machines/topology.ts';
+import { common, fourMachines } from '../parts/cluster/machines.ts';
 import { serialPort } from '../parts/heartbeat/heartbeat-media.ts';
 import type { WebService } from '../parts/web/web-clients.ts';
 
@@ -14,36 +13,7 @@ const current: Topology = {
   serialLines: [{ between: ['nfs01', 'nfs02'] }],
 };
 
-/**
- * The article's machines; it mentions no client. Its network cards eth0 and eth1 are eth1 and eth2 here, because providers use eth0
- * themselves.
- */
-const period = Topology.parse({
-  domain: 'morot.local',
-  networks: [
-    { name: 'lan', purpose: 'the clients', cidr: '192.168.69.0/24' },
-    { name: 'crossover', purpose: 'a crossed cable between the servers', cidr: '10.0.0.0/8' },
-  ],
-  nodes: [
-    node('debian1', 'server', [
-      nic('eth1', 'lan', '192.168.69.14/24'),
-      nic('eth2', 'crossover', '10.0.0.1/8'),
-    ]),
-    node('debian2', 'server', [
-      nic('eth1', 'lan', '192.168.69.15/24'),
-      nic('eth2', 'crossover', '10.0.0.2/8'),
-    ]),
-  ],
-  serviceAddresses: [
-    { address: '192.168.69.16/24', network: 'lan' },
-    { address: '192.168.69.100/24', network: 'lan' },
-  ],
-  serialLines: [{ between: ['debian1', 'debian2'] }],
-});
-
-export function topology(edition: Edition): Topology {
-  return edition === 'period' ? period : current;
-}
+export const topology = (): Topology => current;
 
 /** Names and paths of the current edition. */
 export const layout = {
@@ -52,6 +22,7 @@ export const layout = {
   drbdPort: 7788,
   dataImage: '/var/lib/lab/drbd-repl.img',
   mountPoint: '/mnt/repl',
+  copyMount: '-t ext4',
   documentRoot: '/mnt/repl/www',
   /** Folder of the web server that takes uploads; its path for clients. */
   uploads: '/lab',
@@ -69,16 +40,6 @@ export const layout = {
   mailbox: '/var/mail/admin',
 } as const;
 
-export const serviceAddresses: readonly string[] = [layout.service, layout.secondService];
+export const serviceAddresses = [layout.service, layout.secondService] as const;
 
 export const web: WebService = { addresses: serviceAddresses, port: layout.port, uploads: layout.uploads };
-
-/** A path of the web server -> the same file in the active server's file system. */
-export function onServer(urlPath: string): string {
-  return `${layout.documentRoot}${urlPath}`;
-}
-
-/** Media over which heartbeat speaks, and what `cl_status hblinkstatus` calls them. */
-export function links(media: string): readonly string[] {
-  return media === 'eth' ? [layout.crossoverNic] : [layout.nic, layout.serialPort];
-}

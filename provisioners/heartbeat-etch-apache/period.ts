@@ -4,16 +4,15 @@ import type { Settings } from '../../lab/stack.ts';
 import { heartbeatTime, warntimeOf } from '../parts/heartbeat/heartbeat.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { section } from './article.ts';
+import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
-import { topology } from './layout.ts';
 import { periodFiles } from './period-files.ts';
 
 const servers = ['debian1', 'debian2'];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 4.0. */
 export function periodPlan(settings: Settings): Plan {
-  return completePlan(topology('period'), {
+  return completePlan(article.topology(), {
     stack: 'heartbeat-etch-apache',
     edition: 'period',
     title: 'Serveur Linux haute disponibilité, on Debian Etch (4.0)',

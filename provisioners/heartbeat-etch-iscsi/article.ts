@@ -1,3 +1,44 @@
+import { Topology, type Node } from '../../lab/machines/topology.ts';
+import { debianEtch } from '../../lab/platforms/debian-etch.ts';
+import { bondedServer } from './layout.ts';
+import type { Article } from '../parts/period-edition.ts';
+
+/**
+ * The article's two servers; it describes no client. Their network cards have other numbers than in the article, because providers use
+ * eth0 themselves. The article gives DRBD a network, 192.168.2.0, but no card for it; here that is eth4.
+ */
+const machines = Topology.parse({
+  domain: 'linuxfellaz.net',
+  networks: [
+    { name: 'storage', purpose: 'iSCSI and NFS, over the bond', cidr: '192.168.178.0/24' },
+    { name: 'replication', purpose: 'DRBD', cidr: '192.168.2.0/24' },
+  ],
+  nodes: [
+    periodServer('master', '192.168.178.2/24', '192.168.2.1/24'),
+    periodServer('slave', '192.168.178.3/24', '192.168.2.2/24'),
+  ],
+  serviceAddresses: [{ address: '192.168.178.174/24', network: 'storage' }],
+});
+
+function periodServer(name: string, address: string, replication: string): Node {
+  const bonded = bondedServer(name, 'storage', address);
+  return {
+    ...bonded,
+    nics: [...bonded.nics, { name: 'eth4', network: 'replication', address: replication }],
+  };
+}
+
+export const article: Article = {
+  title: 'Building up a High-Available Server-environment hosting Windows- and Linux-Server',
+  author: 'Thomas Halinka',
+  date: '2008-04-22, as copied; its kernel is that of 2007',
+  language: 'en',
+  platform: debianEtch,
+  topology: () => machines,
+  service: { address: '192.168.178.174', network: 'storage' },
+  preferred: 'master',
+};
+
 /** Section titles of the article, as it prints them, without the colon behind. */
 export const section = {
   motivation: 'Motivation',

@@ -10,7 +10,7 @@ import { section } from './article.ts';
 import { layout, lunOf, portal, topology } from './layout.ts';
 import { initiatorTimes } from './settings.ts';
 
-const machines = topology('current');
+const machines = topology();
 const clients = clientsOf(machines).map((node) => node.name);
 const { clientMountPoint, nfsMountPoint } = layout;
 

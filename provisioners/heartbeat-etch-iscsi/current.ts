@@ -30,7 +30,7 @@ import { systemTitle } from '../parts/guest/system.ts';
 import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
 import { serialOption } from '../parts/heartbeat/heartbeat-media.ts';
 
-const machines = topology('current');
+const machines = topology();
 const all = machines.nodes.map((node) => node.name);
 const servers = serversOf(machines).map((node) => node.name);
 const clients = clientsOf(machines).map((node) => node.name);

@@ -1,12 +1,8 @@
-import { Topology } from '../../lab/machines/topology.ts';
-import type { Edition } from '../../lab/plans/plan.ts';
+import { Topology, type Node } from '../../lab/machines/topology.ts';
 import { common, fourMachines, node } from '../parts/cluster/machines.ts';
-import type { ReplicatedFileSystem } from '../parts/cluster/replicas.ts';
 import { firstExtentMib, volumePath } from '../parts/cluster/lvm.ts';
 import { withSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import type { Settings } from '../../lab/stack.ts';
-
-type Node = Topology['nodes'][number];
 
 const slaves = ['eth1', 'eth2', 'eth3'];
 
@@ -15,28 +11,11 @@ const plain = fourMachines('heartbeat, replication, NFS and iSCSI');
 const current = Topology.parse({
   ...plain,
   nodes: plain.nodes.map((each) =>
-    each.role === 'client' ? each : server(each.name, 'cluster', each.nics[0]?.address ?? ''),
+    each.role === 'client' ? each : bondedServer(each.name, 'cluster', each.nics[0]?.address ?? ''),
   ),
 });
 
-/**
- * The article's two servers; it describes no client. Their network cards have other numbers than in the article, because providers use
- * eth0 themselves. The article gives DRBD a network, 192.168.2.0, but no card for it; here that is eth4.
- */
-const period = Topology.parse({
-  domain: 'linuxfellaz.net',
-  networks: [
-    { name: 'storage', purpose: 'iSCSI and NFS, over the bond', cidr: '192.168.178.0/24' },
-    { name: 'replication', purpose: 'DRBD', cidr: '192.168.2.0/24' },
-  ],
-  nodes: [
-    periodServer('master', '192.168.178.2/24', '192.168.2.1/24'),
-    periodServer('slave', '192.168.178.3/24', '192.168.2.2/24'),
-  ],
-  serviceAddresses: [{ address: '192.168.178.174/24', network: 'storage' }],
-});
-
-function server(name: string, network: string, address: string): Node {
+export function bondedServer(name: string, network: string, address: string): Node {
   return {
     ...node(
       name,
@@ -47,17 +26,7 @@ function server(name: string, network: string, address: string): Node {
   };
 }
 
-function periodServer(name: string, address: string, replication: string): Node {
-  const bonded = server(name, 'storage', address);
-  return {
-    ...bonded,
-    nics: [...bonded.nics, { name: 'eth4', network: 'replication', address: replication }],
-  };
-}
-
-export function topology(edition: Edition, settings?: Settings): Topology {
-  return edition === 'period' ? period : withSerialLine(current, settings);
-}
+export const topology = (settings?: Settings): Topology => withSerialLine(current, settings);
 
 /** Names and paths of the current edition. */
 export const layout = {
@@ -71,7 +40,9 @@ export const layout = {
   volume: { physicalVolume: '/dev/loop0', group: 'vol', name: 'data' },
   /** Extents of the volume group that stay free, for snapshots. */
   spareMib: 8,
+  dataOffsetMib: firstExtentMib,
   mountPoint: '/data',
+  copyMount: '-t ext4',
   exported: '/data/export',
   /** Folders of the LUN files: on the replicated device, and as in the article on the server's own disk. */
   lunFolder: '/data/iscsi',
@@ -85,16 +56,9 @@ export const layout = {
   recordsFolder: 'lab',
   nic: 'bond0',
   haLog: '/var/log/ha-log',
-  systemLog: '/var/log/syslog',
 } as const;
 
 export const lowerDevice = volumePath(layout.volume);
-
-export const replicated: ReplicatedFileSystem = {
-  ...layout,
-  dataOffsetMib: firstExtentMib,
-  copyMount: '-t ext4',
-};
 
 /** The files behind the LUNs on a server that serves them. */
 export function lunFiles(ha: boolean): string[] {

@@ -6,9 +6,8 @@ import { differing } from '../parts/heartbeat/differing-time.ts';
 import { periodNfsState } from '../parts/nfs/period-nfs-state.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { section } from './article.ts';
+import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
-import { topology } from './layout.ts';
 import { periodFiles } from './period-files.ts';
 import { bondingSection, initiatorSection, mysql, targetSection } from './period-openqrm.ts';
 
@@ -16,7 +15,7 @@ const servers = ['master', 'slave'];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 4.0. */
 export function periodPlan(settings: Settings): Plan {
-  return completePlan(topology('period'), {
+  return completePlan(article.topology(), {
     stack: 'heartbeat-etch-iscsi',
     edition: 'period',
     title:

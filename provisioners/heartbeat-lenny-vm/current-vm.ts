@@ -16,7 +16,7 @@ import type { VmHost } from '../parts/vm/vm-host.ts';
 import { section } from './article.ts';
 import { guest, layout, topology } from './layout.ts';
 
-const servers = serversOf(topology('current')).map((node) => node.name);
+const servers = serversOf(topology()).map((node) => node.name);
 const [first = ''] = servers;
 const { device, mountPoint, resource } = layout;
 

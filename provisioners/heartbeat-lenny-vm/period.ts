@@ -4,9 +4,8 @@ import type { Settings } from '../../lab/stack.ts';
 import { heartbeatTime } from '../parts/heartbeat/heartbeat.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { section } from './article.ts';
+import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
-import { topology } from './layout.ts';
 import { periodFiles } from './period-files.ts';
 import { heartbeatDefaults } from './settings.ts';
 
@@ -16,7 +15,7 @@ const servers = [main, backup];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 5.0, nor VMware Server. */
 export function periodPlan(settings: Settings): Plan {
-  return completePlan(topology('period'), {
+  return completePlan(article.topology(), {
     stack: 'heartbeat-lenny-vm',
     edition: 'period',
     title: 'Redundante Servervirtualisierung, on Debian Lenny (5.0)',

@@ -1,3 +1,32 @@
+import { Topology } from '../../lab/machines/topology.ts';
+import { debianSarge } from '../../lab/platforms/debian-sarge.ts';
+import { nic, node } from '../parts/cluster/machines.ts';
+import { withSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import type { Article } from '../parts/period-edition.ts';
+
+/** The article's machines. Their only network card is eth0 in the article; here it is eth1, because providers use eth0 themselves. */
+const machines = Topology.parse({
+  domain: 'example.com',
+  networks: [{ name: 'lan', purpose: 'everything: heartbeat, replication and NFS', cidr: '192.168.0.0/24' }],
+  nodes: [
+    node('client', 'client', [nic('eth1', 'lan', '192.168.0.100/24')]),
+    node('server1', 'server', [nic('eth1', 'lan', '192.168.0.172/24')]),
+    node('server2', 'server', [nic('eth1', 'lan', '192.168.0.173/24')]),
+  ],
+  serviceAddresses: [{ address: '192.168.0.174/24', network: 'lan' }],
+});
+
+export const article: Article = {
+  title: 'Einen hoch-verfügbaren NFS Server aufsetzen (Setting Up A Highly Available NFS Server)',
+  author: 'Falko Timme',
+  date: '03/07/2006',
+  language: 'de',
+  platform: debianSarge,
+  topology: (settings) => withSerialLine(machines, settings),
+  service: { address: '192.168.0.174', network: 'lan' },
+  preferred: 'server1',
+};
+
 /** Section titles of the article, as it prints them. */
 export const section = {
   introduction: '0 Einleitung',

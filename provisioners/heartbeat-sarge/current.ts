@@ -25,7 +25,7 @@ import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 
-const machines = topology('current');
+const machines = topology();
 const all = machines.nodes.map((node) => node.name);
 const servers = serversOf(machines).map((node) => node.name);
 const clients = clientsOf(machines).map((node) => node.name);

@@ -7,16 +7,16 @@ import { differing } from '../parts/heartbeat/differing-time.ts';
 import { periodNfsState } from '../parts/nfs/period-nfs-state.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { section } from './article.ts';
+import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
-import { layout, topology } from './layout.ts';
+import { layout } from './layout.ts';
 import { periodFiles } from './period-files.ts';
 
 const servers = ['server1', 'server2'];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 3.1. */
 export function periodPlan(settings: Settings): Plan {
-  return completePlan(topology('period'), {
+  return completePlan(article.topology(), {
     stack: 'heartbeat-sarge',
     edition: 'period',
     title: 'Setting Up A Highly Available NFS Server, on Debian Sarge (3.1)',

@@ -1,3 +1,16 @@
+import { centos7 } from '../../lab/platforms/centos-7.ts';
+import { topology } from './layout.ts';
+import type { Article } from '../parts/period-edition.ts';
+
+export const article: Article = {
+  title: 'CentOS 7 で DRBD/Pacemaker/Corosync で High Availability NFS',
+  author: 'not named',
+  date: '06/2016',
+  language: 'ja',
+  platform: centos7,
+  topology,
+};
+
 /** Section titles of the article, as it prints them. */
 export const section = {
   machines: 'Vagrant',

@@ -15,7 +15,7 @@ import { clusterConfiguration, firstPlace } from './resources.ts';
 import { fences } from './settings.ts';
 import { hasPortblock } from './safeguards.ts';
 
-const machines = topology('current');
+const machines = topology();
 const servers = serversOf(machines).map((node) => node.name);
 const nodes = servers.map((name, n) => ({
   id: n + 1,

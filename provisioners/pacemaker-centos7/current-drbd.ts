@@ -10,7 +10,7 @@ import { layout, topology } from './layout.ts';
 import { drbdFencing } from './settings.ts';
 import { hasNfsdcld, hasPortblock } from './safeguards.ts';
 
-const machines = topology('current');
+const machines = topology();
 const servers = serversOf(machines).map((node) => node.name);
 const first = layout.preferred;
 const { device, mountPoint, resource } = layout;

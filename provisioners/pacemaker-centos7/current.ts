@@ -18,7 +18,7 @@ import { systemTitle } from '../parts/guest/system.ts';
 import { hasNfsdcld, hasPortblock, nfs4State, nfsVersion } from './safeguards.ts';
 import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 
-const machines = topology('current');
+const machines = topology();
 const all = machines.nodes.map((node) => node.name);
 const servers = serversOf(machines).map((node) => node.name);
 const clients = clientsOf(machines).map((node) => node.name);

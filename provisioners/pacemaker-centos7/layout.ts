@@ -1,14 +1,8 @@
-import type { Edition } from '../../lab/plans/plan.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import { common, fourMachines } from '../parts/cluster/machines.ts';
-import type { Replicated } from '../parts/cluster/read-back.ts';
-
-const machines = fourMachines('Corosync, replication and NFS');
 
 /** Both editions have the same machines. */
-export function topology(_edition: Edition): Topology {
-  return machines;
-}
+export const topology = (): Topology => fourMachines('Corosync, replication and NFS');
 
 /** Names and paths, mostly those of the article. */
 export const layout = {
@@ -17,6 +11,7 @@ export const layout = {
   drbdPort: 7791,
   dataImage: '/var/opt/drbddisk',
   mountPoint: '/drbd/nfs',
+  copyMount: '-t xfs -o nouuid',
   exported: '/drbd/nfs/nfsroot',
   infoDirectory: '/drbd/nfs/var-lib-nfs',
   /** With nfsdcld=on: who may reclaim locks after a takeover. */
@@ -37,17 +32,3 @@ export const layout = {
   /** Where the plan leaves the configuration that it pushed; not the article's. */
   cib: '/root/lab-cib.xml',
 } as const;
-
-/** Folder of the writers as the clients see it. */
-export const recordsDirectory = `${layout.clientMountPoint}/${layout.recordsFolder}`;
-
-/** A path below the clients' mount -> the same file in the server's file system. */
-export function onServer(clientPath: string): string {
-  return `${layout.exported}${clientPath.slice(layout.clientMountPoint.length)}`;
-}
-
-export const replicated: Replicated = {
-  ...layout,
-  copyMount: '-t xfs -o nouuid',
-  onServer,
-};

@@ -4,9 +4,8 @@ import type { Settings } from '../../lab/stack.ts';
 import { loopDiskUnit } from '../parts/cluster/loop-disk.ts';
 import { fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
-import { section } from './article.ts';
+import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
-import { topology } from './layout.ts';
 import { periodFiles } from './period-files.ts';
 import {
   clonedCommands,
@@ -25,7 +24,7 @@ const agentFile = '/usr/lib/ocf/resource.d/heartbeat/nfsserver';
 
 /** The article's own commands and files. Rendered, not run: the archives of CentOS 7 and of its DRBD are closed. */
 export function periodPlan(settings: Settings): Plan {
-  return completePlan(topology('period'), {
+  return completePlan(article.topology(), {
     stack: 'pacemaker-centos7',
     edition: 'period',
     title: 'High availability NFS with DRBD, Pacemaker and Corosync, on CentOS 7.2',

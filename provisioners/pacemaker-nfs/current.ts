@@ -14,7 +14,7 @@ import { nfs4ServerSteps } from '../parts/nfs/nfs-v4-server.ts';
 import { clusterSections } from './current-cluster.ts';
 import { layout, machines } from './layout.ts';
 import { drbdFencing, fences } from './settings.ts';
-import { clientState } from './takeover.ts';
+import { nfsTimes } from '../parts/nfs/nfs-client.ts';
 import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 
 const all = machines.nodes.map((node) => node.name);
@@ -71,7 +71,7 @@ function nfsSection(settings: Settings): PlanSection {
       ...nfs4ServerSteps(servers, settings, {
         scope: `nfs.${machines.domain}`,
         clientsDirectory: layout.clientsDirectory,
-        state: clientState(settings),
+        state: nfsTimes(settings),
       }),
     ],
   };

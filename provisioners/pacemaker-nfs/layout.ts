@@ -1,5 +1,4 @@
 import { common, fourMachines } from '../parts/cluster/machines.ts';
-import type { Replicated } from '../parts/cluster/read-back.ts';
 
 export const machines = fourMachines('the clients of NFS, and Corosync', {
   cidr: '192.168.34.0/24',
@@ -12,6 +11,7 @@ export const layout = {
   dataImage: '/var/lib/lab/drbd-nfs.img',
   drbdPort: 7788,
   mountPoint: '/data',
+  copyMount: '-t ext4',
   exported: '/data/export',
   /** Who may reclaim locks after a takeover (nfsdcld). */
   clientsDirectory: '/data/nfs/nfsdcld',
@@ -24,18 +24,8 @@ export const layout = {
   serviceName: 'nfsvip',
   network: '192.168.33.0/24',
   corosyncLog: '/var/log/corosync/corosync.log',
-  pacemakerLog: '/var/log/pacemaker/pacemaker.log',
   /** What Corosync, Pacemaker and its agents tell syslog, with microseconds. */
   clusterLog: '/var/log/ha-log',
   /** Where the plan leaves the configuration of Pacemaker. */
   cib: '/root/lab-cib.xml',
 } as const;
-
-/** Folder of the writers as the clients see it. */
-export const recordsDirectory = `${layout.clientMountPoint}/${layout.recordsFolder}`;
-
-export const replicated: Replicated = {
-  ...layout,
-  copyMount: '-t ext4',
-  onServer: (clientPath) => `${layout.exported}${clientPath.slice(layout.clientMountPoint.length)}`,
-};

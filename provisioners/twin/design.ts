@@ -11,7 +11,7 @@ import { heartbeatManager } from './heartbeat/manager.ts';
 import { NoTwinError, type Input } from './input.ts';
 import { layoutOf, type Layout } from './layout.ts';
 import { topologyOf } from './machines.ts';
-import type { Manager } from './manager.ts';
+import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
 import { usageOf } from './services/choose.ts';
 import type { Usage } from './services/service.ts';
@@ -19,7 +19,7 @@ import type { Usage } from './services/service.ts';
 /** All that is decided about a twin before its settings are known. */
 export interface Design extends Layout {
   topology: Topology;
-  manager: Manager;
+  manager: ManagerDesign;
   usage: Usage;
 }
 

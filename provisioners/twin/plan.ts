@@ -3,20 +3,19 @@ import { valueOf } from '../../lab/own-cluster/source.ts';
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { listensCommand } from '../model/parts.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { file, wait } from '../parts/guest/steps.ts';
 import { correctionSteps } from './corrections.ts';
 import type { Design } from './design.ts';
 import { machinesSection } from './machines.ts';
+import { clusterLog } from './manager.ts';
 import { ownScriptSteps } from './own-scripts.ts';
 import { prepareDatabases } from './services/database-servers.ts';
 import { prepareIscsi } from './services/iscsi-targets.ts';
 import { prepareNfs } from './services/nfs-server.ts';
-import { servesCommand } from './state.ts';
 import { storageSection } from './storage-steps.ts';
-
-/** Gets the messages of the cluster manager, whichever facility the user chose. */
-export const clusterLog = '/var/log/lab-cluster.log';
+import { minorsOf } from './storage.ts';
 
 export function sectionsOf(design: Design, settings: Settings, secrets: Secrets): PlanSection[] {
   const { servers, nodes, networks, usage, manager, topology } = design;
@@ -63,6 +62,21 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
     ]),
     manager.section(settings, secrets, servesCommand(design)),
     // Only clients that mount something stay connected.
-    { title: 'Clients', steps: [...usage.steps(settings), ...(usage.attach === undefined ? [] : listed)] },
+    {
+      title: 'Clients',
+      steps: [...usage.steps(settings), ...(usage.model(settings).attach === undefined ? [] : listed)],
+    },
   ].filter(({ steps }) => steps.length > 0);
+}
+
+/** Succeeds on a server that has the whole service. */
+function servesCommand({ networks, storage, group, usage }: Design): string {
+  return [
+    ...minorsOf(storage.resources[0]).map((minor) => `grep -q '^ *${minor}: .* ro:Primary/' /proc/drbd`),
+    `[ -n "$(ip -o address show to ${networks.service})" ]`,
+    ...storage.mounts
+      .filter(({ resource }) => group.includes(resource))
+      .map(({ directory }) => `grep -q ' ${directory.replace(/\/$/, '')} ' /proc/mounts`),
+    listensCommand(usage.port, '-qs'),
+  ].join(' && ');
 }

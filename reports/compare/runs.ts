@@ -4,6 +4,7 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { versionsBehind } from '../../lab/results/summarise.ts';
 import { partingOf, type Parting } from './parting.ts';
+import { summedByName } from '../../lab/results/phases.ts';
 import { phaseChanges } from '../night/phases.ts';
 import type { PhaseChange, PhaseMedian } from '../night/phases.ts';
 
@@ -182,7 +183,7 @@ function knownWindows({ summary, record }: ComparedRun, other: ComparedRun): Kno
       name: window.name,
       stallSeconds: window.stallSeconds,
       stalls: window.stalls,
-      phases: window.phases.map(phaseOf),
+      phases: summedByName(window.phases).map(phaseOf),
       band: window.prediction?.band ?? null,
     }));
   if (summary.stallSeconds === null && summary.phases.length === 0) return [];

@@ -1,3 +1,4 @@
+import { summedByName } from '../../lab/results/phases.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
 import { distributionOf } from '../../lab/util/statistics.ts';
@@ -88,7 +89,9 @@ function windowSummary(name: string, windows: readonly Window[]): WindowSummary 
     ).length,
     surprising: stalled.filter(isSurprising).length,
     phases: names.map((phase) => {
-      const own = stalled.flatMap((window) => window.phases.filter((each) => each.name === phase));
+      const own = stalled.flatMap((window) =>
+        summedByName(window.phases).filter((each) => each.name === phase),
+      );
       const seconds = own.flatMap((each) => each.seconds ?? []);
       return { name: phase, seconds: distributionOf(seconds), unobserved: own.length - seconds.length };
     }),

@@ -12,6 +12,7 @@ import {
   type Tuning,
 } from '../../lab/results/tuning.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { shortSeconds } from '../shared/figures.ts';
 import { savedByDetection } from './estimated-stall.ts';
 import { isUndivided } from './explain/parts.ts';
 import { stillOpen, sum } from './verdict.ts';
@@ -76,13 +77,13 @@ export function changesOf(record: Changeable): Change[] {
     for (const phase of phasesOf(window)) {
       const gain = gainOf(phase, window, record);
       if (gain !== undefined) add(tuned(gain, phase, window.name));
-      else if (!isTimer(phase))
+      else if (!isTimer(phase) && isNoticeable(phase, window))
         for (const advice of adviceIn(phase))
           add({
             ...untuned,
             ...aboutPhase(phase),
             ...advice,
-            reason: `${phaseLabel(phase.name)} took its time`,
+            reason: `${phaseLabel(phase.name)} took ${shortSeconds(phase.seconds ?? 0)}`,
           });
     }
   const wait = longestLockWait(record);
@@ -107,14 +108,16 @@ function errorChanges({ clients = [], settings, windows }: Changeable): Change[]
 
 /** Returns the phases that no setting shortens, or that are short already. */
 export function ungovernedIn(record: Changeable): Ungoverned {
-  const free = record.windows.flatMap((window) =>
-    phasesOf(window).filter(
-      (phase) =>
-        phaseFacts(phase.name)?.notTunable !== true &&
-        gainOf(phase, window, record) === undefined &&
-        (isTimer(phase) || adviceIn(phase).length === 0),
-    ),
-  );
+  const free = record.windows
+    .filter((window) => !isInterrupted(window))
+    .flatMap((window) =>
+      phasesOf(window).filter(
+        (phase) =>
+          phaseFacts(phase.name)?.notTunable !== true &&
+          gainOf(phase, window, record) === undefined &&
+          (isTimer(phase) || adviceIn(phase).length === 0),
+      ),
+    );
   return {
     phases: [...new Set(free.map(({ name }) => phaseLabel(name)))],
     seconds: sum(free.map(({ seconds }) => seconds ?? 0)),
@@ -124,6 +127,16 @@ export function ungovernedIn(record: Changeable): Ungoverned {
 /** Phases that took time; none of a stall in which the service was not to move. */
 function phasesOf(window: Window): Phase[] {
   return isUndivided(window) ? [] : window.phases.filter(({ seconds }) => (seconds ?? 0) > 0);
+}
+
+/** Nobody can tell what a quicker takeover would have saved if it got nowhere. */
+function isInterrupted({ phases }: Window): boolean {
+  return phases.some(({ name }) => ['no-server', 'server-boot', 'no-data', 'fence-failed'].includes(name));
+}
+
+/** Advice on a shorter phase would distract from those that matter. */
+function isNoticeable({ seconds }: Phase, { stallSeconds }: Window): boolean {
+  return (seconds ?? 0) >= Math.max(leastGainSeconds, 0.05 * (stallSeconds ?? 0));
 }
 
 /** Advice on these settings is calculated: older records have none, or some that does not hold. */
@@ -168,6 +181,7 @@ function gainsOf(
 ): PossibleGain[] {
   const seconds = phase.seconds ?? 0;
   const stallSeconds = window.stallSeconds ?? 0;
+  if (isInterrupted(window)) return [];
   if (phase.name === 'detect')
     return shorterDetections(settings).map((tuning) => ({
       tuning,

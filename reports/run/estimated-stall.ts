@@ -40,7 +40,7 @@ export function savedByDetection(
 ): number {
   const stallSeconds = window.stallSeconds ?? 0;
   const detectSeconds = detect.seconds ?? 0;
-  const reconnect = window.phases.find(({ name }) => name === 'reconnect');
+  const reconnect = window.phases.findLast(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;
   const retries = isClientTimer(reconnect?.governedBy) ? retriesIn(window, events) : [];
   const startMs = window.stalls.find(({ client }) => client === window.worst)?.startMs ?? window.startMs;

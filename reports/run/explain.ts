@@ -14,8 +14,10 @@ import { lockPartsOf, partsOf } from './explain/parts.ts';
 import type { ExplainedPart } from './explain/parts.ts';
 import { predictionSentences } from './explain/prediction.ts';
 import { throughoutSentences } from './explain/throughout.ts';
+import { faultsInStall } from './faults-in-stall.ts';
 import { exactSeconds, moment, shortSeconds } from '../shared/figures.ts';
 import {
+  blamelessSentence,
   preventionSentence,
   shownVerdict,
   stillOpen,
@@ -59,6 +61,10 @@ export interface ExplainedWindow {
   /** The stall and whose it is. */
   lead: string;
   parts: ExplainedPart[];
+  /** What the scenario did meanwhile and what went wrong, if that was more than the title says. */
+  faults: { afterSeconds: number; text: string }[];
+  /** For how much of the stall no server could have served safely; empty if one always could. */
+  blameless: string;
   /** Each a list of sentences; empty where there is nothing to say. */
   budget: string[];
   prediction: string[];
@@ -122,6 +128,11 @@ function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
       stall === undefined ? null : Math.max(0, Math.round(stall.startMs - window.startMs)) / 1000,
     lead: leadOf(window, record),
     parts: partsOf(window, record),
+    faults: faultsInStall(window, record).map(({ afterMs, text }) => ({
+      afterSeconds: Math.round(afterMs) / 1000,
+      text,
+    })),
+    blameless: blamelessSentence(window, record),
     budget: budgetSentences(window),
     prediction: predictionSentences(window),
     clients: clientSentences(window, record.clients),

@@ -10,9 +10,11 @@ import { changesOf } from './changes.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
 import { listed } from './explain/words.ts';
 import { errorWindows } from './failing.ts';
+import { faultsInStall, type FaultInStall } from './faults-in-stall.ts';
 import { phaseParts } from './phase-parts.ts';
 import type { PhasePart } from './phase-parts.ts';
 import {
+  blamelessSentence,
   brokenDetail,
   lockWaitSentence,
   preventionSentence,
@@ -32,7 +34,8 @@ export function renderTerminal(record: RunRecord, options: { colour: boolean; wi
   const sections = [
     headLines(record, width, paint),
     clientLines(record, width, paint),
-    stallLines(worstOf(record.windows), width, paint),
+    stallLines(record, width, paint),
+    wrap(blamelessSentence(worstOf(record.windows), record), width).filter((line) => line !== ''),
     predictionLines(record, width, paint),
     adviceLines(record, width),
   ];
@@ -103,9 +106,11 @@ function stallIn(window: Window, client: string): string {
 
 const longestBar = 20;
 
-function stallLines(window: Window | undefined, width: number, paint: Paint): string[] {
-  const title = `Where the ${shortSeconds(window?.stallSeconds ?? 0)} went`;
-  return window === undefined ? [] : phaseLines(title, phaseParts(window), width, paint);
+function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
+  const window = worstOf(record.windows);
+  if (window === undefined) return [];
+  const title = `Where the ${shortSeconds(window.stallSeconds ?? 0)} went`;
+  return phaseLines(title, phaseParts(window), faultsInStall(window, record), width, paint);
 }
 
 /** The setting that shortens the longest stall most, and how long file locks were away. */
@@ -123,27 +128,41 @@ function adviceLines(record: RunRecord, width: number): string[] {
   ].filter((line) => line !== '');
 }
 
-/** Phases with bars in proportion. Ends are rounded rather than lengths, so that the figures add up. */
-function phaseLines(title: string, parts: readonly PhasePart[], width: number, paint: Paint): string[] {
-  if (parts.length < 2) return [];
+/** Phases with bars in proportion, and the faults between them. Ends are rounded rather than lengths, so that the figures add up. */
+function phaseLines(
+  title: string,
+  parts: readonly PhasePart[],
+  faults: readonly FaultInStall[],
+  width: number,
+  paint: Paint,
+): string[] {
+  if (parts.length < 2 && parts[0]?.name !== 'unexplained') return [];
   const tenths = (ms: number): number => Math.round(ms / 100);
   const rows = parts.flatMap((part) => {
     const { ms, endsAfterMs } = part;
     if (ms === null || endsAfterMs === null) return [];
     const length = tenths(endsAfterMs) - tenths(endsAfterMs - ms);
-    return length === 0 ? [] : [{ part, length, label: printable(part.label) }];
+    return length === 0
+      ? []
+      : [{ part, length, label: printable(part.label), middleMs: endsAfterMs - ms / 2 }];
   });
   const longest = Math.max(...rows.map(({ length }) => length));
   const labelWidth = Math.max(...rows.map(({ label }) => label.length));
+  const faultLines = (fromMs: number, toMs: number): string[] =>
+    faults
+      .filter(({ afterMs }) => afterMs >= fromMs && afterMs < toMs)
+      .flatMap(({ text }) => hanging(' '.repeat(labelWidth + 13), text, width));
   return [
     paint('bold', title),
-    ...rows.flatMap(({ part, length, label }) => {
+    ...rows.flatMap(({ part, length, label, middleMs }, n) => {
       const bar = '█'.repeat(Math.max(1, Math.round((length / longest) * longestBar)));
       const seconds = `${(length / 10).toFixed(1)} s`.padStart(7);
       const lead = `  ${label.padEnd(labelWidth)}  ${seconds}  `;
       const [first = '', ...rest] = hanging(`${lead}${bar.padEnd(longestBar)}   `, noteOf(part), width);
-      return [lead + paint(styleOf(part), bar) + first.slice(lead.length + bar.length).trimEnd(), ...rest];
+      const line = lead + paint(styleOf(part), bar) + first.slice(lead.length + bar.length).trimEnd();
+      return [...faultLines(rows[n - 1]?.middleMs ?? 0, middleMs), line, ...rest];
     }),
+    ...faultLines(rows.at(-1)?.middleMs ?? 0, Infinity),
   ];
 }
 

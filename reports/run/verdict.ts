@@ -4,7 +4,9 @@ import { longestLockWait, type LockWait } from '../../lab/results/lock-wait.ts';
 import { worstOf } from '../../lab/results/record.ts';
 import type { ClientResult, RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { stallsOutside } from '../../lab/results/stalls-outside-windows.ts';
-import { shortSeconds } from '../shared/figures.ts';
+import { historyOf, secondsWithoutSafeServer } from '../../lab/state/history.ts';
+import { incidentsOf } from '../../lab/state/incidents.ts';
+import { capitalised, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
 import { listed } from './explain/words.ts';
@@ -19,6 +21,7 @@ export function verdictSentence(record: RunRecord): string {
   if (record.broken !== null) return `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`;
   const unchecked = uncheckedSentence(record);
   return [
+    ...incidentSentences(record),
     unchecked,
     stallSentence(record),
     ...record.windows.filter(stillOpen).map((window) => openSentence(window, record)),
@@ -31,6 +34,26 @@ export function verdictSentence(record: RunRecord): string {
   ]
     .filter((sentence) => sentence !== '')
     .join(' ');
+}
+
+/** What went wrong first, if the run did not pass, and whatever is serious in any run. */
+function incidentSentences(record: RunRecord): string[] {
+  return incidentsOf(record)
+    .filter(({ isSerious }, n) => isSerious || (n === 0 && record.verdict !== 'pass'))
+    .slice(0, 3)
+    .map(({ text }) => `${text.replace(/^(?:the|fencing) /, capitalised)}.`);
+}
+
+/** Says for how much of a stall the cluster is not to blame; empty if that is no noticeable part. */
+export function blamelessSentence(
+  window: Window | undefined,
+  record: Pick<RunRecord, 'events' | 'faults'>,
+): string {
+  const stall = window?.stalls.find(({ client }) => client === window.worst);
+  const seconds = stall === undefined ? 0 : secondsWithoutSafeServer(historyOf(record), stall);
+  return seconds < notableSeconds
+    ? ''
+    : `For ${shortSeconds(seconds)} of it, no server could have served safely.`;
 }
 
 /** The other lines of the reason why a run broke, such as the end of a console. */

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { onReplica } from '../../provisioners/parts/cluster/replicas.ts';
+import { onReplica } from '../../provisioners/model/replicas.ts';
 import { begin, end, lab } from './rig.ts';
 
 const signal = new AbortController().signal;

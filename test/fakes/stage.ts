@@ -47,6 +47,7 @@ export function fakeStage(changes: Partial<Stage> = {}): { stage: Stage; calls: 
     detectionMs: 10_000,
     failsBack: true,
     clients: ['sv01', 'sv02'],
+    until: () => Promise.resolve({ servers: {} }),
     baseline: call('baseline'),
     active: () => Promise.resolve('nfs02'),
     peerOf: (node) => (node === 'nfs01' ? 'nfs02' : 'nfs01'),

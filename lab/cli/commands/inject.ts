@@ -4,7 +4,7 @@ import { serversOf } from '../../machines/topology.ts';
 import { inject } from '../../run/run.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
-import { faultNamed } from '../fault-catalogue.ts';
+import { faultNamed } from '../../faults/parts/catalogue.ts';
 import { secondsOf } from '../options.ts';
 import { print, printJson } from '../output.ts';
 import type { Program } from '../program.ts';

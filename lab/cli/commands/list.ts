@@ -8,7 +8,7 @@ import type { Stack } from '../../stack.ts';
 import { openStore } from '../../store/open-store.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
-import { namedFaults, type NamedFault } from '../fault-catalogue.ts';
+import { namedFaults, type NamedFault } from '../../faults/parts/catalogue.ts';
 import { outOption } from '../options.ts';
 import { print, printJson, table, tell } from '../output.ts';
 import type { Program } from '../program.ts';

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { RunRecord } from '../../results/record.ts';
+import { withCurrentPhases } from '../../analysis/older-records.ts';
 import { judgeRun } from '../../run/judge-run.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
@@ -146,5 +147,5 @@ async function reportSweep(
 
 /** Of a scenario that this release does not have, only what holds for every run is judged again. */
 export function judgedAgain(record: RunRecord): RunRecord {
-  return judgeRun(record, scenarios.find(({ name }) => name === record.scenario)?.checks);
+  return judgeRun(withCurrentPhases(record), scenarios.find(({ name }) => name === record.scenario)?.checks);
 }

@@ -3,7 +3,7 @@ import type { CliContext } from '../context.ts';
 import { baselineActions } from '../commands/baseline.ts';
 import { platformNames, products } from '../commands/image.ts';
 import { topics } from '../commands/list.ts';
-import { namedFaults } from '../fault-catalogue.ts';
+import { namedFaults } from '../../faults/parts/catalogue.ts';
 import { listFormats } from '../nights/night-list.ts';
 import { createProgram } from '../program.ts';
 import { providers, scenarios, stacks } from '../registry.ts';

@@ -68,6 +68,7 @@ const StackShape = strictShape({
   budget: method,
   timing: method,
   patience: method,
+  waits: method.optional(),
   readBack: method,
   versionsCommand: words,
   logFiles: z.array(words),

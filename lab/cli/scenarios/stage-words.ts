@@ -25,6 +25,7 @@ const known = Object.keys({
   bothActive: true,
   order: true,
   see: true,
+  until: true,
   observe: true,
   writerReturns: true,
 } satisfies Record<keyof Stage, true>);

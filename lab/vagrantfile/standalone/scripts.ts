@@ -17,10 +17,10 @@ const headings = {
 /** Returns the shell scripts by file name: one for each role, and one with the helpers and the stages of both roles. */
 export function scriptsOf(stages: readonly Stage[], nodes: Nodes): Record<string, string> {
   const script = (role: keyof typeof headings, helpers: readonly string[] = []): string => {
-    const audience = nodes.filter((node) => role === 'common' || node.role === role);
+    const machines = nodes.filter((node) => role === 'common' || node.role === role);
     const functions = stages
       .filter((stage) => roleOf(stage, nodes) === role)
-      .map((stage) => shellFunction(stage, audience));
+      .map((stage) => shellFunction(stage, machines));
     return `${[...headings[role], ...helpers, ...functions].join('\n\n')}\n`;
   };
   return {
@@ -33,7 +33,7 @@ export function scriptsOf(stages: readonly Stage[], nodes: Nodes): Record<string
 function roleOf({ steps }: Stage, nodes: Nodes): keyof typeof headings {
   const taking = nodes.filter(({ name }) => steps.some((step) => step.nodes.includes(name)));
   const [role = 'common', other] = new Set(taking.map((node) => node.role));
-  return other === undefined ? role : 'common';
+  return other === undefined && role !== 'helper' ? role : 'common';
 }
 
 /** Commands that run under a condition; an empty one is always met. Only the first line of a command may be indented. */
@@ -42,9 +42,9 @@ interface Branch {
   commands: string[];
 }
 
-function shellFunction({ name, steps }: Stage, audience: Nodes): string {
+function shellFunction({ name, steps }: Stage, machines: Nodes): string {
   const branches: Branch[] = [];
-  for (const branch of steps.flatMap((step) => branchesOf(step, audience))) {
+  for (const branch of steps.flatMap((step) => branchesOf(step, machines))) {
     const last = branches.at(-1);
     if (last?.condition === branch.condition) last.commands.push(...branch.commands);
     else branches.push(branch);
@@ -57,13 +57,13 @@ function shellFunction({ name, steps }: Stage, audience: Nodes): string {
 
 const indent = (command: string): string => `  ${command}`;
 
-function branchesOf(step: PlanStep, audience: Nodes): Branch[] {
+function branchesOf(step: PlanStep, machines: Nodes): Branch[] {
   const branch = (commands: readonly string[], ...conditions: string[]): Branch => ({
-    condition: [...conditions, ...machineCondition(step, audience)].join(' && '),
+    condition: [...conditions, ...machineCondition(step, machines)].join(' && '),
     commands: [...commands],
   });
   const commands = [...(step.why === undefined ? [] : rubyComment(step.why, 130)), ...commandsOf(step)];
-  const instead = step.onReplacement ?? (isForOneServer(step, audience) ? [] : undefined);
+  const instead = step.onReplacement ?? (isForOneServer(step, machines) ? [] : undefined);
   if (instead === undefined || (step.kind === 'run' && instead.join() === step.commands.join()))
     return [branch(commands)];
   return [
@@ -72,16 +72,16 @@ function branchesOf(step: PlanStep, audience: Nodes): Branch[] {
   ];
 }
 
-function isForOneServer({ kind, nodes }: PlanStep, audience: Nodes): boolean {
-  const servers = audience.filter(({ name, role }) => role === 'server' && nodes.includes(name));
+function isForOneServer({ kind, nodes }: PlanStep, machines: Nodes): boolean {
+  const servers = machines.filter(({ name, role }) => role === 'server' && nodes.includes(name));
   return (kind === 'run' || kind === 'wait') && servers.length === 1;
 }
 
 /** Clients that the plan does not know do what its last client does, so such a condition names the other machines. */
-function machineCondition({ nodes }: PlanStep, audience: Nodes): string[] {
-  const others = audience.map(({ name }) => name).filter((name) => !nodes.includes(name));
+function machineCondition({ nodes }: PlanStep, machines: Nodes): string[] {
+  const others = machines.map(({ name }) => name).filter((name) => !nodes.includes(name));
   if (others.length === 0) return [];
-  const lastClient = audience.findLast(({ role }) => role === 'client')?.name ?? '';
+  const lastClient = machines.findLast(({ role }) => role === 'client')?.name ?? '';
   const on = (names: readonly string[]): string => `on ${names.map(shellQuote).join(' ')}`;
   return [nodes.length > 1 && nodes.includes(lastClient) ? `! ${on(others)}` : on(nodes)];
 }

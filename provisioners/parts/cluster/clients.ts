@@ -1,40 +1,69 @@
-import { labToken } from '../../../lab/util/lab-token.ts';
 import { clientsOf } from '../../../lab/machines/topology.ts';
+import type { Health, Monitor } from '../../../lab/stack.ts';
+import { labToken } from '../../../lab/util/lab-token.ts';
+import type { Reachable } from '../../model/cluster-model.ts';
+import { parseEncoded, printEncoded } from '../../model/replicas.ts';
 import { tried } from '../guest/conditions.ts';
-import type { Condition } from '../guest/conditions.ts';
-import { parseSections, printFiles } from '../guest/sections.ts';
-import type { Reachable } from './servers.ts';
+import { parseKernelLine } from '../guest/kernel-log.ts';
+import { followLogs } from '../guest/logging.ts';
+import { common } from './machines.ts';
 
-/** Each client writes a file of its own in `directory`, then reads all of them. */
+/** Follows the kernel log of a client, which reports a server that does not answer. */
+export function clientKernelLog(client: string): Monitor[] {
+  return [followLogs(client, [common.kernelLog], parseKernelLine)];
+}
+
+/** A condition of each client. @param judge returns what is wrong with the output of the command */
+export async function onEachClient(
+  lab: Reachable,
+  [what, failure]: readonly [string, string],
+  command: (client: string) => string,
+  signal: AbortSignal | undefined,
+  judge: (stdout: string) => string[] = () => [],
+): Promise<Health> {
+  return await Promise.all(
+    clientsOf(lab.topology).map(({ name }) =>
+      tried(`${name} ${what}`, `${name} ${failure}`, async () =>
+        judge((await lab.machine(name).exec(command(name), { timeoutMs: 120_000, signal })).stdout),
+      ),
+    ),
+  );
+}
+
+/** Commands with which clients share files. `read` prints a line of base64 for each. */
+export interface SharedFiles {
+  write(name: string, text: string): string;
+  read(names: readonly string[]): string;
+}
+
+export function filesIn(directory: string): SharedFiles {
+  return {
+    write: (name, text) => `printf %s ${text} > ${directory}/.${name} && sync ${directory}/.${name}`,
+    read: (names) => printEncoded(names.map((name) => `${directory}/.${name}`)),
+  };
+}
+
+/** Each client writes a file of its own, then reads all of them. */
 export async function clientsReadEachOther(
   lab: Reachable,
-  directory: string,
+  files: SharedFiles,
   signal: AbortSignal | undefined,
-): Promise<Condition[]> {
-  const clients = clientsOf(lab.topology).map((node) => node.name);
+): Promise<Health> {
   const token = labToken('health', 16);
-  const files = Object.fromEntries(
-    clients.map((client) => [client, `${directory}/.health-${client}`] as const),
-  );
-  const bounded = { timeoutMs: 90_000, signal };
-  const written = await Promise.all(
-    Object.entries(files).map(([client, path]) =>
-      tried(`${client} can write`, `${client} cannot write`, async () => {
-        await lab.machine(client).exec(`echo ${token}-${client} > ${path} && sync ${path}`, bounded);
-        return [];
-      }),
-    ),
-  );
-  const read = await Promise.all(
-    clients.map((reader) =>
-      tried(`${reader} can read the files of all clients`, `${reader} cannot read every file`, async () => {
-        const { stdout } = await lab.machine(reader).exec(printFiles(files), bounded);
-        const texts = parseSections(stdout);
-        return clients
-          .filter((client) => texts.get(client)?.trim() !== `${token}-${client}`)
-          .map((client) => `wrong content in the file of ${client}`);
-      }),
-    ),
-  );
-  return [...written, ...read];
+  const writers = clientsOf(lab.topology).map(({ name }) => ({ client: name }));
+  const write = (client: string): string => files.write(`health-${client}`, `${token}-${client}`);
+  const read = (): string => files.read(writers.map(({ client }) => `health-${client}`));
+  return [
+    ...(await onEachClient(lab, ['can write', 'cannot write'], write, signal)),
+    ...(await onEachClient(
+      lab,
+      ['can read the files of all clients', 'cannot read every file'],
+      read,
+      signal,
+      (stdout) =>
+        parseEncoded(stdout, '', writers)
+          .filter(({ client, text }) => text !== `${token}-${client}`)
+          .map(({ client }) => `wrong content in the file of ${client}`),
+    )),
+  ];
 }

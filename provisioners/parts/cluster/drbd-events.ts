@@ -17,16 +17,17 @@ export function drbdEvents(node: string): Monitor {
 }
 
 /**
- * A line of `drbdsetup events2 --timestamps`. Of the state at the beginning (`exists`) only the role is reported, so that who
- * was Primary before the watch began is known.
+ * A line of `drbdsetup events2 --timestamps`. Of the state at the beginning (`exists`), only the role has a kind of its own, so that it
+ * is known who was Primary before.
  */
 export function parseDrbdEvent(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);
   const text = stamped?.rest ?? line;
   const [, action, object, rest] = /^(exists|change|destroy) ([a-z-]+) (.*)$/.exec(text) ?? [];
   if (action === undefined || object === undefined || rest === undefined) return undefined;
-  if (action === 'exists' && object !== 'resource') return undefined;
-  const kind = action === 'destroy' ? undefined : kindOf(object, fieldsOf(rest));
+  if (object === '-') return undefined;
+  const isChange = action === 'change' || (action === 'exists' && object === 'resource');
+  const kind = isChange ? kindOf(object, fieldsOf(rest)) : undefined;
   return {
     source: 'drbd',
     kind: kind ?? 'log',

@@ -2,6 +2,10 @@
 export const degradedWaitSeconds = 120;
 /** The same where it had its peer. DRBD takes a longer degr-wfc-timeout for this one, as its init script says at boot. */
 export const peerWaitSeconds = 60;
+/** ping-int 10 s and ping-timeout 0.5 s of DRBD (drbd.conf-8.4(5)): for this long a Primary waits for a silent replica. */
+export const drbdSilenceMs = 10_500;
+/** Default rate of a resync, in MiB/s (250 KiB/s in DRBD 8.3 and 8.4, drbd.conf(5)). */
+export const slowestResyncMib = 0.25;
 
 /**
  * Policies of the option fencing (drbd.conf-8.4(5)): nothing; forbid the peer to be promoted; the same, and hold every write until

@@ -1,5 +1,9 @@
 import { Topology } from '../../../lab/machines/topology.ts';
 import type { Nic, Node } from '../../../lab/machines/topology.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import type { Service, Volume } from '../../model/cluster-model.ts';
+import { slowestResyncMib } from './drbd.ts';
 
 /** Names and paths that the current editions have in common. */
 export const common = {
@@ -14,6 +18,26 @@ export const common = {
   nic: 'eth1',
   kernelLog: '/var/log/kern.log',
 } as const;
+
+/** What their services have in common. */
+export const commonService = {
+  addresses: [common.service],
+  network: 'cluster',
+  preferred: common.preferred,
+  minors: [common.minor],
+} as const satisfies Partial<Service>;
+
+/** Returns their only volume. @param usualRateMib of a resync, if no rate is set */
+export function volumeOf(
+  { resource, minor, drbdPort, dataDisk }: Pick<Volume, 'resource' | 'minor' | 'drbdPort' | 'dataDisk'>,
+  network: string,
+  settings: Settings,
+  usualRateMib = slowestResyncMib,
+): Volume {
+  const resyncSeconds =
+    numberSetting(settings, 'drbd.size') / (numberSetting(settings, 'drbd.resyncRate') || usualRateMib);
+  return { resource, minor, drbdPort, dataDisk, network, resyncSeconds };
+}
 
 /**
  * Returns the machines of the current editions: two clients and two servers on the network `cluster`.

@@ -1,4 +1,5 @@
 import type { MonitorEvent } from '../../../lab/stack.ts';
+import { isKernelCrash } from '../../../lab/results/kernel-crash.ts';
 import { syslogLine } from './logging.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
@@ -29,6 +30,7 @@ export function parseKernelLine(line: string): MonitorEvent<EventKind> | undefin
   const parsed = syslogLine(line);
   if (parsed?.tag !== 'kernel') return undefined;
   const text = parsed.text.replace(/^\[ *\d+\.\d+\] +/, '').trimEnd();
+  if (isKernelCrash(text)) return { source: 'kernel', kind: 'kernel-crashed', text, guestMs: parsed.guestMs };
   for (const { pattern, kind } of meanings) {
     const match = pattern.exec(text);
     if (match === null) continue;

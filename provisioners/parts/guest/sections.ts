@@ -1,10 +1,3 @@
-/** Prints files as named sections, in one go: processes are dear on an emulated machine. */
-export function printFiles(files: Readonly<Record<string, string>>): string {
-  return Object.entries(files)
-    .map(([name, file]) => `echo '=== ${name}'; [ ! -r ${file} ] || cat ${file}`)
-    .join('; ');
-}
-
 /** Prints what a command says as a named section, whatever its status. */
 export function printOutput(name: string, command: string): string {
   return `echo '=== ${name}'; ${command} 2>&1 || :`;

@@ -1,9 +1,8 @@
-import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
-import type { Advice } from '../../../lab/results/record.ts';
-import type { Budget, Patience, PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
-import { noFailback, soonerDead } from '../cluster/advice.ts';
+import type { Budget, PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import { patienceFor } from '../cluster/takeover.ts';
+import type { Timing } from '../../../lab/stack/prediction.ts';
+import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
+import { noFailback, soonerDead } from '../cluster/advice.ts';
 
 /**
  * How long the scripts of a takeover may take, in seconds, and each one beyond the usual four. Emulated machines took 5 to 25 s,
@@ -11,8 +10,6 @@ import { patienceFor } from '../cluster/takeover.ts';
  */
 const scriptsSeconds = { emulated: 25, accelerated: 8 };
 const furtherScriptSeconds = { emulated: 7.5, accelerated: 2 };
-/** Default rate of a resync, in MiB/s (250 KiB/s in DRBD 8.3 and 8.4, drbd.conf(5)). */
-const slowestResyncMib = 0.25;
 /**
  * Releasing the service, from when the servers agree on it: stop the server, unmount, demote, drop the address, tell the other one.
  * Emulated machines took 4 to 18 s, with five scripts up to 36 s.
@@ -57,46 +54,13 @@ function restartsFirst(node: string, deadtime: number): PhaseMarker[] {
   ];
 }
 
-/**
- * Boundaries in the order of haresources: IPaddr, drbddisk, Filesystem, then the script of the server.
- * @param server the resource script that serves
- * @param reconnect what governs how soon the clients are back
- * @param sooner how that could be sooner, where that is known
- * @param back phases from serving to the first acknowledgement, where `reconnect` is not all of it
- */
-export function takeoverPhases(
-  takeover: Takeover,
-  settings: Settings,
-  {
-    server,
-    reconnect,
-    sooner = [],
-    back = (reconnecting) => [reconnecting],
-  }: {
-    server: string;
-    reconnect: string;
-    sooner?: readonly Advice[];
-    back?: (reconnecting: PhaseMarker) => readonly PhaseMarker[];
-  },
-): PhaseMarker[] {
-  const { to, failed } = takeover;
-  const starts: PhaseMarker[] = [
-    phase('promote', { on: to }),
-    phase('mount', {
-      on: to,
-      ends: [
-        ['mounted', 'drbd0'],
-        ['resource-starting', server],
-      ],
-    }),
-    phase('serve', { on: to }),
-  ];
-  return [
-    ...takeoverBegins(takeover, settings),
-    phase('address', { on: to }),
-    ...(failed === true ? [phase('give-up', { on: to })] : starts),
-    ...back(phase('reconnect', { governedBy: reconnect, shorten: [...sooner] })),
-  ];
+/** Returns the phases of the resources drbddisk and Filesystem. @param next the script that follows them */
+export function storagePhases(on: string, next: string): PhaseMarker[] {
+  const ends = [
+    ['mounted', 'drbd0'],
+    ['resource-starting', next],
+  ] as const;
+  return [phase('promote', { on }), phase('mount', { on, ends })];
 }
 
 /**
@@ -107,10 +71,8 @@ export function takeoverPhases(
 export function awayTerms(
   { cause, emulated }: Takeover,
   settings: Settings,
-  {
-    starts = ['address', 'promote', 'mount', 'serve'],
-    furtherScripts = 0,
-  }: { starts?: readonly string[]; furtherScripts?: number } = {},
+  starts: readonly string[],
+  furtherScripts: number,
 ): Budget['terms'] {
   const host = emulated ? 'emulated' : 'accelerated';
   const deadtime = numberSetting(settings, 'deadtime');
@@ -157,15 +119,15 @@ export function awayTerms(
   ];
 }
 
-/** Returns the time limits after which a scenario stops waiting; they do not affect the verdict. */
-export function takeoverPatience(settings: Settings, budget: (takeover: Takeover) => Budget): Patience {
-  return patienceFor({
-    lostSeconds: budget({ cause: 'node-lost', from: '', to: '', emulated: true }).seconds,
-    plannedSeconds: budget({ cause: 'planned', from: '', to: '', emulated: true }).seconds,
-    joinSeconds: numberSetting(settings, 'initdead'),
-    // A whole resync of the device at the configured rate.
-    resyncSeconds:
-      numberSetting(settings, 'drbd.size') /
-      Math.max(slowestResyncMib, numberSetting(settings, 'drbd.resyncRate')),
-  });
+/** Returns the timer with which a lost server is detected. */
+export function detectionTimer(settings: Settings): Timing['timers'][number] {
+  const deadtime = numberSetting(settings, 'deadtime');
+  const keepalive = numberSetting(settings, 'keepalive');
+  return {
+    name: 'detection',
+    leastSeconds: Math.max(0, deadtime - keepalive),
+    likelySeconds: deadtime - keepalive / 2,
+    mostSeconds: deadtime,
+    from: `deadtime=${deadtime} counts from the last heartbeat, which was sent up to keepalive=${keepalive} before the fault`,
+  };
 }

@@ -1,9 +1,8 @@
 import { serversOf, type Topology } from '../../../lab/machines/topology.ts';
 import type { Timing } from '../../../lab/stack/prediction.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import type { Budget, Setting, Settings } from '../../../lab/stack.ts';
+import type { Setting, Settings } from '../../../lab/stack.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { printOutput } from '../guest/sections.ts';
 import { oneOf } from '../guest/setting-values.ts';
 
 /** The second serial port; the first one is the console. */
@@ -26,6 +25,11 @@ export function mediaSetting(description: string): Setting {
 
 export function hasSerialLine(settings: Settings): boolean {
   return settings['heartbeat.media'] === 'eth+serial';
+}
+
+/** Returns the media of heartbeat, as `cl_status hblinkstatus` calls them. */
+export function withSerialPort(nic: string, settings: Settings): string[] {
+  return hasSerialLine(settings) ? [nic, serialPort] : [nic];
 }
 
 /** For stacks whose article has no serial line. */
@@ -60,54 +64,10 @@ export function brokenMedia(settings: Settings, baud: number): string[] {
   ];
 }
 
-/** Returns what a serial line adds to the detection time. */
-export function serialLineTerms(settings: Settings, baud: number): Budget['terms'] {
-  if (!hasSerialLine(settings)) return [];
-  return [
-    {
-      name: 'serial line',
-      seconds: transitSeconds(baud),
-      from: heardLater(baud),
-      phases: ['detect'],
-    },
-  ];
-}
-
-/** The same as a range: the line adds nothing if the fault occurs while it carries a heartbeat. */
+/** Returns what a serial line adds to the detection time: nothing if the fault occurs while it carries a heartbeat. */
 export function serialLineTimers(settings: Settings, baud: number): Timing['timers'] {
-  return serialLineTerms(settings, baud).map(({ name, seconds, from }) => ({
-    name,
-    leastSeconds: 0,
-    likelySeconds: seconds,
-    mostSeconds: seconds,
-    from,
-  }));
-}
-
-function heardLater(baud: number): string {
-  return `a heartbeat of about 200 bytes takes this long at ${baud} baud`;
-}
-
-/** The state of the other server and of each link to it, as heartbeat sees them. */
-export interface PeerState {
-  /** active, dead, up ... */
-  peer: string;
-  links: readonly { name: string; state: string }[];
-}
-
-/** Returns the commands whose output `parsePeer` reads. */
-export function peerCommands(peer: string, links: readonly string[]): string[] {
-  return [
-    printOutput('peer', `cl_status nodestatus ${peer}`),
-    ...links.map((link, n) => printOutput(`link${n}`, `cl_status hblinkstatus ${peer} ${link}`)),
-  ];
-}
-
-/** @param sections what the commands printed, by name */
-export function parsePeer(sections: ReadonlyMap<string, string>, links: readonly string[]): PeerState {
-  const word = (name: string): string => (sections.get(name) ?? '').trim();
-  return {
-    peer: word('peer'),
-    links: links.map((name, n) => ({ name, state: word(`link${n}`) })),
-  };
+  if (!hasSerialLine(settings)) return [];
+  const seconds = transitSeconds(baud);
+  const from = `a heartbeat of about 200 bytes takes this long at ${baud} baud`;
+  return [{ name: 'serial line', leastSeconds: 0, likelySeconds: seconds, mostSeconds: seconds, from }];
 }

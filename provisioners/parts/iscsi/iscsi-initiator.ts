@@ -1,9 +1,11 @@
-import type { Timing } from '../../../lab/stack/prediction.ts';
+import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import type { Advice } from '../../../lab/results/record.ts';
 import type { Budget, MonitorEvent } from '../../../lab/stack.ts';
-import { syslogLine } from '../guest/logging.ts';
-import { sum } from '../cluster/takeover.ts';
-import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import { sum } from '../../model/budget.ts';
+import type { Clients } from '../../model/cluster-model.ts';
+import { clientKernelLog } from '../cluster/clients.ts';
+import { followLogs, syslogLine } from '../guest/logging.ts';
 
 /** Times of open-iscsi, in seconds, as its documentation names them (iscsid.conf). */
 export interface InitiatorTimes {
@@ -93,20 +95,34 @@ export function initiatorTerms(
   return terms.map((term) => ({ ...term, phases: ['reconnect'] }));
 }
 
-/** The same as a prediction; pings of their own make the way back independent of the time away. */
-export function initiatorTiming(times: InitiatorTimes, emulated: boolean): Timing['clients'] {
+/** What all clients with open-iscsi have in common. @param shorten instead of the advice on their times */
+export function initiators(
+  times: InitiatorTimes,
+  shorten = soonerLoggedIn(times),
+): Pick<Clients, 'phases' | 'terms' | 'timing' | 'monitors'> {
+  const { noopInterval, noopTimeout, loginTimeout } = times;
+  const governedBy = `iscsi.noopInterval=${noopInterval}, iscsi.noopTimeout=${noopTimeout}, iscsi.loginTimeout=${loginTimeout}`;
   return {
-    mostSeconds: (awaySeconds) => sum(initiatorTerms(awaySeconds, times, emulated)),
-    grows: times.noopInterval === 0,
-    from:
-      times.noopInterval === 0
-        ? 'in proportion to the outage, as in earlier runs: without pings the client depends on TCP retries (RFC 6298, 5.5)'
-        : `as in earlier runs: a login without a response is repeated after loginTimeout=${times.loginTimeout}`,
+    phases: () => [phase('reconnect', { governedBy, shorten })],
+    terms: (awaySeconds, { emulated }) => initiatorTerms(awaySeconds, times, emulated),
+    // With pings, the time to return does not depend on the outage.
+    timing: ({ emulated }) => ({
+      mostSeconds: (awaySeconds) => sum(initiatorTerms(awaySeconds, times, emulated)),
+      grows: noopInterval === 0,
+      from:
+        noopInterval === 0
+          ? 'in proportion to the outage, as in earlier runs: without pings the client depends on TCP retries (RFC 6298, 5.5)'
+          : `as in earlier runs: a login without a response is repeated after loginTimeout=${loginTimeout}`,
+    }),
+    monitors: (client) => [
+      ...clientKernelLog(client),
+      followLogs(client, ['/var/log/syslog'], parseInitiatorLine),
+    ],
   };
 }
 
 /** How initiators are back sooner, as far as iscsid.conf says it. */
-export function soonerLoggedIn({ noopInterval }: InitiatorTimes): Advice[] {
+function soonerLoggedIn({ noopInterval }: InitiatorTimes): Advice[] {
   return [
     {
       change: 'a smaller iscsi.loginTimeout: a login without a response is repeated sooner',

@@ -1,8 +1,9 @@
 import type { Timing } from '../../../lab/stack/prediction.ts';
 import type { Advice } from '../../../lab/results/record.ts';
-import type { Budget, Takeover } from '../../../lab/stack.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import type { Budget, Settings, Takeover } from '../../../lab/stack.ts';
 import { nfsPatience } from './nfs-options.ts';
-import { sum } from '../cluster/takeover.ts';
+import { sum } from '../../model/budget.ts';
 
 /** Mount options in the order of fstab(5). */
 export function nfsMountOptions(version: string, options: string): string {
@@ -31,10 +32,26 @@ export interface ClientState {
   graceSeconds: number;
 }
 
+export function nfsTimes(settings: Settings): ClientState {
+  return {
+    leaseSeconds: numberSetting(settings, 'nfs.leaseTime'),
+    graceSeconds: numberSetting(settings, 'nfs.graceTime'),
+  };
+}
+
+/** Returns undefined for NFSv3, which has no state. */
+export function clientStateOf(settings: Settings): ClientState | undefined {
+  return settings['nfs.version'] === '3' ? undefined : nfsTimes(settings);
+}
+
 export interface NfsMount {
   options: string;
   /** Absent for NFSv3. */
   state?: ClientState | undefined;
+  /** The next server resets the connections of the clients (portblock), so that they return at once. */
+  isReset?: boolean;
+  /** The next server knows the clients (nfsdcld), and ends its grace period when all of them are back. */
+  graceEndsEarly?: boolean;
 }
 
 /** What governs how soon a client is back. */
@@ -65,6 +82,12 @@ export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): Timi
       : `; it includes the grace period of NFSv4, at most nfs.graceTime=${mount.state.graceSeconds}`;
   return {
     mostSeconds: (awaySeconds) => sum(nfsClientTerms(awaySeconds, mount, cause)),
+    expectedSeconds: (awaySeconds) => {
+      const { isReset = false, graceEndsEarly = false, state } = mount;
+      const terms = nfsClientTerms(awaySeconds, mount, cause);
+      if (state !== undefined && !graceEndsEarly) return sum(terms);
+      return isReset ? refusedSeconds : sum(terms.filter(({ name }) => name !== 'grace'));
+    },
     grows: cause === 'node-lost',
     from:
       cause === 'node-lost'

@@ -1,18 +1,25 @@
 import type { Timing } from '../../../lab/stack/prediction.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import type { PhaseName } from '../../../lab/results/phases.ts';
 import type { Budget, PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { soonerDead } from '../cluster/advice.ts';
 import { consensusMs, tokenRetransmitMs } from './corosync.ts';
 
+/** A time for which the standby waits before it fences a server. */
+export interface FenceDelay {
+  setting: string;
+  seconds: number;
+  /** Any time up to that. */
+  isRandom?: boolean;
+}
+
 /** What a takeover by Pacemaker depends on, beside the setting `token`. */
-export interface PacemakerCluster {
+export interface TakeoverOptions {
   fences: boolean;
-  /** How long the standby waits before it fences the active server. */
-  fencingDelaySeconds?: number;
-  /** Phases in which the members of the group start. */
-  starts: readonly PhaseName[];
+  /** The longest one first. */
+  fenceDelays: (victim: string) => readonly FenceDelay[];
+  /** The id of the DRBD resource. */
+  drbd: string;
 }
 
 /**
@@ -24,8 +31,14 @@ const resourcesSeconds = { emulated: 39, accelerated: 10 };
 const fenceSeconds = { emulated: 10, accelerated: 5 };
 /** Stopping the group and demoting DRBD. */
 const releaseSeconds = { emulated: 30, accelerated: 10 };
-/** Time between two tries of the agent's promotion while DRBD refuses it (ocf:linbit:drbd, drbd_promote). */
-const promoteAgainSeconds = 1;
+/** While DRBD refuses the promotion (ocf:linbit:drbd, drbd_promote). */
+const anotherTry = {
+  name: 'another try',
+  leastSeconds: 0,
+  likelySeconds: 0.5,
+  mostSeconds: 1,
+  from: 'the resource agent repeats a refused promotion after a second',
+};
 
 /** How long Corosync takes a silent server for a living one: until the token is lost, then until all others agree. */
 export function detectionMs(settings: Settings): number {
@@ -33,126 +46,95 @@ export function detectionMs(settings: Settings): number {
   return token + Number(settings['consensus'] ?? consensusMs(token));
 }
 
-/** The first phases of a takeover, until Pacemaker starts the first resource. */
-export function takeoverBegins(
-  { cause, from, to }: Takeover,
-  settings: Settings,
-  { fences, fencingDelaySeconds = 0 }: PacemakerCluster,
-): PhaseMarker[] {
-  if (cause === 'planned') return [phase('release', { on: to })];
-  const detect = phase('detect', {
-    on: to,
-    about: from,
-    settings,
-    shorten: soonerDead(settings),
-  });
-  return [
-    detect,
-    ...(fences ? [phase('fence', { on: to, about: from, settings, ...delayed(fencingDelaySeconds) })] : []),
-    phase('decide', { on: to }),
-  ];
+function delaysOf({ cause, from }: Takeover, { fences, fenceDelays }: TakeoverOptions): FenceDelay[] {
+  return fences && cause === 'node-lost' ? fenceDelays(from).filter(({ seconds }) => seconds > 0) : [];
 }
 
-/** What governs the fencing of an active server, where the standby waits first. */
-function delayed(seconds: number): Pick<PhaseMarker, 'governedBy' | 'shorten'> {
-  if (seconds === 0) return {};
-  return {
-    governedBy: `fencing.delay=${seconds}`,
+/** The first phases of a takeover, until Pacemaker starts the first resource. */
+export function takeoverBegins(
+  takeover: Takeover,
+  settings: Settings,
+  options: TakeoverOptions,
+): PhaseMarker[] {
+  const { cause, from: about, to: on } = takeover;
+  const ends = [['resource-starting', options.drbd]] as const;
+  if (cause === 'planned') return [phase('release', { on, ends })];
+  const [delay] = delaysOf(takeover, options);
+  const governed = delay && {
+    governedBy: `${delay.setting}=${String(settings[delay.setting] ?? delay.seconds)}`,
     shorten: [
       {
-        change: 'a smaller fencing.delay: the standby takes over as much sooner',
+        change: `a smaller ${delay.setting}: the standby takes over sooner`,
         risk: 'if the servers lose each other, the standby may be faster, and the service moves without need',
-        source: 'pacemaker-schedulerd(7), priority-fencing-delay',
+        source: 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay',
       },
     ],
   };
-}
-
-/** How long the service is away at most, term by term; the patience of clients comes on top. */
-export function awayTerms(
-  { cause, emulated }: Takeover,
-  settings: Settings,
-  { fences, fencingDelaySeconds = 0, starts }: PacemakerCluster,
-): Budget['terms'] {
-  const host = emulated ? 'emulated' : 'accelerated';
-  const token = numberSetting(settings, 'token');
-  const until =
-    cause === 'node-lost'
-      ? [
-          {
-            name: 'token',
-            seconds: token / 1000,
-            from: `token=${token}: Corosync forms a new membership after this silence`,
-            phases: ['detect'],
-          },
-          {
-            name: 'consensus',
-            seconds: (detectionMs(settings) - token) / 1000,
-            from: `${'consensus' in settings ? 'consensus' : '1.2 times the token'}: Corosync waits this long for the lost server to join (corosync.conf(5))`,
-            phases: ['detect'],
-          },
-          {
-            name: 'another try',
-            seconds: promoteAgainSeconds,
-            from: 'the resource agent repeats a refused promotion after a second',
-            phases: ['promote'],
-          },
-          ...(fences && fencingDelaySeconds > 0
-            ? [
-                {
-                  name: 'fencing delay',
-                  seconds: fencingDelaySeconds,
-                  from: `fencing.delay=${fencingDelaySeconds}: the active server survives if the servers lose each other`,
-                  phases: ['fence'],
-                },
-              ]
-            : []),
-          ...(fences
-            ? [
-                {
-                  name: 'fence',
-                  seconds: fenceSeconds[host],
-                  from: `allowance for switching the lost server off and on, on ${host} machines`,
-                  phases: ['fence'],
-                },
-              ]
-            : []),
-        ]
-      : [
-          {
-            name: 'release',
-            seconds: releaseSeconds[host],
-            from: 'allowance for stopping the group and demoting DRBD',
-            phases: ['release'],
-          },
-        ];
-  // The election comes before the fencing, the decision about the group after it.
-  const deciding = cause === 'planned' ? [] : fences ? ['fence', 'decide'] : ['decide'];
   return [
-    ...until,
-    {
-      name: 'takeover',
-      seconds: resourcesSeconds[host],
-      from: `allowance for the election, for promoting DRBD and for starting the group, on ${host} machines`,
-      phases: [...deciding, 'promote', ...starts],
-    },
+    phase('detect', { on, about, settings, shorten: soonerDead(settings) }),
+    ...(options.fences ? [phase('fence', { on, about, settings, ...governed })] : []),
+    phase('decide', { on, ends }),
   ];
 }
 
-/**
- * The timers of a takeover. The fence agent has none: it waits for the host alone, so its time is work, as that of the other
- * agents. A planned takeover has no timers, only agents.
- */
-export function takeoverTimers(
-  { cause }: Takeover,
+/** How long the service is away at most, term by term. @param starts the phases in which it starts */
+export function awayTerms(
+  takeover: Takeover,
   settings: Settings,
-  { fences, fencingDelaySeconds = 0 }: PacemakerCluster,
+  options: TakeoverOptions,
+  starts: readonly string[],
+): Budget['terms'] {
+  const host = takeover.emulated ? 'emulated' : 'accelerated';
+  const term = (
+    name: string,
+    seconds: number,
+    from: string,
+    ...phases: string[]
+  ): Budget['terms'][number] => ({ name, seconds, from, phases });
+  const from = `allowance for the election, for promoting DRBD and for starting the group, on ${host} machines`;
+  if (takeover.cause === 'planned')
+    return [
+      term('release', releaseSeconds[host], 'allowance for stopping the group and demoting DRBD', 'release'),
+      term('takeover', resourcesSeconds[host], from, ...starts),
+    ];
+  const token = numberSetting(settings, 'token');
+  const consensus = `${'consensus' in settings ? 'consensus' : '1.2 times the token'}: Corosync waits this long for the lost server to join (corosync.conf(5))`;
+  const fencing = options.fences ? ['fence'] : [];
+  return [
+    term(
+      'token',
+      token / 1000,
+      `token=${token}: Corosync forms a new membership after this silence`,
+      'detect',
+    ),
+    term('consensus', (detectionMs(settings) - token) / 1000, consensus, 'detect'),
+    term(anotherTry.name, anotherTry.mostSeconds, anotherTry.from, 'promote'),
+    ...delaysOf(takeover, options).map((delay) =>
+      term('fencing delay', delay.seconds, delayText(delay), 'fence'),
+    ),
+    ...fencing.map((name) =>
+      term(
+        name,
+        fenceSeconds[host],
+        `allowance for switching the lost server off and on, on ${host} machines`,
+        name,
+      ),
+    ),
+    // The election comes before the fencing, the decision about the group after it.
+    term('takeover', resourcesSeconds[host], from, ...fencing, 'decide', ...starts),
+  ];
+}
+
+/** The timers of a takeover. The time of the fence agent is work, like that of other agents. A planned takeover has no timers. */
+export function takeoverTimers(
+  takeover: Takeover,
+  settings: Settings,
+  options: TakeoverOptions,
 ): Timing['timers'] {
-  if (cause === 'planned') return [];
+  if (takeover.cause === 'planned') return [];
   const token = numberSetting(settings, 'token');
   const seconds = detectionMs(settings) / 1000;
   const roundSeconds = tokenRetransmitMs(token) / 1000;
-  const delaySeconds = fences ? fencingDelaySeconds : 0;
   return [
     {
       name: 'token and consensus',
@@ -161,23 +143,17 @@ export function takeoverTimers(
       mostSeconds: seconds,
       from: `token=${token} counts from the last token, which was sent up to ${roundSeconds.toFixed(1)} s before the fault; the consensus time is 1.2 times as long`,
     },
-    ...(delaySeconds === 0
-      ? []
-      : [
-          {
-            name: 'fencing delay',
-            leastSeconds: delaySeconds,
-            likelySeconds: delaySeconds,
-            mostSeconds: delaySeconds,
-            from: `fencing.delay=${delaySeconds}: the standby waits this long before it fences the active server`,
-          },
-        ]),
-    {
-      name: 'another try',
-      leastSeconds: 0,
-      likelySeconds: promoteAgainSeconds / 2,
-      mostSeconds: promoteAgainSeconds,
-      from: 'the resource agent repeats a refused promotion after a second',
-    },
+    ...delaysOf(takeover, options).map((delay) => ({
+      name: 'fencing delay',
+      leastSeconds: delay.isRandom === true ? 0 : delay.seconds,
+      likelySeconds: delay.isRandom === true ? delay.seconds / 2 : delay.seconds,
+      mostSeconds: delay.seconds,
+      from: delayText(delay),
+    })),
+    anotherTry,
   ];
+}
+
+function delayText({ setting, seconds }: FenceDelay): string {
+  return `${setting}=${seconds}: the standby waits this long before it fences the active server`;
 }

@@ -1,17 +1,14 @@
-import { labToken } from '../../../lab/util/lab-token.ts';
-import type { WriterData } from '../../../lab/probe.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
-import type { ReadBackResult } from '../../../lab/stack.ts';
-import { clientsOf } from '../../../lab/machines/topology.ts';
-import { tried } from '../guest/conditions.ts';
-import type { Condition } from '../guest/conditions.ts';
-import { parseEncoded } from '../cluster/replicas.ts';
-import type { Reachable } from '../cluster/servers.ts';
+import type { Clients } from '../../model/cluster-model.ts';
+import { clientsReadEachOther } from '../cluster/clients.ts';
 
 /** A web server that takes uploads, as the clients reach it. */
 export interface WebService {
   /** All lead to the same pages. */
-  addresses: readonly string[];
+  addresses: readonly [string, ...string[]];
   port: number;
   /** Path that takes uploads. */
   uploads: string;
@@ -28,66 +25,62 @@ export function httpRequest(
   return perlCommand(program, method, address, port, path, body);
 }
 
-/** Each client uploads a file of its own over the first address, then reads all of them over the last one. */
-export async function clientsReadEachOther(
-  lab: Reachable,
-  { addresses, port, uploads }: WebService,
-  signal: AbortSignal | undefined,
-): Promise<Condition[]> {
-  const clients = clientsOf(lab.topology).map((node) => node.name);
-  const token = labToken('health', 16);
-  const bounded = { timeoutMs: 90_000, signal };
-  const pathOf = (client: string): string => `${uploads}/health-${client}`;
-  const [first = ''] = addresses;
-  const last = addresses.at(-1) ?? '';
-  const written = await Promise.all(
-    clients.map((client) =>
-      tried(`${client} uploads to ${first}`, `${client} cannot upload to ${first}`, async () => {
-        const to = { address: first, port };
-        const command = httpRequest(to, 'PUT', pathOf(client), `${token}-${client}`);
-        await lab.machine(client).exec(command, bounded);
-        return [];
-      }),
-    ),
-  );
-  const read = await Promise.all(
-    clients.map((reader) =>
-      tried(
-        `${reader} reads from ${last} what every client uploaded`,
-        `${reader} cannot read every upload from ${last}`,
-        async () => {
-          const commands = clients.map((client) =>
-            httpRequest({ address: last, port }, 'GET', pathOf(client)),
-          );
-          const { stdout } = await lab.machine(reader).exec(commands.join(' && '), bounded);
-          const texts = stdout.split('\n').map((line) => Buffer.from(line, 'base64').toString('utf8'));
-          return clients
-            .filter((client, n) => texts[n] !== `${token}-${client}`)
-            .map((client) => `not the file of ${client}`);
-        },
-      ),
-    ),
-  );
-  return [...written, ...read];
+/** Clients that give up a request after the time in a setting, and send the next one. */
+export function impatientClients(
+  settings: Settings,
+  setting: string,
+): Pick<Clients, 'phases' | 'terms' | 'timing'> {
+  const seconds = numberSetting(settings, setting);
+  const governedBy = `${setting}=${seconds}`;
+  const advice = {
+    change: `a smaller ${setting}: the client gives up sooner on requests that it sent to the failed server`,
+    risk: 'requests to a slow server may fail',
+    source: 'the description of the setting',
+  };
+  const from = `${governedBy}: a client waits this long for a request that it sent to the failed server`;
+  return {
+    phases: () => [phase('reconnect', { governedBy, shorten: [advice] })],
+    terms: () => [{ name: 'patience of the clients', seconds, from, phases: ['reconnect'] }],
+    timing: () => ({
+      mostSeconds: () => seconds,
+      grows: false,
+      from: `as in earlier runs, at most ${governedBy}`,
+    }),
+  };
 }
 
-/** Every client reads the files of the others, or its own where there is no other one. */
-export async function readByClients(
-  lab: Reachable,
-  { addresses, port }: Pick<WebService, 'addresses' | 'port'>,
-  writers: readonly WriterData[],
-  signal: AbortSignal,
-): Promise<ReadBackResult['texts']> {
-  const texts = await Promise.all(
-    clientsOf(lab.topology).map(async (reader, turn) => {
-      const others = writers.filter((writer) => writer.client !== reader.name || writers.length === 1);
-      const address = addresses[turn % addresses.length] ?? '';
-      const commands = others.map((writer) => httpRequest({ address, port }, 'GET', writer.path));
-      const { stdout } = await lab
-        .machine(reader.name)
-        .exec(commands.join(' && '), { timeoutMs: 180_000, signal });
-      return parseEncoded(stdout, `client ${reader.name}`, others);
-    }),
-  );
-  return texts.flat();
+export function webClients({ addresses, port, uploads }: WebService, settings: Settings): Clients {
+  const get = (paths: readonly string[], turn: number): string => {
+    const address = addresses.at(turn % addresses.length) ?? addresses[0];
+    return paths.map((path) => httpRequest({ address, port }, 'GET', path)).join(' && ');
+  };
+  // Uploads go to the first address, and are read from the last one.
+  const files = {
+    write: (name: string, text: string) =>
+      httpRequest({ address: addresses[0], port }, 'PUT', `${uploads}/${name}`, text),
+    read: (names: readonly string[]) =>
+      get(
+        names.map((name) => `${uploads}/${name}`),
+        -1,
+      ),
+  };
+  return {
+    ...impatientClients(settings, 'http.timeoutSeconds'),
+    workload: {
+      kind: 'http-put',
+      addresses,
+      port,
+      directory: uploads,
+      intervalMs: numberSetting(settings, 'probe.intervalMs'),
+      timeoutMs: 1000 * numberSetting(settings, 'http.timeoutSeconds'),
+      readEvery: 20,
+    },
+    health: async (lab, { thorough, signal }) =>
+      thorough ? await clientsReadEachOther(lab, files, signal) : [],
+    read: (writers, reader) =>
+      get(
+        writers.map(({ path }) => path),
+        reader,
+      ),
+  };
 }

@@ -1,27 +1,21 @@
 import { valueOf } from '../../../lab/own-cluster/source.ts';
-import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { brokenTimes } from '../../parts/cluster/cluster-settings.ts';
 import { wait } from '../../parts/guest/steps.ts';
-import { heartbeatAnatomy, heartbeatDaemon } from '../../parts/heartbeat/anatomy.ts';
-import { awayTerms, takeoverBegins } from '../../parts/heartbeat/haresources-takeover.ts';
-import { haresourcesTimers, haresourcesTiming } from '../../parts/heartbeat/haresources-timing.ts';
-import { parseHeartbeatLine } from '../../parts/heartbeat/heartbeat-log.ts';
+import { heartbeat } from '../../parts/heartbeat/manager.ts';
 import type { Layout } from '../layout.ts';
-import type { Manager } from '../manager.ts';
+import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { serverNamed } from '../servers.ts';
 import { hasFenceDevice, heartbeatSteps } from './steps.ts';
 
-export function heartbeatManager(layout: Layout): Manager {
+export function heartbeatManager(layout: Layout): ManagerDesign {
   const { configuration, servers, group, address, storage } = layout;
   const preferred =
     serverNamed(
       servers,
       configuration.haresources?.find(({ resources }) => resources.includes(address))?.node,
     ) ?? servers[0];
-  const fences = hasFenceDevice(layout);
   return {
-    ...haresourcesTimers,
     title: 'heartbeat',
     preferred,
     // heartbeat only warns of the other rules.
@@ -40,38 +34,36 @@ export function heartbeatManager(layout: Layout): Manager {
         ),
       ],
     }),
-    anatomy: (settings) => {
+    model: (settings) => {
+      const secondsOf = (name: string): number =>
+        Number(settings[`drbd.${name}`] ?? valueOf(storage.resources[0].options, name) ?? 0);
       const name = 'degr-wfc-timeout';
-      const seconds = Number(settings[`drbd.${name}`] ?? valueOf(storage.resources[0].options, name) ?? 0);
-      const initdead = numberSetting(settings, 'initdead');
-      const from = `${name}=${seconds} of DRBD${seconds === 0 ? ', which waits for ever' : ''}, then initdead=${initdead} of heartbeat`;
+      const seconds = secondsOf(name);
+      const usual = heartbeat(settings, {
+        networks: layout.networks.all
+          .filter(({ uses }) => uses.includes('heartbeat'))
+          .map((each) => each.name),
+        links: [],
+        log: clusterLog,
+        fences: hasFenceDevice(layout),
+        furtherScripts: Math.max(0, group.length - 4),
+        drbdWait: {
+          seconds,
+          from: `${name}=${seconds} of DRBD${seconds === 0 ? ', which waits for ever' : ''}`,
+        },
+        memberOf: (node) => serverNamed(servers, node)?.host.toLowerCase() ?? node,
+      });
+      // A server that was not degraded waits for another time.
       return {
-        ...heartbeatAnatomy(settings),
-        daemons: [heartbeatDaemon],
-        fences,
-        bootAlone: { waitMs: 1000 * (seconds + initdead), from },
+        ...usual,
+        waits: { ...usual.waits, startMs: usual.waits.startMs + 1000 * secondsOf('wfc-timeout') },
       };
     },
-    parse: parseHeartbeatLine,
-    statusCommand: ({ host }) => `cl_status nodestatus ${host.toLowerCase()}`,
-    problems: (status) => (status.trim() === 'active' ? [] : [`the other server is: ${status.trim()}`]),
-    begins: (takeover, settings) => [
-      ...takeoverBegins(takeover, settings),
-      ...(fences && takeover.cause === 'node-lost'
-        ? [phase('fence', { on: takeover.to, about: takeover.from })]
-        : []),
-    ],
     // heartbeat logs only the start of each script.
     started: (resource) => {
       const next = group[group.indexOf(resource) + 1];
       if (next !== undefined) return [['resource-starting', next.type]];
       return resource === address ? [['address-added']] : [['serving'], ['takeover-complete']];
     },
-    awayTerms: (takeover, settings, starts) =>
-      awayTerms(takeover, settings, {
-        starts: [...(fences ? ['fence'] : []), ...starts],
-        furtherScripts: Math.max(0, group.length - 4),
-      }),
-    timing: haresourcesTiming,
   };
 }

@@ -2,6 +2,7 @@ import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
+import type { FenceDelay } from '../../parts/pacemaker/pacemaker-takeover.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
 
@@ -32,16 +33,12 @@ export function powerSwitchParams(layout: Layout, device?: Resource): Record<str
 }
 
 /** Returns what delays the fencing of the active server, the longest delay first. */
-export function fenceDelays(
-  layout: Layout,
-  victim: string,
-  settings: Settings,
-): { setting: string; seconds: number }[] {
+export function fenceDelays(layout: Layout, victim: string, settings: Settings): FenceDelay[] {
   const server = serverNamed(layout.servers, victim) ?? layout.servers[0];
   const device = resourcesOf(layout.configuration, 'fence').find((each) =>
     targetsOf(layout, each).includes(server),
   );
-  const delayOf = (name: string): { setting: string; seconds: number } => {
+  const delayOf = (name: string): FenceDelay => {
     const setting = `${device?.id ?? ''}.${name}`;
     // Either one time, or node:time;node:time.
     const parts = String(settings[setting] ?? valueOf(device?.params, name) ?? 0).split(/[;\s]/);
@@ -52,9 +49,7 @@ export function fenceDelays(
   const most = delayOf('pcmk_delay_max');
   return [
     delayOf('delay'),
-    most.seconds > 0 ? most : delayOf('pcmk_delay_base'),
+    most.seconds > 0 ? { ...most, isRandom: true } : delayOf('pcmk_delay_base'),
     { setting: priority, seconds: secondsOf(String(settings[priority] ?? 0)) },
-  ]
-    .filter(({ seconds }) => seconds > 0)
-    .sort((a, b) => b.seconds - a.seconds);
+  ].sort((a, b) => b.seconds - a.seconds);
 }

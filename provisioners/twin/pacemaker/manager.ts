@@ -1,24 +1,18 @@
 import { dirname } from 'node:path/posix';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
-import { valueOf } from '../../../lab/own-cluster/source.ts';
+import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
-import type { PhaseMarker, Secrets, Settings, Takeover } from '../../../lab/stack.ts';
+import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import { numberSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
-import { soonerDead } from '../../parts/cluster/advice.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
-import { clusterServiceAnatomy, pacemakerBootAlone, pacemakerMoves } from '../../parts/heartbeat/anatomy.ts';
-import { tokenRetransmitMs } from '../../parts/pacemaker/corosync.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
-import { parsePacemakerLine } from '../../parts/pacemaker/pacemaker-log.ts';
-import { parseStatus, statusCommand } from '../../parts/pacemaker/pacemaker-status.ts';
+import { dcDeadtimeSeconds, pacemaker } from '../../parts/pacemaker/manager.ts';
 import { idleCommand, membersStep, noFailedStartCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
-import { awayTerms, detectionMs, takeoverTimers } from '../../parts/pacemaker/pacemaker-takeover.ts';
 import { startUnit } from '../boot-script.ts';
 import { plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
-import type { Manager } from '../manager.ts';
+import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { cibOf, drbdIds, firstPlace } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { fenceDelays, fences } from './fence-devices.ts';
@@ -27,18 +21,13 @@ import { preferenceOf, stickinessOf } from './preference.ts';
 
 const cibFile = '/root/lab-cib.xml';
 
-export function pacemakerManager(layout: Layout, cib: Cib): Manager {
+export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   const { server: preferred, score } = preferenceOf(layout, cib);
   const first = [preferred.node];
   const drbd = drbdIds(layout, layout.storage.resources[0].name);
-  const delays = ({ cause, from }: Takeover, settings: Settings) =>
-    cause === 'node-lost' && fences(settings) ? fenceDelays(layout, from, settings) : [];
   return {
     title: 'Pacemaker',
     preferred,
-    detectionMs,
-    heartbeatIntervalMs: (settings) => tokenRetransmitMs(numberSetting(settings, 'token')),
-    failsBack: (settings) => score > stickinessOf(layout, settings),
     validate: () => [],
     section: (settings, secrets, serves) => ({
       title: 'Pacemaker',
@@ -59,83 +48,51 @@ export function pacemakerManager(layout: Layout, cib: Cib): Manager {
         wait(first, 'Pacemaker to be idle', idleCommand),
       ],
     }),
-    anatomy: (settings) => ({
-      ...clusterServiceAnatomy('pacemaker'),
-      daemons: ['corosync', 'pacemakerd'].map((process) => ({ process, service: 'pacemaker' })),
-      fences: fences(settings),
-      bootAlone: pacemakerBootAlone,
-      moves: pacemakerMoves(
-        plainWord(drbd.clone, 'the id', layout.start),
-        (name) => layout.servers.find(({ node }) => node === name)?.member ?? name,
-      ),
-    }),
-    parse: parsePacemakerLine,
-    statusCommand: () => statusCommand,
-    problems: (text) => {
-      const status = parseStatus(text);
-      if (status === undefined) return ['Pacemaker does not respond'];
-      const absent = layout.servers.filter(({ member }) => !status.online.includes(member));
-      return [
-        ...(status.quorate ? [] : ['no quorum']),
-        ...absent.map(({ node }) => `${node} is not online`),
-        ...status.ill,
-      ];
-    },
-    begins: (takeover, settings) => {
-      const { from, to: on } = takeover;
-      const ends = [['resource-starting', drbd.primitive]] as const;
-      const promote = drbd.isAdded ? [phase('promote', { on })] : [];
-      if (takeover.cause === 'planned')
-        return [...leasePhases(layout, takeover, settings), phase('release', { on, ends }), ...promote];
-      return [
-        phase('detect', { on, about: from, settings, shorten: soonerDead(settings) }),
-        ...(fences(settings)
-          ? [
-              phase('fence', {
-                on,
-                about: from,
-                ...governedByDelay(delays(takeover, settings)[0]?.setting, settings),
-              }),
-            ]
-          : []),
-        phase('decide', { on, ends }),
-        ...promote,
-      ];
-    },
     started: ({ id }) => [['resource-started', id]],
-    awayTerms: (takeover, settings, starts) => [
-      ...awayTerms(takeover, settings, { fences: fences(settings), starts }),
-      ...delays(takeover, settings).map(({ setting, seconds }) => ({
-        name: 'fencing delay',
-        seconds,
-        from: setting,
-        phases: ['fence'],
-      })),
-      ...(takeover.cause === 'planned' ? leaseTerms(layout, settings) : []),
-    ],
-    timing: (takeover, settings, clients) => ({
-      timers: takeoverTimers(takeover, settings, { fences: fences(settings), starts: [] }),
-      clients,
-      settings: ['token', 'consensus'],
-    }),
+    model: (settings) => {
+      const longest = (names: RegExp): number => Math.max(0, ...timesOf(settings, names));
+      const usual = pacemaker(settings, {
+        networks: layout.networks.all
+          .filter(({ uses }) => uses.includes('heartbeat'))
+          .map(({ name }) => name),
+        log: clusterLog,
+        files: [],
+        drbd: drbd.primitive,
+        promotable: plainWord(drbd.clone, 'the id', layout.start),
+        fences: fences(settings),
+        fenceDelays: (victim) => fenceDelays(layout, victim, settings),
+        failsBack: score > stickinessOf(layout, settings),
+        monitors: {
+          intervalSeconds: longest(/\.monitor[\w-]*\.interval$/) + longest(/\.dampen$/),
+          timeoutSeconds: longest(/\.monitor[\w-]*\.timeout$|^op_defaults\.timeout$/),
+        },
+        servers: layout.nodes,
+        failureTimeouts: timesOf(settings, /\.failure-timeout$/),
+        joinDelaySeconds: dcDeadtimeSeconds,
+        timerSettings: 'consensus' in settings ? ['consensus'] : [],
+        memberOf: (name) => layout.servers.find(({ node }) => node === name)?.member ?? name,
+      });
+      return {
+        ...usual,
+        phases: (takeover) => [
+          ...(takeover.cause === 'planned' ? leasePhases(layout, takeover, settings) : []),
+          ...usual.phases(takeover),
+          ...(drbd.isAdded ? [phase('promote', { on: takeover.to })] : []),
+        ],
+        terms: (takeover, starts) => [
+          ...usual.terms(takeover, [...new Set(['promote', ...starts])]),
+          ...(takeover.cause === 'planned' ? leaseTerms(layout, settings) : []),
+        ],
+      };
+    },
   };
 }
 
-function governedByDelay(
-  setting: string | undefined,
-  settings: Settings,
-): Pick<PhaseMarker, 'governedBy' | 'shorten'> {
-  if (setting === undefined) return {};
-  return {
-    governedBy: `${setting}=${String(settings[setting] ?? '')}`,
-    shorten: [
-      {
-        change: `a smaller ${setting}: the standby takes over sooner`,
-        risk: 'if the servers lose each other, the standby may be faster, and the service moves without need',
-        source: 'pacemaker-fenced(7)',
-      },
-    ],
-  };
+/** Returns the seconds of all settings with such names. */
+function timesOf(settings: Settings, names: RegExp): number[] {
+  return Object.entries(settings).flatMap(([name, value]) =>
+    names.test(name) ? [secondsOf(String(value)) || 0] : [],
+  );
 }
 
 function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {

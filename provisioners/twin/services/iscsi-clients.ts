@@ -1,22 +1,19 @@
-import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { initiatorTimes, settings as iscsiSettings } from '../../heartbeat-etch-iscsi/settings.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import {
   awaitDisk,
   diskPath,
-  initiatorTerms,
-  initiatorTiming,
+  initiators,
   iscsiPort,
   iscsidConf,
   loginCommand,
-  soonerLoggedIn,
 } from '../../parts/iscsi/iscsi-initiator.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { lunsOf, partMib } from './iscsi-targets.ts';
-import type { Usage } from './service.ts';
+import { clientsCanUse, printEach, type Usage } from './service.ts';
 
 const part = '/dev/mapper/lab-part';
 
@@ -59,29 +56,21 @@ export function iscsiUsage(layout: Layout, clients: Client[]): Usage {
         ]),
       ),
     ],
-    attach: (client) => ['set -e', ...connect(client), `mountpoint -q /mnt || mount ${part} /mnt`].join('\n'),
-    probe: () => 'date >/mnt/.health && sync /mnt/.health',
-    workload: (settings) => ({
-      kind: 'block-append',
-      directory: '/mnt',
-      intervalMs: numberSetting(settings, 'probe.intervalMs'),
+    model: (settings) => ({
+      ...initiators(initiatorTimes(settings)),
+      workload: {
+        kind: 'block-append',
+        directory: '/mnt',
+        intervalMs: numberSetting(settings, 'probe.intervalMs'),
+      },
+      health: clientsCanUse(() => 'date >/mnt/.health && sync /mnt/.health'),
+      attach: (client) =>
+        ['set -e', ...connect(client), `mountpoint -q /mnt || mount ${part} /mnt`].join('\n'),
+      read: (writers) => printEach(writers, ({ client }) => fromSectors(disk, client, 'iflag=direct ')),
     }),
     records: {
-      read: ({ client }) => fromSectors(disk, client, 'iflag=direct '),
       path: lun.path,
-      fromReplica: (place, writers) =>
-        writers
-          .map(({ client }) => `found=$(${fromSectors(place, client)}); echo "$found" | base64 -w0; echo`)
-          .join('\n'),
+      fromReplica: (place, writers) => printEach(writers, ({ client }) => fromSectors(place, client)),
     },
-    phases: (_takeover, settings) => [
-      phase('reconnect', {
-        governedBy: `iscsi.loginTimeout=${initiatorTimes(settings).loginTimeout}`,
-        shorten: soonerLoggedIn(initiatorTimes(settings)),
-      }),
-    ],
-    terms: (awaySeconds, { emulated }, settings) =>
-      initiatorTerms(awaySeconds, initiatorTimes(settings), emulated),
-    timing: ({ emulated }, settings) => initiatorTiming(initiatorTimes(settings), emulated),
   };
 }

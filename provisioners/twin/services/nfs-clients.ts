@@ -4,28 +4,22 @@ import type { Export } from '../../../lab/own-cluster/formats/nfs.ts';
 import { exportsOf, isBelow } from '../../../lab/own-cluster/resources.ts';
 import { isOn, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
-import { printEncoded } from '../../parts/cluster/replicas.ts';
+import { printEncoded } from '../../model/replicas.ts';
 import { mountOptions, oneOf, softMeaning } from '../../parts/guest/setting-values.ts';
 import { run } from '../../parts/guest/steps.ts';
-import {
-  nfsClientTerms,
-  nfsClientTiming,
-  nfsMountOptions,
-  reconnectGovernedBy,
-  type NfsMount,
-} from '../../parts/nfs/nfs-client.ts';
-import { backWithGrace } from '../../parts/nfs/nfs-grace.ts';
+import { clientStateOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
+import { graceWatch } from '../../parts/nfs/nfs-grace.ts';
 import { brokenMountOptions } from '../../parts/nfs/nfs-options.ts';
+import { nfsClients } from '../../parts/nfs/service.ts';
 import { NoTwinError } from '../input.ts';
 import { commonPrefix, prefixOfMask, takeAddress } from '../ipv4.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { withDefault } from '../tunables.ts';
 import { recordsFolder } from './nfs-server.ts';
-import type { Usage } from './service.ts';
+import { clientsCanUse, printEach, type Usage } from './service.ts';
 
 const directory = `/mnt/${recordsFolder}`;
 
@@ -48,10 +42,10 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
   const hasVersion4 =
     isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y') && isBelow(chosen.directory, root);
   const clients = admitted(layout, plainClients, chosen, writable);
-  const attach = (_client: string, settings: Settings): string => {
+  const attach = (settings: Settings): string => {
     const version = textSetting(settings, 'nfs.version');
     const path = version === '3' ? chosen.directory : `/${posix.relative(root, chosen.directory)}`;
-    return `mountpoint -q /mnt || mount -t nfs ${shellQuote(`${networks.service}:${path}`)} /mnt -o ${nfsMountOptions(version, mountOf(settings).options)}`;
+    return `mountpoint -q /mnt || mount -t nfs ${shellQuote(`${networks.service}:${path}`)} /mnt -o ${nfsMountOptions(version, textSetting(settings, 'nfs.mountOptions'))}`;
   };
   const probe = (client: string): string =>
     `date >${directory}/.health-${client} && sync ${directory}/.health-${client}`;
@@ -82,14 +76,14 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
       ),
     ],
     validate: (settings) =>
-      brokenMountOptions(mountOf(settings).options, textSetting(settings, 'nfs.version')),
+      brokenMountOptions(textSetting(settings, 'nfs.mountOptions'), textSetting(settings, 'nfs.version')),
     steps: (settings) => [
       run(
         clients.map(({ name }) => name),
         'Mount the export, and wait until it grants locks',
         [
           // An NFS server that starts after the agent exportfs drops its export, until the next monitor notices.
-          `tries=0; until ${attach('', settings)}; do tries=$((tries + 1)); [ $tries -lt 20 ]; sleep 5; done`,
+          `tries=0; until ${attach(settings)}; do tries=$((tries + 1)); [ $tries -lt 20 ]; sleep 5; done`,
           `flock ${directory}/.lock-$(hostname) true`,
         ],
         {
@@ -97,38 +91,28 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
         },
       ),
     ],
-    attach,
-    probe,
-    workload: (settings) => ({
-      kind: 'nfs-append',
-      directory,
-      intervalMs: numberSetting(settings, 'probe.intervalMs'),
+    model: (settings) => ({
+      ...nfsClients('/mnt', recordsFolder, {
+        version: textSetting(settings, 'nfs.version'),
+        options: textSetting(settings, 'nfs.mountOptions'),
+        state: clientStateOf(settings),
+        intervalMs: numberSetting(settings, 'probe.intervalMs'),
+        attach: () => attach(settings),
+      }),
+      health: clientsCanUse(probe),
+      read: (writers) =>
+        printEach(
+          writers,
+          ({ path }) =>
+            `echo 3 >/proc/sys/vm/drop_caches; ls ${directory} >/dev/null; [ ! -e ${path} ] || cat ${path}`,
+        ),
     }),
+    monitors: (settings) => clientStateOf(settings) && ((server) => [graceWatch(server)]),
     records: {
-      read: ({ path }) =>
-        `echo 3 >/proc/sys/vm/drop_caches; ls ${directory} >/dev/null; [ ! -e ${path} ] || cat ${path}`,
       path: posix.join(chosen.directory, recordsFolder),
       fromReplica: (place, writers) =>
         `cd ${place}; ${printEncoded(writers.map(({ path }) => posix.basename(path)))}`,
     },
-    phases: ({ to }, settings) => {
-      const mount = mountOf(settings);
-      const reconnect = phase('reconnect', { governedBy: reconnectGovernedBy(mount) });
-      return mount.state === undefined ? [reconnect] : backWithGrace(to, mount.state, reconnect);
-    },
-    terms: (awaySeconds, { cause }, settings) => nfsClientTerms(awaySeconds, mountOf(settings), cause),
-    timing: ({ cause }, settings) => nfsClientTiming(mountOf(settings), cause),
-  };
-}
-
-function mountOf(settings: Settings): NfsMount {
-  const state = {
-    leaseSeconds: numberSetting(settings, 'nfs.leaseTime'),
-    graceSeconds: numberSetting(settings, 'nfs.graceTime'),
-  };
-  return {
-    options: textSetting(settings, 'nfs.mountOptions'),
-    state: settings['nfs.version'] === '3' ? undefined : state,
   };
 }
 

@@ -1,48 +1,27 @@
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { kindOf } from '../../../lab/own-cluster/resources.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
 import { wait } from '../../parts/guest/steps.ts';
+import { impatientClients } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { withDefault } from '../tunables.ts';
 import { databasePort, dataFolderOf, postgresPrograms } from './database-servers.ts';
-import type { Usage } from './service.ts';
+import { clientsCanUse, printEach, type Usage } from './service.ts';
 
 const timeout = 'client.timeout';
 
-/** Clients that give a request up after a while, and send the next one. */
-const impatient: Pick<Usage, 'settings' | 'phases' | 'terms' | 'timing'> = {
-  settings: [
-    withDefault(
-      {
-        name: timeout,
-        description: 'How long a client waits for an answer.',
-        unit: 's',
-        schema: wholeSecondsBetween(2, 600),
-      },
-      2,
-    ),
-  ],
-  phases: (_takeover, settings) => [
-    phase('reconnect', { governedBy: `${timeout}=${numberSetting(settings, timeout)}` }),
-  ],
-  terms: (_away, _takeover, settings) => [
-    {
-      name: 'patience of the clients',
-      seconds: numberSetting(settings, timeout),
-      from: timeout,
-      phases: ['reconnect'],
-    },
-  ],
-  timing: (_takeover, settings) => ({
-    mostSeconds: () => numberSetting(settings, timeout),
-    grows: false,
-    from: `as in earlier runs, at most ${timeout}`,
-  }),
-};
+const timeoutSetting = withDefault(
+  {
+    name: timeout,
+    description: 'How long a client waits for an answer.',
+    unit: 's',
+    schema: wholeSecondsBetween(2, 600),
+  },
+  2,
+);
 
 function pace(settings: Settings): { directory: string; intervalMs: number; timeoutMs: number } {
   return {
@@ -69,7 +48,7 @@ export function databaseUsage(layout: Layout, clients: Client[], resource: Resou
       ? `mariadb -h ${address} -P ${port} -u lab -NB -e "${sql}" lab`
       : `${postgresPrograms}/psql -h ${address} -p ${port} -U postgres -At -c "${sql}"`;
   return {
-    ...impatient,
+    settings: [timeoutSetting],
     title: engine === 'mariadb' ? 'MariaDB' : 'PostgreSQL',
     port,
     clients,
@@ -80,10 +59,14 @@ export function databaseUsage(layout: Layout, clients: Client[], resource: Resou
         query('CREATE TABLE IF NOT EXISTS records (writer VARCHAR(64), record VARCHAR(128))'),
       ),
     ],
-    probe: (client) => query(`INSERT INTO records VALUES ('health', '${client}')`),
-    workload: (settings) => ({ kind: 'sql-insert', engine, address, port, ...pace(settings) }),
+    model: (settings) => ({
+      ...impatientClients(settings, timeout),
+      workload: { kind: 'sql-insert', engine, address, port, ...pace(settings) },
+      health: clientsCanUse((client) => query(`INSERT INTO records VALUES ('health', '${client}')`)),
+      read: (writers) =>
+        printEach(writers, ({ path }) => query(`SELECT record FROM records WHERE writer = '${path}'`)),
+    }),
     records: {
-      read: ({ path }) => query(`SELECT record FROM records WHERE writer = '${path}'`),
       path: dataFolderOf(layout, resource),
       fromReplica: (place, writers) =>
         [
@@ -106,12 +89,15 @@ export function connectionUsage(
     `The clients ${http ? "request / from Debian's default site on" : 'connect to'} port ${port}. They write nothing, so no run can show lost data.`,
   );
   return {
-    ...impatient,
+    settings: [timeoutSetting],
     title: http ? 'HTTP' : `TCP port ${port}`,
     port,
     clients,
     steps: () => [],
-    probe: () => `socat -u /dev/null TCP:${address}:${port},connect-timeout=10`,
-    workload: (settings) => ({ kind: 'connect', http, address, port, ...pace(settings) }),
+    model: (settings) => ({
+      ...impatientClients(settings, timeout),
+      workload: { kind: 'connect', http, address, port, ...pace(settings) },
+      health: clientsCanUse(() => `socat -u /dev/null TCP:${address}:${port},connect-timeout=10`),
+    }),
   };
 }

@@ -1,7 +1,8 @@
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { WriterData } from '../../../lab/probe.ts';
-import type { Budget, PhaseMarker, Setting, Settings, Takeover, Workload } from '../../../lab/stack.ts';
-import type { Timing } from '../../../lab/stack/prediction.ts';
+import type { Setting, Settings } from '../../../lab/stack.ts';
+import type { Clients, HealthCheck, Service } from '../../model/cluster-model.ts';
+import { onEachClient } from '../../parts/cluster/clients.ts';
 import type { Client } from '../machines.ts';
 
 /** What the servers need before a kind of service can start. */
@@ -11,16 +12,12 @@ export interface Preparation {
   fill: string[];
 }
 
-type Writer = Pick<WriterData, 'client' | 'path'>;
-
-/** How the records of the writers are read back. */
+/** Where the servers keep the records of the writers. */
 export interface Records {
-  /** Prints those of a writer, on another client. */
-  read(writer: Writer): string;
-  /** The folder, file or device in which the servers keep them. */
+  /** A folder, a file or a device. */
   path: string;
   /** Prints a line of base64 for each writer, on a server. @param place a word for the shell: `path` in a snapshot of the replica */
-  fromReplica(place: string, writers: readonly Writer[]): string;
+  fromReplica(place: string, writers: readonly WriterData[]): string;
 }
 
 /** How the clients use the measured service. Commands run on a client. */
@@ -32,15 +29,22 @@ export interface Usage {
   validate?: (settings: Settings) => string[];
   /** Once the service runs. */
   steps(settings: Settings): PlanStep[];
-  /** Gives a client the service again after its boot. */
-  attach?: (client: string, settings: Settings) => string;
-  /** Succeeds if the service works. */
-  probe(client: string): string;
-  workload(settings: Settings): Workload;
+  model(settings: Settings): Clients;
+  monitors?: (settings: Settings) => Service['monitors'];
   /** Absent if the clients write nothing. */
   records?: Records;
-  /** The phases from the start of the service to the next write. */
-  phases(takeover: Takeover, settings: Settings): PhaseMarker[];
-  terms(awaySeconds: number, takeover: Takeover, settings: Settings): Budget['terms'];
-  timing(takeover: Takeover, settings: Settings): Timing['clients'];
+}
+
+/** @param probe a command that succeeds on a client if the service works */
+export function clientsCanUse(probe: (client: string) => string): HealthCheck {
+  return async (lab, { thorough, signal }) =>
+    thorough ? await onEachClient(lab, ['can use the service', 'cannot use the service'], probe, signal) : [];
+}
+
+/** Returns a script that prints the output of a command for each writer as a line of base64. It fails if one of them does. */
+export function printEach(writers: readonly WriterData[], command: (writer: WriterData) => string): string {
+  const lines = writers.map(
+    (writer) => `found=$(set -e; ${command(writer)}); echo "$found" | base64 -w0; echo`,
+  );
+  return ['set -e', ...lines].join('\n');
 }

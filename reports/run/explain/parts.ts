@@ -70,9 +70,11 @@ function inWords(part: PhasePart, event: string): ExplainedPart {
     event,
     governedBy: part.governedBy ?? null,
     note:
-      part.name === 'detect' && part.governedBy !== undefined
-        ? `${part.governedBy}, counted from the last heartbeat`
-        : (part.governedBy ?? ''),
+      part.name === 'unexplained'
+        ? 'no event explains this time'
+        : part.name === 'detect' && part.governedBy !== undefined
+          ? `${part.governedBy}, counted from the last heartbeat`
+          : (part.governedBy ?? ''),
     sentence: sentenceOf(part, event),
     evidence: evidenceOf(part),
   };
@@ -99,12 +101,13 @@ function causeOf({ stalls, worst }: Window, faults: RunRecord['faults']): string
 }
 
 function eventOf(
-  { name, label }: PhasePart,
+  { name, label, evidence }: PhasePart,
   isLast: boolean,
   client: string,
   ended?: RunRecord['events'][number],
 ): string {
   if (name === unattributed) return 'no event explains this time';
+  if (evidence.startsWith('interrupted: ')) return `${label} is interrupted`;
   if (isLast && name !== 'open') return `${client} writes again`;
   const { happens } = phaseFacts(name) ?? {};
   if (

@@ -95,6 +95,8 @@ function windowLines(window: ExplainedWindow, layout: Layout): string[] {
     late < immediateSeconds
       ? { at: 0, event: title, note: '' }
       : { at: 0, event: 'writes stop', note: `${shortSeconds(late)} after ${title}` };
+  const faults = window.faults.map(({ afterSeconds, text }) => ({ at: afterSeconds, event: text, note: '' }));
+  const rows = [...(faults[0]?.at === 0 ? [] : [first]), ...faults, ...rowsOf(parts)];
   const unexpected = prediction.filter((sentence) => sentence.startsWith('Unexpected'));
   const others = evidence
     ? [lead, ...window.budget, ...prediction, ...window.clients, ...errors, ...window.network, ...host]
@@ -102,9 +104,15 @@ function windowLines(window: ExplainedWindow, layout: Layout): string[] {
   return [
     isTimeline ? heading : `${heading}  ${printable(title)}`,
     ...(isTimeline
-      ? timelineLines([first, ...rowsOf(parts)], layout)
+      ? timelineLines(
+          [...rows].sort((a, b) => a.at - b.at),
+          layout,
+        )
       : hanging('  ', only?.sentence ?? lead, width)),
-    ...indented(others, width),
+    ...indented(
+      [window.blameless, ...others].filter((each) => each !== ''),
+      width,
+    ),
   ];
 }
 

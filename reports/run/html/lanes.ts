@@ -3,6 +3,8 @@ import { moment, shortSeconds } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/counted.ts';
 import { timeLabel, timeTicks } from '../../shared/chart-axis.ts';
 import { overlapsOf } from '../../../lab/results/overlaps.ts';
+import { stateInWords } from '../../../lab/state/cluster-state.ts';
+import { historyOf, periodsOf } from '../../../lab/state/history.ts';
 import { h } from '../../shared/html.ts';
 import type { Content, Html } from '../../shared/html.ts';
 
@@ -55,6 +57,31 @@ export function runLanes(record: RunRecord, endMs: number): Html[] {
     ...(faults.length === 0 ? [] : [lane('fault', spans(faults, endMs))]),
     ...(windows.length === 0 ? [] : [lane('window', spans(windows, endMs))]),
   ];
+}
+
+/** A row for each server with its state. */
+export function serverLanes(record: RunRecord, endMs: number): Html[] {
+  const periods = periodsOf(historyOf(record), 0, endMs);
+  const rows = new Map<string, Span[]>();
+  for (const { fromMs, toMs, state } of periods)
+    for (const [name, server] of Object.entries(state.servers)) {
+      // Until its first event, the role of a server is not known.
+      if (Object.keys(server.replicas).length === 0) continue;
+      const [text, row] = [stateInWords(server), rows.get(name) ?? []];
+      const last = row.at(-1);
+      const className =
+        server.power !== 'up'
+          ? 'off'
+          : text.includes(',')
+            ? 'degraded'
+            : text === 'active'
+              ? 'active'
+              : 'tenure';
+      if (last?.text === text) last.toMs = toMs;
+      else row.push({ fromMs, toMs, text, className });
+      rows.set(name, row);
+    }
+  return [...rows].sort(([a], [b]) => a.localeCompare(b)).map(([name, row]) => lane(name, spans(row, endMs)));
 }
 
 /** Stretches in which a client's writes failed instead of blocking. */

@@ -5,7 +5,7 @@ import { decadeLabel, logAxis, timeTicks } from '../../shared/chart-axis.ts';
 import type { LogAxis } from '../../shared/chart-axis.ts';
 import { h, inlineJson } from '../../shared/html.ts';
 import type { Html } from '../../shared/html.ts';
-import { axisLane, failingLane, overlapLanes, runLanes, writesEndMs } from './lanes.ts';
+import { axisLane, failingLane, overlapLanes, runLanes, serverLanes, writesEndMs } from './lanes.ts';
 import { pointsOf, thinned } from './points.ts';
 import type { Point } from './points.ts';
 
@@ -38,6 +38,7 @@ export function latencySection(record: RunRecord): Html {
 <div class="chart" id="chart">
 ${runLanes(record, endMs)}
 ${drawn.map(({ client, all, points }) => [panel(record, client, all, points, axis, ticks, endMs), failingLane(client, endMs)])}
+${serverLanes(record, endMs)}
 ${overlapLanes(record.tenures, endMs)}
 ${axisLane(endMs)}
 <div class="cursor" hidden></div>

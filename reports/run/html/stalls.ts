@@ -7,9 +7,10 @@ import { hostSentences } from '../explain/host.ts';
 import { networkSentences } from '../explain/network.ts';
 import { isSurprising, predictionLine } from '../explain/prediction.ts';
 import { exactSeconds, percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
+import { faultsInStall } from '../faults-in-stall.ts';
 import { phaseParts } from '../phase-parts.ts';
 import type { PhasePart } from '../phase-parts.ts';
-import { stillOpen, wholeStallSeconds } from '../verdict.ts';
+import { blamelessSentence, stillOpen, wholeStallSeconds } from '../verdict.ts';
 import { timeTicks } from '../../shared/chart-axis.ts';
 import { h } from '../../shared/html.ts';
 import type { Html } from '../../shared/html.ts';
@@ -47,9 +48,22 @@ function stallFigure(window: Window, id: string, record: RunRecord): Html {
   }</p>
 ${parts.length > 0 ? bar(parts, window.stallSeconds, id) : h`<p class="note">The record has no phases for it.</p>`}
 ${parts.length > 0 && legend(parts, stall)}
-${budget(window, window.stallSeconds)}
+${story(window, record)}${budget(window, window.stallSeconds)}
 ${predicted(window)}
 ${more(window, record)}</article>`;
+}
+
+/** What the scenario did during the stall, and how much of it the cluster is not to blame for. */
+function story(window: Window, record: RunRecord): Html[] {
+  const faults = faultsInStall(window, record).map(
+    ({ afterMs, text }) => `${text} (${(afterMs / 1000).toFixed(1)} s)`,
+  );
+  return [
+    faults.length === 0 ? '' : `During the stall: ${faults.join('; ')}.`,
+    blamelessSentence(window, record),
+  ]
+    .filter((sentence) => sentence !== '')
+    .map((sentence) => h`<p>${unbroken(sentence)}</p>`);
 }
 
 function later(window: Window, record: RunRecord): string {

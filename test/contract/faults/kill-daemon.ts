@@ -1,5 +1,5 @@
 import { killDaemon } from '../../../lab/faults/kill-daemon.ts';
-import { mountDaemon } from '../../../provisioners/parts/heartbeat/anatomy.ts';
+import { mountDaemon } from '../../../provisioners/parts/nfs/service.ts';
 import type { FaultCase } from '../fault-case.ts';
 import { says } from '../looks.ts';
 

@@ -51,6 +51,21 @@ describe('a night in virtual time', () => {
     expect(sentence).to.contain(`${key}: run 2: detect failure`);
   });
 
+  it('does not blame the cluster for a longer stall if only lab observes it in another way', () => {
+    const versionsOf = (run: string, qemu = '7.2') =>
+      versionsBehind({
+        accelerator: 'virtual',
+        host: run.startsWith('before') ? { qemu: '7.2' } : { qemu, observer: '2' },
+        lab: null,
+        versions: {},
+      });
+    const verdictWith = (qemu: string) =>
+      judged(repeats('tonight', [19.9, 20.4], { versionsDigest: 'other' }), {
+        versionsOf: (run) => versionsOf(run, qemu),
+      }).verdict;
+    expect([verdictWith('7.2'), verdictWith('10.0')]).to.deep.equal(['unchanged', 'regressed']);
+  });
+
   it('names the version of QEMU if that differs', () => {
     const versionsOf = (qemu: string) =>
       versionsBehind({ accelerator: 'virtual', host: { qemu }, lab: null, versions: {} });

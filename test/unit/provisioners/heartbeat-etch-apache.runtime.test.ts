@@ -3,11 +3,11 @@ import { RigError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings, Takeover } from '../../../lab/stack.ts';
 import { heartbeatEtchApache } from '../../../provisioners/heartbeat-etch-apache.ts';
-import { health } from '../../../provisioners/heartbeat-etch-apache/health.ts';
-import { onServer, topology } from '../../../provisioners/heartbeat-etch-apache/layout.ts';
-import { parseState, stateCommand } from '../../../provisioners/heartbeat-etch-apache/server-state.ts';
-import { budget, phases } from '../../../provisioners/heartbeat-etch-apache/takeover.ts';
-import type { Reachable } from '../../../provisioners/parts/cluster/servers.ts';
+import { topology } from '../../../provisioners/heartbeat-etch-apache/layout.ts';
+import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
+import { healthScript, membersOf } from './members.ts';
+
+const { health, readBack, budget, phases } = membersOf(heartbeatEtchApache);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(heartbeatEtchApache, 'current', overrides);
@@ -55,7 +55,7 @@ function answering(
   client: (node: string, command: string) => string = () => '',
 ): Reachable {
   return {
-    topology: topology('current'),
+    topology: topology(),
     machine: (node) => ({
       exec: (command) => {
         const stdout = node.startsWith('sv') ? client(node, command) : states[node];
@@ -112,15 +112,11 @@ describe('the state of heartbeat-etch-apache', () => {
       expect(found[0]).to.match(says);
     });
 
-  it('looks at the links of the medium that heartbeat uses', () => {
-    expect(stateCommand('nfs02', ['eth1', '/dev/ttyS1']))
+  it('looks at the links of the medium that heartbeat uses', async () => {
+    expect(await healthScript(heartbeatEtchApache, settings())).to.include('hblinkstatus nfs02 eth2 ');
+    expect(await healthScript(heartbeatEtchApache, settings({ 'heartbeat.media': 'eth+serial' })))
       .to.include("echo '=== link0'; cl_status hblinkstatus nfs02 eth1 ")
       .and.include("echo '=== link1'; cl_status hblinkstatus nfs02 /dev/ttyS1 ");
-    const text = well.nfs01.replace('=== addresses', '=== link1\ndead\n=== addresses');
-    expect(parseState(text, ['eth1', '/dev/ttyS1']).links).to.deep.equal([
-      { name: 'eth1', state: 'up' },
-      { name: '/dev/ttyS1', state: 'dead' },
-    ]);
   });
 
   describe('looked at thoroughly', () => {
@@ -155,8 +151,8 @@ describe('the state of heartbeat-etch-apache', () => {
     it('is not content with another body', async () => {
       const found = await thorough(clients(subject('nfs01'), { lost: true }));
       expect(found).to.deep.equal([
-        'sv01 reads from 192.168.33.100 what every client uploaded: not the file of sv01, not the file of sv02',
-        'sv02 reads from 192.168.33.100 what every client uploaded: not the file of sv01, not the file of sv02',
+        'sv01 can read the files of all clients: wrong content in the file of sv01, wrong content in the file of sv02',
+        'sv02 can read the files of all clients: wrong content in the file of sv01, wrong content in the file of sv02',
       ]);
     });
 
@@ -196,7 +192,17 @@ describe('the phases of heartbeat-etch-apache', () => {
 });
 
 describe('a file of a writer', () => {
-  it('is below the document root of the active server', () => {
-    expect(onServer('/lab/records-sv01-0a')).to.equal('/mnt/repl/www/lab/records-sv01-0a');
+  it('is below the document root of the active server', async () => {
+    const commands: string[] = [];
+    const servers = answering(well);
+    const machine = (node: string) => ({
+      exec: (command: string) => {
+        commands.push(command);
+        return servers.machine(node.startsWith('sv') ? 'nfs02' : node).exec(command);
+      },
+    });
+    const writer = { client: 'sv01', path: '/lab/records-sv01-0a', intervalMs: 100, samples: [], ledger: [] };
+    await readBack({ ...servers, machine }, [writer], settings(), new AbortController().signal);
+    expect(commands.join()).to.include('base64 -w0 ./www/lab/records-sv01-0a');
   });
 });

@@ -5,12 +5,11 @@ import type { WriterData } from '../../../lab/probe.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings, Takeover } from '../../../lab/stack.ts';
 import { heartbeatEtchIscsi } from '../../../provisioners/heartbeat-etch-iscsi.ts';
-import { health } from '../../../provisioners/heartbeat-etch-iscsi/health.ts';
 import { topology } from '../../../provisioners/heartbeat-etch-iscsi/layout.ts';
-import { readBack } from '../../../provisioners/heartbeat-etch-iscsi/read-back.ts';
-import { active } from '../../../provisioners/heartbeat-etch-iscsi/server-state.ts';
-import { budget, phases } from '../../../provisioners/heartbeat-etch-iscsi/takeover.ts';
-import type { Reachable } from '../../../provisioners/parts/cluster/servers.ts';
+import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
+import { membersOf } from './members.ts';
+
+const { health, readBack, active, budget, phases } = membersOf(heartbeatEtchIscsi);
 
 const iqn = 'iqn.2001-04.com.example:storage.disk2.sys1.xyz';
 
@@ -36,7 +35,7 @@ function serverText({ serving = true, moves = true, ...shown }: Shown = {}): str
   return [
     '=== peer',
     'active',
-    '=== link',
+    '=== link0',
     'up',
     '=== resources',
     `nfs01 IPaddr::192.168.33.20/24/bond0 drbddisk::r0${moves ? ' iscsi-target' : ''}`,
@@ -59,8 +58,9 @@ function serverText({ serving = true, moves = true, ...shown }: Shown = {}): str
     '=== mysql',
     `${isolation}\t${listens}`,
     `LISTEN 0      80         ${listens}:3306      0.0.0.0:*`,
+    '=== tgt',
+    target ? 'active' : 'inactive',
     '=== target',
-    // What systemctl says comes first, then, in the other look, what tgtadm says.
     ...(target
       ? [
           `Target 1: ${iqn}`,
@@ -78,12 +78,9 @@ function serverText({ serving = true, moves = true, ...shown }: Shown = {}): str
 
 function clientText({ state = 'LOGGED_IN', address = '192.168.33.20', mount = 'rw,relatime' } = {}): string {
   return [
-    '=== names',
     iqn,
-    '=== states',
-    state,
-    '=== addresses',
     address,
+    state,
     '=== mounts',
     '192.168.33.20:/data/export /mnt/nfs nfs rw,hard 0 0',
     ...(mount === '' ? [] : [`/dev/sda /mnt/lun ext4 ${mount} 0 0`]),
@@ -91,25 +88,21 @@ function clientText({ state = 'LOGGED_IN', address = '192.168.33.20', mount = 'r
   ].join('\n');
 }
 
-/** A lab whose nodes answer with a text; a server's unit is active when its text shows a target. */
+/** A lab whose nodes answer with a text. */
 function answering(
   texts: Readonly<Record<string, string>>,
   other: (node: string, command: string) => string = () => '',
 ): Reachable {
   return {
-    topology: topology('current'),
+    topology: topology(),
     machine: (node) => ({
       exec: (command) => {
         const text = texts[node];
         if (text === undefined) return Promise.reject(new RigError(`${node} does not answer`));
-        const stdout = command.includes('systemctl is-active')
-          ? text.replace(
-              /=== target\n[\s\S]*/,
-              `=== target\n${text.includes('Target 1') ? 'active' : 'inactive'}\n`,
-            )
-          : command.includes("echo '=== ")
-            ? text
-            : other(node, command);
+        const [session = '', mounts = ''] = text.split('=== mounts');
+        const known = { iscsi_session: session, "echo '=== ": text, 'cat /proc/mounts': mounts };
+        const stdout =
+          Object.entries(known).find(([part]) => command.includes(part))?.[1] ?? other(node, command);
         return Promise.resolve({ stdout, stderr: '', status: 0 });
       },
     }),
@@ -165,12 +158,12 @@ describe('the state of heartbeat-etch-iscsi', () => {
     [
       'a session that waits',
       { ...well, sv01: clientText({ state: 'FAILED' }) },
-      /^sv01 is logged in at .*: .*: FAILED$/,
+      /^sv01 is logged in at .*: .*, FAILED$/,
     ],
     [
       'a session with one server alone',
       { ...well, sv02: clientText({ address: '192.168.33.21' }) },
-      /^sv02 is logged in at 192.168.33.20: .* at 192.168.33.21/,
+      /^sv02 is logged in at 192.168.33.20: .*, 192.168.33.21, /,
     ],
     [
       'a file system that went read-only',
@@ -218,7 +211,7 @@ describe('the state of heartbeat-etch-iscsi', () => {
   });
 
   it('is looked at thoroughly through NFS and through the LUNs', async () => {
-    const token = (command: string): string => /echo ([0-9a-f]{32})/.exec(command)?.[1] ?? '';
+    const token = (command: string): string => /(?:echo|%s) ([0-9a-f]{32})/.exec(command)?.[1] ?? '';
     const kept = new Map<string, string>();
     const lab = (lost: boolean): Reachable =>
       answering(well, (node, command) => {

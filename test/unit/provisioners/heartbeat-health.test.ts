@@ -18,7 +18,6 @@ function server(mountPoint: string, active: boolean): Record<string, string> {
   const address = (last: number) => `3: eth1    inet 192.168.33.${last}/24 scope global secondary`;
   return {
     peer: 'active',
-    link: 'up',
     link0: 'up',
     addresses: active ? [20, 100].map(address).join('\n') : address(21),
     mounts: active ? `/dev/drbd0 ${mountPoint} ext4 rw,relatime 0 0` : '/dev/vda / ext4 rw 0 0',
@@ -27,6 +26,7 @@ function server(mountPoint: string, active: boolean): Record<string, string> {
     vm: active ? 'running' : 'stopped',
     route: active ? '192.168.33.20 dev vm0 scope link ' : '',
     resources: 'nfs01 iscsi-target',
+    tgt: active ? 'active' : 'inactive',
     target: active ? target : '',
     drbd: ` 0: cs:Connected ro:${active ? 'Primary/Secondary' : 'Secondary/Primary'} ds:UpToDate/UpToDate C r-----\n    oos:0`,
   };
@@ -47,14 +47,10 @@ for (const [name, mountPoint] of Object.entries(mountPoints))
     const topology = stack.topology('current');
 
     const labOf = (servers: Readonly<Record<string, Record<string, string>>>) => {
-      const { lab } = fakeLab((node, command) => {
+      const { lab } = fakeLab((node) => {
         const sections = servers[node];
         if (sections === undefined) throw new RigError(`${node} does not answer`);
-        const text = Object.entries(sections).map(([section, content]) =>
-          section === 'target' && command.includes('is-active')
-            ? `=== target\n${content === '' ? 'inactive' : 'active'}`
-            : `=== ${section}\n${content}`,
-        );
+        const text = Object.entries(sections).map(([section, content]) => `=== ${section}\n${content}`);
         return { stdout: `${text.join('\n')}\n` };
       });
       return { ...lab, topology };
@@ -74,7 +70,7 @@ for (const [name, mountPoint] of Object.entries(mountPoints))
 
     const faults: [what: string, nfs01: object, nfs02: object, found: RegExp[]][] = [
       ['the peer is dead', { peer: 'dead' }, {}, [/^nfs01: nfs02 dead/]],
-      ['a link is dead', {}, { link: 'dead', link0: 'dead' }, [/^nfs02: .* dead$/]],
+      ['a link is dead', {}, { link0: 'dead' }, [/^nfs02: .* dead$/]],
       ['both are active', {}, active, [/^nfs02: /]],
       ['both are on standby', standby, {}, [/^nfs01: /]],
       ['the other one is active', standby, active, [/^nfs01: /, /^nfs02: /]],

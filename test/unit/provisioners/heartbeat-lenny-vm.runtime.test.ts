@@ -4,12 +4,11 @@ import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings, Takeover } from '../../../lab/stack.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { heartbeatLennyVm } from '../../../provisioners/heartbeat-lenny-vm.ts';
-import { health } from '../../../provisioners/heartbeat-lenny-vm/health.ts';
 import { topology } from '../../../provisioners/heartbeat-lenny-vm/layout.ts';
-import { readBack } from '../../../provisioners/heartbeat-lenny-vm/read-back.ts';
-import { active, stateCommand } from '../../../provisioners/heartbeat-lenny-vm/server-state.ts';
-import { budget, patience, phases } from '../../../provisioners/heartbeat-lenny-vm/takeover.ts';
-import type { Reachable } from '../../../provisioners/parts/cluster/servers.ts';
+import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
+import { healthScript, membersOf } from './members.ts';
+
+const { health, readBack, active, budget, patience, phases } = membersOf(heartbeatLennyVm);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(heartbeatLennyVm, 'current', overrides);
@@ -30,7 +29,7 @@ function stateText({ serving = true, link = 'up', ...shown }: Shown = {}): strin
   return [
     '=== peer',
     'active',
-    '=== link',
+    '=== link0',
     link,
     '=== vm',
     vm,
@@ -70,7 +69,7 @@ function answering(
     return states[node];
   };
   return {
-    topology: topology('current'),
+    topology: topology(),
     machine: (node) => ({
       exec: (command) => {
         const stdout = node.startsWith('sv') ? client(command) : server(node, command);
@@ -144,8 +143,8 @@ describe('the state of heartbeat-lenny-vm', () => {
     expect(found[0]).to.match(/on nfs01 e2fsck ended with status 4.*on nfs02 e2fsck ended with status 4/);
   });
 
-  it('looks at the link of the cable', () => {
-    expect(stateCommand('nfs02')).to.include('cl_status hblinkstatus nfs02 eth2 ');
+  it('looks at the link of the cable', async () => {
+    expect(await healthScript(heartbeatLennyVm, settings())).to.include('cl_status hblinkstatus nfs02 eth2 ');
   });
 
   it('names the servers that serve', async () => {
@@ -161,7 +160,7 @@ describe('the state of heartbeat-lenny-vm', () => {
 describe('reading back from heartbeat-lenny-vm', () => {
   const writer = { client: 'sv01', path: '/records/a', intervalMs: 100, samples: [], ledger: [] };
   const read = (lab: Reachable): ReturnType<typeof readBack> =>
-    readBack(lab, [writer], new AbortController().signal);
+    readBack(lab, [writer], settings(), new AbortController().signal);
 
   it('asks the clients, then both replicas while nothing is written, and thaws', async () => {
     const commands: string[] = [];

@@ -6,16 +6,14 @@ import type { Settings } from '../../../lab/stack.ts';
 import { problemsOf } from '../../../lab/results/health.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
-import { health } from '../../../provisioners/heartbeat-sarge/health.ts';
-import { redundant } from '../../../provisioners/parts/cluster/servers.ts';
-import { replicated, topology } from '../../../provisioners/heartbeat-sarge/layout.ts';
-import { parseState, stateCommand, viewOf } from '../../../provisioners/heartbeat-sarge/server-state.ts';
-import { budget, patience, phases } from '../../../provisioners/heartbeat-sarge/takeover.ts';
-import { judgeVerify } from '../../../provisioners/parts/cluster/compare-replicas.ts';
-import { parseEncoded, readReplicas } from '../../../provisioners/parts/cluster/replicas.ts';
-import { serverConditions } from '../../../provisioners/parts/cluster/server-health.ts';
-import type { Reachable } from '../../../provisioners/parts/cluster/servers.ts';
+import { layout, topology } from '../../../provisioners/heartbeat-sarge/layout.ts';
+import { judgeVerify } from '../../../provisioners/model/compare-replicas.ts';
+import { parseEncoded, storedOn } from '../../../provisioners/model/replicas.ts';
+import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { fakeLab } from '../../fakes/lab.ts';
+import { healthScript, membersOf } from './members.ts';
+
+const { health, redundant, budget, patience, phases } = membersOf(heartbeatSarge);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(heartbeatSarge, 'current', overrides);
@@ -58,7 +56,7 @@ function stateText(peer: string, options: { serving?: boolean; link?: string; dr
 /** A lab whose nodes answer a command with a text, or do not answer. */
 function answering(answers: Readonly<Record<string, string>>): Reachable {
   return {
-    topology: topology('current'),
+    topology: topology(),
     machine: (node) => ({
       exec: () => {
         const stdout = answers[node];
@@ -76,7 +74,7 @@ describe('the state of heartbeat-sarge', () => {
   it('is not healthy when a client reads something else than was written', async () => {
     const mounts = (version: string, options: string): string =>
       `192.168.33.20:/data/export /data nfs rw,relatime,vers=${version},${options},addr=192.168.33.20 0 0\n`;
-    const sv01 = `${mounts('3', 'hard,proto=tcp,timeo=600,retrans=2,sec=sys')}=== sv01\nstale\n=== sv02\n`;
+    const sv01 = mounts('3', 'hard,proto=tcp,timeo=600,retrans=2,sec=sys');
     const conditions = await health(
       answering({ ...well, sv01, sv02: mounts('4.2', 'soft,proto=tcp,timeo=50,retrans=2,sec=sys') }),
       settings(),
@@ -151,13 +149,16 @@ describe('the state of heartbeat-sarge', () => {
     expect(await found(kept('90', '30', list))).to.deep.equal([`lease 90 s, grace 30 s, ${list}`]);
     expect((await found(kept('20', '90', list)))[0]).to.match(/grace 90 s/);
     expect((await found(kept('20', '30', '')))[0]).to.match(/no list of clients on the replicated device/);
-    expect((await found(well))[0]).to.match(/lease undefined s/);
+    expect((await found(well))[0]).to.match(/lease unknown s/);
   });
 
-  it('is asked for links and reclaims only where that is wanted', () => {
-    const plain = stateCommand('nfs02', { links: ['eth1'], reclaim: false });
+  it('is asked for links and reclaims only where that is wanted', async () => {
+    const plain = await healthScript(heartbeatSarge, settings());
     expect(plain).to.include('cl_status hblinkstatus nfs02 eth1').and.not.include('nfsv4leasetime');
-    const all = stateCommand('nfs02', { links: ['eth1', '/dev/ttyS1'], reclaim: true });
+    const all = await healthScript(
+      heartbeatSarge,
+      settings({ 'heartbeat.media': 'eth+serial', 'nfs.version': '4.2' }),
+    );
     expect(all).to.include("echo '=== link1'; cl_status hblinkstatus nfs02 /dev/ttyS1 ");
     expect(all).to.include('/proc/fs/nfsd/nfsv4gracetime').and.include('/data/nfs/nfsdcld/main.sqlite');
   });
@@ -167,7 +168,6 @@ describe('the state of heartbeat-sarge', () => {
     const resyncing = { ...well, nfs02: well.nfs02.replace('cs:Connected', 'cs:SyncTarget') };
     expect(await redundant(answering(resyncing))).to.deep.equal({
       ok: false,
-      problem: 'DRBD on nfs02 is still in SyncTarget',
       found:
         'nfs01: Connected Primary/Secondary UpToDate/UpToDate; nfs02: SyncTarget Secondary/Primary UpToDate/UpToDate',
     });
@@ -181,14 +181,10 @@ describe('the state of heartbeat-sarge', () => {
     expect((await redundant(answering(waiting))).stuck).to.equal(undefined);
   });
 
-  it('is read from a node whose programs only complain', () => {
-    const state = parseState(
-      '=== peer\ncl_status: command not found\n=== link0\n=== addresses\n=== mounts\n=== threads\n=== drbd\n',
-      ['eth1'],
-    );
-    expect(
-      serverConditions('nfs02', 'nfs01', viewOf(state), false).map((condition) => condition.ok),
-    ).to.deep.equal([false, false, false]);
+  it('is read from a node whose programs only complain', async () => {
+    const nfs01 = '=== peer\ncl_status: command not found\n=== threads\ncat: No such file\n=== drbd\n';
+    const conditions = await health(answering({ ...well, nfs01 }), settings(), { thorough: false });
+    expect(conditions.map(({ ok }) => ok)).to.deep.equal([false, false, false, true, true, true]);
   });
 });
 
@@ -477,8 +473,8 @@ describe('reading back', () => {
         : { stdout: `${Buffer.from(node).toString('base64')}\n` };
     });
     const writer = { client: 'sv01', path: '/data/lab/a', intervalMs: 100, samples: [], ledger: [] };
-    const lab = { ...fake, topology: topology('current') };
-    return readReplicas(lab, 'nfs01', replicated, [writer], 'print', new AbortController().signal);
+    const lab = { ...fake, topology: topology() };
+    return storedOn(layout, () => 'print')(lab, 'nfs01', [writer], new AbortController().signal);
   };
 
   for (const [disks, cutOff] of [

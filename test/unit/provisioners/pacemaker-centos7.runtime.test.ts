@@ -3,15 +3,14 @@ import { RigError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
-import { health } from '../../../provisioners/pacemaker-centos7/health.ts';
-import { redundant } from '../../../provisioners/parts/cluster/servers.ts';
-import { onServer, topology } from '../../../provisioners/pacemaker-centos7/layout.ts';
-import { active, parseState } from '../../../provisioners/pacemaker-centos7/server-state.ts';
-import { budget, patience, phases } from '../../../provisioners/pacemaker-centos7/takeover.ts';
+import { topology } from '../../../provisioners/pacemaker-centos7/layout.ts';
 import { detectionMs } from '../../../provisioners/parts/pacemaker/pacemaker-takeover.ts';
 import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
-import type { Reachable } from '../../../provisioners/parts/cluster/servers.ts';
+import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { crmMonXml } from '../../fixtures/crm-mon.ts';
+import { membersOf } from './members.ts';
+
+const { health, readBack, redundant, active, budget, patience, phases } = membersOf(pacemakerCentos7);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(pacemakerCentos7, 'current', overrides);
@@ -61,7 +60,7 @@ function stateText({ serving = true, exports = true, drbd = '', cluster = crmMon
 /** A lab whose nodes answer a command with a text, or do not answer. */
 function answering(answers: Readonly<Record<string, string>>): Reachable {
   return {
-    topology: topology('current'),
+    topology: topology(),
     machine: (node) => ({
       exec: () => {
         const stdout = answers[node];
@@ -83,7 +82,7 @@ describe('the state of pacemaker-centos7', () => {
   it('is healthy when one server serves, whichever it is', async () => {
     for (const answers of [well, { nfs01: standby, nfs02: holding }]) {
       const conditions = await health(answering(answers), settings(), quick);
-      expect(conditions).to.have.length(7);
+      expect(conditions).to.have.length(8);
       expect(conditions.filter((condition) => !condition.ok)).to.deep.equal([]);
     }
   });
@@ -153,13 +152,29 @@ describe('the state of pacemaker-centos7', () => {
     expect((await redundant(answering({ nfs01: holding }))).ok).to.equal(false);
   });
 
-  it('takes the bind mount of the state directory for no file system of the service', () => {
-    const text = holding.replace(/^\/dev\/drbd0 \/drbd\/nfs .*$/m, '');
-    expect(parseState(text).mounted).to.equal(false);
+  it('takes the bind mount of the state directory for no file system of the service', async () => {
+    const nfs01 = holding.replace(/^\/dev\/drbd0 \/drbd\/nfs .*$/m, '');
+    expect(await active(answering({ ...well, nfs01 }))).to.deep.equal([]);
   });
 
-  it('finds the files of the clients below the export', () => {
-    expect(onServer('/mnt/lab/sv01.records')).to.equal('/drbd/nfs/nfsroot/lab/sv01.records');
+  it('finds the files of the clients below the export', async () => {
+    const commands: string[] = [];
+    const servers = answering(well);
+    const machine = (node: string) => ({
+      exec: (command: string) => {
+        commands.push(command);
+        return servers.machine(node.startsWith('sv') ? 'nfs02' : node).exec(command);
+      },
+    });
+    const writer = {
+      client: 'sv01',
+      path: '/mnt/lab/sv01.records',
+      intervalMs: 100,
+      samples: [],
+      ledger: [],
+    };
+    await readBack({ ...servers, machine }, [writer], settings(), new AbortController().signal);
+    expect(commands.join()).to.include('base64 -w0 ./nfsroot/lab/sv01.records');
   });
 });
 

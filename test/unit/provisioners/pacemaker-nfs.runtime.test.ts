@@ -2,13 +2,13 @@ import { expect } from 'chai';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { RigError } from '../../../lab/util/errors.ts';
-import type { Reachable } from '../../../provisioners/parts/cluster/servers.ts';
+import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { pacemakerNfs } from '../../../provisioners/pacemaker-nfs.ts';
-import { health } from '../../../provisioners/pacemaker-nfs/health.ts';
-import { machines, replicated } from '../../../provisioners/pacemaker-nfs/layout.ts';
-import { active } from '../../../provisioners/pacemaker-nfs/server-state.ts';
-import { budget } from '../../../provisioners/pacemaker-nfs/takeover.ts';
+import { machines } from '../../../provisioners/pacemaker-nfs/layout.ts';
 import { crmMonXml } from '../../fixtures/crm-mon.ts';
+import { membersOf } from './members.ts';
+
+const { health, active, budget } = membersOf(pacemakerNfs);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(pacemakerNfs, 'current', overrides);
@@ -73,17 +73,13 @@ describe('the state of pacemaker-nfs', () => {
   it('is not healthy where nobody or everybody serves, or a server is silent', async () => {
     expect(await failed({ nfs01: standby, nfs02: standby })).to.have.length(1);
     expect(await failed({ nfs01: holding, nfs02: holding })).to.have.length(1);
-    expect(await failed({ nfs01: holding })).to.have.length(2);
+    expect(await failed({ nfs01: holding })).to.deep.equal(['nfs02 responds']);
   });
 
   it('names the servers that serve', async () => {
     expect(await active(answering({ nfs01: standby, nfs02: holding }))).to.deep.equal(['nfs02']);
     const refusing = holding.replace('/data/export\t', '/other\t');
     expect(await active(answering({ nfs01: refusing, nfs02: standby }))).to.deep.equal([]);
-  });
-
-  it('has the files of the clients below the export', () => {
-    expect(replicated.onServer('/mnt/lab/sv01.records')).to.equal('/data/export/lab/sv01.records');
   });
 });
 

@@ -1,9 +1,10 @@
 import { expect } from 'chai';
-import { gatherFinalState } from '../../../lab/run/final-state.ts';
+import { gatherFinalState, watchConsoles } from '../../../lab/run/final-state.ts';
 import { startJournal } from '../../../lab/run/journal.ts';
 import type { FinalState } from '../../../lab/results/record.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { fakeStack } from '../../fakes/stack.ts';
+import { blindWaiting } from '../../fakes/waiting.ts';
 
 const identical = { method: 'verify', identical: true, found: '0 KiB' };
 
@@ -23,7 +24,7 @@ describe('the final state of a lab', () => {
       expectedActive: 'nfs02',
       replicas,
       journal,
-      signal: new AbortController().signal,
+      waiting: blindWaiting(journal),
     });
     return { state, looks, told: journal.events.map(({ kind, text }) => `${kind}: ${text}`) };
   }
@@ -46,5 +47,22 @@ describe('the final state of a lab', () => {
     const { state, looks } = await look(2, null);
     expect(state.health[0]?.ok).to.equal(false);
     expect(looks).to.equal(1);
+  });
+});
+
+describe('the consoles of a run', () => {
+  it('show a panic that never reached a log', async () => {
+    const panic = 'nfs02 login: [   31.025] Kernel panic - not syncing: Fatal exception\r';
+    const lab = {
+      ...fakeLab().lab,
+      console: (node: string) => Promise.resolve(node === 'nfs02' ? panic : '[ 1.0] reboot: System halted'),
+    };
+    const journal = startJournal();
+    await (
+      await watchConsoles(lab, journal)
+    )();
+    expect(journal.events.map(({ kind, node, text }) => [kind, node, text])).to.deep.equal([
+      ['kernel-crashed', 'nfs02', 'Kernel panic - not syncing: Fatal exception'],
+    ]);
   });
 });

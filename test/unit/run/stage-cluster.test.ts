@@ -6,6 +6,7 @@ import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab, type FakeShell } from '../../fakes/lab.ts';
 import { fakeSpec, fakeStack } from '../../fakes/stack.ts';
 import { fakeAnatomy } from '../../fakes/stage.ts';
+import { blindWaiting } from '../../fakes/waiting.ts';
 
 const cleanups: (() => void)[] = [];
 
@@ -21,13 +22,12 @@ function rig(
   const cluster = stageCluster({
     spec,
     lab,
-    signal: new AbortController().signal,
+    waiting: blindWaiting(),
     log: {
       step: (_text, work) => work(),
       note: (text, kind, node) => notes.push(`${kind ?? 'step'} ${node ?? '-'}: ${text}`),
     },
     expectActive: (node) => expected.push(node),
-    everyMs: 2,
     stuckAfterMs: 20,
   });
   return { cluster, notes, expected };

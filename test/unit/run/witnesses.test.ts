@@ -279,12 +279,36 @@ describe('the witnesses of a run', () => {
     expect(kinds()).to.deep.equal(['fenced']);
   });
 
-  it('leave a fenced node to the fault that stands on it, and wait for its boot when that is healed', async () => {
-    const { tell, machine, done, witnesses, journal } = await rig();
-    const fencing = { kind: 'fencing', atMs: journal.zeroMs, node: 'nfs02', target: 'nfs01' } as const;
+  it('watch a fenced node before its fault is healed, and only once', async () => {
+    const { tell, machine, witnesses, journal } = await rig();
     witnesses.leave('nfs01');
-    tell({ ...fencing, action: 'off', outcome: 'done' });
-    expect(machine('nfs01').disconnects).to.equal(1);
+    machine('nfs01').disconnect = () => followed(machine('nfs01'))[0]?.end(null);
+    tell({
+      kind: 'fencing',
+      atMs: journal.zeroMs,
+      node: 'nfs02',
+      target: 'nfs01',
+      action: 'reboot',
+      outcome: 'done',
+    });
+    await eventually('it is watched again', () => followed(machine('nfs01')).length === 2);
+    await Promise.all([witnesses.rejoin('nfs01'), witnesses.rejoin('nfs01')]);
+    expect(followed(machine('nfs01'))).to.have.length(2);
+  });
+
+  it('wait for the boot of a fenced node without power only when its fault is healed', async () => {
+    const { tell, lab, done, witnesses, journal } = await rig();
+    witnesses.leave('nfs01');
+    lab.powerState = () => Promise.resolve('off');
+    tell({
+      kind: 'fencing',
+      atMs: journal.zeroMs,
+      node: 'nfs02',
+      target: 'nfs01',
+      action: 'off',
+      outcome: 'done',
+    });
+    await new Promise(setImmediate);
     expect(done).not.to.include('reachable nfs01');
     await witnesses.rejoin('nfs01');
     expect(done).to.include('reachable nfs01');

@@ -17,7 +17,7 @@ import { prepareVagrant } from './vagrant.ts';
 
 /** The machines of heartbeat-sarge, with a serial line between the servers, as the article has one. */
 export const cluster = Topology.parse({
-  ...topology('current'),
+  ...topology(),
   serialLines: [{ between: ['nfs01', 'nfs02'] }],
 });
 export const nodes = cluster.nodes.map(({ name }) => name);

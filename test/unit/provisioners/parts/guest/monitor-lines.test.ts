@@ -209,10 +209,12 @@ describe('events of DRBD', () => {
       });
     });
 
-  it('at the beginning tell the role, and nothing else', () => {
+  it('at the beginning tell the role, and report no change of the connection', () => {
     expect(parseDrbdEvent(`${stamp} exists resource name:r0 role:Primary`)).to.include({ kind: 'promoted' });
     expect(parseDrbdEvent(`${stamp} exists resource name:r0 role:Secondary`)).to.include({ kind: 'demoted' });
-    expect(parseDrbdEvent(`${stamp} exists connection name:r0 connection:Connected`)).to.equal(undefined);
+    expect(parseDrbdEvent(`${stamp} exists connection name:r0 connection:Connected`)).to.include({
+      kind: 'log',
+    });
     expect(parseDrbdEvent(`${stamp} exists -`)).to.equal(undefined);
   });
 

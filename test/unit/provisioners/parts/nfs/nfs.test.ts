@@ -11,7 +11,7 @@ import { pacemakerCentos7 } from '../../../../../provisioners/pacemaker-centos7.
 import { eventually } from '../../../../fakes/failure.ts';
 import { nfsClientTerms } from '../../../../../provisioners/parts/nfs/nfs-client.ts';
 import { graceWatch, parseGraceLine } from '../../../../../provisioners/parts/nfs/nfs-grace.ts';
-import { mountedOptions } from '../../../../../provisioners/parts/nfs/nfs-mount-health.ts';
+import { mountedOptions } from '../../../../../provisioners/parts/nfs/service.ts';
 import { brokenMountOptions, nfsPatience } from '../../../../../provisioners/parts/nfs/nfs-options.ts';
 
 describe('options of an NFS mount', () => {

@@ -1,0 +1,17 @@
+import type { Check, Judgement } from '../check.ts';
+import type { RunRecord } from '../results/record.ts';
+
+/** No kernel had an oops or a panic, even if the cluster survived it. */
+export const noKernelCrash: Check = {
+  name: 'no-kernel-crash',
+  judge({ events }: RunRecord): Judgement {
+    if (events.length === 0) return { verdict: 'unknown', message: 'no node was observed' };
+    const crashes = events.filter(({ kind }) => kind === 'kernel-crashed');
+    const first = crashes.filter((crash) => crash === crashes.find(({ node }) => node === crash.node));
+    if (first.length === 0) return { verdict: 'pass', message: 'no kernel reported an oops or a panic' };
+    const message = first
+      .map(({ node = 'a node', text }) => `${text} (nodes/${node}/console.log)`)
+      .join('; ');
+    return { verdict: 'fail', message };
+  },
+};

@@ -1,0 +1,119 @@
+import type { TimelineEvent } from '../results/timeline.ts';
+import type { Waits } from '../stack.ts';
+import { hasFault, initialState, isResyncing, type ClusterState } from '../state/cluster-state.ts';
+import { nextState } from '../state/next-state.ts';
+import { pause } from '../util/wait.ts';
+import type { Journal } from './journal.ts';
+
+/** The state of the cluster while a run goes on. Times are on the clock of the run. */
+export interface ClusterWatch {
+  readonly state: ClusterState;
+  /** When the cluster last did something, or something was done to it. */
+  readonly changedMs: number;
+  /** The stack describes its waits, and every running server reports its events. Otherwise the state may be wrong. */
+  readonly isComplete: boolean;
+  nowMs(): number;
+  /** Returns when the cluster will have come to rest if nothing more happens; Infinity if it is at work, or if that is not known. */
+  restMs(deadlineMs: number): number;
+  /** Waits for the next event, but at most until that time. @throws InterruptedError */
+  next(untilMs: number, signal: AbortSignal): Promise<void>;
+}
+
+/** What follows a timer takes a moment until it is reported. */
+const reactionMs = 10_000;
+
+export function watchCluster(
+  journal: Journal,
+  servers: readonly string[],
+  waits: Waits | undefined,
+): ClusterWatch {
+  let state = initialState(servers);
+  const at = { changedMs: 0, startedMs: -Infinity, failedMs: -Infinity };
+  const waiting = new Set<AbortController>();
+  const fold = (event: TimelineEvent): void => {
+    const before = state;
+    // A lost node is reported some seconds late, and may have been fenced meanwhile.
+    state =
+      event.kind === 'node-lost'
+        ? inOrder(journal).reduce(nextState, initialState(servers))
+        : nextState(state, event);
+    const nowMs = journal.nowMs();
+    if (state !== before || isActivity(event, servers)) at.changedMs = nowMs;
+    if (['manager-started', 'fault-healed', 'order'].includes(event.kind) || hasBooted(before, state))
+      at.startedMs = nowMs;
+    if (event.kind === 'resource-failed' || event.kind === 'fence-failed') at.failedMs = nowMs;
+    for (const waiter of waiting) waiter.abort();
+  };
+  journal.events.forEach(fold);
+  journal.listen(fold);
+  const isComplete = (): boolean =>
+    waits !== undefined &&
+    Object.values(state.servers).every(({ power, watched }) => power !== 'up' || watched);
+  return {
+    get state() {
+      return state;
+    },
+    get changedMs() {
+      return at.changedMs;
+    },
+    get isComplete() {
+      return isComplete();
+    },
+    nowMs: () => journal.nowMs(),
+    restMs: (deadlineMs) =>
+      waits === undefined || !isComplete() ? Infinity : restMsOf(state, at, waits, deadlineMs),
+    next: async (untilMs, signal) => {
+      const waiter = new AbortController();
+      waiting.add(waiter);
+      try {
+        await pause(Math.max(0, untilMs - journal.nowMs()), AbortSignal.any([signal, waiter.signal]));
+      } catch (error) {
+        if (signal.aborted) throw error;
+      } finally {
+        waiting.delete(waiter);
+      }
+    },
+  };
+}
+
+function inOrder(journal: Journal): TimelineEvent[] {
+  return journal.events.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Clients that retry and warnings that repeat are no sign that the cluster will do anything. */
+function isActivity({ source, kind, node = '' }: TimelineEvent, servers: readonly string[]): boolean {
+  if (source === 'lab') return kind === 'order' || kind.startsWith('fault-');
+  return kind !== 'log' && servers.includes(node) && (source === 'cluster' || kind.startsWith('fence'));
+}
+
+function hasBooted(before: ClusterState, { servers }: ClusterState): boolean {
+  return Object.entries(servers).some(
+    ([name, { power }]) => power === 'up' && before.servers[name]?.power === 'booting',
+  );
+}
+
+/** A retry that would come after the deadline does not count. */
+function restMsOf(
+  { servers }: ClusterState,
+  { changedMs, startedMs, failedMs }: Record<'changedMs' | 'startedMs' | 'failedMs', number>,
+  waits: Waits,
+  deadlineMs: number,
+): number {
+  const all = Object.values(servers);
+  const up = all.filter(({ power }) => power === 'up');
+  const isAtWork =
+    all.some(({ power, fencing }) => power === 'booting' || fencing === 'asked') ||
+    up.some((server) => server.busy.length > 0 || isResyncing(server));
+  if (isAtWork) return Infinity;
+  const retriesMs = [
+    ...(all.some(({ failed }) => failed) ? waits.retryMs.resource : []),
+    ...(all.some(({ fencing }) => fencing === 'failed') ? waits.retryMs.fencing : []),
+  ];
+  const timersMs = [
+    changedMs + waits.quietMs,
+    startedMs + waits.startMs,
+    ...(up.some(hasFault) ? [changedMs + waits.faultyMs] : []),
+    ...retriesMs.map((ms) => failedMs + ms).filter((ms) => ms < deadlineMs),
+  ];
+  return Math.max(...timersMs) + reactionMs;
+}

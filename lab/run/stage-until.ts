@@ -1,0 +1,62 @@
+import type { TimelineEvent } from '../results/timeline.ts';
+import type { AwaitedEvent, AwaitedState, Stage } from '../scenario.ts';
+import { serversInWords } from '../state/cluster-state.ts';
+import { NotRecoveredError, TimeoutError } from '../util/errors.ts';
+import { pause } from '../util/wait.ts';
+import { atRest, type Waiting } from './cluster-waits.ts';
+import type { Journal } from './journal.ts';
+import type { StageLog } from './stage-log.ts';
+
+/** A scenario that continues later than this has missed its moment. */
+const lateMs = 10;
+
+/** Makes `stage.until`. It runs nothing in the guests. `forget` drops the events so far; call it before each action. */
+export function stageUntil(
+  journal: Journal,
+  { watch, signal, isAlone }: Waiting,
+  log: StageLog,
+  usualTimeoutMs: number,
+): { until: Stage['until']; forget: () => void } {
+  let unused: TimelineEvent[] = [];
+  journal.listen((event) => unused.push(event));
+
+  const take = ({ event: kind, node, subject }: AwaitedEvent): number | undefined => {
+    const found = unused.findIndex(
+      (each) =>
+        each.kind === kind && each.node === (node ?? each.node) && each.subject === (subject ?? each.subject),
+    );
+    const atMs = unused[found]?.atMs;
+    if (atMs !== undefined) unused = unused.slice(found + 1);
+    return atMs;
+  };
+  const reached = ({ state }: AwaitedState): number | undefined =>
+    state(structuredClone(watch.state)) ? watch.nowMs() : undefined;
+
+  const until: Stage['until'] = (awaited, { timeoutMs = usualTimeoutMs, afterMs = 0 } = {}) => {
+    const what = 'what' in awaited ? awaited.what : eventInWords(awaited);
+    return log.step(`wait for ${what}`, async () => {
+      const deadlineMs = watch.nowMs() + timeoutMs;
+      const find = (): number | undefined => ('what' in awaited ? reached(awaited) : take(awaited));
+      let atMs = find();
+      for (; atMs === undefined; atMs = find()) {
+        const restMs = isAlone() ? watch.restMs(deadlineMs) : Infinity;
+        if (watch.nowMs() >= deadlineMs)
+          throw new NotRecoveredError(new TimeoutError(what, timeoutMs, serversInWords(watch.state)).message);
+        if (watch.nowMs() >= restMs) throw atRest(what, serversInWords(watch.state), watch);
+        await watch.next(Math.min(deadlineMs, restMs), signal);
+      }
+      const leftMs = atMs + afterMs - watch.nowMs();
+      if (leftMs > 0) await pause(leftMs, signal);
+      else if (leftMs < -lateMs)
+        log.note(
+          `the scenario continues ${Math.round(afterMs - leftMs)} ms after ${what}, instead of ${afterMs} ms`,
+        );
+      return structuredClone(watch.state);
+    });
+  };
+  return { until, forget: () => (unused = []) };
+}
+
+function eventInWords({ event, node, subject }: AwaitedEvent): string {
+  return `the event ${event}${subject === undefined ? '' : ` of ${subject}`}${node === undefined ? '' : ` on ${node}`}`;
+}

@@ -1,0 +1,169 @@
+/** What the events of a run say about its cluster at one moment. */
+export interface ClusterState {
+  /** By name. */
+  servers: Record<string, ServerState>;
+}
+
+export interface ServerState {
+  power: 'up' | 'down' | 'booting' | 'frozen';
+  /** The names of the faults that are injected on it. */
+  faults: string[];
+  /** The one that took it down. */
+  downBy: string | null;
+  /** Its monitors run. Otherwise only what others see of it is known. */
+  watched: boolean;
+  /** It has booted, and is not yet part of a running cluster. `alone`: it has not heard from another server. */
+  joining: 'alone' | 'met' | null;
+  /** Its cluster manager has begun to start resources since the boot. */
+  started: boolean;
+  /** Another server has declared it dead. */
+  declaredDead: boolean;
+  fencing: 'asked' | 'failed' | null;
+  /** How often an attempt to fence it was reported as failed. */
+  fenceFailures: number;
+  /** The resources that are starting or stopping there; `takeover` while heartbeat takes a group. */
+  busy: string[];
+  /** A resource has failed there since the boot. */
+  failed: boolean;
+  /** By DRBD resource. */
+  replicas: Record<string, ReplicaState>;
+  /** The service addresses that it has. */
+  addresses: string[];
+  mounted: boolean;
+  /** Its service has started, or has answered a client. */
+  serves: boolean;
+}
+
+export interface ReplicaState {
+  primary: boolean;
+  /** As DRBD calls it, e.g. `Connected`, `Connecting` or `StandAlone`. */
+  connection: string;
+  /** By number; a volume that DRBD has said nothing about is up to date. */
+  volumes: Record<string, { disk?: string; peerDisk?: string; replication?: string }>;
+  /** Since when another server may have accepted writes that this replica lacks. */
+  behindSinceMs: number | null;
+}
+
+/** Every run begins with a healthy cluster. */
+export function initialState(servers: readonly string[]): ClusterState {
+  const server = (): ServerState => ({
+    ...afterPowerLoss(),
+    power: 'up',
+    faults: [],
+    downBy: null,
+    joining: null,
+    started: true,
+    declaredDead: false,
+    fencing: null,
+    fenceFailures: 0,
+    replicas: {},
+  });
+  return { servers: Object.fromEntries(servers.map((name) => [name, server()])) };
+}
+
+export function afterPowerLoss(): Omit<
+  ServerState,
+  'power' | 'faults' | 'downBy' | 'declaredDead' | 'fencing' | 'fenceFailures' | 'replicas'
+> {
+  return {
+    watched: false,
+    joining: 'alone',
+    started: false,
+    busy: [],
+    failed: false,
+    addresses: [],
+    mounted: false,
+    serves: false,
+  };
+}
+
+/** Returns the names of the servers that run and pass a test. */
+export function serversThat(
+  { servers }: ClusterState,
+  test: (server: ServerState) => boolean = () => true,
+): string[] {
+  return Object.entries(servers).flatMap(([name, server]) =>
+    server.power === 'up' && test(server) ? [name] : [],
+  );
+}
+
+/** A fault that took a server down is over once it runs again, even if nobody has healed it. */
+export function hasFault({ faults, downBy }: ServerState): boolean {
+  return faults.some((name) => name !== downBy);
+}
+
+export function isPrimary({ replicas }: ServerState): boolean {
+  return Object.values(replicas).some(({ primary }) => primary);
+}
+
+export function isActive(server: ServerState): boolean {
+  return server.serves && isPrimary(server);
+}
+
+/** DRBD calls a disk `Consistent` until it has compared it with the peer's, and says nothing about its data while it attaches it. */
+const isUsable = (disk = 'UpToDate'): boolean =>
+  ['UpToDate', 'Consistent', 'Attaching', 'Negotiating'].includes(disk);
+
+export function hasUsableDisk({ volumes }: ReplicaState): boolean {
+  return Object.values(volumes).every(({ disk }) => isUsable(disk));
+}
+
+/** A primary without a disk of its own reads and writes that of its peer. */
+export function reachesData({ connection, volumes }: ReplicaState): boolean {
+  return Object.values(volumes).every(
+    ({ disk, peerDisk }) => isUsable(disk) || (connection === 'Connected' && isUsable(peerDisk)),
+  );
+}
+
+export function isInSync({ connection, volumes }: ReplicaState): boolean {
+  const isEqual = ({
+    disk,
+    peerDisk,
+    replication = 'Established',
+  }: ReplicaState['volumes'][string]): boolean =>
+    isUsable(disk) && isUsable(peerDisk) && /^(?:Established|Verify.)$/.test(replication);
+  return connection === 'Connected' && Object.values(volumes).every(isEqual);
+}
+
+export function isResyncing({ replicas }: ServerState): boolean {
+  return Object.values(replicas).some(({ volumes }) =>
+    Object.values(volumes).some(({ replication = '' }) => /^Sync(?:Source|Target)$/.test(replication)),
+  );
+}
+
+/** Returns true if its replicas may lack a write that was acknowledged before this time. */
+export function isBehind({ replicas }: ServerState, atMs: number): boolean {
+  return Object.values(replicas).some(({ behindSinceMs }) => behindSinceMs !== null && behindSinceMs < atMs);
+}
+
+export function isCurrent(server: ServerState, atMs: number): boolean {
+  return !isBehind(server, atMs) && Object.values(server.replicas).every(hasUsableDisk);
+}
+
+/** Returns the state of a server in a word or two. */
+export function stateInWords(server: ServerState): string {
+  if (server.power !== 'up') return server.power;
+  const replicas = Object.values(server.replicas);
+  const role = isActive(server)
+    ? 'active'
+    : isPrimary(server)
+      ? 'primary'
+      : server.joining === null
+        ? 'standby'
+        : 'joining';
+  if (isResyncing(server)) return `${role}, resyncing`;
+  if (
+    replicas.some(({ volumes }) =>
+      Object.values(volumes).some(({ disk = '' }) => /^(?:Diskless|Failed)$/.test(disk)),
+    ) &&
+    server.joining === null
+  )
+    return `${role}, no disk`;
+  return role === 'standby' && !isCurrent(server, Infinity) ? 'standby, old data' : role;
+}
+
+export function serversInWords({ servers }: ClusterState): string {
+  return Object.entries(servers)
+    .map(([name, server]) => `${name}: ${stateInWords(server)}`)
+    .join('; ');
+}

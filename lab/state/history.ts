@@ -1,0 +1,82 @@
+import type { RunRecord } from '../results/record.ts';
+import type { Stall } from '../results/stall.ts';
+import type { TimelineEvent } from '../results/timeline.ts';
+import { initialState, isBehind, isCurrent, serversThat, type ClusterState } from './cluster-state.ts';
+import { nextState } from './next-state.ts';
+
+/** An event that changed the state of the cluster, with the states around it. */
+export interface StateChange {
+  event: TimelineEvent;
+  before: ClusterState;
+  state: ClusterState;
+}
+
+/** Returns every change of state in a run; none if its stack does not report the roles of DRBD. */
+export function historyOf({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): StateChange[] {
+  const servers = events.flatMap(({ kind, node }) =>
+    kind === 'promoted' || kind === 'demoted' ? (node ?? []) : [],
+  );
+  let state = initialState([...new Set(servers)].sort());
+  return events.flatMap((recorded) => {
+    const [event, before] = [withFaultName(recorded, faults), state];
+    state = nextState(before, event);
+    return state === before ? [] : [{ event, before, state }];
+  });
+}
+
+/** In older records, the events of a fault do not name it. */
+export function withFaultName(event: TimelineEvent, faults: RunRecord['faults']): TimelineEvent {
+  const { kind, node, atMs, subject } = event;
+  if (subject !== undefined || !['fault-injected', 'fault-lifted', 'fault-healed'].includes(kind))
+    return event;
+  const distanceMs = ({ injectedMs, healedMs }: RunRecord['faults'][number]): number => {
+    const ms = (kind === 'fault-injected' ? injectedMs : healedMs) ?? Infinity;
+    return kind === 'fault-lifted' && ms < atMs ? Infinity : Math.abs(ms - atMs);
+  };
+  const [fault] = faults
+    .filter((each) => each.node === node && distanceMs(each) < Infinity)
+    .sort((a, b) => distanceMs(a) - distanceMs(b));
+  return fault === undefined ? event : { ...event, subject: fault.name };
+}
+
+/** A time in which the state did not change. */
+export interface Period {
+  fromMs: number;
+  toMs: number;
+  state: ClusterState;
+  /** What ended it; undefined for the last one. */
+  until: StateChange | undefined;
+}
+
+export function periodsOf(history: readonly StateChange[], startMs: number, endMs: number): Period[] {
+  const during = history.filter(({ event }) => event.atMs > startMs && event.atMs < endMs);
+  const first = history.findLast(({ event }) => event.atMs <= startMs)?.state ?? history[0]?.before;
+  if (first === undefined) return [];
+  return [first, ...during.map(({ state }) => state)].map((state, n) => ({
+    fromMs: during[n - 1]?.event.atMs ?? startMs,
+    toMs: during[n]?.event.atMs ?? endMs,
+    state,
+    until: during[n],
+  }));
+}
+
+/**
+ * Returns for how long no running server had every acknowledged write, or had to wait for its peer to know that. The cluster is not to
+ * blame for that part of a stall. It is to blame for a split brain, after which no replica has them all.
+ */
+export function secondsWithoutSafeServer(
+  history: readonly StateChange[],
+  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
+): number {
+  const periods = periodsOf(history, startMs, endMs);
+  const waitsForPeer = (name: string, from: number): boolean =>
+    periods[from]?.state.servers[name]?.joining === 'alone' &&
+    periods.slice(from).find(({ until }) => until?.state.servers[name]?.joining !== 'alone')?.until?.event
+      .kind === 'peer-active';
+  const unsafe = periods.filter(
+    ({ state }, n) =>
+      serversThat(state, (server) => isCurrent(server, startMs)).every((name) => waitsForPeer(name, n)) &&
+      Object.values(state.servers).some((server) => !isBehind(server, startMs)),
+  );
+  return Math.round(unsafe.reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0)) / 1000;
+}

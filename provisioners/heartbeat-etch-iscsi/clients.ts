@@ -1,0 +1,170 @@
+import { clientsOf } from '../../lab/machines/topology.ts';
+import type { WriterData } from '../../lab/probe.ts';
+import type { Advice } from '../../lab/results/record.ts';
+import type { Health, Settings } from '../../lab/stack.ts';
+import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
+import { labToken } from '../../lab/util/lab-token.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import type { Clients, Reachable, Stored } from '../model/cluster-model.ts';
+import { belowRoot, parseEncoded, storedOn } from '../model/replicas.ts';
+import { clientsReadEachOther, filesIn, onEachClient } from '../parts/cluster/clients.ts';
+import {
+  awaitDisk,
+  diskPath,
+  initiators,
+  loginCommand,
+  logoutCommand,
+  type Portal,
+} from '../parts/iscsi/iscsi-initiator.ts';
+import { firstLun } from '../parts/iscsi/iscsi-target.ts';
+import { clientStartCommand } from './current-clients.ts';
+import { layout, lunFiles, lunOf, portal, topology } from './layout.ts';
+import { initiatorTimes } from './settings.ts';
+
+const clients = clientsOf(topology()).map(({ name }) => name);
+const mountPoint = layout.clientMountPoint;
+
+const moving: Advice = {
+  change: 'iscsi.ha=on: the target moves with the service, so clients need not wait for the failed server',
+  risk: 'the LUNs then share the bandwidth and the space of the replicated device',
+  source: 'the description of the setting',
+};
+
+const unmoved = {
+  name: 'the LUNs',
+  seconds: 0,
+  from: 'iscsi.ha=off: the target does not fail over, so clients wait until its server returns; no budget covers that',
+  phases: ['reconnect'],
+};
+
+/** Each client has a file system on a LUN of its own. */
+export function lunClients(settings: Settings): Clients {
+  const ha = flagSetting(settings, 'iscsi.ha');
+  const at = portal(ha);
+  const usual = initiators(initiatorTimes(settings), ha ? undefined : [moving]);
+  const diskOf = (client: string): string => diskPath(at, firstLun + lunOf(clients, client));
+  return {
+    ...usual,
+    terms: (awaySeconds, takeover) => [...usual.terms(awaySeconds, takeover), ...(ha ? [] : [unmoved])],
+    workload: {
+      kind: 'block-append',
+      directory: mountPoint,
+      intervalMs: numberSetting(settings, 'probe.intervalMs'),
+    },
+    health: async (lab, { thorough, signal }) => [
+      ...(await sessionHealth(lab, at, signal)),
+      ...(thorough ? await writeHealth(lab, signal) : []),
+    ],
+    attach: (client) => clientStartCommand(client, settings),
+    read: (writers) =>
+      [
+        'set -e',
+        ...writers.map(({ client }) => awaitDisk(diskOf(client))),
+        printRecords(writers, diskOf),
+      ].join('\n'),
+    // A file system on a LUN belongs to one client. A new login leaves nothing of it in any cache.
+    whileReading: async (lab, signal, work) => {
+      const onAll = (command: string): Promise<unknown> =>
+        Promise.all(clients.map((name) => lab.machine(name).exec(command, { timeoutMs: 120_000, signal })));
+      await onAll(`sync; umount ${mountPoint}; ${logoutCommand(at)}`);
+      try {
+        await onAll(loginCommand(at));
+        return await work();
+      } finally {
+        const mount = `mountpoint -q ${mountPoint} || mount ${mountPoint}`;
+        await Promise.allSettled(
+          clients.map((name) =>
+            lab.machine(name).exec(`${awaitDisk(diskOf(name))}; ${mount}`, { timeoutMs: 120_000 }),
+          ),
+        );
+      }
+    },
+  };
+}
+
+/** The files behind the LUNs are on both replicas, or only on the first server. */
+export function storedInLuns(ha: boolean): Stored {
+  const fileOf = (client: string): string => lunFiles(ha)[lunOf(clients, client)] ?? '/dev/null';
+  if (ha)
+    return storedOn(layout, (writers) =>
+      printRecords(writers, (client) => belowRoot(fileOf(client), layout)),
+    );
+  return async (lab, _active, writers, signal) => {
+    const script = `set -e; sync; echo 3 > /proc/sys/vm/drop_caches\n${printRecords(writers, fileOf)}`;
+    const { stdout } = await lab.machine(layout.preferred).exec(script, { timeoutMs: 180_000, signal });
+    return { texts: parseEncoded(stdout, `server ${layout.preferred}`, writers) };
+  };
+}
+
+/** The kernel's own view of the session, and the file system on the disk. */
+async function sessionHealth(
+  lab: Reachable,
+  { iqn, address }: Portal,
+  signal?: AbortSignal,
+): Promise<Health> {
+  const session = '/sys/class/iscsi_session/session*';
+  const command = `cat ${session}/targetname /sys/class/iscsi_connection/connection*/persistent_address ${session}/state 2>&1 || :`;
+  const login = [`is logged in at ${address}`, `is not logged in at ${address}`] as const;
+  const mount = ['has mounted the file system on its LUN', 'has no writable file system on its LUN'] as const;
+  return [
+    ...(await onEachClient(
+      lab,
+      login,
+      () => command,
+      signal,
+      (stdout) => {
+        const found = stdout.trim().replaceAll('\n', ', ');
+        return found === `${iqn}, ${address}, LOGGED_IN` ? [] : [found];
+      },
+    )),
+    ...(await onEachClient(
+      lab,
+      mount,
+      () => 'cat /proc/mounts',
+      signal,
+      (stdout) => {
+        const found = stdout.split('\n').find((line) => line.includes(` ${mountPoint} ext4 `));
+        return found !== undefined && / ext4 rw\b/.test(found) ? [] : [found ?? `nothing at ${mountPoint}`];
+      },
+    )),
+  ];
+}
+
+/** The clients share files over NFS. Each also writes to its LUN, and reads that back from the disk. */
+async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health> {
+  const [token, path] = [labToken('health', 16), `${mountPoint}/.health`];
+  const command = `echo ${token} > ${path} && sync ${path} && echo 3 > /proc/sys/vm/drop_caches && cat ${path}`;
+  return [
+    ...(await clientsReadEachOther(lab, filesIn(`${layout.nfsMountPoint}/${layout.recordsFolder}`), signal)),
+    ...(await onEachClient(
+      lab,
+      ['can write to its LUN and read it back', 'cannot use its LUN'],
+      () => command,
+      signal,
+      (stdout) => (stdout.trim() === token ? [] : ['it read something else']),
+    )),
+  ];
+}
+
+/**
+ * `records <disk or file> <name>` prints a file of the file system there as one line of base64, or `-` where there is none. It
+ * reads a copy, in which mounting replays the journal as it would for the client: one whose writes had failed for a while leaves
+ * there what it could not write elsewhere, the names of files included. The original stays as it is.
+ */
+const records = `records() (
+  set -e
+  folder=$(mktemp -d)
+  copy=$(mktemp -p /dev/shm)
+  trap 'umount "$folder" 2>/dev/null || :; rm -f "$copy"; rmdir "$folder"' EXIT
+  dd if="$1" of="$copy" bs=1M status=none
+  mount -t ext4 -o loop "$copy" "$folder"
+  if [ -r "$folder/$2" ]; then base64 -w0 "$folder/$2"; echo; else echo -; fi
+)`;
+
+function printRecords(writers: readonly WriterData[], placeOf: (client: string) => string): string {
+  const calls = writers.map(
+    ({ client, path }) =>
+      `records ${shellQuote(placeOf(client))} ${shellQuote(path.slice(mountPoint.length + 1))}`,
+  );
+  return [records, ...calls].join('\n');
+}

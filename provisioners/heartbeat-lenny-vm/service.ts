@@ -1,0 +1,118 @@
+import type { Advice } from '../../lab/results/record.ts';
+import type { Budget, Settings, Takeover } from '../../lab/stack.ts';
+import { phase } from '../../lab/stack/phase-marker.ts';
+import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
+import type { HealthCheck, Service } from '../model/cluster-model.ts';
+import { mountPart, partShownBy } from '../model/parts.ts';
+import { belowRoot, onReplica, storedOn, whileFrozen } from '../model/replicas.ts';
+import { serverNames } from '../model/server-state.ts';
+import { commonService } from '../parts/cluster/machines.ts';
+import { tried } from '../parts/guest/conditions.ts';
+import { storagePhases } from '../parts/heartbeat/haresources-takeover.ts';
+import { checkDisk, diskProblem, printFromDisk } from '../parts/vm/vm-disk.ts';
+import { bootReport, guestPages } from '../parts/vm/vm-guest.ts';
+import { httpRequest, webClients } from '../parts/web/web-clients.ts';
+import { guest, layout, web } from './layout.ts';
+
+const { vm, service: address, port } = layout;
+const disk = belowRoot(guest.image, layout);
+
+/**
+ * Seconds from the start of the virtual machine to its first answer: kernel, check of the file system, server. In emulated nodes
+ * it took 15 to 19 s, on a busy host twice as long.
+ */
+const bootSeconds = { emulated: 45, accelerated: 10 };
+
+const unforced: Advice = {
+  change: 'no setting: without -f, e2fsck skips a file system that is marked clean',
+  risk: 'damage that the journal does not record stays undetected',
+  source: 'e2fsck(8), -f',
+};
+
+/** A virtual machine with a web server, whose disk is a file on the replicated file system. */
+export function vmService(settings: Settings): Service {
+  return {
+    ...commonService,
+    title: vm,
+    tcpPort: port,
+    path: '/',
+    needsPreferred: flagSetting(settings, 'autoFailback'),
+    mountPoint: layout.mountPoint,
+    parts: [
+      mountPart(layout.mountPoint, layout.device),
+      partShownBy('route', `ip -4 route show ${address}`, new RegExp(` dev ${layout.tap} `), [
+        `has the way to ${address}`,
+        `lacks the way to ${address}`,
+      ]),
+      partShownBy('vm', `/etc/ha.d/resource.d/vm ${vm} status`, /^running$/, [
+        `${vm} runs`,
+        `${vm} does not run`,
+      ]),
+    ],
+    packages: ['user-mode-linux', 'busybox-static'],
+    daemons: [],
+    // The script of the virtual machine takes the address before it boots it.
+    starts: (on) => [
+      ...storagePhases(on, 'vm'),
+      phase('address', { on, ends: [['address-announced'], ['address-holder']] }),
+      phase('boot', { on, governedBy: 'the kernel of the virtual machine' }),
+      phase('fsck', { on, governedBy: 'e2fsck -f in the virtual machine', shorten: [unforced] }),
+      phase('serve', { on }),
+    ],
+    terms: (takeover) => vmTerms(takeover, settings),
+    clients: webClients(web, settings),
+    stored: storedOn(layout, (writers) =>
+      printFromDisk(
+        disk,
+        writers.map(({ path }) => `${guestPages}${path}`),
+      ),
+    ),
+  };
+}
+
+/** If nothing starts the virtual machine, the budget stays the same, so that a run fails on it. */
+function vmTerms({ cause, emulated }: Takeover, settings: Settings): Budget['terms'] {
+  const host = emulated ? 'emulated' : 'accelerated';
+  const seconds = numberSetting(settings, 'vm.stopSeconds');
+  const from = `vm.stopSeconds=${seconds}: after that it is killed`;
+  return [
+    ...(cause === 'planned'
+      ? [{ name: 'shutdown of the virtual machine', seconds, from, phases: ['release'] }]
+      : []),
+    {
+      name: 'boot of the virtual machine',
+      seconds: bootSeconds[host],
+      from: flagSetting(settings, 'vm.autostart')
+        ? `allowance for its kernel, the check of its file system and its server, on ${host} machines`
+        : 'usual allowance, although vm.autostart=off means that nothing boots it',
+      phases: ['boot', 'fsck', 'serve'],
+    },
+  ];
+}
+
+/** The file system of the virtual machine must have been clean at its boot, and be clean on both replicas. */
+export const vmHealth: HealthCheck = async (
+  lab,
+  { thorough, active, signal = new AbortController().signal },
+) => {
+  const failure = `the check of the file system of ${vm} failed`;
+  const atBoot = await tried(`${vm} responds, and its file system was clean at boot`, failure, async () => {
+    const request = httpRequest({ address, port }, 'GET', bootReport);
+    const { stdout } = await lab.machine('sv01').exec(request, { timeoutMs: 40_000, signal });
+    const report = Buffer.from(stdout.trim(), 'base64').toString('utf8').trim().replaceAll('\n', ', ');
+    return report.startsWith('status 0,') ? [] : [`it was not clean at boot: ${report}`];
+  });
+  if (!thorough) return [atBoot];
+  const check = async (node: string): Promise<string[]> => {
+    const problem = diskProblem(await onReplica(lab, node, layout, checkDisk(disk), signal));
+    return problem === undefined ? [] : [`on ${node} ${problem}`];
+  };
+  const onReplicas = await tried(`the file system of ${vm} is clean on both replicas`, failure, async () => {
+    const [server, ...more] = active;
+    if (server === undefined || more.length > 0) return ['none or both of the servers are active'];
+    return (
+      await whileFrozen(lab, server, layout, () => Promise.all(serverNames(lab).map(check)), signal)
+    ).flat();
+  });
+  return [atBoot, onReplicas];
+};

@@ -1,0 +1,160 @@
+import type { Machine } from '../../lab/machines/machine.ts';
+import type { Topology } from '../../lab/machines/topology.ts';
+import type { WriterData } from '../../lab/probe.ts';
+import type {
+  Budget,
+  Health,
+  Monitor,
+  PhaseMarker,
+  ReadBackResult,
+  Takeover,
+  Waits,
+  Workload,
+} from '../../lab/stack.ts';
+import type { Anatomy, Daemon } from '../../lab/stack/fault-targets.ts';
+import type { Timing } from '../../lab/stack/prediction.ts';
+
+/** What a cluster consists of, with given settings. `stackOf` derives everything that a run needs from it. */
+export interface ClusterModel {
+  manager: Manager;
+  /** Faults of disks and of replication aim at the first one. */
+  volumes: readonly [Volume, ...Volume[]];
+  /** The clients of the first one are measured. */
+  services: readonly [Service, ...Service[]];
+  /** Conditions of machines and programs that belong to no service. */
+  health?: HealthCheck;
+  monitors?: readonly Monitor[];
+  /** Debian packages whose versions a record notes, beside those of the manager and the services. */
+  packages?: readonly string[];
+  /** Files that a record keeps, beside those of the manager. */
+  files?: readonly string[];
+}
+
+/** The program that decides where services run. */
+export interface Manager {
+  packages: readonly string[];
+  /** Logs that `parse` reads. */
+  logs: readonly string[];
+  parse: Monitor['parse'];
+  /** Further files that a record keeps. */
+  files: readonly string[];
+  /** Whether a server sees the others, and what else the manager reports there. */
+  status(server: string, others: readonly string[]): Reading<Health>;
+  networks: Pick<Anatomy['networks'], 'heartbeat' | 'serialLine'>;
+  targets: Pick<Anatomy, 'clusterService' | 'revive' | 'daemons' | 'fences' | 'bootAlone' | 'moves'>;
+  detectionMs: number;
+  heartbeatIntervalMs: number;
+  failsBack: boolean;
+  /** How long a server that has booted needs to become a member. */
+  joinSeconds: number;
+  waits: Waits;
+  /** The phases of a takeover until the service starts. */
+  phases(takeover: Takeover): PhaseMarker[];
+  /** How long the service is away at most. @param starts the phases in which it starts */
+  terms(takeover: Takeover, starts: readonly string[]): Budget['terms'];
+  timing(takeover: Takeover): Omit<Timing, 'clients'>;
+}
+
+/** A DRBD device. */
+export interface Volume {
+  resource: string;
+  /** Its number in a resource that may have several. */
+  number?: number;
+  minor: number;
+  /** The servers that have a replica (default: all). */
+  servers?: readonly string[];
+  network: string;
+  drbdPort: number;
+  /** The device-mapper device beneath it. */
+  dataDisk: string;
+  /** How long a primary waits for a silent peer (default: as in DRBD). */
+  silenceMs?: number;
+  /** How long a full resync takes. */
+  resyncSeconds: number;
+  /** Its configuration has no `verify-alg`, so one is set before the replicas are compared. */
+  lacksVerifyAlg?: boolean;
+}
+
+/** What moves between servers as a whole. */
+export interface Service {
+  /** For messages, e.g. NFS. */
+  title: string;
+  addresses: readonly [string, ...string[]];
+  network: string;
+  tcpPort: number;
+  path: string;
+  /** Where it may run (default: on all servers). */
+  servers?: readonly string[];
+  /** Where it starts. */
+  preferred: string;
+  /** The cluster is only healthy while it runs there. */
+  needsPreferred?: boolean;
+  /** Its volumes. */
+  minors: readonly number[];
+  mountPoint: string;
+  /** A server is active if it has all of them, and is primary. They must not depend on settings. */
+  parts: readonly Part[];
+  /** A further condition of the active server. */
+  whileActive?: ((server: string) => Reading<Health>) | undefined;
+  /** What to follow on each server, beside DRBD, the kernel and the manager. */
+  monitors?: ((server: string) => Monitor[]) | undefined;
+  packages: readonly string[];
+  daemons: readonly Daemon[];
+  /** The phases in which it starts on a server. */
+  starts(server: string): PhaseMarker[];
+  /** What it adds to the manager's allowance for a takeover. */
+  terms?(takeover: Takeover): Budget['terms'];
+  clients: Clients;
+  /** Reads the writers' records on the servers; absent if they write none. */
+  stored?: Stored | undefined;
+}
+
+export type Stored = (
+  lab: Reachable,
+  active: string,
+  writers: readonly WriterData[],
+  signal: AbortSignal,
+) => Promise<Pick<ReadBackResult, 'texts' | 'unread'>>;
+
+/** How clients use a service. */
+export interface Clients {
+  workload: Workload;
+  /** The phases from the start of the service on a server to the next write. */
+  phases(server: string): PhaseMarker[];
+  /** What they add to a stall at most. */
+  terms(awaySeconds: number, takeover: Takeover): Budget['terms'];
+  timing(takeover: Takeover): Timing['clients'];
+  monitors?: (client: string) => Monitor[];
+  health: HealthCheck;
+  /** A command that gives a client the service again after its boot. */
+  attach?: ((client: string) => string) | undefined;
+  /** A command that prints a line of base64 with the records of each writer, past the cache of the reader (counted from 0). */
+  read?: ((writers: readonly WriterData[], reader: number) => string) | undefined;
+  /** Prepares the clients for `read`, and undoes that afterwards. */
+  whileReading?: <T>(lab: Reachable, signal: AbortSignal, work: () => Promise<T>) => Promise<T>;
+}
+
+/** Commands for a server, and what their output means. All readings of a server go in one script, because processes are slow. */
+export interface Reading<T> {
+  /** Commands by name. A name stands for the same command in all readings. */
+  commands: Readonly<Record<string, string>>;
+  read(output: (name: string) => string): T;
+}
+
+/** Something that the active server has, e.g. an address. Undefined if it turns out not to belong to the service. */
+export interface Part extends Reading<{ here: boolean; found: string } | undefined> {
+  /** A standby may have it, too. */
+  shared?: boolean;
+}
+
+/** `thorough` adds conditions that write. It does not throw if a node is silent. */
+export type HealthCheck = (
+  lab: Reachable,
+  asked: { thorough: boolean; active: readonly string[]; signal?: AbortSignal },
+) => Promise<Health>;
+
+/** The part of a lab that is needed to read its state. */
+export interface Reachable {
+  readonly topology: Topology;
+  machine(node: string): Pick<Machine, 'exec'>;
+}

@@ -1,0 +1,46 @@
+import type { Anatomy, Order } from '../../lab/stack/fault-targets.ts';
+import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
+import type { ClusterModel } from './cluster-model.ts';
+
+export function order(node: string, title: string, command: string): Order {
+  return { node, title, command };
+}
+
+/** Returns what faults and operators act on. */
+export function targetsOf({ manager, volumes: [volume], services }: ClusterModel): Anatomy {
+  const { resource, drbdPort, dataDisk, silenceMs = drbdSilenceMs } = volume;
+  const [{ network, mountPoint, clients }] = services;
+  const { attach } = clients;
+  return {
+    ...manager.targets,
+    daemons: [...manager.targets.daemons, ...services.flatMap(({ daemons }) => daemons)],
+    networks: { service: network, replication: volume.network, ...manager.networks },
+    replication: {
+      tcpPort: drbdPort,
+      mountPoint,
+      backingDisk: dataDisk,
+      stateCommand: 'cat /proc/drbd',
+      silenceMs,
+      reattach: (node) => order(node, `${node} takes its disk back`, `drbdadm attach ${resource}`),
+      // DRBD 8.4 User's Guide, "Manual split brain recovery". A survivor that still waits for its peer needs no connect.
+      discard: (victim, survivor) => [
+        order(
+          victim,
+          `${victim} throws away what it alone has`,
+          `drbdadm secondary ${resource} && { drbdadm disconnect ${resource} || :; } && drbdadm connect --discard-my-data ${resource}`,
+        ),
+        order(
+          survivor,
+          `${survivor} connects again`,
+          `! grep -q 'cs:StandAlone' /proc/drbd || drbdadm connect ${resource}`,
+        ),
+      ],
+    },
+    ...(attach && {
+      clientReturns: (client: string) => ({
+        ...order(client, `${client} has its mount again`, attach(client)),
+        timeoutMs: 300_000,
+      }),
+    }),
+  };
+}

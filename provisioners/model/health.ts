@@ -1,0 +1,70 @@
+import type { Health } from '../../lab/stack.ts';
+import { condition, unlessWrong } from '../parts/guest/conditions.ts';
+import type { ClusterModel, Reachable, Reading, Service } from './cluster-model.ts';
+import {
+  activeAmong,
+  ask,
+  holding,
+  othersThan,
+  replicasOn,
+  serverNames,
+  type Answer,
+} from './server-state.ts';
+
+/** Checks every condition of a healthy cluster. A node that does not answer fails its conditions; nothing is thrown. */
+export async function healthOf(
+  { manager, volumes, services, health }: ClusterModel,
+  lab: Reachable,
+  asked: { thorough: boolean; signal?: AbortSignal },
+): Promise<Health> {
+  const servers = serverNames(lab);
+  const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));
+  const readings = (server: string): Reading<unknown>[] => [
+    status(server),
+    ...services.flatMap(({ parts, whileActive }) => [
+      ...parts,
+      ...(whileActive ? [whileActive(server)] : []),
+    ]),
+  ];
+  const answers = await ask(lab, servers, readings, asked.signal);
+  const conditions = answers.flatMap((answer): Health => {
+    const { server } = answer;
+    if ('error' in answer)
+      return [unlessWrong(`${server} responds`, `${server} does not respond`, [answer.error])];
+    const { found, problems } = replicasOn(lab, volumes, server, answer.output);
+    return [
+      ...status(server).read(answer.output),
+      ...services.flatMap((service) => roleConditions(service, answer, answers, services.length > 1)),
+      condition(`${server}: both replicas are connected and up to date`, found, problems.join('; ')),
+    ];
+  });
+  for (const service of services) {
+    const active = activeAmong(answers, service);
+    // Clients of a service that is known to be down would only block.
+    const isDown = active.length === 0 && answers.some((answer) => 'output' in answer);
+    conditions.push(
+      ...(await service.clients.health(lab, { ...asked, active, thorough: asked.thorough && !isDown })),
+    );
+  }
+  const further = await health?.(lab, { ...asked, active: activeAmong(answers, services[0]) });
+  return [...conditions, ...(further ?? [])];
+}
+
+/** One server must be active, and the others must have nothing of the service. */
+function roleConditions(
+  service: Service,
+  { server, output }: Extract<Answer, { output: unknown }>,
+  answers: readonly Answer[],
+  isNamed: boolean,
+): Health {
+  const { title, preferred, needsPreferred, servers, whileActive } = service;
+  const candidates = activeAmong(answers, service).filter((each) => servers?.includes(each) ?? true);
+  const expected = needsPreferred === true ? preferred : (candidates[0] ?? preferred);
+  const { active, idle, found } = holding(service, output);
+  const [role, holds] = server === expected ? ['active', active] : ['on standby', idle];
+  const what = isNamed ? `${role} for ${title}` : role;
+  return [
+    condition(`${server} is ${what}`, found, !holds && `${server} is not ${what}: ${found}`),
+    ...(active && whileActive ? whileActive(server).read(output) : []),
+  ];
+}

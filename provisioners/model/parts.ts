@@ -1,0 +1,52 @@
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import type { Part } from './cluster-model.ts';
+
+/** A part that is there if the output of a command passes a test, such as a regular expression. */
+export function partShownBy(
+  name: string,
+  command: string,
+  shows: { test(output: string): boolean },
+  [present, absent]: readonly [string, string],
+): Part {
+  return {
+    commands: { [name]: command },
+    read: (output) => {
+      const here = shows.test(output(name));
+      return { here, found: here ? present : absent };
+    },
+  };
+}
+
+export function addressPart(address: string): Part {
+  const words = [`has ${address}`, `lacks ${address}`] as const;
+  return partShownBy(
+    'addresses',
+    'ip -4 -o addr show',
+    { test: (output) => output.includes(` ${address}/`) },
+    words,
+  );
+}
+
+/** @param device what must be mounted there (default: anything) */
+export function mountPart(directory: string, device?: string): Part {
+  const isMount = ([source, target]: string[]): boolean =>
+    target === directory && source === (device ?? source);
+  return partShownBy(
+    'mounts',
+    'cat /proc/mounts',
+    { test: (output) => output.split('\n').some((line) => isMount(line.split(' '))) },
+    [`${directory} mounted`, `${directory} not mounted`],
+  );
+}
+
+/** Returns a command that succeeds if a program listens on a TCP port. */
+export function listensCommand(port: number, flags = '-s'): string {
+  const pattern = `:${port.toString(16).toUpperCase().padStart(4, '0')} 0*:0000 0A `;
+  return `grep ${flags} ${shellQuote(pattern)} /proc/net/tcp /proc/net/tcp6`;
+}
+
+/** The daemon may run on all servers. */
+export function portPart(port: number): Part {
+  const words = [`port ${port} open`, `port ${port} closed`] as const;
+  return { ...partShownBy(`port${port}`, listensCommand(port), / 0A /, words), shared: true };
+}

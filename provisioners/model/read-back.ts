@@ -1,0 +1,77 @@
+import { clientsOf } from '../../lab/machines/topology.ts';
+import type { WriterData } from '../../lab/probe.ts';
+import type { ReadBackResult } from '../../lab/stack.ts';
+import type { Clients, ClusterModel, Reachable, Volume } from './cluster-model.ts';
+import { compareReplicas } from './compare-replicas.ts';
+import { parseEncoded } from './replicas.ts';
+import { activeServers, serverNames } from './server-state.ts';
+
+/**
+ * Reads the records of each writer on the other clients and from every replica. Then DRBD compares the replicas block by block. The
+ * writers must have stopped.
+ * @throws RigError if a client cannot read
+ */
+export async function readBack(
+  { volumes, services: [service] }: ClusterModel,
+  lab: Reachable,
+  writers: readonly WriterData[],
+  signal: AbortSignal,
+): Promise<ReadBackResult> {
+  const unread = (texts: ReadBackResult['texts'], who: string): ReadBackResult => ({
+    texts,
+    unread: [`the replicas were not read, because ${who} active`],
+    replicas: null,
+  });
+  const [server, ...more] = await activeServers(lab, service);
+  if (server === undefined) return unread([], 'no server is');
+  const read = async (): Promise<ReadBackResult> => {
+    const texts = await readByClients(service.clients, lab, writers, signal);
+    // What the clients have read then proves nothing: one side of a split brain will be discarded.
+    if (more.length > 0) return unread(texts, 'both servers are');
+    const stored = await service.stored?.(lab, server, writers, signal);
+    return {
+      ...stored,
+      texts: [...texts, ...(stored?.texts ?? [])],
+      replicas: await compareAll(volumes, lab, server, signal),
+    };
+  };
+  return await (service.clients.whileReading?.(lab, signal, read) ?? read());
+}
+
+async function readByClients(
+  { read }: Clients,
+  lab: Reachable,
+  writers: readonly WriterData[],
+  signal: AbortSignal,
+): Promise<ReadBackResult['texts']> {
+  if (read === undefined) return [];
+  const texts = await Promise.all(
+    clientsOf(lab.topology).map(async ({ name }, reader) => {
+      const others = writers.filter(({ client }) => client !== name || writers.length === 1);
+      const { stdout } = await lab.machine(name).exec(read(others, reader), { timeoutMs: 180_000, signal });
+      return parseEncoded(stdout, `client ${name}`, others);
+    }),
+  );
+  return texts.flat();
+}
+
+/** Returns the result for the first volume that is not identical, or for the last one. */
+async function compareAll(
+  volumes: readonly Volume[],
+  lab: Reachable,
+  active: string,
+  signal: AbortSignal,
+): Promise<ReadBackResult['replicas']> {
+  let replicas: ReadBackResult['replicas'] = null;
+  for (const volume of volumes) {
+    const servers = serverNames(lab, volume);
+    replicas = await compareReplicas(
+      lab,
+      servers.includes(active) ? active : (servers[0] ?? active),
+      volume,
+      signal,
+    );
+    if (replicas === null || !('identical' in replicas) || !replicas.identical) break;
+  }
+  return replicas;
+}

@@ -1,0 +1,164 @@
+import type { WriterData } from '../../lab/probe.ts';
+import type { ReadBackResult } from '../../lab/stack.ts';
+import { LabError, messageOf } from '../../lab/util/errors.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { parseProcDrbd } from '../parts/cluster/drbd.ts';
+import type { Reachable, Stored } from './cluster-model.ts';
+import { serverNames } from './server-state.ts';
+
+type Texts = ReadBackResult['texts'];
+
+/** Where the data of a DRBD device is, whose lower device is an image file. */
+export interface Replica {
+  minor: number;
+  /** Default: all. */
+  servers?: readonly string[];
+  /** File behind the lower device, on both servers. */
+  dataImage: string;
+  /** Where the data begins in that file (default: at its start). */
+  dataOffsetMib?: number;
+  /** Where the active server mounts it; absent if it has no file system. */
+  mountPoint?: string;
+  /** Type and options of mount(8) for a copy of it beside the original. */
+  copyMount?: string;
+}
+
+/** One line of base64 per file, so that damaged bytes arrive as they are; `-` for a file that is not there. */
+export function printEncoded(paths: readonly string[]): string {
+  return paths
+    .map(shellQuote)
+    .map((path) => `if [ -r ${path} ]; then base64 -w0 ${path}; echo; else echo -; fi`)
+    .join('; ');
+}
+
+export function parseEncoded(
+  stdout: string,
+  reader: string,
+  writers: readonly Pick<WriterData, 'client'>[],
+): Texts {
+  const lines = stdout.split('\n');
+  return writers.map((writer, n) => {
+    const line = lines[n] ?? '-';
+    return {
+      client: writer.client,
+      reader,
+      text: line === '-' ? '' : Buffer.from(line, 'base64').toString('utf8'),
+    };
+  });
+}
+
+/** Returns the path of a file on the server, from the root of its replica. */
+export function belowRoot(path: string, { mountPoint }: { mountPoint: string }): string {
+  return `.${path.slice(mountPoint.length)}`;
+}
+
+/** The writers' files are on a replicated file system. @param onServer returns where a file that a client names is on the server */
+export function filesOn(
+  replica: Replica & { mountPoint: string },
+  onServer: (path: string) => string,
+): Stored {
+  return storedOn(replica, (writers) =>
+    printEncoded(writers.map(({ path }) => belowRoot(onServer(path), replica))),
+  );
+}
+
+/**
+ * Reads the writers' records from every replica, below DRBD and so past every cache of the service. A replica that DRBD does not call
+ * up to date is `cutOff`, and may be unreadable: its server can be off, or in the middle of a resync.
+ * @param script for `onReplica`; prints a line of base64 for each writer
+ */
+export function storedOn(replica: Replica, script: (writers: readonly WriterData[]) => string): Stored {
+  return async (lab, active, writers, signal) => {
+    const { stdout } = await lab.machine(active).exec('cat /proc/drbd', { timeoutMs: 60_000, signal });
+    const { disk = 'UpToDate', peerDisk = 'UpToDate' } = parseProcDrbd(stdout, replica.minor) ?? {};
+    const read = async (node: string): Promise<Texts | string> => {
+      const cutOff = (node === active ? disk : peerDisk) !== 'UpToDate';
+      try {
+        const printed = await onReplica(lab, node, replica, script(writers), signal);
+        return parseEncoded(printed, `replica ${node}`, writers).map((text) => ({ ...text, cutOff }));
+      } catch (error) {
+        if (signal.aborted || !(error instanceof LabError)) throw error;
+        return cutOff ? [] : `the replica of ${node} could not be read: ${complaintOf(error)}`;
+      }
+    };
+    const servers = [...new Set([active, ...serverNames(lab, replica)])];
+    const found = await whileFrozen(lab, active, replica, () => Promise.all(servers.map(read)), signal);
+    return {
+      texts: found.filter((each) => typeof each !== 'string').flat(),
+      unread: found.filter((each) => typeof each === 'string'),
+    };
+  };
+}
+
+/** What a failed command printed, without the command. */
+export function complaintOf(error: unknown): string {
+  const [command = '', ...printed] = messageOf(error).split('\n');
+  return printed.length === 0 ? command : printed.join(' ');
+}
+
+/** With protocols A and B, writes may still be on their way to the standby. */
+const untilReplicated =
+  "for _ in $(seq 100); do grep -A1 ' cs:Connected ' /proc/drbd | grep -q ' pe:[1-9]' || break; sleep 0.1; done";
+
+/**
+ * Runs `work` while the active server's file system is frozen, which leaves nothing in its journal. The freeze ends by itself
+ * after a minute, whatever happens to this process.
+ */
+export async function whileFrozen<T>(
+  lab: Reachable,
+  server: string,
+  { mountPoint }: Pick<Replica, 'mountPoint'>,
+  work: () => Promise<T>,
+  signal: AbortSignal,
+): Promise<T> {
+  const thaw = mountPoint === undefined ? ':' : `fsfreeze -u ${mountPoint}`;
+  const freeze =
+    mountPoint === undefined
+      ? 'sync'
+      : `fsfreeze -f ${mountPoint} && { (sleep 60; ${thaw}) </dev/null >/dev/null 2>&1 & }`;
+  // If the freeze fails, the replicas are read as a crash would leave them.
+  await lab.machine(server).exec(`${freeze}; ${untilReplicated}`, { timeoutMs: 60_000, signal });
+  try {
+    return await work();
+  } finally {
+    await lab.machine(server).exec(thaw, { timeoutMs: 60_000, allowFailure: true });
+  }
+}
+
+/** What mounting and reading a replica may change in its snapshot: a replayed journal, above all. */
+const changesMib = 64;
+
+/**
+ * Runs a script on a snapshot (dm-snapshot) of a server's replica, and returns what it prints. The script starts in the root of the
+ * file system, if there is one, and finds the device in `$snapshot`. A journal is replayed as it would be if this replica were taken for
+ * the service, and the replica stays as it is. The active server's file system must be frozen.
+ */
+export async function onReplica(
+  lab: Reachable,
+  node: string,
+  { dataImage, dataOffsetMib, copyMount }: Pick<Replica, 'dataImage' | 'dataOffsetMib' | 'copyMount'>,
+  script: string,
+  signal: AbortSignal,
+): Promise<string> {
+  const offset = dataOffsetMib === undefined ? '' : ` -o ${dataOffsetMib}MiB`;
+  const { stdout } = await lab
+    .machine(node)
+    .exec(
+      [
+        'set -e',
+        'name=lab-replica-$$; snapshot=/dev/mapper/$name; original=; changes=; file=',
+        'folder=$(mktemp -d)',
+        `trap 'cd /; umount "$folder" 2>/dev/null || :; dmsetup remove --retry $name 2>/dev/null || :; for loop in $original $changes; do losetup -d $loop; done; rm -f "$file"; rmdir "$folder"' EXIT`,
+        `original=$(losetup -f --show -r${offset} ${dataImage})`,
+        'file=$(mktemp -p /dev/shm)',
+        `truncate -s ${changesMib}M "$file"`,
+        'changes=$(losetup -f --show "$file")',
+        'rm "$file"',
+        'dmsetup create $name --table "0 $(blockdev --getsz $original) snapshot $original $changes N 8"',
+        ...(copyMount === undefined ? [] : [`mount ${copyMount} $snapshot "$folder"`, 'cd "$folder"']),
+        script,
+      ].join('\n'),
+      { timeoutMs: 50_000, signal },
+    );
+  return stdout;
+}

@@ -1,0 +1,112 @@
+import { serversOf } from '../../lab/machines/topology.ts';
+import type { Stack } from '../../lab/stack.ts';
+import { messageOf } from '../../lab/util/errors.ts';
+import { describeDrbd, drbdProblems, parseProcDrbd, type DrbdState } from '../parts/cluster/drbd.ts';
+import { parseSections, printOutput } from '../parts/guest/sections.ts';
+import type { Reachable, Reading, Service, Volume } from './cluster-model.ts';
+
+export type Output = (name: string) => string;
+export type Answer = { server: string } & ({ output: Output } | { error: string });
+
+/** Returns the servers of a service or a volume, or all of them. */
+export function serverNames(
+  { topology }: Reachable,
+  of: { servers?: readonly string[] } = {},
+): readonly string[] {
+  return of.servers ?? serversOf(topology).map(({ name }) => name);
+}
+
+export function othersThan(server: string, servers: readonly string[]): string[] {
+  return servers.filter((each) => each !== server);
+}
+
+/** Runs the commands of some readings on each server, and reads the state of DRBD. A server that does not answer has an error. */
+export async function ask(
+  lab: Reachable,
+  servers: readonly string[],
+  readingsOf: (server: string) => readonly Pick<Reading<unknown>, 'commands'>[],
+  signal?: AbortSignal,
+): Promise<Answer[]> {
+  return await Promise.all(
+    servers.map(async (server) => {
+      const commands = new Map(readingsOf(server).flatMap((each) => Object.entries(each.commands)));
+      commands.set('drbd', 'cat /proc/drbd');
+      const script = [...commands].map(([name, command]) => printOutput(name, command)).join('; ');
+      try {
+        const { stdout } = await lab.machine(server).exec(script, { timeoutMs: 30_000, signal });
+        const sections = parseSections(stdout);
+        return { server, output: (name: string) => (sections.get(name) ?? '').trim() };
+      } catch (error) {
+        return { server, error: messageOf(error) };
+      }
+    }),
+  );
+}
+
+export function drbdOf(output: Output, minor: number): DrbdState | undefined {
+  return parseProcDrbd(output('drbd'), minor);
+}
+
+/** Returns what a server has of a service. An idle one may still be primary: DRBD can allow two. */
+export function holding(
+  { parts, minors }: Service,
+  output: Output,
+): { active: boolean; idle: boolean; found: string } {
+  const seen = parts.flatMap((part) => {
+    const state = part.read(output);
+    return state === undefined ? [] : [{ ...state, shared: part.shared === true }];
+  });
+  const roles = minors.map((minor) => drbdOf(output, minor)?.role ?? 'unconfigured');
+  return {
+    active: seen.every(({ here }) => here) && roles.every((role) => role === 'Primary'),
+    idle: seen.every(({ here, shared }) => shared || !here),
+    found: [...seen.map(({ found }) => found), ...roles.map((role) => `DRBD ${role}`)].join(', '),
+  };
+}
+
+export function activeAmong(answers: readonly Answer[], service: Service): string[] {
+  return answers.flatMap((each) =>
+    'output' in each && holding(service, each.output).active ? [each.server] : [],
+  );
+}
+
+/** Returns the servers that have the whole service. */
+export async function activeServers(lab: Reachable, service: Service): Promise<string[]> {
+  return activeAmong(await ask(lab, serverNames(lab, service), () => service.parts), service);
+}
+
+/** Returns the state of the replicas on a server. `stuck`: it stays alone after a split brain, until an operator discards one side. */
+export function replicasOn(
+  lab: Reachable,
+  volumes: readonly Volume[],
+  server: string,
+  output: Output,
+): { found: string; problems: string[]; stuck: boolean } {
+  const states = volumes
+    .filter((volume) => serverNames(lab, volume).includes(server))
+    .map((volume) => ({
+      drbd: drbdOf(output, volume.minor),
+      peer: othersThan(server, serverNames(lab, volume)).join(', '),
+    }));
+  return {
+    found: states.map(({ drbd }) => describeDrbd(drbd)).join(', ') || 'no replica',
+    problems: states.flatMap(({ drbd, peer }) => drbdProblems(drbd, server, peer)),
+    stuck: states.some(({ drbd }) => drbd?.connection === 'StandAlone'),
+  };
+}
+
+/** Checks that all replicas are connected and up to date. */
+export async function redundant(lab: Reachable, volumes: readonly Volume[]): ReturnType<Stack['redundant']> {
+  const servers = [...new Set(volumes.flatMap((volume) => serverNames(lab, volume)))];
+  const views = (await ask(lab, servers, () => [])).map((answer) => ({
+    server: answer.server,
+    ...('output' in answer
+      ? replicasOn(lab, volumes, answer.server, answer.output)
+      : { found: answer.error, problems: [answer.error], stuck: false }),
+  }));
+  return {
+    ok: views.every(({ problems }) => problems.length === 0),
+    ...(views.some(({ stuck }) => stuck) ? { stuck: true } : {}),
+    found: views.map(({ server, found }) => `${server}: ${found}`).join('; '),
+  };
+}

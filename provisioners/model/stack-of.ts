@@ -1,0 +1,107 @@
+import { clientsOf, type Topology } from '../../lab/machines/topology.ts';
+import type { Plan } from '../../lab/plans/plan.ts';
+import type { Platform } from '../../lab/platforms/platform.ts';
+import type { Monitor, Secrets, Settings, Stack } from '../../lab/stack.ts';
+import { drbdEvents } from '../parts/cluster/drbd-events.ts';
+import { common } from '../parts/cluster/machines.ts';
+import { parseKernelLine } from '../parts/guest/kernel-log.ts';
+import { followLogs } from '../parts/guest/logging.ts';
+import { systemOf } from '../parts/guest/system.ts';
+import { versionsOf } from '../parts/guest/versions.ts';
+import type { ClusterModel, Reachable } from './cluster-model.ts';
+import { targetsOf } from './fault-targets.ts';
+import { healthOf } from './health.ts';
+import { readBack } from './read-back.ts';
+import { activeServers, redundant, serverNames } from './server-state.ts';
+import { takeoverBudget, takeoverPhases, timeLimits, waitsOf } from './takeover.ts';
+
+export interface StackDescription extends Pick<
+  Stack,
+  'name' | 'title' | 'settings' | 'recommended' | 'validate' | 'needs' | 'twin'
+> {
+  secretNames?: readonly string[];
+  topology: (settings?: Settings) => Topology;
+  /** Default: the system that the setting `system` names. */
+  platform?: Platform;
+  plan: (settings: Settings, secrets: Secrets) => Plan;
+  cluster: (settings: Settings) => ClusterModel;
+}
+
+/** Makes a stack of a description. */
+export function stackOf({ topology, platform, plan, cluster, ...described }: StackDescription): Stack {
+  const usual = cluster(
+    Object.fromEntries(described.settings.map(({ name, defaults }) => [name, defaults.current])),
+  );
+  const { manager, volumes, services, packages = [], files = [] } = usual;
+  const [{ addresses, network, tcpPort, path, preferred }] = services;
+  const [address, ...furtherAddresses] = addresses;
+  return {
+    secretNames: [],
+    ...described,
+    editions: ['current'],
+    errata: [],
+    topology: (_edition, settings) => topology(settings),
+    platform: (_edition, settings) => platform ?? systemOf(settings),
+    plan: (_edition, settings, secrets) => plan(settings, secrets),
+    anatomy: (edition, settings) => (edition === 'current' ? targetsOf(cluster(settings)) : undefined),
+    service: () => ({
+      address,
+      ...(furtherAddresses.length > 0 && { furtherAddresses }),
+      network,
+      tcpPort,
+      path,
+    }),
+    preferredActive: () => preferred,
+    health: (lab, settings, asked) => healthOf(cluster(settings), lab, asked),
+    active: (lab) => activeServers(lab, services[0]),
+    redundant: (lab) => redundant(lab, volumes),
+    monitors: (lab, settings) => monitorsOf(cluster(settings), lab),
+    workload: (settings) => cluster(settings).services[0].clients.workload,
+    detectionMs: (settings) => cluster(settings).manager.detectionMs,
+    heartbeatIntervalMs: (settings) => cluster(settings).manager.heartbeatIntervalMs,
+    failsBack: (settings) => cluster(settings).manager.failsBack,
+    phases: (takeover, settings) => takeoverPhases(cluster(settings), takeover),
+    budget: (takeover, settings) => takeoverBudget(cluster(settings), takeover),
+    timing: (takeover, settings) => {
+      const model = cluster(settings);
+      return { ...model.manager.timing(takeover), clients: model.services[0].clients.timing(takeover) };
+    },
+    patience: (settings) => timeLimits(cluster(settings)),
+    waits: (settings) => waitsOf(cluster(settings)),
+    readBack: (lab, writers, settings, signal) => readBack(cluster(settings), lab, writers, signal),
+    versionsCommand: versionsOf([
+      ...new Set([
+        ...manager.packages,
+        'drbd-utils',
+        ...services.flatMap((each) => each.packages),
+        ...packages,
+      ]),
+      'chrony',
+      'rsyslog',
+    ]),
+    logFiles: [
+      '/var/log/syslog',
+      common.kernelLog,
+      ...manager.files,
+      ...new Set(volumes.map(({ resource }) => `/etc/drbd.d/${resource}.res`)),
+      ...files,
+    ],
+  };
+}
+
+/** Follows DRBD, the kernel and the manager on each server, and whatever the services and their clients report. */
+function monitorsOf({ manager, services, monitors = [] }: ClusterModel, lab: Reachable): Monitor[] {
+  const parse: Monitor['parse'] = (line) => parseKernelLine(line) ?? manager.parse(line);
+  const servers = serverNames(lab);
+  return [
+    ...services.flatMap((service) =>
+      serverNames(lab, service).flatMap((name) => service.monitors?.(name) ?? []),
+    ),
+    ...servers.flatMap((name) => [
+      drbdEvents(name),
+      followLogs(name, [...manager.logs, common.kernelLog], parse),
+    ]),
+    ...clientsOf(lab.topology).flatMap(({ name }) => services[0].clients.monitors?.(name) ?? []),
+    ...monitors,
+  ];
+}

@@ -1,0 +1,54 @@
+import type { Budget, Patience, PhaseMarker, Takeover, Waits } from '../../lab/stack.ts';
+import { phase } from '../../lab/stack/phase-marker.ts';
+import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
+import { budgetOf, sum } from './budget.ts';
+import type { ClusterModel } from './cluster-model.ts';
+
+/** Returns the phases of a takeover in their order: those of the manager, of the service, and of its clients. */
+export function takeoverPhases(
+  { manager, services: [service] }: ClusterModel,
+  takeover: Takeover,
+): PhaseMarker[] {
+  const { to, failed } = takeover;
+  const starts = service.starts(to);
+  // An address that comes first is up before DRBD can refuse anything.
+  const untilFailure = starts.filter(({ name }, n) => n === 0 && name === 'address');
+  return [
+    ...manager.phases(takeover),
+    ...(failed === true ? [...untilFailure, phase('give-up', { on: to })] : starts),
+    ...service.clients.phases(to),
+  ];
+}
+
+/** Returns the longest stall that a healthy cluster causes, term by term. */
+export function takeoverBudget({ manager, services: [service] }: ClusterModel, takeover: Takeover): Budget {
+  const own = service.terms?.(takeover) ?? [];
+  const starts = service
+    .starts(takeover.to)
+    .map(({ name }) => name)
+    .filter((name) => !own.some(({ phases }) => phases?.includes(name)));
+  const away = [...manager.terms(takeover, starts), ...own];
+  return budgetOf([...away, ...service.clients.terms(sum(away), takeover)]);
+}
+
+/** A boot, on emulated machines. */
+const bootSeconds = 240;
+
+/** Returns the time limits of waits; they do not affect the verdict. */
+export function timeLimits(model: ClusterModel): Patience {
+  const { manager, volumes, services } = model;
+  const seconds = (cause: Takeover['cause']): number =>
+    takeoverBudget(model, { cause, from: services[0].preferred, to: '', emulated: true }).seconds;
+  const resyncSeconds = Math.max(...volumes.map((volume) => volume.resyncSeconds));
+  return {
+    takeoverMs: 1000 * 3 * seconds('node-lost'),
+    redundancyMs: 1000 * (bootSeconds + 2 * resyncSeconds + manager.joinSeconds),
+    failbackMs: 1000 * (bootSeconds + manager.joinSeconds + 4 * seconds('planned')),
+  };
+}
+
+/** DRBD gives up a silent peer, and then tries to connect every 10 s (connect-int). */
+export function waitsOf({ manager: { waits }, volumes }: ClusterModel): Waits {
+  const drbdMs = volumes.map(({ silenceMs = drbdSilenceMs }) => silenceMs + 10_000);
+  return { ...waits, quietMs: Math.max(waits.quietMs, ...drbdMs) };
+}

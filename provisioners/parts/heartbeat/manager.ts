@@ -1,0 +1,133 @@
+import type { Health, Settings } from '../../../lab/stack.ts';
+import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
+import type { Manager, Reading } from '../../model/cluster-model.ts';
+import { order } from '../../model/fault-targets.ts';
+import { degradedWaitSeconds, peerWaitSeconds } from '../cluster/drbd.ts';
+import { condition } from '../guest/conditions.ts';
+import { awayTerms, detectionTimer, takeoverBegins } from './haresources-takeover.ts';
+import { parseHeartbeatLine } from './heartbeat-log.ts';
+import { defaultBaud, hasSerialLine, serialLineTimers } from './heartbeat-media.ts';
+
+export interface HeartbeatOptions {
+  networks: readonly string[];
+  /** The media that must be up, as `cl_status hblinkstatus` calls them. */
+  links: readonly string[];
+  log: string;
+  baud?: number;
+  fences?: boolean;
+  /** How many resources haresources has beyond address, DRBD, file system and server. */
+  furtherScripts?: number;
+  /** How long DRBD waits for its peer at boot, and why. */
+  drbdWait?: { seconds: number; from: string };
+  /** Returns heartbeat's name for a server. */
+  memberOf?: (server: string) => string;
+}
+
+const usualDrbdWait = {
+  seconds: Math.min(degradedWaitSeconds, peerWaitSeconds),
+  from: `wfc-timeout=${peerWaitSeconds} of DRBD, which caps degr-wfc-timeout=${degradedWaitSeconds}`,
+};
+
+/** Heartbeat 3.0.6 with haresources, which has two servers. */
+export function heartbeat(settings: Settings, options: HeartbeatOptions): Manager {
+  const { networks, log, baud = defaultBaud, fences = false, furtherScripts = 0 } = options;
+  const serialLine = serialLineTimers(settings, baud);
+  const alone = bootAlone(settings, options);
+  const detectionMs = 1000 * numberSetting(settings, 'deadtime');
+  return {
+    packages: ['heartbeat'],
+    logs: [log],
+    parse: parseHeartbeatLine,
+    files: [log, '/etc/ha.d/ha.cf', '/etc/ha.d/haresources'],
+    status: (server, [peer = server]) => peerStatus(server, peer, options),
+    networks: { heartbeat: networks, ...(hasSerialLine(settings) && { serialLine: true }) },
+    targets: { ...targets, fences, bootAlone: alone },
+    detectionMs,
+    heartbeatIntervalMs: 1000 * numberSetting(settings, 'keepalive'),
+    failsBack: flagSetting(settings, 'autoFailback'),
+    joinSeconds: numberSetting(settings, 'initdead') + (options.drbdWait?.seconds ?? 0),
+    // It monitors nothing, and never tries again. When it restarts itself, it first sleeps for deadtime and a second.
+    waits: {
+      quietMs: detectionMs + 1000,
+      faultyMs: 0,
+      startMs: alone.waitMs,
+      retryMs: { resource: [], fencing: [] },
+      governedBy: { 'wait-for-peer': alone.from },
+    },
+    phases: (takeover) => [
+      ...takeoverBegins(takeover, settings),
+      ...(fences && takeover.cause === 'node-lost'
+        ? [phase('fence', { on: takeover.to, about: takeover.from })]
+        : []),
+    ],
+    terms: (takeover, starts) => [
+      ...awayTerms(
+        takeover,
+        settings,
+        fences && takeover.cause === 'node-lost' ? ['fence', ...starts] : starts,
+        furtherScripts,
+      ),
+      ...(takeover.cause === 'planned' ? [] : serialLine).map(({ name, mostSeconds, from }) => ({
+        name,
+        seconds: mostSeconds,
+        from,
+        phases: ['detect'],
+      })),
+    ],
+    // A planned takeover has no timers, only scripts.
+    timing: ({ cause }) => ({
+      timers: cause === 'planned' ? [] : [detectionTimer(settings), ...serialLine],
+      settings: ['deadtime', 'keepalive', 'warntime', 'initdead'],
+    }),
+  };
+}
+
+const targets: Omit<Manager['targets'], 'fences' | 'bootAlone'> = {
+  clusterService: 'heartbeat',
+  daemons: [{ process: 'heartbeat', service: 'heartbeat' }],
+  // The unit stays active when heartbeat ends by itself (RemainAfterExit, heartbeat-steps.ts).
+  revive: (node) =>
+    order(
+      node,
+      `${node} is a part of the cluster again`,
+      'pgrep -x heartbeat >/dev/null || systemctl restart heartbeat',
+    ),
+  moves: {
+    standby: (from) => order(from, `${from} goes standby`, '/usr/share/heartbeat/hb_standby all'),
+    takeover: (to) => order(to, `${to} asks for the service`, '/usr/share/heartbeat/hb_takeover all'),
+  },
+};
+
+function bootAlone(settings: Settings, { drbdWait = usualDrbdWait }: HeartbeatOptions): Anatomy['bootAlone'] {
+  const initdead = numberSetting(settings, 'initdead');
+  return {
+    waitMs: 1000 * (drbdWait.seconds + initdead),
+    from: `${drbdWait.from}, then initdead=${initdead} of heartbeat`,
+  };
+}
+
+function peerStatus(server: string, peer: string, { links, memberOf }: HeartbeatOptions): Reading<Health> {
+  const member = memberOf?.(peer) ?? peer;
+  return {
+    commands: {
+      peer: `cl_status nodestatus ${member}`,
+      ...Object.fromEntries(links.map((link, n) => [`link${n}`, `cl_status hblinkstatus ${member} ${link}`])),
+    },
+    read: (output) => {
+      const found = [
+        `${peer} ${output('peer')}`,
+        ...links.map((link, n) => `link ${link} ${output(`link${n}`)}`),
+      ].join(', ');
+      const isHeard = output('peer') === 'active' && links.every((_, n) => output(`link${n}`) === 'up');
+      return [
+        condition(
+          `${server} sees ${peer}`,
+          found,
+          !isHeard && `${server} misses heartbeats of ${peer}: ${found}`,
+        ),
+      ];
+    },
+  };
+}

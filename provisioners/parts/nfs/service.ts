@@ -1,0 +1,146 @@
+import { resetByServer } from '../../../lab/results/client-timers.ts';
+import type { Health } from '../../../lab/stack.ts';
+import type { Daemon } from '../../../lab/stack/fault-targets.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import type { Clients, Part, Reading, Service } from '../../model/cluster-model.ts';
+import { addressPart, mountPart, partShownBy } from '../../model/parts.ts';
+import { filesOn, printEncoded, type Replica } from '../../model/replicas.ts';
+import { clientKernelLog, clientsReadEachOther, filesIn, onEachClient } from '../cluster/clients.ts';
+import { common, commonService } from '../cluster/machines.ts';
+import { condition } from '../guest/conditions.ts';
+import {
+  nfsClientTerms,
+  nfsClientTiming,
+  reconnectGovernedBy,
+  type ClientState,
+  type NfsMount,
+} from './nfs-client.ts';
+import { backWithGrace, graceWatch } from './nfs-grace.ts';
+import { nfsPatience } from './nfs-options.ts';
+
+/** nfs-server.service requires nfs-mountd.service, so a restart of it restarts nfsd, whose clients then lose their locks. */
+export const mountDaemon: Daemon = { process: 'rpc.mountd', service: 'nfs-mountd', startsAlone: true };
+
+export const nfsdPart: Part = {
+  commands: { threads: 'cat /proc/fs/nfsd/threads' },
+  read: (output) => {
+    const threads = Number(output('threads')) || 0;
+    return { here: threads > 0, found: `${threads} nfsd threads` };
+  },
+};
+
+/** One of these directories is exported. A standby may still list it. */
+export function exportPart(paths: readonly string[]): Part {
+  const isListed = (table: string): boolean => paths.some((path) => `\n${table}`.includes(`\n${path}\t`));
+  return {
+    ...partShownBy('etab', 'cat /var/lib/nfs/etab', { test: isListed }, ['exports', 'exports nothing']),
+    shared: true,
+  };
+}
+
+export interface NfsUse extends NfsMount {
+  version: string;
+  intervalMs: number;
+  attach: () => string;
+}
+
+interface NfsLayout extends Replica {
+  mountPoint: string;
+  exported: string;
+  clientMountPoint: string;
+  recordsFolder: string;
+}
+
+/** An export of a replicated file system. Stacks add the phases in which it starts. */
+export function nfsService(layout: NfsLayout, use: NfsUse): Omit<Service, 'starts'> {
+  const { mountPoint, exported, clientMountPoint, recordsFolder } = layout;
+  return {
+    ...commonService,
+    title: 'NFS',
+    tcpPort: 2049,
+    path: exported,
+    mountPoint,
+    parts: [addressPart(common.service), mountPart(mountPoint, common.device), nfsdPart],
+    monitors: use.state && ((server) => [graceWatch(server)]),
+    packages: ['nfs-kernel-server', 'nfs-common'],
+    daemons: [mountDaemon],
+    clients: nfsClients(clientMountPoint, recordsFolder, use),
+    stored: filesOn(layout, (path) => `${exported}${path.slice(clientMountPoint.length)}`),
+  };
+}
+
+export function nfsClients(mountPoint: string, recordsFolder: string, use: NfsUse): Clients {
+  const directory = `${mountPoint}/${recordsFolder}`;
+  const wanted = describeMount(use.version, use.options);
+  const wrongMount = (mounts: string): string[] => {
+    const options = mountedOptions(mounts, mountPoint);
+    if (options === undefined) return [`nothing of NFS at ${mountPoint}`];
+    const found = describeMount(/(?:^|,)vers=([\d.]+)/.exec(options)?.[1] ?? 'of no version', options);
+    return found === wanted ? [] : [found];
+  };
+  return {
+    workload: { kind: 'nfs-append', directory, intervalMs: use.intervalMs },
+    phases: (server) => {
+      const reconnect = phase('reconnect', {
+        governedBy: use.isReset === true ? resetByServer : reconnectGovernedBy(use),
+      });
+      return use.state === undefined ? [reconnect] : backWithGrace(server, use.state, reconnect);
+    },
+    terms: (awaySeconds, { cause }) => nfsClientTerms(awaySeconds, use, cause),
+    timing: ({ cause }) => nfsClientTiming(use, cause),
+    monitors: clientKernelLog,
+    health: async (lab, { thorough, signal }) => {
+      if (!thorough) return [];
+      // Budgets follow from the version and the options.
+      const words = [`has mounted ${wanted}`, 'lacks the mount that the settings ask for'] as const;
+      const mounts = await onEachClient(lab, words, () => 'cat /proc/mounts', signal, wrongMount);
+      return [...mounts, ...(await clientsReadEachOther(lab, filesIn(directory), signal))];
+    },
+    attach: use.attach,
+    read: (writers) =>
+      `sync; echo 3 > /proc/sys/vm/drop_caches; ${printEncoded(writers.map(({ path }) => path))}`,
+  };
+}
+
+/** Options of the NFS mount there, as /proc/mounts has them: the kernel's, defaults included. */
+export function mountedOptions(mounts: string, mountPoint: string): string | undefined {
+  return mounts
+    .split('\n')
+    .map((line) => line.split(' '))
+    .findLast(([, directory, type]) => directory === mountPoint && /^nfs4?$/.test(type ?? ''))?.[3];
+}
+
+function describeMount(version: string, options: string): string {
+  const { timeoSeconds, retrans, soft } = nfsPatience(options);
+  return `NFS ${version}, ${soft ? 'soft' : 'hard'}, timeo=${timeoSeconds * 10}, retrans=${retrans}`;
+}
+
+/** NFSv4 clients can reclaim from the next server only if the list of clients is on the replicated device (nfsdcld(8)). */
+export function allowsReclaim(
+  mountPoint: string,
+  { leaseSeconds, graceSeconds }: ClientState,
+): (server: string) => Reading<Health> {
+  const wanted = `lease ${leaseSeconds} s, grace ${graceSeconds} s`;
+  return (server) => ({
+    commands: {
+      lease: 'cat /proc/fs/nfsd/nfsv4leasetime',
+      grace: 'cat /proc/fs/nfsd/nfsv4gracetime',
+      clients: `pidof nfsdcld >/dev/null && ls ${mountPoint}/nfs/nfsdcld/main.sqlite`,
+    },
+    read: (output) => {
+      const times = `lease ${output('lease') || 'unknown'} s, grace ${output('grace') || 'unknown'} s`;
+      const isListed = output('clients').startsWith('/');
+      const found = `${times}, ${isListed ? output('clients') : 'no list of clients on the replicated device, or no nfsdcld'}`;
+      const problem = isListed
+        ? times !== wanted && `${server} has ${times} instead of ${wanted}`
+        : `NFSv4 clients of ${server} could not reclaim after a takeover: ${found}`;
+      return [
+        condition(
+          `${server} lets NFSv4 clients reclaim: ${wanted}, the list of clients replicated`,
+          found,
+          problem,
+        ),
+      ];
+    },
+  });
+}

@@ -1,0 +1,153 @@
+import { secondsOf } from '../../../lab/own-cluster/source.ts';
+import type { Health, Settings, Waits } from '../../../lab/stack.ts';
+import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import type { Manager } from '../../model/cluster-model.ts';
+import { order } from '../../model/fault-targets.ts';
+import { condition } from '../guest/conditions.ts';
+import { tokenRetransmitMs } from './corosync.ts';
+import { parsePacemakerLine } from './pacemaker-log.ts';
+import { parseStatus, statusCommand } from './pacemaker-status.ts';
+import {
+  awayTerms,
+  detectionMs,
+  takeoverBegins,
+  takeoverTimers,
+  type TakeoverOptions,
+} from './pacemaker-takeover.ts';
+
+export interface PacemakerOptions extends TakeoverOptions {
+  networks: readonly string[];
+  log: string;
+  files: readonly string[];
+  /** The id of the promotable clone of DRBD. */
+  promotable: string;
+  failsBack?: boolean;
+  /** The longest time until a monitor acts, and the longest time limit of one. */
+  monitors: { intervalSeconds: number; timeoutSeconds: number };
+  failureTimeouts: readonly number[];
+  /** The servers, if their fencing is delayed by different times. */
+  servers?: readonly string[];
+  /** How much longer than a detection it takes a server to join. */
+  joinDelaySeconds?: number;
+  /** The settings whose effect on a stall is predicted, beside `token`. */
+  timerSettings?: readonly string[];
+  /** Returns Pacemaker's name for a server. */
+  memberOf?: (server: string) => string;
+}
+
+/** The default (pacemaker-controld(7)). */
+export const dcDeadtimeSeconds = 20;
+
+/** Pacemaker 2.1 or 3.0 with Corosync 3.1. */
+export function pacemaker(settings: Settings, options: PacemakerOptions): Manager {
+  const {
+    log,
+    promotable,
+    memberOf = (server: string) => server,
+    joinDelaySeconds = 0,
+    timerSettings = [],
+  } = options;
+  return {
+    packages: ['corosync', 'pacemaker', 'resource-agents'],
+    logs: [log],
+    parse: parsePacemakerLine,
+    files: [log, '/var/log/pacemaker/pacemaker.log', '/etc/corosync/corosync.conf', ...options.files],
+    status: (server, others) => ({
+      commands: { cluster: statusCommand },
+      read: (output) => statusConditions(output('cluster'), server, others, memberOf),
+    }),
+    networks: { heartbeat: options.networks },
+    targets: {
+      clusterService: 'pacemaker',
+      revive: (node) => order(node, `${node} is a part of the cluster again`, 'systemctl start pacemaker'),
+      daemons: ['corosync', 'pacemakerd'].map((process) => ({ process, service: 'pacemaker' })),
+      fences: options.fences,
+      bootAlone: {
+        waitMs: 1000 * dcDeadtimeSeconds,
+        from: `dc-deadtime=${dcDeadtimeSeconds}s of Pacemaker, which looks for another controller as long`,
+      },
+      moves: movesOf(promotable, memberOf),
+    },
+    detectionMs: detectionMs(settings),
+    heartbeatIntervalMs: tokenRetransmitMs(numberSetting(settings, 'token')),
+    failsBack: options.failsBack ?? false,
+    joinSeconds: detectionMs(settings) / 1000 + joinDelaySeconds,
+    waits: waitsOf(settings, options),
+    phases: (takeover) => takeoverBegins(takeover, settings, options),
+    terms: (takeover, starts) => awayTerms(takeover, settings, options, starts),
+    timing: (takeover) => ({
+      timers: takeoverTimers(takeover, settings, options),
+      settings: ['token', ...timerSettings],
+    }),
+  };
+}
+
+function waitsOf(
+  settings: Settings,
+  { monitors, failureTimeouts, fenceDelays, servers = ['any'], joinDelaySeconds = 0 }: PacemakerOptions,
+): Waits {
+  const seconds = (name: string, otherwise: number): number =>
+    secondsOf(String(settings[`property.${name}`] ?? otherwise));
+  const deadtime = seconds('dc-deadtime', dcDeadtimeSeconds);
+  const delays = Math.max(
+    ...servers.map((server) => fenceDelays(server).reduce((total, delay) => total + delay.seconds, 0)),
+  );
+  const quietMs = Math.max(detectionMs(settings) + 1000 * delays, 1000 * monitors.intervalSeconds);
+  return {
+    quietMs,
+    faultyMs: quietMs + 1000 * monitors.timeoutSeconds,
+    startMs: 1000 * (deadtime + joinDelaySeconds),
+    retryMs: {
+      resource: failureTimeouts.map((each) => 1000 * each),
+      fencing: [1000 * seconds('cluster-recheck-interval', 900)],
+    },
+    governedBy: { form: `dc-deadtime=${deadtime}s` },
+  };
+}
+
+/**
+ * A server is banned from the promoted role until the ban is cleared (crm_resource(8)). A preference would not do: it weighs no more
+ * than an infinite stickiness.
+ */
+function movesOf(promotable: string, memberOf: (server: string) => string): Anatomy['moves'] {
+  const ban = (node: string): string =>
+    `crm_resource --ban --resource ${promotable} --promoted --node ${memberOf(node)}`;
+  const clear = `crm_resource --clear --resource ${promotable}`;
+  return {
+    standby: (from) => order(from, `${from} may not be the promoted one`, ban(from)),
+    takeover: (to, from) =>
+      order(to, `${to} may be the promoted one again, ${from} may not`, `${clear} && ${ban(from)}`),
+    forget: (node) => order(node, 'any of them may be the promoted one', clear),
+  };
+}
+
+function statusConditions(
+  xml: string,
+  server: string,
+  others: readonly string[],
+  memberOf: (server: string) => string,
+): Health {
+  const [sees, runs] = [
+    `${server} sees ${others.join(', ')} online, with quorum`,
+    `${server}: no resource has failed`,
+  ];
+  const status = parseStatus(xml);
+  if (status === undefined)
+    return [sees, runs].map((what) =>
+      condition(what, 'Pacemaker does not respond', `Pacemaker on ${server} does not respond`),
+    );
+  const { online, quorate, ill } = status;
+  const absent = [server, ...others].filter((each) => !online.includes(memberOf(each))).sort();
+  return [
+    condition(
+      sees,
+      `online: ${online.join(', ') || 'nobody'}; ${quorate ? 'with' : 'without'} quorum`,
+      [
+        ...absent.map((each) => `${each} is not online`),
+        ...(quorate ? [] : [`${server} has no quorum`]),
+      ].join('; '),
+    ),
+    condition(runs, ill.join('; ') || 'none', ill.length > 0 && `Pacemaker reports ${ill.join('; ')}`),
+  ];
+}

@@ -1,0 +1,38 @@
+import type { Topology } from '../../lab/machines/topology.ts';
+import type { Plan } from '../../lab/plans/plan.ts';
+import type { Platform } from '../../lab/platforms/platform.ts';
+import type { Service, Settings, Stack } from '../../lab/stack.ts';
+import { errataOf } from './errata.ts';
+
+/** A cluster as an article describes it. Its plan is printed, not run. */
+export interface Article extends NonNullable<Stack['article']> {
+  platform: Platform;
+  topology: (settings?: Settings) => Topology;
+  /** Where they differ from the current edition. */
+  service?: Partial<Service>;
+  preferred?: string;
+}
+
+/** Adds the edition `period` to a stack, and the errata of its article. */
+export function withPeriodEdition(
+  stack: Stack,
+  { platform, topology, service, preferred, ...article }: Article,
+  plan: (settings: Settings) => Plan,
+): Stack {
+  return {
+    ...stack,
+    article,
+    editions: ['current', 'period'],
+    get errata() {
+      return errataOf(stack.name);
+    },
+    topology: (edition, values) =>
+      edition === 'period' ? topology(values) : stack.topology(edition, values),
+    platform: (edition, values) => (edition === 'period' ? platform : stack.platform(edition, values)),
+    plan: (edition, values, secrets) =>
+      edition === 'period' ? plan(values) : stack.plan(edition, values, secrets),
+    service: (edition) => ({ ...stack.service(edition), ...(edition === 'period' && service) }),
+    preferredActive: (edition) =>
+      (edition === 'period' ? preferred : undefined) ?? stack.preferredActive(edition),
+  };
+}

@@ -1,0 +1,46 @@
+import { posix } from 'node:path';
+import { isBelow } from '../../lab/own-cluster/resources.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import type { Stored } from '../model/cluster-model.ts';
+import { storedOn } from '../model/replicas.ts';
+import type { Records } from './services/service.ts';
+import { backingDisk, imageOf } from './storage-steps.ts';
+import type { Storage } from './storage.ts';
+
+/** Finds the writers' records on the replicas, below the user's mounts and logical volumes. */
+export function storedRecords(storage: Storage, records: Records): Stored {
+  return async (lab, active, writers, signal) => {
+    const { mount, path } = mountOf(storage.mounts, records.path);
+    const device = storage.devices.find((each) => each.path === (mount?.device ?? path));
+    if (device === undefined) return { texts: [], unread: [`${path} is not on a replicated disk`] };
+    const table =
+      device.logical && (await lab.machine(active).exec(`dmsetup table ${device.path}`, { signal })).stdout;
+    const replica = {
+      minor: device.minor,
+      dataImage: imageOf(backingDisk(device.minor)),
+      // A logical volume is one piece: "0 <length> linear <device> <offset>", in sectors.
+      dataOffsetMib: Number(table?.split(' ')[4] ?? 0) / 2048,
+      ...(mount && {
+        mountPoint: mount.directory,
+        // XFS refuses a second file system with the same UUID.
+        copyMount: mount.type === 'xfs' ? '-t xfs -o nouuid' : `-t ${mount.type}`,
+      }),
+    };
+    const place =
+      mount === undefined ? '$snapshot' : `"$PWD"/${shellQuote(posix.relative(mount.directory, path))}`;
+    return await storedOn(replica, () => records.fromReplica(place, writers))(lab, active, writers, signal);
+  };
+}
+
+/** Returns the file system with a path, and the path on it, which differs behind a bind mount. */
+export function mountOf(
+  mounts: Storage['mounts'],
+  path: string,
+): { mount: Storage['mounts'][number] | undefined; path: string } {
+  const [mount] = mounts
+    .filter(({ directory }) => isBelow(path, directory))
+    .sort((a, b) => b.directory.length - a.directory.length);
+  if (mount?.type !== 'none') return { mount, path };
+  const others = mounts.filter((each) => each !== mount);
+  return mountOf(others, posix.join(mount.device, posix.relative(mount.directory, path)));
+}

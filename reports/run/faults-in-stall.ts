@@ -1,0 +1,47 @@
+import type { RunRecord, Window } from '../../lab/results/record.ts';
+import { withFaultName } from '../../lab/state/history.ts';
+import { incidentsOf } from '../../lab/state/incidents.ts';
+
+export interface FaultInStall {
+  /** Since the beginning of the stall. */
+  afterMs: number;
+  text: string;
+}
+
+const inWords: Readonly<Partial<Record<string, readonly [injected: string, healed?: string]>>> = {
+  'power-off': ['loses power', 'has power again'],
+  halt: ['is halted', 'is switched on again'],
+  reset: ['is reset'],
+  reboot: ['reboots'],
+  freeze: ['freezes', 'resumes'],
+};
+
+/** A stall begins up to a write after its cause. */
+const leadMs = 1000;
+
+/**
+ * Returns what the scenario did during the longest stall of a window, and what went wrong then. Nothing if that is only the fault which
+ * its title names.
+ */
+export function faultsInStall(window: Window, record: Pick<RunRecord, 'events' | 'faults'>): FaultInStall[] {
+  const stall = window.stalls.find(({ client }) => client === window.worst);
+  if (stall === undefined) return [];
+  const all = record.events
+    .filter(({ atMs }) => atMs >= Math.max(window.startMs, stall.startMs - leadMs) && atMs < stall.endMs)
+    .flatMap((event) => {
+      const { kind, node = '', subject = '', text, atMs } = withFaultName(event, record.faults);
+      const afterMs = Math.max(0, atMs - stall.startMs);
+      if (kind === 'order') return [{ afterMs, text: text.split(': ')[0] ?? text }];
+      if (kind !== 'fault-injected' && kind !== 'fault-lifted') return [];
+      const known = Object.hasOwn(inWords, subject) ? inWords[subject] : undefined;
+      const words = known?.[kind === 'fault-injected' ? 0 : 1];
+      // A server that the cluster has fenced needs no healing.
+      if (known !== undefined && (words === undefined || / fenced /.test(text))) return [];
+      return [{ afterMs, text: words === undefined ? text : `${node} ${words}` }];
+    });
+  const incidents = incidentsOf(record)
+    .filter(({ atMs }) => atMs >= stall.startMs && atMs < stall.endMs)
+    .map(({ atMs, text }) => ({ afterMs: atMs - stall.startMs, text }));
+  const both = [...all, ...incidents].sort((a, b) => a.afterMs - b.afterMs);
+  return all.length > 1 || incidents.length > 0 ? both.slice(0, 12) : [];
+}

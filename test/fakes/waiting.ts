@@ -1,0 +1,15 @@
+import { watchCluster } from '../../lab/run/cluster-watch.ts';
+import type { Waiting } from '../../lab/run/cluster-waits.ts';
+import { startJournal } from '../../lab/run/journal.ts';
+
+/** For a cluster that reports no events, so that waits ask it again and again. */
+export function blindWaiting(journal = startJournal()): Waiting {
+  const watch = watchCluster(journal, ['nfs01', 'nfs02'], undefined);
+  return {
+    watch,
+    signal: new AbortController().signal,
+    tell: () => undefined,
+    isAlone: () => true,
+    everyMs: 2,
+  };
+}

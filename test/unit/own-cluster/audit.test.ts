@@ -1,0 +1,34 @@
+import { expect } from 'chai';
+import { audit } from '../../../lab/audit/audit.ts';
+import { exampleCluster } from '../../fakes/recorded-tools.ts';
+
+const serious = async (...example: Parameters<typeof exampleCluster>) =>
+  audit(await exampleCluster(...example)).flatMap(({ id, severity, file }) =>
+    severity === 'serious' ? [`${id} in ${file}`] : [],
+  );
+
+describe('the audit, with recorded answers of the tools', () => {
+  it('finds nothing serious in sound clusters', async () => {
+    expect(await serious('heartbeat-mariadb')).to.deep.equal([]);
+    expect(await serious('pacemaker-postgres')).to.deep.equal([]);
+  });
+
+  it('finds what the examples with mistakes have', async () => {
+    expect(await serious('heartbeat-nfs')).to.deep.equal(['no-fencing in ha.cf']);
+  });
+
+  const edits: [Parameters<typeof exampleCluster>[0], RegExp, string, string[]][] = [
+    ['heartbeat-mariadb', /^stonith_host.*\n/gm, '', ['no-fencing in ha.cf']],
+    [
+      'heartbeat-mariadb',
+      /^node left right/m,
+      'node left rigth',
+      ['unknown-node in haresources', 'unknown-node in drbd.conf'],
+    ],
+    ['pacemaker-postgres', /two_node: 1/, 'two_node: 0', ['votes in corosync.conf']],
+  ];
+  for (const [name, from, to, found] of edits)
+    it(`finds ${found.join(' and ')}`, async () => {
+      expect(await serious(name, (text) => text.replace(from, to))).to.deep.equal(found);
+    });
+});

@@ -1,0 +1,88 @@
+import { expect } from 'chai';
+import { Topology } from '../../../../lab/machines/topology.ts';
+import { problemsOf } from '../../../../lab/results/health.ts';
+import { resolveSettings } from '../../../../lab/stack/settings.ts';
+import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
+import { layout } from '../../../../provisioners/heartbeat-sarge/layout.ts';
+import type { ClusterModel, Reachable } from '../../../../provisioners/model/cluster-model.ts';
+import { healthOf } from '../../../../provisioners/model/health.ts';
+import { addressPart } from '../../../../provisioners/model/parts.ts';
+import { activeServers, redundant } from '../../../../provisioners/model/server-state.ts';
+import { nic, node, volumeOf } from '../../../../provisioners/parts/cluster/machines.ts';
+import { heartbeat } from '../../../../provisioners/parts/heartbeat/manager.ts';
+import { nfsService } from '../../../../provisioners/parts/nfs/service.ts';
+
+const settings = resolveSettings(heartbeatSarge, 'current', {});
+const roles = { a: 'server', b: 'server', c: 'server', arbiter: 'helper', sv01: 'client' } as const;
+const topology = Topology.parse({
+  domain: 'example.org',
+  networks: [{ name: 'cluster', purpose: 'everything', cidr: '10.0.0.0/24' }],
+  nodes: Object.entries(roles).map(([name, role], n) =>
+    node(name, role, [nic('eth1', 'cluster', `10.0.0.${n + 1}/24`)]),
+  ),
+  serviceAddresses: [],
+});
+const service = (title: string, minor: number, servers: string[]) => ({
+  ...nfsService(layout, { version: '3', options: 'hard', intervalMs: 100, attach: () => '' }),
+  title,
+  servers,
+  preferred: 'b',
+  minors: [minor],
+  parts: [addressPart(`10.0.0.10${minor}`)],
+  starts: () => [],
+});
+const volume = (minor: number, servers: string[]) => ({
+  ...volumeOf(layout, 'cluster', settings),
+  minor,
+  servers,
+});
+const model: ClusterModel = {
+  manager: heartbeat(settings, { networks: ['cluster'], links: [], log: '/log' }),
+  volumes: [volume(0, ['a', 'b']), volume(1, ['b', 'c'])],
+  services: [service('home', 0, ['a', 'b']), service('mail', 1, ['b', 'c'])],
+};
+
+/** @param servers the role of each volume on each server; a primary also has the address of its service */
+function labOf(servers: Record<string, Record<number, string>>): Reachable {
+  const exec = (name: string) => () => {
+    const volumes = Object.entries(servers[name] ?? expect.fail(`${name} was asked`));
+    const addresses = volumes.map(([minor, role]) => (role === 'Primary' ? `inet 10.0.0.10${minor}/24` : ''));
+    const drbd = volumes.map(
+      ([minor, role]) => ` ${minor}: cs:Connected ro:${role}/Secondary ds:UpToDate/UpToDate C\n`,
+    );
+    return Promise.resolve({
+      stdout: `=== peer\nactive\n=== addresses\n${addresses.join('\n')}\n=== drbd\n${drbd.join('')}`,
+      stderr: '',
+      status: 0,
+    });
+  };
+  return { topology, machine: (name) => ({ exec: exec(name) }) };
+}
+
+describe('a cluster with three servers, two services and a helper', () => {
+  const well = { a: { 0: 'Primary' }, b: { 0: 'Secondary', 1: 'Secondary' }, c: { 1: 'Primary' } };
+  const problems = async (servers: Parameters<typeof labOf>[0]) =>
+    problemsOf(await healthOf(model, labOf(servers), { thorough: false }));
+
+  it('is healthy with each service on a server of its own', async () => {
+    expect(await problems(well)).to.deep.equal([]);
+    expect(await Promise.all(model.services.map((each) => activeServers(labOf(well), each)))).to.deep.equal([
+      ['a'],
+      ['c'],
+    ]);
+  });
+
+  it('names the service that is missing, or runs twice', async () => {
+    expect(await problems({ ...well, c: { 1: 'Secondary' } })).to.deep.equal([
+      'b is not active for mail: lacks 10.0.0.101, DRBD Secondary',
+    ]);
+    expect(await problems({ ...well, b: { 0: 'Primary', 1: 'Secondary' } })).to.deep.equal([
+      'b is not on standby for home: has 10.0.0.100, DRBD Primary',
+    ]);
+  });
+
+  it('expects a replica only where there is one', async () => {
+    expect((await redundant(labOf(well), model.volumes)).ok).to.equal(true);
+    expect((await redundant(labOf({ ...well, b: { 0: 'Secondary' } }), model.volumes)).ok).to.equal(false);
+  });
+});

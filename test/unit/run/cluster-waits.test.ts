@@ -1,0 +1,195 @@
+import { expect } from 'chai';
+import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import { startJournal } from '../../../lab/run/journal.ts';
+import { openStage } from '../../../lab/run/stage.ts';
+import type { Stage } from '../../../lab/scenario.ts';
+import type { Stack } from '../../../lab/stack.ts';
+import { ClientsBlockedError, NotRecoveredError } from '../../../lab/util/errors.ts';
+import { labClock, setLabClock } from '../../../lab/util/lab-clock.ts';
+import { silent } from '../../../lab/util/progress.ts';
+import { drbd, event, healthy } from '../../fakes/cluster-events.ts';
+import { fakeLab } from '../../fakes/lab.ts';
+import { fakeSpec, fakeStack } from '../../fakes/stack.ts';
+
+const waits = {
+  quietMs: 20_000,
+  faultyMs: 50_000,
+  startMs: 80_000,
+  retryMs: { resource: [100_000, 900_000], fencing: [200_000] },
+  governedBy: {},
+};
+const limit = { timeoutMs: 600_000 };
+
+/** Runs a wait on a clock that jumps from timer to timer. nfs02 is active from `activeFrom` seconds on. */
+async function run(
+  events: readonly TimelineEvent[],
+  wait: (stage: Stage) => Promise<unknown>,
+  { activeFrom = Infinity, stack = {} }: { activeFrom?: number; stack?: Partial<Stack> } = {},
+) {
+  let nowMs = 0;
+  const timers = new Set<{ atMs: number; act: () => void }>();
+  const restore = setLabClock({
+    nowMs: () => nowMs,
+    after: (ms, act) => {
+      const timer = { atMs: nowMs + ms, act };
+      timers.add(timer);
+      return () => timers.delete(timer);
+    },
+  });
+  const looks: number[] = [];
+  const active = () =>
+    Promise.resolve([looks.push(nowMs / 1000) > 0 && nowMs >= 1000 * activeFrom ? 'nfs02' : 'nfs01']);
+  const { lab } = fakeLab();
+  const { spec, remove } = fakeSpec(lab, fakeStack({ active, waits: () => waits, ...stack }));
+  const journal = startJournal();
+  for (const each of events)
+    if (each.atMs === 0) journal.note(each);
+    else
+      labClock.after(each.atMs, () => {
+        journal.note(each);
+      });
+  const notes: string[] = [];
+  const writer = { client: 'sv01', acknowledged: 0, ended: false, away: false };
+  const parts = {
+    spec,
+    lab,
+    journal,
+    writers: [writer],
+    progress: { ...silent, note: (text: string) => notes.push(text) },
+  };
+  const { stage } = openStage({ ...parts, signal: new AbortController().signal } as unknown as Parameters<
+    typeof openStage
+  >[0]);
+  const outcome: { value?: unknown; seconds?: number } = {};
+  void wait(stage)
+    .catch((error: unknown) => error)
+    .then((value) => Object.assign(outcome, { value, seconds: nowMs / 1000 }));
+  for (;;) {
+    await new Promise(setImmediate);
+    if (outcome.seconds !== undefined) break;
+    const next = [...timers].reduce((a, b) => (b.atMs < a.atMs ? b : a));
+    timers.delete(next);
+    nowMs = next.atMs;
+    next.act();
+  }
+  restore();
+  remove();
+  return { ...outcome, looks, notes, steps: journal.events.map(({ text }) => text) };
+}
+
+const move = [
+  ...healthy,
+  drbd(11, 'nfs01', 'role:Secondary'),
+  drbd(12.3, 'nfs02', 'role:Primary'),
+  event(13.5, 'nfs02', 'serving'),
+];
+const onSecond = (stage: Stage) => stage.serviceOn('nfs02', limit);
+
+describe('a wait for the cluster', () => {
+  it('ends at the moment of the event, and does not ask the servers every second', async () => {
+    const { value, seconds, looks } = await run(move, onSecond, { activeFrom: 13.5 });
+    expect({ value, seconds, looks }).to.deep.equal({ value: undefined, seconds: 13.5, looks: [0, 5, 13.5] });
+  });
+
+  it('believes the servers rather than the events', async () => {
+    expect((await run(move, onSecond, { activeFrom: 14 })).seconds).to.equal(14.5);
+    expect((await run(move, onSecond)).value).to.be.instanceOf(NotRecoveredError);
+    expect((await run(healthy, onSecond, { activeFrom: 7 })).value).to.equal(undefined);
+  });
+
+  it('asks every second if a server reports nothing', async () => {
+    expect((await run(healthy.slice(0, 1), onSecond, { activeFrom: 3 })).looks).to.deep.equal([0, 1, 2, 3]);
+  });
+
+  it('is settled when the server has stayed active for 10 s', async () => {
+    expect(await run(healthy, (stage) => stage.settled(limit))).to.include({ value: 'nfs01', seconds: 10 });
+  });
+
+  it('says what it sees, and ends when the cluster has come to rest', async () => {
+    const { value, seconds, notes } = await run(healthy, onSecond);
+    expect(seconds).to.equal(30);
+    expect(String(value)).to.include(
+      'only nfs02 to be active, because the cluster has done nothing for 30 s; last seen: active: nfs01',
+    );
+    expect(notes).to.deep.equal(['waiting for only nfs02 to be active; now: active: nfs01']);
+  });
+
+  const timers: [string, TimelineEvent[], number][] = [
+    ['a manager that has started', [event(1, 'nfs02', 'manager-started')], 91],
+    [
+      'a retry after a failure, unless that comes too late',
+      [event(1, 'nfs02', 'resource-failed', 'fs')],
+      111,
+    ],
+    ['a monitor that a fault may block', [event(1, 'nfs01', 'fault-injected', 'disk-stall')], 61],
+    ['a resource that is starting', [event(1, 'nfs02', 'resource-starting', 'fs')], 600],
+    ['a resync', [drbd(1, 'nfs02', 'replication:SyncTarget')], 600],
+    ['a boot', [event(1, 'nfs02', 'fault-injected', 'reset')], 600],
+    [
+      'a retry of fencing',
+      [event(1, 'nfs02', 'peer-dead', 'nfs01'), event(1, 'nfs02', 'fence-failed', 'nfs01')],
+      211,
+    ],
+    ['fencing', [event(1, 'nfs02', 'fence-asked', 'nfs01')], 600],
+  ];
+  for (const [what, events, seconds] of timers)
+    it(`does not give up before ${what}`, async () => {
+      expect((await run([...healthy, ...events], onSecond)).seconds).to.equal(seconds);
+    });
+
+  it('does not give up while the scenario does something else, nor if the timers are not known', async () => {
+    expect(
+      (await run(healthy, (stage) => Promise.all([onSecond(stage), stage.observe(700_000)]))).seconds,
+    ).to.equal(600);
+    const stack = { waits: undefined } as unknown as Partial<Stack>;
+    expect((await run(healthy, onSecond, { stack })).seconds).to.equal(600);
+  });
+
+  it('gives up on blocked clients at once if no server is left, and otherwise after their own timers', async () => {
+    const write = (stage: Stage) => stage.clientsWrite(limit);
+    const alone = await run([...healthy, drbd(1, 'nfs01', 'role:Secondary')], write);
+    expect(alone.value).to.be.instanceOf(ClientsBlockedError);
+    expect(alone.seconds).to.equal(31);
+    expect((await run(healthy, write)).seconds).to.equal(240);
+  });
+});
+
+describe('stage.until', () => {
+  const promoted = { event: 'promoted', node: 'nfs02' } as const;
+
+  it('returns 50 ms after a promotion, without asking the servers', async () => {
+    expect(await run(move, (stage) => stage.until(promoted, { ...limit, afterMs: 50 }))).to.deep.include({
+      seconds: 12.35,
+      looks: [],
+    });
+  });
+
+  it('waits for a state', async () => {
+    const awaited = {
+      what: 'no primary',
+      state: ({ servers }: { servers: object }) => !JSON.stringify(servers).includes('"primary":true'),
+    };
+    expect((await run(move, (stage) => stage.until(awaited, limit))).seconds).to.equal(11);
+  });
+
+  it('takes an event that has passed only once, and records that it is late', async () => {
+    const { steps, value } = await run(move, async (stage) => {
+      await stage.observe(13_000);
+      await stage.until(promoted, limit);
+      await stage.until(promoted, limit);
+    });
+    expect(steps).to.include(
+      'the scenario continues 700 ms after the event promoted on nfs02, instead of 0 ms',
+    );
+    expect(String(value)).to.include('last seen: nfs01: standby; nfs02: active');
+  });
+
+  it('ignores what happened before the last action', async () => {
+    const { value } = await run(move, async (stage) => {
+      await stage.observe(13_000);
+      await stage.order({ node: 'nfs01', title: 'nothing', command: 'true' });
+      await stage.until(promoted, limit);
+    });
+    expect(value).to.be.instanceOf(NotRecoveredError);
+  });
+});

@@ -1,0 +1,117 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect } from 'chai';
+import { explainStall } from '../../../lab/analysis/explain-stall.ts';
+import { withCurrentPhases } from '../../../lab/analysis/older-records.ts';
+import { markersOf } from '../../../lab/analysis/window-markers.ts';
+import { stackNamed } from '../../../lab/cli/registry.ts';
+import { parseRecord, type Phase, type RunRecord } from '../../../lab/results/record.ts';
+import type { Takeover } from '../../../lab/stack.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import { historyOf } from '../../../lab/state/history.ts';
+import { incidentsOf } from '../../../lab/state/incidents.ts';
+import { blamelessSentence, verdictSentence } from '../../../reports/run/verdict.ts';
+import { renderHtml } from '../../../reports/run/html.ts';
+import { renderTerminal } from '../../../reports/run/terminal.ts';
+
+/** Records of real runs in virtual time. */
+const recordOf = (name: string): RunRecord =>
+  parseRecord(
+    gunzipSync(readFileSync(new URL(`../../fixtures/sequences/${name}.json.gz`, import.meta.url))).toString(),
+    name,
+  );
+
+/** Cuts the first stall of a record from its events alone. */
+function cutAgain(record: RunRecord): Phase[] {
+  const window = record.windows[0] ?? expect.fail('no window');
+  const stall = window.stalls.find(({ client }) => client === window.worst) ?? expect.fail('no stall');
+  const history = historyOf(record);
+  const [from = '', to = ''] = Object.keys(history[0]?.state.servers ?? {});
+  // The files of the twin are not here.
+  const phasesOf = (seen: Takeover) =>
+    record.twin === undefined
+      ? stackNamed(record.stack).phases(seen, record.settings)
+      : (['detect', 'fence', 'promote', 'mount', 'serve', 'reconnect'] as const).map((name) =>
+          phase(name, { on: seen.to }),
+        );
+  const takeover = { cause: 'planned', from, to, emulated: false } as const;
+  const request = { name: '', title: '', from, cause: 'none', outageMs: 200_000, takeover } as const;
+  const events = record.events.filter(({ atMs }) => atMs >= window.startMs && atMs <= window.endMs);
+  return explainStall(stall, {
+    events,
+    history,
+    governedBy: {},
+    markersOf: (episode) => markersOf(request, episode, events, phasesOf),
+  });
+}
+
+const longOnes = (phases: readonly Phase[]): string =>
+  phases
+    .flatMap(({ name, seconds }) => ((seconds ?? 0) >= 3 ? [`${name} ${Math.round(seconds ?? 0)}`] : []))
+    .join(', ');
+
+const stories: Record<string, { phases: string; blameless: string; incidents: string[] }> = {
+  'crash-in-takeover': {
+    phases: 'detect 7, fence 4, server-boot 4, wait-for-peer 6, form 18',
+    blameless: '10.0',
+    incidents: [],
+  },
+  'reattach-after-crash': {
+    phases: 'detect 6, fence 4, no-data 37',
+    blameless: '49.7',
+    incidents: ['the promotion of drbd on nfs02 failed'],
+  },
+  'diskless-primary-reboots': {
+    phases: 'server-boot 4, wait-for-peer 91, reconnect 9',
+    blameless: '106',
+    incidents: [],
+  },
+  'fence-delay-eats-timeout': {
+    phases: 'detect 6, fence 25, fence-failed 24, no-data 6, reconnect 7',
+    blameless: '6.5',
+    incidents: ['fencing of ash timed out twice', 'elm fenced ash, which was healthy'],
+  },
+};
+
+describe('a stall with several faults', () => {
+  for (const [name, { phases, blameless, incidents }] of Object.entries(stories))
+    it(`has its true story: ${name}`, () => {
+      const record = recordOf(name);
+      const cut = cutAgain(record);
+      expect(longOnes(cut)).to.equal(phases);
+      expect(cut.reduce((sum, { seconds }) => sum + (seconds ?? 0), 0)).to.be.closeTo(
+        record.stallSeconds ?? 0,
+        1e-6,
+      );
+      expect(blamelessSentence(record.windows[0], record)).to.equal(
+        `For ${blameless} s of it, no server could have served safely.`,
+      );
+      expect(incidentsOf(record).map(({ text }) => text)).to.deep.equal(incidents);
+    });
+
+  it('is cut again in a record that booked the boots of both servers to the mount', () => {
+    const old = recordOf('crash-in-takeover-older');
+    expect(longOnes(old.phases)).to.equal('detect 6, fence 5, mount 32');
+    expect(longOnes(withCurrentPhases(old).phases)).to.equal(
+      'detect 6, fence 5, server-boot 4, wait-for-peer 6, form 18',
+    );
+  });
+
+  it('has the faults between its phases, and a lane for each server', () => {
+    const record = recordOf('crash-in-takeover');
+    expect(renderTerminal(record, { colour: false, width: 100 })).to.match(
+      /nfs01 loses power\n {2}detect[^]*nfs02 is reset\n {2}boot server/,
+    );
+    const states = [
+      ...renderHtml(record).matchAll(/<div class="label">nfs0\d<\/div><div class="track">(.*?)<\/div>/g),
+    ].map(([, lane = '']) => [...lane.matchAll(/<i>(\w+)<\/i>/g)].map(([, word]) => word).join(' '));
+    expect(states[1]).to.match(/^standby primary booting joining .*active$/);
+  });
+
+  it('has a verdict that begins with what went wrong first', () => {
+    const record = { ...recordOf('fence-delay-eats-timeout'), broken: null };
+    expect(verdictSentence(record)).to.match(
+      /^Fencing of ash timed out twice\. elm fenced ash, which was healthy\. /,
+    );
+  });
+});
