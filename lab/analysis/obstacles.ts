@@ -9,7 +9,7 @@ import {
   type ClusterState,
   type ServerState,
 } from '../state/cluster-state.ts';
-import { periodsOf, type Period, type StateChange } from '../state/history.ts';
+import { blindPeriods, periodsOf, type Period, type StateChange } from '../state/history.ts';
 
 /** A part of a stall. Without an obstacle, the cluster is at its usual work: a takeover, or waiting for a fault to end. */
 export interface Stretch {
@@ -33,6 +33,7 @@ export function stretchesOf(
   if (endMs - startMs < shortestMs) return [];
   const periods = periodsOf(history, startMs, endMs);
   const fencedMs = periods.find(({ until }) => until?.event.kind === 'fenced')?.toMs ?? startMs;
+  const blind = blindPeriods(periods);
   const failures = periods
     .filter(({ until }) => until?.event.kind === 'fence-failed')
     .map(({ toMs }) => toMs);
@@ -46,12 +47,19 @@ export function stretchesOf(
       failures.some((ms) => ms <= period.fromMs) &&
       failures.some((ms) => ms >= toMs) &&
       serversThat(state, isPrimary).length === 0;
-    const obstacle = isRetrying
+    const lacking = obstacleIn(state, startMs, isRecovering, period.fromMs >= fencedMs);
+    const obstacle: PhaseName | undefined = isRetrying
       ? 'fence-failed'
-      : obstacleIn(state, startMs, isRecovering, period.fromMs >= fencedMs);
+      : lacking && blind.includes(period)
+        ? 'unexplained'
+        : lacking;
     isRecovering = obstacle !== undefined;
     const last = stretches.at(-1);
-    const goesOn = last !== undefined && last.obstacle === obstacle && !(isUndone && obstacle === undefined);
+    const hasPrimary = (each: ClusterState): boolean => serversThat(each, isPrimary).length > 0;
+    // Once a primary without data is gone, a usual takeover may follow.
+    const isNew =
+      obstacle === undefined ? isUndone : last !== undefined && hasPrimary(last.state) !== hasPrimary(state);
+    const goesOn = last !== undefined && last.obstacle === obstacle && !isNew;
     if (goesOn) stretches.pop();
     stretches.push({
       obstacle,
@@ -135,9 +143,10 @@ function inHindsight(stretches: readonly Stretch[]): Stretch[] {
   return merged;
 }
 
-function awaited({ obstacle, until }: Stretch): PhaseName | undefined {
+function awaited({ obstacle, state, until }: Stretch): PhaseName | undefined {
   // A server with old data took over regardless.
-  if (obstacle === 'no-data' && until?.kind === 'promoted') return undefined;
+  if (obstacle === 'no-data' && until?.kind === 'promoted' && serversThat(state, isPrimary).length === 0)
+    return undefined;
   if (obstacle === 'connect' && until?.kind === 'promoted') return 'promote';
   if ((obstacle === 'connect' || obstacle === 'promote') && until?.kind === 'takeover-begun') return 'decide';
   return obstacle;

@@ -1,6 +1,7 @@
 import { phaseFacts } from '../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../results/record.ts';
 import type { PhaseMarker } from '../stack.ts';
+import { phase } from '../stack/phase-marker.ts';
 import { historyOf } from '../state/history.ts';
 import { explainStall, type Episode } from './explain-stall.ts';
 import { stretchesOf } from './obstacles.ts';
@@ -16,11 +17,20 @@ export function withCurrentPhases(record: RunRecord): RunRecord {
     if (stall === undefined || stretchesOf(stall, history).every(({ obstacle }) => obstacle === undefined))
       return window;
     const recorded = window.phases.filter(({ name }) => !['open', 'server-boot', 'form'].includes(name));
+    // If the takeover never came about, the record has the phases of an outage instead.
+    const isLost = ({ isFirst, state }: Episode): boolean =>
+      isFirst &&
+      recorded[0]?.name === 'outage' &&
+      Object.values(state?.servers ?? {}).some(({ declaredDead }) => declaredDead);
+    const fences = events.some(({ kind }) => kind.startsWith('fence'));
     const waited = window.phases.find(({ name }) => name === 'form')?.governedBy;
     const phases = explainStall(stall, {
       events,
       history,
-      markersOf: (episode) => recorded.map((phase) => markerOf(phase, episode)),
+      markersOf: (episode) =>
+        isLost(episode)
+          ? [phase('detect'), phase(fences ? 'fence' : 'decide'), phase('reconnect')]
+          : recorded.map((each) => markerOf(each, episode)),
       governedBy: waited === undefined ? {} : { 'wait-for-peer': waited },
     });
     return { ...window, phases };

@@ -17,7 +17,7 @@ export function markersOf(
   const { isFirst, state } = episode;
   const servers = state && Object.keys(state.servers);
   if (!isFirst) {
-    const seen = takeoverSeen(events, episode, 'planned', window.takeover, servers);
+    const seen = takeoverSeen(events, episode, 'none', window.takeover, servers);
     // A server that starts alone waits for no release.
     const isReleased = events.some(
       ({ kind, atMs }) => kind === 'demoted' && atMs >= episode.startMs && atMs <= episode.endMs,
@@ -57,9 +57,13 @@ function stayingMarkers(
 ): readonly PhaseMarker[] {
   const during = events.filter(({ atMs }) => atMs >= episode.startMs && atMs <= episode.endMs);
   const isLifted = during.some(({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000);
+  const announced = window.cause === 'none' ? outagePhases(window) : [];
+  const isSeen = during.some((event) => announced[0]?.matches(event));
+  // A fault that outlasts the stall is not what ended it.
   const [markers = []] = [
-    window.cause === 'none' ? outagePhases(window) : [],
+    isSeen ? announced : [],
     replicationOutage(events, episode),
+    announced,
     isLifted ? outagePhases({ outageMs: 0 }) : [],
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);

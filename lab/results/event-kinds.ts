@@ -89,6 +89,7 @@ export type EventKind =
   | 'verify-finished'
   // kernels of the nodes
   | 'kernel-crashed'
+  | 'halted-itself'
   | 'mounted'
   | 'unmounted'
   | 'address-added'

@@ -227,7 +227,7 @@ const table = {
     ends: [],
     notTunable: true,
   },
-  unexplained: { label: 'unexplained', endsWhen: 'the next event', colour: 8, ends: [], notTunable: true },
+  unexplained: { label: 'unexplained time', endsWhen: 'the next event', colour: 8, ends: [] },
 
   // the client finds its way back
   arp: {

@@ -2,7 +2,6 @@ import { NotRecoveredError, messageOf } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import { problemsOf } from '../results/health.ts';
 import type { FinalState, RunRecord } from '../results/record.ts';
-import { isKernelCrash } from '../results/kernel-crash.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import type { Seen } from '../util/wait.ts';
 import type { ReadBackResult } from '../stack.ts';
@@ -83,32 +82,6 @@ export async function readVersions(lab: Lab, command: string): Promise<RunRecord
     }),
   );
   return Object.fromEntries(entries);
-}
-
-/** Returns a function that records the kernel crashes from now until its call. A panic reaches only the console, which has no times. */
-export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => Promise<void>> {
-  const fromBytes = new Map<string, number>();
-  for (const { name } of lab.machines) fromBytes.set(name, await lab.consoleBytes(name));
-  return async () => {
-    for (const [node, fromByte] of fromBytes) {
-      const lines = (await lab.console(node, 2000, fromByte)).split('\n');
-      const text = lines.map((line) => line.replace(/^.*?\[ *\d+\.\d+\] +/, '').trim()).find(isKernelCrash);
-      if (
-        text === undefined ||
-        journal.events.some((event) => event.kind === 'kernel-crashed' && event.node === node)
-      )
-        continue;
-      // It happened before the others missed the node, if they did.
-      const missedMs =
-        journal.events.find(({ kind, subject }) => kind === 'peer-dead' && subject === node)?.atMs ??
-        journal.nowMs();
-      journal.note(
-        { source: 'console', node, kind: 'kernel-crashed', text },
-        journal.zeroMs + missedMs,
-        missedMs,
-      );
-    }
-  };
 }
 
 const keptBytes = 2_000_000;

@@ -12,20 +12,32 @@ export interface StateChange {
 }
 
 /** Returns every change of state in a run; none if its stack does not report the roles of DRBD. */
-export function historyOf({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): StateChange[] {
+export function historyOf(record: Pick<RunRecord, 'events' | 'faults'>): StateChange[] {
+  const events = eventsOf(record);
   const servers = events.flatMap(({ kind, node }) =>
     kind === 'promoted' || kind === 'demoted' ? (node ?? []) : [],
   );
   let state = initialState([...new Set(servers)].sort());
-  return events.flatMap((recorded) => {
-    const [event, before] = [withFaultName(recorded, faults), state];
+  return events.flatMap((event) => {
+    const before = state;
     state = nextState(before, event);
     return state === before ? [] : [{ event, before, state }];
   });
 }
 
+/** Returns the events as this release would have recorded them. Older ones took failed fencing for a line of the log. */
+export function eventsOf({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): TimelineEvent[] {
+  const knowsFailures = events.some(({ kind }) => kind === 'fence-failed');
+  return events.map((event) => {
+    const subject = knowsFailures
+      ? undefined
+      : /error: Operation '(?:reboot|off)' targeting (\S+)/.exec(event.text)?.[1];
+    return subject === undefined ? withFaultName(event, faults) : { ...event, kind: 'fence-failed', subject };
+  });
+}
+
 /** In older records, the events of a fault do not name it. */
-export function withFaultName(event: TimelineEvent, faults: RunRecord['faults']): TimelineEvent {
+function withFaultName(event: TimelineEvent, faults: RunRecord['faults']): TimelineEvent {
   const { kind, node, atMs, subject } = event;
   if (subject !== undefined || !['fault-injected', 'fault-lifted', 'fault-healed'].includes(kind))
     return event;
@@ -60,6 +72,19 @@ export function periodsOf(history: readonly StateChange[], startMs: number, endM
   }));
 }
 
+/** Monitors start within this time after a boot. */
+const monitorsStartMs = 2000;
+
+/** Returns the periods in which a server ran without its monitors, so that nobody knows what it did. */
+export function blindPeriods(periods: readonly Period[]): Period[] {
+  const isBlind = ({ state }: Period): boolean => serversThat(state, ({ watched }) => !watched).length > 0;
+  return periods.filter((period, n) => {
+    const fromMs = periods.slice(0, n).findLast((each) => !isBlind(each))?.toMs ?? periods[0]?.fromMs ?? 0;
+    const toMs = periods.slice(n).find((each) => !isBlind(each))?.fromMs ?? periods.at(-1)?.toMs ?? 0;
+    return isBlind(period) && toMs - fromMs > monitorsStartMs;
+  });
+}
+
 /**
  * Returns for how long no running server had every acknowledged write, or had to wait for its peer to know that. The cluster is not to
  * blame for that part of a stall. It is to blame for a split brain, after which no replica has them all.
@@ -69,6 +94,7 @@ export function secondsWithoutSafeServer(
   { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
 ): number {
   const periods = periodsOf(history, startMs, endMs);
+  if (blindPeriods(periods).length > 0) return 0;
   const waitsForPeer = (name: string, from: number): boolean =>
     periods[from]?.state.servers[name]?.joining === 'alone' &&
     periods.slice(from).find(({ until }) => until?.state.servers[name]?.joining !== 'alone')?.until?.event

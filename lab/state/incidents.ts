@@ -1,7 +1,7 @@
 import type { RunRecord } from '../results/record.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import { hasFault, serversThat } from './cluster-state.ts';
-import { historyOf, type StateChange } from './history.ts';
+import { eventsOf, historyOf, type StateChange } from './history.ts';
 
 /** Something that went wrong in the cluster, as opposed to the faults that were injected. */
 export interface Incident {
@@ -16,7 +16,7 @@ export interface Incident {
 export function incidentsOf(record: Pick<RunRecord, 'events' | 'faults'>): Incident[] {
   const history = record.events.some(({ kind }) => kind === 'fenced') ? historyOf(record) : [];
   const seen = new Map<string, { first: TimelineEvent; isSerious: boolean; sources: string[] }>();
-  for (const event of record.events) {
+  for (const event of eventsOf(record)) {
     const [text, isSerious] = incidentOf(event, history) ?? [];
     if (text === undefined || isSerious === undefined) continue;
     const known = seen.get(text) ?? { first: event, isSerious, sources: [] };
@@ -41,6 +41,7 @@ function incidentOf(
   const { kind, node = 'a node', subject = 'a resource', text } = event;
   const outcome = /timed out|timer expired/i.test(text) ? 'timed out' : 'failed';
   if (kind === 'kernel-crashed') return [`the kernel of ${node} crashed`, true];
+  if (kind === 'halted-itself') return [`${node} halted itself`, true];
   if (kind === 'fence-failed') return [`fencing of ${subject} ${outcome}`, true];
   if (kind === 'takeover-failed') return [`${node} gave up its takeover because ${subject} failed`, false];
   if (kind === 'resource-failed') {

@@ -69,8 +69,9 @@ const ofNode: Partial<Record<string, Change>> = {
     else if (subject === 'power-off' || subject === 'reset') goDown(server);
   },
   // The last frame of a quiet server comes before its fault, so the proof counts instead.
-  'node-lost': (server) => {
-    if (server.power === 'up' && hasFault(server)) goDown(server);
+  'node-lost': (server, { source }) => {
+    if (source === 'console') losePower(server, 'down');
+    else if (server.power === 'up' && hasFault(server)) goDown(server);
   },
   'fault-proven': (server) => {
     if (server.power === 'up' && hasFault(server) && ['halt', 'reboot'].includes(server.faults.at(-1) ?? ''))

@@ -108,16 +108,18 @@ function errorChanges({ clients = [], settings, windows }: Changeable): Change[]
 
 /** Returns the phases that no setting shortens, or that are short already. */
 export function ungovernedIn(record: Changeable): Ungoverned {
-  const free = record.windows
-    .filter((window) => !isInterrupted(window))
-    .flatMap((window) =>
-      phasesOf(window).filter(
-        (phase) =>
-          phaseFacts(phase.name)?.notTunable !== true &&
-          gainOf(phase, window, record) === undefined &&
-          (isTimer(phase) || adviceIn(phase).length === 0),
-      ),
-    );
+  const free = record.windows.flatMap((window) =>
+    phasesOf(window).filter(
+      (phase) =>
+        phaseFacts(phase.name)?.notTunable !== true &&
+        !(
+          isInterrupted(window) &&
+          (phase.governedBy !== undefined || ['detect', 'fence'].includes(phase.name))
+        ) &&
+        gainOf(phase, window, record) === undefined &&
+        (isTimer(phase) || adviceIn(phase).length === 0),
+    ),
+  );
   return {
     phases: [...new Set(free.map(({ name }) => phaseLabel(name)))],
     seconds: sum(free.map(({ seconds }) => seconds ?? 0)),
@@ -135,8 +137,14 @@ function isInterrupted({ phases }: Window): boolean {
 }
 
 /** Advice on a shorter phase would distract from those that matter. */
-function isNoticeable({ seconds }: Phase, { stallSeconds }: Window): boolean {
-  return (seconds ?? 0) >= Math.max(leastGainSeconds, 0.05 * (stallSeconds ?? 0));
+function isNoticeable({ name, seconds }: Phase, window: Window): boolean {
+  // Quicker fencing does not help if no server can take over afterwards.
+  if (
+    name === 'fence' &&
+    window.phases.some((phase) => phase.name === 'no-data' || phase.name === 'server-boot')
+  )
+    return false;
+  return (seconds ?? 0) >= Math.max(leastGainSeconds, 0.05 * (window.stallSeconds ?? 0));
 }
 
 /** Advice on these settings is calculated: older records have none, or some that does not hold. */

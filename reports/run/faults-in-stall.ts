@@ -1,9 +1,9 @@
 import type { RunRecord, Window } from '../../lab/results/record.ts';
-import { withFaultName } from '../../lab/state/history.ts';
+import { eventsOf } from '../../lab/state/history.ts';
 import { incidentsOf } from '../../lab/state/incidents.ts';
 
 export interface FaultInStall {
-  /** Since the beginning of the stall. */
+  /** Since the beginning of the stall; 0 for what came before. */
   afterMs: number;
   text: string;
 }
@@ -16,20 +16,16 @@ const inWords: Readonly<Partial<Record<string, readonly [injected: string, heale
   freeze: ['freezes', 'resumes'],
 };
 
-/** A stall begins up to a write after its cause. */
-const leadMs = 1000;
-
 /**
- * Returns what the scenario did during the longest stall of a window, and what went wrong then. Nothing if that is only the fault which
+ * Returns what the scenario did in a window until the end of its longest stall, and what went wrong then. Nothing if that is only the fault which
  * its title names.
  */
 export function faultsInStall(window: Window, record: Pick<RunRecord, 'events' | 'faults'>): FaultInStall[] {
   const stall = window.stalls.find(({ client }) => client === window.worst);
   if (stall === undefined) return [];
-  const all = record.events
-    .filter(({ atMs }) => atMs >= Math.max(window.startMs, stall.startMs - leadMs) && atMs < stall.endMs)
-    .flatMap((event) => {
-      const { kind, node = '', subject = '', text, atMs } = withFaultName(event, record.faults);
+  const all = eventsOf(record)
+    .filter(({ atMs }) => atMs >= window.startMs && atMs < stall.endMs)
+    .flatMap(({ kind, node = '', subject = '', text, atMs }) => {
       const afterMs = Math.max(0, atMs - stall.startMs);
       if (kind === 'order') return [{ afterMs, text: text.split(': ')[0] ?? text }];
       if (kind !== 'fault-injected' && kind !== 'fault-lifted') return [];

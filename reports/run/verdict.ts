@@ -16,9 +16,13 @@ export function shownVerdict(record: RunRecord): Verdict {
   return record.broken === null ? record.verdict : 'unknown';
 }
 
-/** Sums up a run in a few short sentences. Of a broken run it gives the reason and nothing else. */
+/** Sums up a run in a few short sentences. Of a broken run it gives no figures. */
 export function verdictSentence(record: RunRecord): string {
-  if (record.broken !== null) return `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`;
+  if (record.broken !== null)
+    return [
+      ...incidentSentences(record),
+      `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`,
+    ].join(' ');
   const unchecked = uncheckedSentence(record);
   return [
     ...incidentSentences(record),

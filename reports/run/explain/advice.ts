@@ -15,7 +15,9 @@ export function adviceSentences(
       const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
       return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${trialSentence({ trial, change })}`;
     }),
-    ...(phases.length === 0 ? [] : [`No setting shortens ${listed(phases)} (${shortSeconds(seconds)}).`]),
+    ...(phases.length === 0
+      ? []
+      : [`No setting is known to shorten ${listed(phases)} (${shortSeconds(seconds)}).`]),
   ];
 }
 

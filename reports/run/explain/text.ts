@@ -191,7 +191,9 @@ function changeLines(explanation: Explanation, width: number): string[] {
     ...(ungoverned.phases.length === 0
       ? []
       : indented(
-          [`No setting shortens ${listed(ungoverned.phases)} (${shortSeconds(ungoverned.seconds)}).`],
+          [
+            `No setting is known to shorten ${listed(ungoverned.phases)} (${shortSeconds(ungoverned.seconds)}).`,
+          ],
           width,
         )),
     ...(option === undefined || option === null

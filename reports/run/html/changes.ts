@@ -26,7 +26,9 @@ ${changes.length > 0 && changeTable(changes.map(rowOf))}
     h`Try it: <code>lab scenario ${shellQuote(scenario)} --stack ${shellQuote(record.twin?.path ?? stack)} ${option}</code>, then <code>lab compare</code>. `
   }${
     ungoverned.phases.length > 0 &&
-    unbroken(`No setting shortens ${listed(ungoverned.phases)} (${shortSeconds(ungoverned.seconds)}).`)
+    unbroken(
+      `No setting is known to shorten ${listed(ungoverned.phases)} (${shortSeconds(ungoverned.seconds)}).`,
+    )
   }</p></section>`;
 }
 

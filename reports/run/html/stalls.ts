@@ -55,11 +55,11 @@ ${more(window, record)}</article>`;
 
 /** What the scenario did during the stall, and how much of it the cluster is not to blame for. */
 function story(window: Window, record: RunRecord): Html[] {
-  const faults = faultsInStall(window, record).map(
-    ({ afterMs, text }) => `${text} (${(afterMs / 1000).toFixed(1)} s)`,
+  const faults = faultsInStall(window, record).map(({ afterMs, text }) =>
+    afterMs === 0 ? text : `${text} (after ${shortSeconds(afterMs / 1000)})`,
   );
   return [
-    faults.length === 0 ? '' : `During the stall: ${faults.join('; ')}.`,
+    faults.length === 0 ? '' : `What happened: ${faults.join('; ')}.`,
     blamelessSentence(window, record),
   ]
     .filter((sentence) => sentence !== '')

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { gatherFinalState, watchConsoles } from '../../../lab/run/final-state.ts';
+import { gatherFinalState } from '../../../lab/run/final-state.ts';
 import { startJournal } from '../../../lab/run/journal.ts';
 import type { FinalState } from '../../../lab/results/record.ts';
 import { fakeLab } from '../../fakes/lab.ts';
@@ -47,22 +47,5 @@ describe('the final state of a lab', () => {
     const { state, looks } = await look(2, null);
     expect(state.health[0]?.ok).to.equal(false);
     expect(looks).to.equal(1);
-  });
-});
-
-describe('the consoles of a run', () => {
-  it('show a panic that never reached a log', async () => {
-    const panic = 'nfs02 login: [   31.025] Kernel panic - not syncing: Fatal exception\r';
-    const lab = {
-      ...fakeLab().lab,
-      console: (node: string) => Promise.resolve(node === 'nfs02' ? panic : '[ 1.0] reboot: System halted'),
-    };
-    const journal = startJournal();
-    await (
-      await watchConsoles(lab, journal)
-    )();
-    expect(journal.events.map(({ kind, node, text }) => [kind, node, text])).to.deep.equal([
-      ['kernel-crashed', 'nfs02', 'Kernel panic - not syncing: Fatal exception'],
-    ]);
   });
 });

@@ -61,6 +61,28 @@ describe('the explanation of a stall', () => {
     );
   });
 
+  it('counts the detection from when a primary without data was lost', () => {
+    const diskless = [
+      drbd(9, 'nfs01', 'disk:Diskless'),
+      drbd(9, 'nfs01', 'peer-disk:Failed'),
+      drbd(9, 'nfs02', 'disk:Failed'),
+    ];
+    const takeover = [
+      dead,
+      drbd(24, 'nfs02', 'disk:UpToDate'),
+      drbd(25, 'nfs02', 'role:Primary'),
+      event(28, 'nfs02', 'serving'),
+    ];
+    expect(story([...diskless, event(14, 'nfs01', 'fault-injected', 'power-off'), ...takeover])).to.equal(
+      'no-data 4, detect 6, promote 5, serve 3, reconnect 12',
+    );
+  });
+
+  it('does not guess what a server did that ran without its monitors', () => {
+    const back = [event(12, 'nfs02', 'fault-injected', 'reset'), event(16, 'nfs02', 'fault-healed', 'reset')];
+    expect(story([unplugged, ...back])).to.equal('detect 2, server-boot 4, unexplained 24');
+  });
+
   it('does not believe that no server was up if a write was acknowledged', () => {
     expect(story([unplugged, event(10, 'nfs02', 'fault-injected', 'power-off')])).to.equal('unexplained 30');
   });

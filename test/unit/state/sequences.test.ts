@@ -66,6 +66,7 @@ const stories: Record<string, { phases: string; blameless: string; incidents: st
     blameless: '106',
     incidents: [],
   },
+  'diskless-then-cut': { phases: 'outage 10', blameless: '', incidents: [] },
   'fence-delay-eats-timeout': {
     phases: 'detect 6, fence 25, fence-failed 24, no-data 6, reconnect 7',
     blameless: '6.5',
@@ -84,7 +85,7 @@ describe('a stall with several faults', () => {
         1e-6,
       );
       expect(blamelessSentence(record.windows[0], record)).to.equal(
-        `For ${blameless} s of it, no server could have served safely.`,
+        blameless && `For ${blameless} s of it, no server could have served safely.`,
       );
       expect(incidentsOf(record).map(({ text }) => text)).to.deep.equal(incidents);
     });

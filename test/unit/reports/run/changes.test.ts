@@ -40,6 +40,21 @@ describe('what could be changed', () => {
     expect(listed(withRetries())).to.deep.equal([['--set deadtime=5', 4]]);
   });
 
+  it('has advice on a phase only if that took a noticeable part of the stall', () => {
+    const advised = (seconds: number) => {
+      const record = withRetries();
+      const shorten = [{ change: 'a shorter grace period', risk: 'lost locks', source: 'RFC 8881' }];
+      const windows = record.windows.map((window) => ({
+        ...window,
+        phases: window.phases.map((phase) =>
+          phase.name === 'mount' ? { ...phase, name: 'grace', seconds, shorten } : phase,
+        ),
+      }));
+      return changesOf({ ...record, windows }).some(({ phase }) => phase === 'grace period');
+    };
+    expect([0.019, 1, 5].map(advised)).to.deep.equal([false, false, true]);
+  });
+
   it('counts only up to the next retry of the client', () => {
     // The service was back after 24 s, and its address after 11 s.
     expect(listed(withRetries(4, 28.4))).to.deep.equal([]);
