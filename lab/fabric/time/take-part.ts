@@ -110,7 +110,8 @@ export function takePart(clockFile: string, fabric: Sleeper): Part {
     nowMs,
     after: (ms, act) => {
       if (aheadMs !== undefined) return hostClock.after(ms, act);
-      const timer: Timer = { atMs: nowMs() + ms, act };
+      // Time passes in every pause. Otherwise a loop that waits for the remainder of a rounding error would never end.
+      const timer: Timer = { atMs: nowMs() + (ms > 0 ? Math.max(ms, 2 * resolutionMs) : ms), act };
       timers.add(timer);
       if (sleepsUntilMs !== undefined && timer.atMs < sleepsUntilMs) {
         sleepsUntilMs = undefined;

@@ -52,6 +52,15 @@ describe('a process that takes part in virtual time', () => {
       expect(sleeps).to.deep.equal([3_600_000, 3_600_000.25]);
     }));
 
+  it('reaches a time that differs from the clock only by a rounding error', () =>
+    inVirtualTime(async () => {
+      await pause(0.3);
+      const untilMs = 0.1 + 0.2;
+      expect(labClock.nowMs()).to.be.below(untilMs);
+      await pause(untilMs - labClock.nowMs());
+      expect(labClock.nowMs()).to.be.at.least(untilMs);
+    }));
+
   it('lets time stand still while the host works for it', () =>
     inVirtualTime(async (sleeps) => {
       let end: () => void = () => undefined;
