@@ -67,11 +67,13 @@ export const mayImport = {
   'lab/run':
     'lab/analysis lab/check.ts lab/checks lab/fabric lab/fault.ts lab/machines lab/plans lab/probe.ts lab/provider.ts ' +
     'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/state lab/store lab/util lab/writers',
+  'lab/workers':
+    'lab/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts lab/util',
   'lab/store': 'lab/results lab/util',
   'lab/judgement': 'lab/results lab/store lab/util',
   'lab/nightly':
     'lab/host lab/judgement lab/machines lab/plans lab/provider.ts lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts ' +
-    'lab/store lab/util',
+    'lab/store lab/util lab/workers',
   reports: 'lab/audit lab/results lab/state lab/util',
 };
 const importers = ['lab/cli', 'test', 'bench'];

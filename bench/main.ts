@@ -8,7 +8,8 @@ import { benchNight } from './night.ts';
 import type { BenchRow } from './row.ts';
 import { benchStore } from './store.ts';
 import { benchVagrant } from './vagrant.ts';
-import { benchFirstCommand, benchVirtualTime } from './virtual-time.ts';
+import { benchVirtualTime } from './virtual-time.ts';
+import { benchCost, benchJobs } from './workers.ts';
 
 /** `npm run bench [-- part ...]`. Measure on a host that does nothing else: two heavy things at once make both lie. */
 const parts: Readonly<Record<string, () => Promise<BenchRow[]>>> = {
@@ -16,7 +17,8 @@ const parts: Readonly<Record<string, () => Promise<BenchRow[]>>> = {
   'stall-meter': benchStallMeter,
   labs: benchLabs,
   'virtual-time': benchVirtualTime,
-  'first-command': benchFirstCommand,
+  cost: benchCost,
+  jobs: benchJobs,
   advice: benchAdvice,
   'failover-times': benchFailoverTimes,
   image: benchImage,

@@ -33,13 +33,6 @@ export async function benchVirtualTime(): Promise<BenchRow[]> {
   return rows;
 }
 
-/** The command of the README with an empty cache. The packages of the host and of npm are already installed. */
-export async function benchFirstCommand(): Promise<BenchRow[]> {
-  return await inBothTimes('hard-halt with an empty cache', 240, (folder, time) =>
-    lab(folder, hardHalt('heartbeat-sarge', time), { XDG_CACHE_HOME: join(folder, 'cache') }),
-  );
-}
-
 function hardHalt(stack: string, time: string): string[] {
   return ['scenario', 'hard-halt', '--stack', stack, '--name', name, '--time', time, '--seed', '7'];
 }

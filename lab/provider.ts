@@ -37,6 +37,8 @@ export interface Provider {
   readonly capabilities: ReadonlySet<Capability>;
   /** True if a failed `up` leaves its machines, and the next one continues from there. */
   readonly resumesUp: boolean;
+  /** Present if runs can share a frozen cluster: the options with which a worker opens this provider for its copy. */
+  readonly copyOptions?: object;
   /** What records will say about the host, if that is known before a machine runs. */
   expectedHost?(): Promise<{ accelerator: string; host: Readonly<Record<string, string>> }>;
   /**

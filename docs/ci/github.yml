@@ -22,6 +22,15 @@ jobs:
         with:
           node-version: '22'
       - run: npm ci
+      # Each build of the system image gives slightly other figures, so all parts and nights get this one (0.6 GB in the cache).
+      - uses: actions/cache@v5
+        with:
+          path: ~/.cache/lab/images
+          key: lab-images-${{ hashFiles('package-lock.json') }}
+      - run: sudo env "PATH=$PATH" ./node_modules/.bin/lab doctor --fix
+      # The system image is built in a user namespace, which Ubuntu forbids.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: ./node_modules/.bin/lab image system
       - id: list
         run: |
           matrix="$(./node_modules/.bin/lab nightly --list --format github --shards 4 --budget 4h --provider qemu)"
@@ -42,13 +51,12 @@ jobs:
           node-version: '22'
       - run: npm ci
       - run: sudo env "PATH=$PATH" ./node_modules/.bin/lab doctor --fix
-      # The system image is built in a user namespace, which Ubuntu forbids, and /dev/kvm belongs to root.
+      # Twins have an image of their own, which needs a user namespace, and /dev/kvm belongs to root.
       - run: |
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
           sudo chmod 666 /dev/kvm || echo '::warning::This runner has no KVM. The machines are emulated, which is much slower.'
       - run: ./node_modules/.bin/lab doctor
-      # Saves building the system image, and takes 0.6 GB of the 10 GB that a repository may cache.
-      - uses: actions/cache@v5
+      - uses: actions/cache/restore@v5
         with:
           path: ~/.cache/lab/images
           key: lab-images-${{ hashFiles('package-lock.json') }}

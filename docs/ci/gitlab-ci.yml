@@ -9,8 +9,16 @@ stages: [plan, night]
 plan:
   stage: plan
   image: node:22-bookworm
+  # GitLab caches only what is inside the project.
+  variables:
+    XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
+  # Each build of the system image gives slightly other figures, so all parts and nights get this one.
+  cache:
+    key: { files: [package-lock.json], prefix: lab-images }
+    paths: [.cache/lab/images/]
   script:
     - npm ci
+    - ./node_modules/.bin/lab image system
     # GitLab.com ends a job after 3 hours; this budget leaves one for the last run, the packages and the upload.
     - ./node_modules/.bin/lab nightly --list --format gitlab --shards 4 --budget 2h --provider qemu > shards.yml
     - |

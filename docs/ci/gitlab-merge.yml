@@ -1,6 +1,13 @@
 # gitlab-merge.yml, beside .gitlab-ci.yml: what the jobs of the shards have in common, and the job after them.
+variables:
+  XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
+
 default:
   image: node:22-bookworm
+  cache:
+    key: { files: [package-lock.json], prefix: lab-images }
+    paths: [.cache/lab/images/]
+    policy: pull
   before_script:
     - npm ci
     # Ends the job if the containers of this runner are not privileged, and says so.

@@ -39,6 +39,13 @@ export const setOption = new Option(
 
 export const repeatOption = new Option('--repeat <n>', 'run each scenario n times');
 
+export const jobsOption = new Option(
+  '--jobs <n>',
+  'runs at a time (default: as many as free cores and memory allow)',
+)
+  .env('LAB_JOBS')
+  .argParser((text) => countOf('--jobs', text, 1, 1000));
+
 export const seedOption = new Option(
   '--seed <n>',
   'seed for the timing of the faults (default: random with --repeat, else no delay)',

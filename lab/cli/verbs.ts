@@ -127,7 +127,7 @@ export const verbGroups: readonly { title: string; verbs: readonly Verb[] }[] = 
       },
       {
         name: 'image',
-        summary: 'build a Vagrant box',
+        summary: 'build the system image, or a Vagrant box from it',
         load: async () => (await import('./commands/image.ts')).defineImage,
       },
     ],

@@ -1,8 +1,10 @@
 import { existsSync, readFileSync, statfsSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { availableParallelism, freemem } from 'node:os';
+import { availableParallelism, cpus, freemem } from 'node:os';
 import { dirname } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { HostError } from '../util/errors.ts';
+import { limitsOf } from './limits.ts';
 
 /** The built system is a tree of 0.9 GB and a disk of about the same, and both exist at once while it is built. */
 export const imageSpaceMib = 3072;
@@ -21,10 +23,26 @@ export interface Capacity {
 export function capacityOf(folders: { cache: string; labs: string }): Capacity {
   return {
     memoryMib: availableMemoryMib(),
-    cores: availableParallelism(),
+    cores: usableCores(),
     cacheMib: freeSpaceMib(folders.cache),
     labsMib: freeSpaceMib(folders.labs),
   };
+}
+
+function usableCores(): number {
+  return Math.min(availableParallelism(), Math.max(1, Math.round(limitsOf().cores)));
+}
+
+const glanceMs = 250;
+
+/** How many cores this process may use that other programs leave idle. Takes a moment. */
+export async function freeCores(): Promise<number> {
+  const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle + times.nice, 0);
+  const [beforeMs, beganMs] = [idleMs(), performance.now()];
+  await pause(glanceMs);
+  // Some sandboxes do not count idle time.
+  const idle = beforeMs === 0 ? Infinity : (idleMs() - beforeMs) / (performance.now() - beganMs);
+  return Math.min(usableCores(), Math.round(idle));
 }
 
 /** What QEMU itself takes for a machine, beside the guest's memory. */
@@ -68,11 +86,11 @@ function noSpace(
   );
 }
 
-/** MemAvailable of proc(5); elsewhere what the system calls free. */
+/** MemAvailable of proc(5), within the limit of a container; elsewhere what the system calls free. */
 export function availableMemoryMib(): number {
   try {
     const kib = /^MemAvailable:\s+(\d+) kB$/m.exec(readFileSync('/proc/meminfo', 'utf8'))?.[1];
-    if (kib !== undefined) return Math.floor(Number(kib) / 1024);
+    if (kib !== undefined) return Math.min(Math.floor(Number(kib) / 1024), limitsOf().freeMemoryMib);
   } catch {
     // No /proc on macOS.
   }

@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { z } from 'zod';
 import { RigError, TimeoutError, messageOf } from '../util/errors.ts';
@@ -20,6 +21,8 @@ export interface Qmp {
    * @throws RigError when the monitor closes before it; TimeoutError after timeoutMs (default 10 000)
    */
   event(name: string, timeoutMs?: number): Promise<void>;
+  /** Calls back with the data of each event of this name. */
+  on(name: string, listener: (data: unknown) => void): void;
   /** Settles when the connection ended: QEMU is gone, or close() was called. */
   readonly ended: Promise<void>;
   close(): void;
@@ -30,6 +33,7 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   const socket = await hostWork(open(path, owner, timeoutMs));
   const pending = new Map<number, { resolve: (value: unknown) => void; reject: (error: Error) => void }>();
   const awaited = new Set<{ event: string; resolve: () => void; reject: (error: Error) => void }>();
+  const events = new EventEmitter();
   let nextId = 1;
   let greeted: (() => void) | undefined;
   const greeting = new Promise<void>((resolve) => {
@@ -51,6 +55,7 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
         pending.delete(message.id);
       } else if ('event' in message) {
         for (const each of awaited) if (each.event === message.event) each.resolve();
+        events.emit(`event ${String(message.event)}`, message.data);
       }
     }, 1 << 20),
   );
@@ -111,7 +116,8 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
     socket.destroy();
     throw error;
   }
-  return { command, event, ended, close: () => socket.destroy() };
+  const on: Qmp['on'] = (name, listener) => void events.on(`event ${name}`, listener);
+  return { command, event, on, ended, close: () => socket.destroy() };
 }
 
 async function greetingWithin(

@@ -16,6 +16,8 @@ export interface AttemptResult {
   hostClass: string | null;
   /** False if the lab did not start. */
   labUp: boolean;
+  /** It did not start for a reason that its other runs would meet, too. */
+  isLabBroken: boolean;
   /** The reason for a verdict other than pass, in one line. */
   why: string | null;
 }
@@ -73,7 +75,8 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
   const pending = work.tasks.filter(({ cell, repeat }) => nextAttempt(night, cell.key, repeat) !== null);
   const left: { task: Task; why: string }[] = [];
   const ready = readyLabs(work.tasks);
-  const running = new Map<string, Promise<Ended>>();
+  const running = new Map<Task, Promise<Ended>>();
+  const labsOf = (tasks: Iterable<Task>): string[] => [...tasks].map(({ lab }) => lab);
   const idle = new Set<string>();
   const stop = new AbortController();
   const either = AbortSignal.any([signal, stop.signal]);
@@ -95,7 +98,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
         pending,
         {
           ready,
-          running: [...running.keys(), ...starting.map(({ lab }) => lab)],
+          running: labsOf([...running.keys(), ...starting]),
           leftSeconds: work.budgetSeconds === undefined ? undefined : work.budgetSeconds - usedSeconds,
         },
         work.fits,
@@ -112,7 +115,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     const attempt = nextAttempt(night, task.cell.key, task.repeat) ?? mostAttempts;
     watch.begun?.(task, attempt);
     running.set(
-      task.lab,
+      task,
       work.runOne(task, attempt, either).then(
         (result): Ended => ({ task, attempt, result, error: undefined }),
         (error: unknown): Ended => ({ task, attempt, result: undefined, error }),
@@ -120,12 +123,11 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     );
   };
   const note = async ({ task, attempt, result, error }: Ended): Promise<void> => {
-    running.delete(task.lab);
+    running.delete(task);
     idle.add(task.lab);
     if (result === undefined) {
       failure ??= { error };
       pending.unshift(task);
-      stop.abort(new InterruptedError());
       return;
     }
     const { run, outcome } = result;
@@ -136,7 +138,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     };
     if (result.labUp) ready.add(task.lab);
     if (nextAttempt(night, task.cell.key, task.repeat) !== null) pending.unshift(task);
-    else if (!result.labUp)
+    else if (result.isLabBroken)
       for (const each of pending.filter(({ lab }) => lab === task.lab))
         leave(each, `its cluster did not start: ${result.why ?? 'unknown reason'}`);
     await work.keep(night);
@@ -150,13 +152,16 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
   await work.keep(night);
   try {
     for (;;) {
-      const starting = either.aborted ? [] : due();
+      // After a failure, the runs that are under way still end and are kept.
+      const isOver = either.aborted || failure !== undefined;
+      const starting = isOver ? [] : due();
       watch.pending?.([...pending, ...starting]);
-      for (const lab of [...idle]) if (!starting.some((task) => task.lab === lab)) await end(lab);
+      const used = labsOf([...running.keys(), ...starting]);
+      for (const lab of [...idle]) if (!used.includes(lab)) await end(lab);
       for (const task of starting) begin(task);
       idle.clear();
       if (running.size === 0) {
-        if (either.aborted) break;
+        if (isOver) break;
         const further = ((await work.confirm?.(night)) ?? []).filter(
           (task) => nextAttempt(night, task.cell.key, task.repeat) !== null && !isLeft(task),
         );
@@ -171,7 +176,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     stop.abort(new InterruptedError());
     await Promise.allSettled(running.values());
   } finally {
-    for (const lab of [...idle, ...running.keys()]) await end(lab);
+    for (const lab of new Set([...idle, ...labsOf(running.keys())])) await end(lab);
   }
   if (failure !== undefined || signal.aborted) {
     const rest = summedUp([

@@ -2,19 +2,18 @@ import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { capacityOf, neededMemoryMib } from '../host/capacity.ts';
 import type { Provider } from '../provider.ts';
 import { hostClassOf, isVirtual as isVirtualHost } from '../results/host-class.ts';
 import { isRunOf, sameSettings, type NightCell } from '../results/night.ts';
 import type { RunSummary } from '../results/run-summary.ts';
 import { durationsIn, type Durations } from '../util/durations.ts';
+import { hostRoom, jobsFor, type HostRoom } from '../workers/room.ts';
 import { estimateOf, timesFrom } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';
 import type { PlannedCell } from './matrix.ts';
 import type { NightHost } from './night-host.ts';
 import { isConspicuous, tasksInOrder, type CellPast, type Task } from './order.ts';
 import type { Fits } from './schedule.ts';
-import { fitsBeside, labNeeds, slots, type HostRoom, type LabNeeds } from './slots.ts';
 
 /** What a night runs, in order, with the times and the room that this host has for it. */
 export interface NightPlan {
@@ -23,7 +22,7 @@ export interface NightPlan {
   planned: ReadonlyMap<string, PlannedCell>;
   tasks: Task[];
   fits: Fits;
-  /** How many labs can run at the same time. */
+  /** How many runs there are at a time. */
   slots: number;
   host: HostRoom;
   hostClass: string;
@@ -38,9 +37,9 @@ export function durationsOf({ cache }: Pick<NightHost, 'cache'>): Durations {
  * @param runs of the results folder, in the order of the history
  */
 export async function planNight(
-  { home, cache, listLabs }: Pick<NightHost, 'home' | 'cache' | 'listLabs'>,
+  { home, cache, listLabs, jobs, note }: Pick<NightHost, 'home' | 'cache' | 'listLabs' | 'jobs' | 'note'>,
   planned: readonly PlannedCell[],
-  provider: Pick<Provider, 'name' | 'expectedHost'>,
+  provider: Pick<Provider, 'name' | 'expectedHost' | 'copyOptions'>,
   runs: readonly RunSummary[],
 ): Promise<NightPlan> {
   const expected = (await provider.expectedHost?.()) ?? {
@@ -74,31 +73,25 @@ export async function planNight(
     ),
   }));
   const byKey = new Map(planned.map((each) => [each.cell.key, each]));
-  const { memoryMib, cores } = capacityOf({ cache, labs: home });
-  const host: HostRoom = { memoryMib, cores, emulated: isVirtual || expected.accelerator === 'tcg' };
-  const needs = needsOf(planned, host);
-  const needOf = (lab: string): LabNeeds => needs.get(lab) ?? { memoryMib: 0, cores: 0 };
+  const host = await hostRoom({ cache, labs: home }, expected.accelerator);
+  const room = jobsFor(
+    jobs,
+    host,
+    planned.map(({ cell, stack, settings }) => stack.topology(cell.edition, settings)),
+  );
+  if (room.note !== undefined) note(room.note);
+  const tasks = tasksInOrder(cells, (cell) => pastOf(byKey.get(cell.key), own));
+  const canCopy = provider.copyOptions !== undefined;
+  const slots = Math.min(room.count, canCopy ? tasks.length : new Set(tasks.map(({ lab }) => lab)).size);
   return {
     cells,
     planned: byKey,
-    tasks: tasksInOrder(cells, (cell) => pastOf(byKey.get(cell.key), own)),
-    // A process follows the clock of one lab at a time.
-    fits: (lab, running) =>
-      isVirtual ? running.length === 0 : fitsBeside(host, running.map(needOf), needOf(lab)),
-    slots: isVirtual ? 1 : slots(host, [...needs.values()]),
+    tasks,
+    fits: (lab, running) => running.length < slots && (canCopy || !running.includes(lab)),
+    slots,
     host,
     hostClass,
   };
-}
-
-function needsOf(planned: readonly PlannedCell[], host: HostRoom): Map<string, LabNeeds> {
-  return new Map(
-    planned.map(({ cell, stack, settings }) => {
-      const topology = stack.topology(cell.edition, settings);
-      const memoryMib = neededMemoryMib(topology.nodes.map((node) => node.memoryMib));
-      return [labNameOf(cell), labNeeds(topology, memoryMib, host)];
-    }),
-  );
 }
 
 function pastOf(planned: PlannedCell | undefined, runs: readonly RunSummary[]): CellPast {

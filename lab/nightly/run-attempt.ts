@@ -3,7 +3,7 @@ import type { Provider } from '../provider.ts';
 import { hostClassOf } from '../results/host-class.ts';
 import type { Night } from '../results/night.ts';
 import { worstOf, type RunRecord } from '../results/record.ts';
-import { cameUp, runUnattended } from '../run/run-once.ts';
+import { cameUp, cannotComeUp, runUnattended } from '../run/run-once.ts';
 import { down } from '../run/run.ts';
 import type { LabSpec } from '../run/spec.ts';
 import type { Stack } from '../stack.ts';
@@ -130,6 +130,7 @@ export function resultOf(record: RunRecord): AttemptResult {
     stallSeconds: worstOf(record.windows)?.stallSeconds ?? record.stallSeconds,
     hostClass: cameUp(record) ? hostClassOf(record) : null,
     labUp: cameUp(record),
+    isLabBroken: cannotComeUp(record),
     why: record.broken?.split('\n')[0] ?? deciding?.message ?? null,
   };
 }

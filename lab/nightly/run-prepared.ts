@@ -45,10 +45,11 @@ export async function runPrepared(
   return await whileOnlyNight(host.home, async () => {
     await openStore(host.out).makeReady();
     const night = resumed ? prepared : await withFreeId(host.out, prepared);
+    const pool = plan.slots > 1 && provider.copyOptions !== undefined ? await host.openWorkers() : undefined;
     const display = displayOf(night);
     const durations = durationsOf(host);
     const runner = attemptRunner({
-      host: { ...host, note: display.note },
+      host: { ...host, note: display.note, run: pool?.run },
       night,
       provider,
       planned: plan.planned,
@@ -77,6 +78,7 @@ export async function runPrepared(
     } finally {
       display.end();
       durations.save();
+      await pool?.close();
     }
   });
 }

@@ -2,13 +2,13 @@ import type { Night } from '../results/night.ts';
 import { spoken } from '../util/duration.ts';
 import type { Task } from './order.ts';
 
-/** Whether the host has room for a lab beside those that are running. */
+/** Whether a run on this lab can start beside the running ones, which are named by their labs. */
 export type Fits = (lab: string, running: readonly string[]) => boolean;
 
 interface ScheduleState {
   /** Labs that are already provisioned. */
   ready: ReadonlySet<string>;
-  /** Labs that are running a scenario. */
+  /** The lab of each run that is under way. */
   running: readonly string[];
   /** Undefined without a budget. */
   leftSeconds: number | undefined;
@@ -22,9 +22,16 @@ type Step =
   /** Nothing can start until a running task ends, or nothing is left. */
   | { kind: 'wait' };
 
-/** Picks the first task whose lab is free and has room. One that would not end in time is skipped; a shorter one may still fit. */
+/**
+ * Picks the first task that has room, if possible not one that would wait for another run to provision its lab. One that would not
+ * end in time is skipped; a shorter one may still fit.
+ */
 export function nextStep(pending: readonly Task[], state: ScheduleState, fits: Fits): Step {
-  const task = pending.find(({ lab }) => !state.running.includes(lab) && fits(lab, state.running));
+  const { ready, running } = state;
+  const hasRoom = ({ lab }: Task): boolean => fits(lab, running);
+  const task =
+    pending.find((each) => (ready.has(each.lab) || !running.includes(each.lab)) && hasRoom(each)) ??
+    pending.find(hasRoom);
   if (task === undefined) return { kind: 'wait' };
   const needed = secondsOf(task, state.ready);
   if (state.leftSeconds === undefined || needed <= state.leftSeconds) return { kind: 'start', task };
@@ -58,7 +65,7 @@ export function forecast(
 ): Forecast {
   const pending = [...tasks];
   const known = new Set(ready);
-  const running = new Map<string, number>();
+  const running = new Map<Task, number>();
   const result: Forecast = { seconds: 0, starts: [], leftOut: [] };
   let now = 0;
   for (;;) {
@@ -66,15 +73,16 @@ export function forecast(
       pending,
       {
         ready: known,
-        running: [...running.keys()],
+        running: [...running.keys()].map(({ lab }) => lab),
         leftSeconds: budgetSeconds === undefined ? undefined : Math.max(0, budgetSeconds - now),
       },
       fits,
     );
     if (step.kind === 'wait') {
-      const [lab, ends] = [...running].sort((a, b) => a[1] - b[1])[0] ?? [];
-      if (lab === undefined || ends === undefined) return result;
-      running.delete(lab);
+      const [task, ends] = [...running].sort((a, b) => a[1] - b[1])[0] ?? [];
+      if (task === undefined || ends === undefined) return result;
+      running.delete(task);
+      known.add(task.lab);
       now = ends;
       result.seconds = Math.max(result.seconds, now);
       continue;
@@ -85,8 +93,7 @@ export function forecast(
       continue;
     }
     result.starts.push({ task: step.task, atSeconds: now });
-    running.set(step.task.lab, now + secondsOf(step.task, known));
-    known.add(step.task.lab);
+    running.set(step.task, now + secondsOf(step.task, known));
   }
 }
 

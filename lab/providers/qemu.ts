@@ -44,11 +44,12 @@ export interface QemuOptions extends WantedMachines {
 
 /** The embedded provider: plain QEMU, no root, no Vagrant. */
 export function qemuProvider(options: QemuOptions): Provider {
-  const { home } = options;
+  const { home, time, virtualTime, packages } = options;
   return {
     name: 'qemu',
     capabilities: providerCapabilities.qemu,
     resumesUp: false,
+    copyOptions: { time, virtualTime, packages },
     ...(options.time === 'virtual'
       ? {
           expectedHost: async () => ({

@@ -9,9 +9,9 @@ import { labDirectory, withLock } from './lab-folder.ts';
 import { keepRecord, runOnLab, type ScenarioOptions } from './scenario-run.ts';
 import type { LabSpec } from './spec.ts';
 
-type RunOptions = Omit<ScenarioOptions, 'startWriter' | 'startLockWatch' | 'breakpoint'>;
+export type RunOptions = Omit<ScenarioOptions, 'startWriter' | 'startLockWatch' | 'breakpoint'>;
 
-interface FinishedRun {
+export interface FinishedRun {
   record: RunRecord;
   /** Folder of the record. */
   directory: string;
@@ -60,6 +60,8 @@ export async function runUntil(
 export interface RunHost {
   /** Makes sure that this host can run the lab. @throws HostError saying what is missing */
   ready(spec: LabSpec, progress: Progress): Promise<void>;
+  /** Without it, runs happen in this process. */
+  run?: typeof runOnce | undefined;
   /** Writes the page of a run beside its record. */
   writePage(record: RunRecord, directory: string): Promise<unknown>;
 }
@@ -89,11 +91,19 @@ export async function runUnattended(
 
   async function attempt(): Promise<FinishedRun> {
     await host.ready(spec, progress);
-    return await runOnce(spec, scenario, options);
+    return await (host.run ?? runOnce)(spec, scenario, options);
   }
 }
 
 /** False if the lab never came up, so that nothing ran. */
 export function cameUp({ broken, accelerator }: Pick<RunRecord, 'broken' | 'accelerator'>): boolean {
   return broken === null || accelerator !== 'none';
+}
+
+/** How the reason begins if the process of a run died. */
+export const lostWorker = 'the worker of this run';
+
+/** True if the lab did not come up for a reason that other runs on it would meet, too. */
+export function cannotComeUp(record: Pick<RunRecord, 'broken' | 'accelerator'>): boolean {
+  return !cameUp(record) && record.broken?.startsWith(lostWorker) !== true;
 }

@@ -40,6 +40,8 @@ export interface ScenarioOptions {
   /** Delays the first fault by a random time. */
   repeat?: Repeat;
   breakpoint?: Breakpoint;
+  /** Called when the lab is restored and healthy, before the scenario begins. */
+  onRestored?: () => Promise<void>;
   progress: Progress;
   signal: AbortSignal;
 }
@@ -90,6 +92,7 @@ export async function runOnLab(
   const captureFolder =
     options.capture === true ? await mkdtemp(join(outDirectory, '.capturing-')) : undefined;
   try {
+    await options.onRestored?.();
     const directory = labDirectory(spec.home, spec.name);
     await markDirty(directory, scenario.name);
     const { record, files, pcaps } = await measure(spec, scenario, lab, options, captureFolder);

@@ -18,15 +18,12 @@ describe('a night on real machines', () => {
   it('has every run on disk when it is killed', async () => {
     const words = ['nightly', '--stacks', 'heartbeat-sarge', '--scenarios', 'link-flap'];
     await labWhen(
-      /1 of 2 runs done/,
+      /[12] of 3 runs done/,
       (running) => {
         running.kill('SIGKILL');
       },
       ...words,
-      '--repeat',
-      '2',
-      '--seed',
-      '7',
+      ...['--repeat', '3', '--jobs', '2', '--seed', '7'],
     );
     before = onlyNight().night;
     expect(before.endedAt).to.equal(null);
@@ -61,7 +58,7 @@ describe('a night on real machines', () => {
     const accepted = await lab('baseline', 'show', '--json');
     expect(accepted.status, accepted.stderr).to.equal(0);
     const measured = night.attempts.filter((attempt) => attempt.outcome === 'measured');
-    if (measured.length === 2) for (const { run } of measured) expect(accepted.stdout).to.contain(run);
+    if (measured.length === 3) for (const { run } of measured) expect(accepted.stdout).to.contain(run);
   });
 
   it('leaves no lab running', async () => {

@@ -5,7 +5,8 @@ import type { RunRecord } from '../../lab/results/record.ts';
 import { hostClock } from '../../lab/util/lab-clock.ts';
 import { drawn } from '../../lab/util/seeded-random.ts';
 import { pause, waitFor } from '../../lab/util/wait.ts';
-import { lab, processesLeft, removeWorkFolder, startLab, workFolder } from '../e2e/rig.ts';
+import { lab, processesLeft, startLab, workFolder } from '../e2e/rig.ts';
+import { onShared, shortCut } from './shared-cluster.ts';
 
 /*
  * Kills a random part of a running scenario with SIGKILL at a random moment. LAB_KILLS=50 does it fifty times, LAB_KILL_SEED chooses
@@ -18,8 +19,7 @@ const seed = Number(process.env['LAB_KILL_SEED'] ?? 16);
 const parts = ['command', 'fabric', 'machine'] as const;
 type Part = (typeof parts)[number];
 
-const file = join(import.meta.dirname, 'short-cut.ts');
-const scenario = ['scenario', file, '--stack', 'heartbeat-sarge', '--name', 'killed'];
+const scenario = ['scenario', shortCut, ...onShared];
 /** On a busy host. */
 const endLimitMs = 10 * 60_000;
 const processLimitMs = 60_000;
@@ -61,10 +61,6 @@ describe('a lab that is disturbed in the middle of a run', () => {
     expect(status, stderr).to.equal(0);
     usualLines = linesOf(stderr).findIndex((text) => text.includes('stop the cluster'));
     expect(usualLines).to.be.greaterThan(10);
-  });
-  after(async () => {
-    await lab('down', 'killed', '--purge');
-    removeWorkFolder();
   });
 
   for (let kill = 1; kill <= kills; kill++) {

@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
 import type { RunComparison } from '../../reports/compare/runs.ts';
-import { lab, removeWorkFolder } from '../e2e/rig.ts';
+import { lab } from '../e2e/rig.ts';
+import { onShared, sharedName } from './shared-cluster.ts';
 
 async function run(scenario: string, seed: number): Promise<void> {
-  const chosen = ['--stack', 'heartbeat-sarge', '--name', 'virtual', '--time', 'virtual'];
-  const { status, stderr } = await lab('scenario', scenario, ...chosen, '--seed', String(seed));
+  const { status, stderr } = await lab('scenario', scenario, ...onShared, '--seed', String(seed));
   expect(status, stderr).to.equal(0);
 }
 
@@ -27,11 +27,6 @@ async function onBusyHost(work: () => Promise<void>): Promise<void> {
 }
 
 describe('a scenario in virtual time', () => {
-  after(async () => {
-    await lab('down', 'virtual', '--purge');
-    removeWorkFolder();
-  });
-
   it('has another digest each time if the clock of the host leaks in', async () => {
     const leaking = join(import.meta.dirname, 'host-time-leak.ts');
     await run(leaking, 7);
@@ -46,7 +41,7 @@ describe('a scenario in virtual time', () => {
   });
 
   it('has the same digest on a cluster that was built again', async () => {
-    await lab('down', 'virtual', '--purge');
+    await lab('down', sharedName, '--purge');
     await run('planned-switchover', 7);
     await expectNewestTwo('the same');
   });
@@ -69,5 +64,6 @@ describe('a scenario in virtual time', () => {
       (await lab('ssh', 'nfs02', '--', `sleep ${seconds}; cat /proc/drbd`)).stdout;
     expect(await roleAfter(0)).to.include('ro:Secondary/');
     expect(await roleAfter(0.2)).to.include('ro:Primary/');
+    await lab('down', sharedName);
   });
 });

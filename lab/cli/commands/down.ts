@@ -37,6 +37,7 @@ export function defineDown(program: Program, context: CliContext): void {
       const purge = options.purge === true;
       const progress = progressOf(context, options);
       try {
+        await (await import('../../workers/copies.ts')).removeOrphans(labsHome(context.cwd));
         const ended =
           options.all === true
             ? await progress.step('stop all labs', () => takeAllDown(context, purge))

@@ -21,19 +21,19 @@ import { examples } from '../help.ts';
 import { isBox } from '../../providers/vagrant/box/is-box.ts';
 import { refusal } from '../files/write-out.ts';
 import { print, printJson } from '../output.ts';
-import type { Program } from '../program.ts';
+import type { GlobalOptions, Program } from '../program.ts';
 import { progressOf } from '../terminal/progress.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
-export const products = ['box'] as const;
+export const products = ['box', 'system'] as const;
 const platforms: readonly Platform[] = [...currentSystems, debianSarge, centos7];
 export const platformNames: readonly string[] = platforms.map((platform) => platform.name);
 
 export function defineImage(program: Program, context: CliContext): void {
   program
     .command('image')
-    .description('Build a Vagrant box from the system image that the provider qemu uses.')
-    .argument('<product>', 'what to build: box')
+    .description('Build the system image that the provider qemu uses, or a Vagrant box from it.')
+    .argument('<product>', 'what to build: box or system')
     .option('--platform <name>', 'guest system', debian12.name)
     .option('--out <file>', 'also copy the box to this file')
     .option('--force', 'with --out: overwrite a file that is not a box of lab')
@@ -42,12 +42,17 @@ export function defineImage(program: Program, context: CliContext): void {
       examples([
         ['lab image box --provider libvirt', 'build a box for libvirt and show its path'],
         ['lab image box --provider virtualbox --out lab.box', 'a copy for another host'],
+        ['lab image system', 'only the image, e.g. for the cache of a CI system'],
       ]),
     )
     .action(async (product, _options, command) => {
       const options = command.optsWithGlobals();
       if (!products.some((each) => each === product))
         throw new UsageError(`lab cannot build ${inQuotes(product)}`, didYouMean(product, products));
+      if (product === 'system') {
+        await buildSystem(context, options);
+        return;
+      }
       const config = await readConfig(context.cwd);
       const provider = checkedProvider(options.provider ?? config.provider);
       const platform = checkedPlatform(options.platform);
@@ -80,6 +85,28 @@ export function defineImage(program: Program, context: CliContext): void {
     });
 }
 
+async function buildSystem(
+  context: CliContext,
+  options: GlobalOptions & { platform: string; out?: string },
+): Promise<void> {
+  if (options.out !== undefined)
+    throw new UsageError('--out copies only a box', 'XDG_CACHE_HOME chooses the folder of system images');
+  const { env, signal } = context;
+  const platform = checkedPlatform(options.platform);
+  const config = await readConfig(context.cwd);
+  const progress = progressOf(context, options);
+  try {
+    await ensureHostPackages({ host: thisHost(env), env, folder: cacheFolder(env), progress, signal });
+    const { ensureImage } = await import('../../providers/qemu/image.ts');
+    const folder = dirname((await ensureImage(platform, progress, signal, config.image)).disk);
+    progress.end();
+    if (options.json === true) printJson(context, { folder, platform: platform.name });
+    else print(context, folder);
+  } finally {
+    progress.end();
+  }
+}
+
 function checkedProvider(name: string | undefined): BoxProvider {
   const provider = boxProviders.find((each) => each === name);
   if (provider !== undefined) return provider;
@@ -99,7 +126,7 @@ function checkedPlatform(name: string): Platform {
     throw new UsageError(`unknown platform ${inQuotes(name)}`, didYouMean(name, platformNames));
   if (platform.image === undefined)
     throw new UsageError(
-      `there is no system image of ${platform.title} to build a box from`,
+      `there is no system image of ${platform.title}`,
       'use a box of your own: set boxes in lab.yaml',
     );
   return platform;

@@ -25,12 +25,20 @@ import {
 } from '../nights/night-request.ts';
 import { withOwnParts } from '../nights/own-parts.ts';
 import { nightView, type NightViewOptions } from '../nights/night-view.ts';
-import { configuredOutOption, maxStallOption, notifyOption, repeatOption, setOption } from '../options.ts';
+import {
+  configuredOutOption,
+  jobsOption,
+  maxStallOption,
+  notifyOption,
+  repeatOption,
+  setOption,
+} from '../options.ts';
 import { isLively, print, printJson, tell } from '../output.ts';
 import { finishNight } from '../nights/print-night.ts';
 import { writePage } from '../results/print-run.ts';
 import type { Program } from '../program.ts';
 import { readyHost } from '../labs/ready-host.ts';
+import { openWorkers } from '../workers/jobs.ts';
 
 export function defineNightly(program: Program, context: CliContext): void {
   program
@@ -46,6 +54,7 @@ export function defineNightly(program: Program, context: CliContext): void {
     .option('--scenarios <a,b>', 'only these scenarios or files')
     .addOption(setOption)
     .addOption(repeatOption)
+    .addOption(jobsOption)
     .option(
       '--seed <n>',
       'seed for the timing of the faults (default: random; in virtual time the same every night)',
@@ -84,7 +93,7 @@ export function defineNightly(program: Program, context: CliContext): void {
         context,
         options.config,
       );
-      const host = nightHost(context, request.out, parts);
+      const host = nightHost(context, request.out, { ...parts, jobs: options.jobs });
       const { prepared, why } = await prepareNight(context, options, request, host);
       if (prepared === undefined) {
         if (options.json === true) printJson(context, null);
@@ -152,7 +161,7 @@ function styleOf(context: CliContext, options: NightOptions): NightViewOptions['
 function nightHost(
   context: CliContext,
   out: string,
-  parts: Pick<NightHost, 'stacks' | 'scenarios' | 'ownStacks'>,
+  parts: Pick<NightHost, 'stacks' | 'scenarios' | 'ownStacks' | 'jobs'>,
 ): NightHost {
   const home = labsHome(context.cwd);
   return {
@@ -162,6 +171,7 @@ function nightHost(
     ...parts,
     listLabs: () => listLabs(home),
     ready: (spec, progress) => readyHost(context, spec, progress),
+    openWorkers: () => openWorkers(home, { keepsClusters: true }),
     writePage,
     note: (text) => {
       tell(context, text);

@@ -5,6 +5,7 @@ import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import {
   editionOption,
+  jobsOption,
   keepFailedOption,
   maxStallOption,
   oneStack,
@@ -41,6 +42,7 @@ export function defineScenario(program: Program, context: CliContext): void {
     .addOption(editionOption)
     .addOption(setOption)
     .addOption(repeatOption)
+    .addOption(jobsOption)
     .addOption(seedOption)
     .addOption(maxStallOption)
     .option('--failed', 'repeat the newest runs that did not pass, with the same settings and timing')

@@ -6,13 +6,14 @@ import type { RunRecord } from '../../results/record.ts';
 import { runUnattended } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import type { LabSpec } from '../../run/spec.ts';
-import { runSweep } from '../../run/sweep.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
 import { axesOf, cellsOf } from '../../stack/settings-grid.ts';
 import { earlierRuns } from '../../store/earlier-runs.ts';
 import { openStore } from '../../store/open-store.ts';
 import { newSweepFolder } from '../../store/sweep-folders.ts';
 import { HostError } from '../../util/errors.ts';
+import type { Pool } from '../../workers/pool.ts';
+import { runSweep } from '../../workers/sweep.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { aboutKept, isWorthKeeping } from '../labs/kept-cluster.ts';
@@ -20,6 +21,7 @@ import { listLabs } from '../labs/known-labs.ts';
 import {
   collect,
   editionOption,
+  jobsOption,
   keepFailedOption,
   maxStallOption,
   oneStack,
@@ -41,6 +43,8 @@ import { stackFrom } from '../scenarios/own-stack.ts';
 import { ensureSuited } from '../scenarios/scenario-support.ts';
 import { sweepCost } from '../scenarios/sweep-cost.ts';
 import { drawSweep, printSweep } from '../scenarios/sweep-page.ts';
+import { jobsOf, openWorkers } from '../workers/jobs.ts';
+import { progressOfRuns } from '../workers/view.ts';
 
 export function defineSweep(program: Program, context: CliContext): void {
   program
@@ -54,6 +58,7 @@ export function defineSweep(program: Program, context: CliContext): void {
     .addOption(editionOption)
     .option('--set <name=a,b,c>', 'a setting and the values to try; repeatable', collect)
     .addOption(repeatOption)
+    .addOption(jobsOption)
     .addOption(seedOption)
     .addOption(maxStallOption)
     .addOption(keepFailedOption)
@@ -86,7 +91,15 @@ export function defineSweep(program: Program, context: CliContext): void {
         tell(context, note);
       });
       const durations = durationsOf({ cache: cacheFolder(context.env) });
-      const cost = sweepCost(cells, repeat, { ...spec, scenario: scenario.name }, earlier, durations);
+      const runs = cells.length * repeat;
+      const jobs = await jobsOf(context, options, spec, runs);
+      const cost = sweepCost(
+        cells,
+        { repeat, jobs },
+        { ...spec, scenario: scenario.name },
+        earlier,
+        durations,
+      );
       if (options.dryRun === true) {
         const combinations = cells.map((cell) => cell.at);
         if (options.json === true) printJson(context, { combinations, repeat, cost });
@@ -97,40 +110,51 @@ export function defineSweep(program: Program, context: CliContext): void {
 
       const folder = join(results, newSweepFolder(spec.stack.name, scenario.name));
       const progress = progressOf(context, options);
-      const records: RunRecord[] = [];
-      const host = { ready: readyHost.bind(undefined, context), writePage };
+      const view = progressOfRuns(context, options, { runs, jobs }, progress);
+      // In the order of the combinations, whichever run ends first.
+      const finished = new Array<RunRecord | undefined>(runs);
+      const records = (): RunRecord[] => finished.filter((record) => record !== undefined);
+      let pool: Pool | undefined;
+      let drawing = Promise.resolve();
       try {
-        await host.ready(spec, progress);
+        await readyHost(context, spec, progress);
         await openStore(folder).makeReady();
+        if (jobs > 1) pool = await openWorkers(spec.home, { keepsClusters: false });
+        const host = { ready: readyHost.bind(undefined, context), writePage, run: pool?.run };
         const isKept = await runSweep(
           {
             cells,
             repeat,
             seed,
-            run: async ({ settings }, drawn, inner) => {
+            jobs,
+            run: async (cell, drawn, inner) => {
               const record = await runUnattended(
-                { ...spec, settings, isTemporary: options.keepFailed !== true },
+                { ...spec, settings: cell.settings, isTemporary: options.keepFailed !== true },
                 scenario,
                 { outDirectory: folder, earlier, repeat: drawn, progress: inner, signal: context.signal },
                 host,
               );
-              records.push(record);
+              finished[cells.indexOf(cell) * repeat + drawn.run - 1] = record;
               earlier.push(record);
-              await drawSweep(context, folder, records);
+              await (drawing = drawing.then(() => drawSweep(context, folder, records())));
               return record;
             },
             keeps: options.keepFailed === true ? isWorthKeeping : undefined,
-            end: (_cell, inner) => inner.step('remove the lab', () => down(spec, { purge: true })),
+            end: ({ settings }, inner) =>
+              pool?.forget({ ...spec, settings }) ??
+              inner.step('remove the lab', () => down(spec, { purge: true })),
           },
-          progress,
+          view,
           context.signal,
         );
         if (isKept && options.quiet !== true) tell(context, aboutKept(spec));
       } finally {
+        view.end();
         progress.end();
-        if (records.length > 0) printSweep(context, options, folder, records);
+        await pool?.close();
+        if (records().length > 0) printSweep(context, options, folder, records());
       }
-      context.exitWith(exitCodeOf(records));
+      context.exitWith(exitCodeOf(records()));
     });
 }
 

@@ -136,10 +136,10 @@ function shardsOf(options: NightOptions, labs: number, cells: number): number {
 /** Options that every job gets, so that all parts have the same seed and provider. */
 function passedOn(options: NightOptions, { seed }: PreparedNight['night']): string[] {
   const flags = (
-    ['config', 'stacks', 'scenarios', 'repeat', 'budget', 'out', 'provider', 'time'] as const
+    ['config', 'stacks', 'scenarios', 'repeat', 'jobs', 'budget', 'out', 'provider', 'time'] as const
   ).flatMap((name) => {
     const value = options[name];
-    return value === undefined ? [] : [`--${name}`, value];
+    return value === undefined ? [] : [`--${name}`, String(value)];
   });
   const set = (options.set ?? []).flatMap((each) => ['--set', each]);
   const mark = options.maxStall === undefined ? [] : ['--max-stall', options.maxStall];

@@ -26,6 +26,7 @@ export interface NightOptions extends GlobalOptions {
   scenarios?: string;
   set?: string[];
   repeat?: string;
+  jobs?: number;
   seed?: string;
   maxStall?: string;
   budget?: string;

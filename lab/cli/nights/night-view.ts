@@ -5,12 +5,12 @@ import type { NightDisplay } from '../../nightly/run-prepared.ts';
 import type { Task } from '../../nightly/order.ts';
 import type { Fits } from '../../nightly/schedule.ts';
 import { forecast, readyLabs } from '../../nightly/schedule.ts';
-import type { Progress } from '../../util/progress.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { silent } from '../../util/progress.ts';
 import type { OutputStream } from '../context.ts';
 import type { Row } from '../terminal/live-region.ts';
 import { LiveRegion } from '../terminal/live-region.ts';
+import { flatSteps } from '../terminal/progress.ts';
 import type { RepeatState } from './night-matrix.ts';
 import { matrixLines } from './night-matrix.ts';
 import { painter } from '../output.ts';
@@ -24,7 +24,7 @@ export interface NightViewOptions {
 }
 
 /**
- * Shows a running night. `live`: a matrix of all cells, with the current step of each lab below it, and a permanent line for each
+ * Shows a running night. `live`: a matrix of all cells, with the current step of each run below it, and a permanent line for each
  * finished attempt. `plain`: a line for each start, step and end.
  */
 export function nightView({
@@ -45,7 +45,7 @@ export function nightView({
   const zeroMs = nowMs();
   const paint = painter(style === 'live');
   const states = statesOf(night);
-  const labels = new Map<string, Row & { end(): void }>();
+  const labels = new Map<Task, Row & { end(): void }>();
   const running = new Map<Task, number>();
   let pending: readonly Task[] = [];
   const left = (): string => {
@@ -94,13 +94,13 @@ export function nightView({
         );
       else {
         const row: Row = { text: title, startedMs: nowMs(), expectedMs };
-        labels.set(task.lab, Object.assign(row, region.begin(row)));
+        labels.set(task, Object.assign(row, region.begin(row)));
       }
     },
     progressOf: (task) =>
-      stepsOf(
+      flatSteps(
         (step) => {
-          const row = labels.get(task.lab);
+          const row = labels.get(task);
           if (row !== undefined) row.text = `${titleOf(task, 1)}: ${step}`;
           else line(`${titleOf(task, 1)}: ${step}`);
         },
@@ -116,8 +116,8 @@ export function nightView({
       mark(task, result.outcome === 'infrastructure' ? 'infrastructure' : result.verdict);
       const tookMs = nowMs() - (running.get(task) ?? nowMs());
       running.delete(task);
-      labels.get(task.lab)?.end();
-      labels.delete(task.lab);
+      labels.get(task)?.end();
+      labels.delete(task);
       const sign = result.outcome === 'infrastructure' ? paint('yellow', '!') : signOf(result, paint);
       const text = printable(`${titleOf(task, attempt)}: ${wordsOf(result)} (${spoken(tookMs / 1000)})`);
       line(region === undefined ? text : `${sign} ${text}`);
@@ -146,25 +146,6 @@ function statesOf({ cells, attempts }: Pick<Night, 'cells' | 'attempts'>): Map<s
     if (row !== undefined) row[repeat - 1] = outcome;
   }
   return states;
-}
-
-function stepsOf(begins: (step: string) => void, note: (text: string) => void): Progress {
-  const inside = (path: readonly string[]): Progress => ({
-    note: (text) => {
-      note(printableLines(text));
-    },
-    step: async (outside, work) => {
-      const title = printable(outside);
-      begins([...path, title].join(' › '));
-      try {
-        return await work(inside([...path, title]));
-      } catch (error) {
-        note(`${title}: failed`);
-        throw error;
-      }
-    },
-  });
-  return inside([]);
 }
 
 function titleOf({ cell, repeat }: Task, attempt: number): string {

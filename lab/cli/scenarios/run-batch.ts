@@ -3,7 +3,9 @@ import type { RunRecord } from '../../results/record.ts';
 import { runOnce } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import { earlierRuns } from '../../store/earlier-runs.ts';
-import type { Progress } from '../../util/progress.ts';
+import type { Scenario } from '../../scenario.ts';
+import type { Pool } from '../../workers/pool.ts';
+import { sideBySide } from '../../workers/side-by-side.ts';
 import type { CliContext } from '../context.ts';
 import { aboutKept, isWorthKeeping } from '../labs/kept-cluster.ts';
 import { isRunning, readyHost } from '../labs/ready-host.ts';
@@ -11,18 +13,23 @@ import { tell } from '../output.ts';
 import type { GlobalOptions } from '../program.ts';
 import type { Batch } from '../results/failed-runs.ts';
 import { present } from '../results/print-run.ts';
+import type { DrawnProgress } from '../terminal/progress.ts';
+import { jobsOf, openWorkers } from '../workers/jobs.ts';
+import { progressOfRuns } from '../workers/view.ts';
 
 export type BatchOptions = GlobalOptions & {
   out: string;
   keep: boolean;
   keepFailed?: true;
   pcap?: true;
+  jobs?: number;
   /** True if the command runs one scenario once. */
   isOnly: boolean;
 };
 
 /**
  * Runs scenarios on one cluster, and stops it if it was not running before.
+ * @param records gets the finished runs in the order in which they were asked for, also if this throws
  * @returns true if a run did not pass and its cluster is kept, so that no other run may follow
  */
 export async function runBatch(
@@ -30,7 +37,7 @@ export async function runBatch(
   options: BatchOptions,
   { spec, provider, runs }: Batch,
   records: RunRecord[],
-  progress: Progress,
+  progress: DrawnProgress,
 ): Promise<boolean> {
   const outDirectory = resolve(context.cwd, options.out);
   const note = (text: string): void => {
@@ -38,39 +45,56 @@ export async function runBatch(
   };
   let takeDown = false;
   let isKept = options.keep;
+  let pool: Pool | undefined;
+  let view: DrawnProgress | undefined;
+  const tasks = runs.flatMap(({ scenario, repeats }) =>
+    repeats.map((repeat, i) => ({
+      scenario,
+      repeat,
+      title: repeats.length === 1 ? scenario.name : `${scenario.name}, run ${i + 1} of ${repeats.length}`,
+    })),
+  );
+  const finished = new Map<(typeof tasks)[number], RunRecord>();
+  const failed: RunRecord[] = [];
   try {
     if (options.quiet !== true) note(`provider: ${spec.provider.name} (${provider.why})`);
     await readyHost(context, spec, progress);
     takeDown = !options.keep && !(await isRunning(spec));
     const isTemporary = takeDown && options.keepFailed !== true;
-    for (const { scenario, repeats } of runs) {
-      const earlier = await earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
-      for (const [i, repeat] of repeats.entries()) {
-        const title =
-          repeats.length === 1 ? scenario.name : `${scenario.name}, run ${i + 1} of ${repeats.length}`;
-        const { record, directory } = await progress.step(`scenario ${title}`, (inner) =>
-          runOnce({ ...spec, isTemporary }, scenario, {
-            outDirectory,
-            capture: options.pcap === true,
-            earlier,
-            ...(repeat === undefined ? {} : { repeat }),
-            progress: inner,
-            signal: context.signal,
-          }),
-        );
-        records.push(record);
-        earlier.push(record);
-        await present(context, options, record, directory, { isOnly: options.isOnly });
-        context.signal.throwIfAborted();
-        if (options.keepFailed === true && isWorthKeeping(record)) {
-          takeDown = false;
-          isKept = true;
-          return true;
-        }
+    const jobs = await jobsOf(context, options, spec, tasks.length);
+    if (jobs > 1) pool = await openWorkers(spec.home, { keepsClusters: true });
+    const shown = (view = progressOfRuns(context, options, { runs: tasks.length, jobs }, progress));
+    const known = new Map<Scenario, Promise<RunRecord[]>>();
+    const schedule = { jobs, clusterOf: () => spec, isWanted: () => failed.length === 0 };
+    await sideBySide(tasks, schedule, async (task) => {
+      const { scenario, repeat, title } = task;
+      const reading = known.get(scenario) ?? earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
+      known.set(scenario, reading);
+      const earlier = await reading;
+      const { record, directory } = await shown.step(`scenario ${title}`, (inner) =>
+        (pool?.run ?? runOnce)({ ...spec, isTemporary }, scenario, {
+          outDirectory,
+          capture: options.pcap === true,
+          earlier,
+          ...(repeat === undefined ? {} : { repeat }),
+          progress: inner,
+          signal: context.signal,
+        }),
+      );
+      finished.set(task, record);
+      earlier.push(record);
+      await shown.aside(() => present(context, options, record, directory, { isOnly: options.isOnly }));
+      context.signal.throwIfAborted();
+      if (options.keepFailed === true && isWorthKeeping(record)) {
+        failed.push(record);
+        [takeDown, isKept] = [false, true];
       }
-    }
-    return false;
+    });
+    return failed.length > 0;
   } finally {
+    records.push(...tasks.flatMap((task) => finished.get(task) ?? []));
+    view?.end();
+    await pool?.close();
     if (takeDown) await progress.step('stop the cluster', () => down(spec, { purge: false }));
     else if (isKept && options.quiet !== true && (await isRunning(spec))) note(aboutKept(spec));
   }

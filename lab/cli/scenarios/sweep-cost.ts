@@ -14,7 +14,7 @@ import type { Durations } from '../../util/durations.ts';
  */
 export function sweepCost(
   cells: readonly { settings: Settings }[],
-  repeat: number,
+  { repeat, jobs }: { repeat: number; jobs: number },
   { stack, edition, scenario }: Pick<LabSpec, 'stack' | 'edition'> & { scenario: string },
   earlier: readonly RunRecord[],
   durations: Pick<Durations, 'expectedMs'>,
@@ -30,5 +30,5 @@ export function sweepCost(
   const seconds = estimates.reduce((sum, each) => sum + each.provisionSeconds + repeat * each.runSeconds, 0);
   const runs = counted(cells.length * repeat, 'run');
   const basis = [...new Set(estimates.map(({ from }) => from))].join('; ');
-  return `${counted(cells.length, 'combination')}, ${runs}: about ${spoken(seconds)} (estimated from ${basis})`;
+  return `${counted(cells.length, 'combination')}, ${runs}${jobs === 1 ? '' : `, ${jobs} at a time`}: about ${spoken(seconds / jobs)} (estimated from ${basis})`;
 }

@@ -21,6 +21,7 @@ export class LiveRegion {
   private readonly head: () => readonly string[];
   private drawn = 0;
   private frame = 0;
+  private asides = 0;
 
   /** @param head lines above the rows that are redrawn with them; left out where the terminal is too low for all */
   constructor(stream: OutputStream, nowMs: () => number, head: () => readonly string[] = () => []) {
@@ -48,6 +49,17 @@ export class LiveRegion {
     this.redraw(`${text}\n`);
   }
 
+  /** Hides the region while the work prints, also to another stream of the same terminal. */
+  async aside<T>(work: () => Promise<T>): Promise<T> {
+    this.asides += 1;
+    this.redraw('');
+    try {
+      return await work();
+    } finally {
+      this.asides -= 1;
+    }
+  }
+
   end(): void {
     clearInterval(this.timer);
     this.rows.clear();
@@ -58,7 +70,7 @@ export class LiveRegion {
   private redraw(above: string): void {
     if (this.drawn === 0 && this.rows.size === 0 && above === '') return;
     const back = this.drawn === 0 ? '' : `\u001b[${this.drawn}A\r\u001b[0J`;
-    const rows = [...this.rows].map((row) => this.lineOf(row));
+    const rows = this.asides > 0 ? [] : [...this.rows].map((row) => this.lineOf(row));
     const head = rows.length === 0 ? [] : this.head().map((line) => this.cut(line));
     // What has scrolled out of the terminal cannot be drawn over.
     const lines = head.length + rows.length < (this.stream.rows ?? 24) ? [...head, ...rows] : rows;

@@ -12,6 +12,8 @@ import type { GlobalOptions } from '../program.ts';
 
 /** Progress that is being drawn; `end` leaves the terminal tidy and keeps the durations. */
 export interface DrawnProgress extends Progress {
+  /** Runs work that prints a result while steps are shown. */
+  aside<T>(work: () => Promise<T>): Promise<T>;
   end(): void;
 }
 
@@ -24,7 +26,7 @@ export interface ProgressOptions {
 
 /** Progress as the options and the terminal ask for it. */
 export function progressOf(context: CliContext, options: GlobalOptions): DrawnProgress {
-  if (options.quiet === true) return { ...silent, end: () => undefined };
+  if (options.quiet === true) return { ...silent, aside: (work) => work(), end: () => undefined };
   return drawProgress({
     stream: context.stderr,
     style: isLively(context.stderr, context.env, options) ? 'live' : 'plain',
@@ -99,11 +101,32 @@ export function drawProgress({
 
   return {
     ...inside([], () => undefined),
+    aside: (work) => region?.aside(work) ?? work(),
     end: () => {
       region?.end();
       durations.save();
     },
   };
+}
+
+/** Progress for one line: tells the path of each step when it begins. */
+export function flatSteps(begins: (step: string) => void, note: (text: string) => void): Progress {
+  const inside = (path: readonly string[]): Progress => ({
+    note: (text) => {
+      note(printableLines(text));
+    },
+    step: async (outside, work) => {
+      const title = printable(outside);
+      begins([...path, title].join(' › '));
+      try {
+        return await work(inside([...path, title]));
+      } catch (error) {
+        note(`${title}: failed`);
+        throw error;
+      }
+    },
+  });
+  return inside([]);
 }
 
 function indent(depth: number): string {

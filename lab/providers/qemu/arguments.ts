@@ -103,7 +103,8 @@ export const processors = {
   // The newer instructions of `max` are slower to emulate than what programs use instead.
   tcg: 'qemu64',
   // In QEMU 7.2, cmpxchg16b leaves garbage in the flags. Only in virtual time can an interrupt come right then; the kernel crashes.
-  virtual: 'qemu64,-cx16',
+  // Without rdrand, which follows `-seed`, a booting kernel spins until it has gathered randomness.
+  virtual: 'qemu64,-cx16,+rdrand',
 } as const;
 
 /** Drivers that the kernel would load for devices of QEMU that no cluster uses. */
@@ -119,8 +120,17 @@ const unusedModules = [
  */
 const emulatedKernelArguments = ['norandmaps', 'transparent_hugepage=never'];
 
-/** Without them the kernel distrusts a clock that follows the number of instructions. */
-const virtualKernelArguments = ['tsc=reliable', 'nowatchdog'];
+const virtualKernelArguments = [
+  // Without these two the kernel distrusts a clock that follows the number of instructions.
+  ...['tsc=reliable', 'nowatchdog'],
+  // The others shorten the boot. Timers need no busy waits to be measured and tested: the counter runs at 1 GHz.
+  ...['tsc_early_khz=1000000', 'no_timer_check'],
+  // QEMU's ACPI tables compute the interrupt of each device in 80 million instructions.
+  'acpi=noirq',
+  'initcall_blacklist=init_blk_tracer,trace_eval_init,tracer_init_tracefs,slab_sysfs_init,blake2s_mod_init',
+  // Sandboxes of services, and loop devices that nobody has asked for.
+  ...['lsm=capability', 'SYSTEMD_SECCOMP=0', 'loop.max_loop=0'],
+];
 
 /** The command line of one machine. Pure; every path is its own argument and commas in it are doubled (QEMU's escaping). */
 export function qemuArguments(spec: MachineSpec): string[] {

@@ -1,8 +1,10 @@
 import { kvmDevice } from '../../host/capacity.ts';
+import type { LabRequest } from '../../provider.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { knownAccelerator, proveAccelerator } from './accelerator.ts';
-import type { Accelerator } from './arguments.ts';
+import { acceleratorName, type Accelerator } from './arguments.ts';
+import { readMachines, type WantedMachines } from './kept-machines.ts';
 import type { LabTime } from './virtual-time/choice.ts';
 import { defaultHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 import { ensureCompiler, lacksCompiler } from './virtual-time/plugin.ts';
@@ -62,4 +64,17 @@ export async function expectedTime(): Promise<LabTime | undefined> {
   const accelerator = (await kvmDevice()) === 'usable' ? await knownAccelerator() : 'tcg';
   if (accelerator === undefined || (accelerator === 'tcg' && (await lacksCompiler()))) return undefined;
   return accelerator === 'tcg' && 'version' in (await proveGate()) ? 'virtual' : 'real';
+}
+
+/** The accelerator that the next record of a cluster will name, as far as that is known before it runs. */
+export async function expectedAccelerator(
+  wanted: WantedMachines,
+  lab: Pick<LabRequest, 'name' | 'topology'>,
+): Promise<string> {
+  const machines = await readMachines(wanted, lab, { restores: true });
+  if (machines !== undefined) return acceleratorName(machines.accelerator);
+  const time = wanted.time ?? (await expectedTime());
+  if (time === 'virtual') return time;
+  if ((await kvmDevice()) === 'usable') return (await knownAccelerator()) ?? 'kvm';
+  return time === 'real' ? 'tcg' : 'virtual';
 }

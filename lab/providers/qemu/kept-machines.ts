@@ -39,7 +39,7 @@ export async function keepMachines(state: string, machines: Machines): Promise<v
  */
 export async function readMachines(
   { home, time, virtualTime }: WantedMachines,
-  { name, topology }: LabRequest,
+  { name, topology }: Pick<LabRequest, 'name' | 'topology'>,
   { restores }: { restores: boolean },
 ): Promise<Machines | undefined> {
   const machines = await parsed(fileOf(join(home, name)));

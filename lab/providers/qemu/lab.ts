@@ -55,6 +55,11 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     lastConsoleLines(nodeFiles(state, node).console, lines, fromByte);
   const watch = (node: string, qmp: Qmp): void => {
     monitors.set(node, qmp);
+    // QEMU pauses the machine then, or hands the error on. Either would look like a failure of the cluster.
+    qmp.on('BLOCK_IO_ERROR', (data) => {
+      const reason = z.object({ reason: z.string() }).safeParse(data).data?.reason ?? 'I/O error';
+      tellBroken(new RigError(`the host cannot store the disk of ${node} in ${state}: ${reason}`));
+    });
     void qmp.ended.then(async () => {
       if (closing || mayBeDown.has(node) || monitors.get(node) !== qmp) return;
       tellBroken(

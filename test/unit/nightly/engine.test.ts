@@ -13,6 +13,7 @@ const good: AttemptResult = {
   stallSeconds: 20,
   hostClass: 'tcg / A processor / 2 cores',
   labUp: true,
+  isLabBroken: false,
   why: null,
 };
 const rigBroke: Partial<AttemptResult> = {
@@ -20,7 +21,13 @@ const rigBroke: Partial<AttemptResult> = {
   verdict: 'unknown',
   why: 'the fabric died',
 };
-const neverUp: Partial<AttemptResult> = { ...rigBroke, labUp: false, hostClass: null, why: 'no memory' };
+const neverUp: Partial<AttemptResult> = {
+  ...rigBroke,
+  labUp: false,
+  isLabBroken: true,
+  hostClass: null,
+  why: 'no memory',
+};
 const cells = [exampleCell('a', 'x', { repeats: 2 }), exampleCell('a', 'y'), exampleCell('b', 'x')];
 
 /** A night in memory whose runs take as long as is expected, and what was done in it, in order. */
@@ -171,7 +178,7 @@ describe('a night', () => {
   it('has labs side by side where they fit, never two runs on one', async () => {
     const waiting = new Map<string, () => void>();
     const begun: string[] = [];
-    const { work, done } = rig({}, { fits: (_lab, running) => running.length < 2 });
+    const { work, done } = rig({}, { fits: (lab, running) => running.length < 2 && !running.includes(lab) });
     work.runOne = ({ cell, repeat, lab }) =>
       new Promise((resolve) => {
         begun.push(`${cell.key} ${repeat}`);
@@ -223,13 +230,17 @@ describe('a night', () => {
   });
 
   it('ends with what cannot be written, after its other labs have stopped', async () => {
-    const { done, kept, run } = rig({ 'b/x 1.1': new HostError('the disk is full') }, { fits: () => true });
+    const { done, kept, run } = rig(
+      { 'b/x 1.1': new HostError('the disk is full') },
+      { fits: (lab, running) => !running.includes(lab) },
+    );
     expect(await failureOf(run()))
       .to.be.instanceOf(HostError)
       .with.property('message', 'the disk is full');
     expect(done).to.include('end night-b');
     expect(done).to.include('end night-a');
     expect(done).not.to.include('a/y 1.1');
+    expect(kept.at(-1)?.attempts.map(({ cell }) => cell)).to.include('a/x');
     expect(kept.at(-1)?.endedAt).to.equal(null);
   });
 

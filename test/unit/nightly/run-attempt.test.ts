@@ -15,6 +15,7 @@ describe('what the engine of a night is told of a record', () => {
       stallSeconds: record.stallSeconds,
       hostClass: 'tcg / A processor / 2 cores',
       labUp: true,
+      isLabBroken: false,
       why: null,
     });
   });

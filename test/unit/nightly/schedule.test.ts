@@ -3,7 +3,9 @@ import { forecast, nextStep, summedUp } from '../../../lab/nightly/schedule.ts';
 import { exampleCell, tasksOf } from '../../fixtures/night-plans.ts';
 
 const alone = (_lab: string, running: readonly string[]): boolean => running.length === 0;
-const two = (_lab: string, running: readonly string[]): boolean => running.length < 2;
+const twoCopies = (_lab: string, running: readonly string[]): boolean => running.length < 2;
+const two = (lab: string, running: readonly string[]): boolean =>
+  running.length < 2 && !running.includes(lab);
 const tasks = tasksOf([exampleCell('a', 'x'), exampleCell('a', 'y'), exampleCell('b', 'x')]);
 
 describe('the next step of a night', () => {
@@ -17,6 +19,16 @@ describe('the next step of a night', () => {
     });
     expect(nextStep(tasks, { ...state, running: ['night-c'] }, alone)).to.deep.equal({ kind: 'wait' });
     expect(nextStep([], state, two)).to.deep.equal({ kind: 'wait' });
+  });
+
+  it('is on a copy of a running lab if that is provisioned, or if nothing else is left', () => {
+    const busy = { ...state, running: ['night-a'] };
+    expect(nextStep(tasks.slice(1), busy, twoCopies)).to.deep.include({ task: tasks[2] });
+    expect(nextStep(tasks.slice(1), { ...busy, ready: new Set(['night-a']) }, twoCopies)).to.deep.include({
+      task: tasks[1],
+    });
+    expect(nextStep(tasks.slice(1, 2), busy, twoCopies)).to.deep.include({ task: tasks[1] });
+    expect(nextStep(tasks.slice(1, 2), busy, two)).to.deep.equal({ kind: 'wait' });
   });
 
   it('leaves out what does not end in time, with provisioning where it is needed', () => {

@@ -21,6 +21,7 @@ const passed: AttemptResult = {
   stallSeconds: 28.41,
   hostClass: 'x',
   labUp: true,
+  isLabBroken: false,
   why: null,
 };
 

@@ -155,7 +155,7 @@ describe('the command line of a machine', () => {
 
   it('has no cmpxchg16b in virtual time, where QEMU 7.2 can crash a kernel with it', () => {
     const args = qemuArguments(spec({ accelerator: { name: 'tcg', threads: 'single', gateVersion: 1 } }));
-    expect(valuesOf(args, '-cpu')).to.deep.equal(['qemu64,-cx16']);
+    expect(valuesOf(args, '-cpu')).to.deep.equal(['qemu64,-cx16,+rdrand']);
   });
 
   it('gives KVM the processor of the host, without AMX', () => {

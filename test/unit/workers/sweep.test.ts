@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { HostError, InterruptedError } from '../../../lab/util/errors.ts';
 import type { Cell } from '../../../lab/stack/settings-grid.ts';
-import { runSweep, type SweepWork } from '../../../lab/run/sweep.ts';
+import { runSweep, type SweepWork } from '../../../lab/workers/sweep.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { heardProgress } from '../../fakes/stack.ts';
 import { brokenRecord } from '../../fixtures/bad-records.ts';
@@ -18,6 +18,7 @@ function rig(changes: Partial<SweepWork> = {}) {
     cells,
     repeat: 2,
     seed: 7,
+    jobs: 1,
     run: ({ at }, { run, of, seed }) => {
       done.push(`run ${String(at['deadtime'])} ${run}/${of} seed ${seed}`);
       return Promise.resolve(exampleRecord());
@@ -64,6 +65,26 @@ describe('a sweep', () => {
       await run();
       expect(runs).to.equal(expected);
     });
+
+  it('builds different combinations side by side, and removes each after its last run', async () => {
+    const { done, run } = rig({ jobs: 2 });
+    await run();
+    expect(done.slice(0, 2)).to.deep.equal(['run 3 1/2 seed 7', 'run 5 1/2 seed 7']);
+    expect(done.slice(2, 4)).to.have.members(['run 3 2/2 seed 7', 'run 5 2/2 seed 7']);
+    expect(done.slice(4)).to.have.members(['end 3', 'end 5']);
+  });
+
+  it('continues with a combination whose worker was killed', async () => {
+    let runs = 0;
+    const broken = 'the worker of this run was killed by SIGKILL';
+    await rig({
+      run: () => {
+        runs += 1;
+        return Promise.resolve({ ...brokenRecord(), accelerator: 'none', broken });
+      },
+    }).run();
+    expect(runs).to.equal(4);
+  });
 
   it('ends at the first run whose lab is kept', async () => {
     const { done, run } = rig({ keeps: () => true });

@@ -1,0 +1,100 @@
+import { spoken } from '../../util/duration.ts';
+import { printable, printableLines } from '../../util/printable.ts';
+import { median } from '../../util/statistics.ts';
+import type { CliContext, OutputStream } from '../context.ts';
+import { isLively, painter } from '../output.ts';
+import type { GlobalOptions } from '../program.ts';
+import { LiveRegion, type Row } from '../terminal/live-region.ts';
+import { flatSteps, type DrawnProgress } from '../terminal/progress.ts';
+
+export interface WorkersViewOptions {
+  stream: OutputStream;
+  style: 'live' | 'plain';
+  runs: number;
+  jobs: number;
+  nowMs?: () => number;
+}
+
+/** Progress for so many runs. @param usual shows them if there is one at a time, or nothing is to be shown */
+export function progressOfRuns(
+  context: CliContext,
+  options: GlobalOptions,
+  size: { runs: number; jobs: number },
+  usual: DrawnProgress,
+): DrawnProgress {
+  if (size.jobs === 1 || options.quiet === true) return { ...usual, end: () => undefined };
+  usual.note(`${size.runs} runs, ${size.jobs} at a time`);
+  const style = isLively(context.stderr, context.env, options) ? 'live' : 'plain';
+  return workersView({ stream: context.stderr, style, ...size });
+}
+
+/**
+ * Shows runs side by side; each outermost step is a run. `live`: one line for each worker, below the runs done and the time left.
+ * `plain`: a line for each step, with the name of its run.
+ */
+export function workersView({
+  stream,
+  style,
+  runs,
+  jobs,
+  nowMs = () => performance.now(),
+}: WorkersViewOptions): DrawnProgress {
+  const zeroMs = nowMs();
+  const paint = painter(style === 'live');
+  const tookMs: number[] = [];
+  const rows = new Set<Row>();
+  const tally = (): string => {
+    const done = `${tookMs.length} of ${runs} runs done`;
+    if (tookMs.length === 0 || tookMs.length === runs) return done;
+    const eachMs = median(tookMs);
+    const freeMs = [...rows].map(({ startedMs }) => Math.max(0, startedMs + eachMs - nowMs()));
+    while (freeMs.length < jobs) freeMs.push(0);
+    for (let left = runs - tookMs.length - rows.size; left > 0; left--)
+      freeMs.push(eachMs + (freeMs.sort((a, b) => b - a).pop() ?? 0));
+    return `${done}, about ${spoken(Math.max(1000, ...freeMs) / 1000)} left`;
+  };
+  const region = style === 'live' ? new LiveRegion(stream, nowMs, () => [tally()]) : undefined;
+  const line = (text: string, isDim = false): void => {
+    if (region === undefined) stream.write(`[+${((nowMs() - zeroMs) / 1000).toFixed(1)} s] ${text}\n`);
+    else region.printAbove(isDim ? paint('dim', text) : text);
+  };
+  return {
+    note: (text) => {
+      line(printableLines(text), true);
+    },
+    step: async (outside, work) => {
+      const title = printable(outside);
+      const row: Row = {
+        text: title,
+        startedMs: nowMs(),
+        expectedMs: tookMs.length === 0 ? undefined : median(tookMs),
+      };
+      const shown = region?.begin(row);
+      rows.add(row);
+      let failed = true;
+      const begins = (step: string): void => {
+        row.text = `${title}: ${step}`;
+        if (region === undefined) line(row.text);
+      };
+      try {
+        const value = await work(
+          flatSteps(begins, (text) => {
+            line(`${title}: ${text}`, true);
+          }),
+        );
+        failed = false;
+        return value;
+      } finally {
+        shown?.end();
+        rows.delete(row);
+        const ms = nowMs() - row.startedMs;
+        if (!failed) tookMs.push(ms);
+        const end = `${failed ? 'failed after' : 'done in'} ${spoken(ms / 1000)}`;
+        if (region === undefined) line(`${title}: ${end}; ${tally()}`);
+        else line(`${failed ? paint('red', '✘') : paint('green', '✔')} ${title} ${paint('dim', end)}`);
+      }
+    },
+    aside: (work) => region?.aside(work) ?? work(),
+    end: () => region?.end(),
+  };
+}
