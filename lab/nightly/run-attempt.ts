@@ -3,7 +3,7 @@ import type { Provider } from '../provider.ts';
 import { hostClassOf } from '../results/host-class.ts';
 import type { Night } from '../results/night.ts';
 import { worstOf, type RunRecord } from '../results/record.ts';
-import { cameUp, cannotComeUp, runUnattended } from '../run/run-once.ts';
+import { cameUp, cannotComeUp, runUnattended, waitForLab } from '../run/run-once.ts';
 import { down } from '../run/run.ts';
 import type { LabSpec } from '../run/spec.ts';
 import type { Stack } from '../stack.ts';
@@ -51,7 +51,11 @@ export function attemptRunner(runner: AttemptRunner): Pick<NightWork, 'runOne' |
         isTemporary: true,
       };
       const steps: string[] = [];
-      const startedMs = hostClock.nowMs();
+      let startedMs = hostClock.nowMs();
+      const noteStep = (title: string): void => {
+        if (steps.at(-1) === waitForLab) startedMs = hostClock.nowMs();
+        steps.push(title);
+      };
       const record = await runUnattended(
         spec,
         scenario,
@@ -61,7 +65,7 @@ export function attemptRunner(runner: AttemptRunner): Pick<NightWork, 'runOne' |
           // Read again each time: the records of all cells together would take too much memory.
           earlier: await earlierRuns(out, stack.name, scenario.name, note),
           repeat: { seed: night.seed, run: repeat, of: Math.max(repeat, cell.repeats) },
-          progress: listening(runner.progressOf(task), steps),
+          progress: listening(runner.progressOf(task), noteStep),
           signal,
         },
         host,
@@ -84,15 +88,15 @@ export function attemptRunner(runner: AttemptRunner): Pick<NightWork, 'runOne' |
   };
 }
 
-/** Collects the titles of the steps. */
-function listening(progress: Progress, steps: string[]): Progress {
+/** Also tells the title of each step that begins. */
+function listening(progress: Progress, begins: (title: string) => void): Progress {
   return {
     note: (text) => {
       progress.note(text);
     },
     step: (title, work) => {
-      steps.push(title);
-      return progress.step(title, (inner) => work(listening(inner, steps)));
+      begins(title);
+      return progress.step(title, (inner) => work(listening(inner, begins)));
     },
   };
 }

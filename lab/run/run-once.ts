@@ -100,6 +100,9 @@ export function cameUp({ broken, accelerator }: Pick<RunRecord, 'broken' | 'acce
   return broken === null || accelerator !== 'none';
 }
 
+/** The step in which a run waits for another one to restore or provision its lab. */
+export const waitForLab = 'wait for the cluster, which another worker prepares';
+
 /** How the reason begins if the process of a run died. */
 export const lostWorker = 'the worker of this run';
 

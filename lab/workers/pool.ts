@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { emptyRecord } from '../run/build-record.ts';
 import { drawFaultDelay } from '../run/fault-delay.ts';
-import { lostWorker, type FinishedRun, type runOnce } from '../run/run-once.ts';
+import { lostWorker, waitForLab, type FinishedRun, type runOnce } from '../run/run-once.ts';
 import { down } from '../run/run.ts';
 import { keepRecord } from '../run/scenario-run.ts';
 import type { LabSpec } from '../run/spec.ts';
@@ -93,7 +93,7 @@ export async function openPool({ home, program, sourceOf, keepsClusters }: PoolO
       for (;;) {
         while (cluster.building !== undefined) {
           const { building } = cluster;
-          await options.progress.step('wait for the cluster, which another worker prepares', () => building);
+          await options.progress.step(waitForLab, () => building);
         }
         const work = attempt(cluster, spec, scenario, options);
         running.add(work);
