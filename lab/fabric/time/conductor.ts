@@ -169,7 +169,8 @@ export function startConductor({
       if (endNs === undefined) {
         pace = undefined;
         if (!(await changeSince(seen, serveAfterMs))) await serve(seen);
-        // What machines said before the audience did has been read then.
+        // Reads what was sent on other sockets before the change. This turn of the event loop may have polled them too early.
+        await settled();
         await settled();
         continue;
       }

@@ -1,5 +1,7 @@
 import { expect } from 'chai';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { takePart } from '../../../../lab/fabric/time/take-part.ts';
 import type { Part } from '../../../../lab/fabric/time/take-part.ts';
@@ -59,6 +61,40 @@ describe('a process that takes part in virtual time', () => {
       expect(labClock.nowMs()).to.be.below(untilMs);
       await pause(untilMs - labClock.nowMs());
       expect(labClock.nowMs()).to.be.at.least(untilMs);
+    }));
+
+  it('reads what has come on other sockets before it lets the clock run again', () =>
+    inFolder(async (folder) => {
+      writeFileSync(join(folder, 'clock'), Buffer.alloc(8));
+      const server = createServer().listen(join(folder, 'socket'));
+      const pair = async () => {
+        const near = connect(join(folder, 'socket'));
+        const [far] = (await once(server, 'connection')) as [Socket];
+        return { near, far };
+      };
+      const [control, guest] = [await pair(), await pair()];
+      const order: string[] = [];
+      guest.near.on('data', () => order.push('output of a guest'));
+      let part: Part | undefined;
+      const secondSleep = new Promise<void>((resolve) => {
+        const sleep = async (): Promise<void> => {
+          if (order.push('sleep') > 1) {
+            resolve();
+            return new Promise(() => undefined);
+          }
+          // A report of a frame wakes the process. The rest of the round and its end come while it reads that.
+          control.far.write('frame');
+          await once(control.near, 'data');
+          guest.far.write('output');
+        };
+        part = takePart(join(folder, 'clock'), { sleep, wake: () => Promise.resolve() });
+      });
+      await within('the test', 5000, secondSleep, hostClock).finally(() => {
+        part?.leave();
+        for (const { near, far } of [control, guest]) for (const end of [near, far]) end.destroy();
+        server.close();
+      });
+      expect(order).to.deep.equal(['sleep', 'output of a guest', 'sleep']);
     }));
 
   it('lets time stand still while the host works for it', () =>
