@@ -1,7 +1,6 @@
 import { labClock } from '../util/lab-clock.ts';
-import type { Fault, FaultContext } from '../fault.ts';
-import { waitFor } from '../util/wait.ts';
-import { powerFault } from './parts/power-fault.ts';
+import type { Fault } from '../fault.ts';
+import { powerFault, untilKernelPrints } from './parts/power-fault.ts';
 
 /** The `halt -f` of the articles: the kernel stops at once, no service is stopped first, and the machine keeps its power. */
 export const halt: Fault = haltProvenWithin(60_000);
@@ -18,7 +17,11 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
           const command = `(sleep 0.2; ${lab.platform.haltNowCommand}) </dev/null >/dev/null 2>&1 &`;
           await lab.machine(node).exec(command, { signal });
         },
-        evidence: untilKernelStops,
+        evidence: async (context, withinMs) => {
+          const seen = await untilKernelPrints(context, 'System halted', withinMs);
+          context.lab.machine(context.node).setAway('it was halted');
+          return seen;
+        },
         silentForMs: 3000,
       },
       { provenWithinMs },
@@ -44,22 +47,4 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
       await lab.power(node, 'on');
     },
   };
-}
-
-async function untilKernelStops(
-  { lab, node, consoleFromByte, signal }: FaultContext,
-  timeoutMs: number,
-): Promise<string> {
-  await waitFor(
-    `the kernel of ${node} to stop`,
-    async () => {
-      const lines = await lab.console(node, 20, consoleFromByte);
-      return lines.includes('System halted')
-        ? { done: true, value: true }
-        : { done: false, state: lines.split('\n').at(-1) ?? '' };
-    },
-    { timeoutMs, everyMs: 200, signal },
-  );
-  lab.machine(node).setAway('it was halted');
-  return `the console of ${node} prints "reboot: System halted"`;
 }

@@ -8,8 +8,8 @@ const bootTimeoutMs = 600_000;
 /** A fault that takes a node down until it has power and has booted. */
 export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
   /** Waits for evidence besides the node's silence on the network, and returns it. */
-  evidence?: (context: FaultContext, withinMs: number) => Promise<string>;
-  /** How long the node must be silent (default: 1.5 s). */
+  evidence: (context: FaultContext, withinMs: number) => Promise<string>;
+  /** How long the node must be silent (default: 1.5 s). 0 for one that boots at once: that may be quicker than its heartbeats. */
   silentForMs?: number;
 }
 
@@ -26,9 +26,9 @@ export function powerFault(
     inject,
 
     proven: async (context) => {
-      const seen = await evidence?.(context, provenWithinMs);
+      const seen = await evidence(context, provenWithinMs);
       const { lastMs, sentence } = await untilSilent(context, provenWithinMs, { forMs: silentForMs });
-      return { lostMs: lastMs, proof: seen === undefined ? [sentence] : [seen, sentence] };
+      return { lostMs: lastMs, proof: silentForMs === 0 ? [seen] : [seen, sentence] };
     },
 
     // Powering on a machine that runs would reset it.
@@ -61,4 +61,23 @@ export async function untilPowerState(
     },
     { timeoutMs, everyMs: 100, signal },
   );
+}
+
+/** Waits until the kernel prints its last words, and returns them as evidence. */
+export async function untilKernelPrints(
+  { lab, node, consoleFromByte, signal }: FaultContext,
+  words: 'System halted' | 'Restarting system',
+  timeoutMs: number,
+): Promise<string> {
+  await waitFor(
+    `the kernel of ${node} to stop`,
+    async () => {
+      const lines = await lab.console(node, 200, consoleFromByte);
+      return lines.includes(words)
+        ? { done: true, value: true }
+        : { done: false, state: lines.split('\n').at(-1) ?? '' };
+    },
+    { timeoutMs, everyMs: 200, signal },
+  );
+  return `the console of ${node} prints "reboot: ${words}"`;
 }

@@ -67,13 +67,22 @@ describe('the fault reset', () => {
     const waiting = button.healed(context);
     boot = 'second';
     await waiting;
-    expect((await button.proven(context)).proof[0]).to.match(/saw no frame/);
   });
 
-  it('is not proven by a node that goes on sending', async () => {
-    const { context } = rig();
+  it('is proven by the power state, however soon the node sends again', async () => {
+    const { context, be } = rig();
     context.lab.network.lastFrameFromMs = () => Promise.resolve(hostClock.nowMs());
-    expect(await failureOf(reset(quick).proven(context))).to.be.instanceOf(TimeoutError);
+    const button = reset(quick);
+    be('off');
+    await button.inject(context);
+    expect((await button.proven(context)).proof).to.deep.equal(['qemu reported that nfs01 was off']);
+  });
+
+  it('is not proven by silence if the machine kept running', async () => {
+    const { context } = rig();
+    const button = reset(quick);
+    await button.inject(context);
+    expect(await failureOf(button.proven(context))).to.be.instanceOf(TimeoutError);
   });
 });
 
@@ -84,12 +93,21 @@ describe('the fault reboot', () => {
     const restart = reboot(quick);
     await restart.inject(context);
     expect(done).to.deep.equal([]);
-    expect((await restart.proven(context)).proof[0]).to.match(/saw no frame/);
     await restart.heal(context);
     const waiting = restart.healed(context);
     boot = 'second';
     await waiting;
     expect(done).to.deep.equal(['reachable nfs01']);
+  });
+
+  it('is proven by the console, however soon the node sends again, and not by silence', async () => {
+    const { context } = rig();
+    expect(await failureOf(reboot(quick).proven(context))).to.be.instanceOf(TimeoutError);
+    context.lab.console = () => Promise.resolve('[   31.055335] reboot: Restarting system');
+    context.lab.network.lastFrameFromMs = () => Promise.resolve(hostClock.nowMs());
+    expect((await reboot(quick).proven(context)).proof).to.deep.equal([
+      'the console of nfs01 prints "reboot: Restarting system"',
+    ]);
   });
 });
 
