@@ -53,8 +53,8 @@ export function defineReport(program: Program, context: CliContext): void {
         );
         return;
       }
-      const runs =
-        asked.length > 0 ? asked.filter((path) => !isNoRun(path)) : (await runsIn(results)).slice(-1);
+      const named = asked.length === 1 ? asked : asked.filter((path) => !isNoRun(path));
+      const runs = asked.length > 0 ? named : (await runsIn(results)).slice(-1);
       if (runs.length === 0)
         throw new UsageError(
           `there are no runs in ${results}`,

@@ -130,6 +130,13 @@ describe('lab report on all of a results folder', () => {
       ]);
     }));
 
+  it('follows the link to the latest run if that is named alone', () =>
+    withRuns(async (folder) => {
+      const { stdout, stderr } = await runLab(folder, ['report', 'lab-results/latest', '--json']);
+      expect(stderr).not.to.contain('error');
+      expect((JSON.parse(stdout) as { id: string }[]).map(({ id }) => id)).to.deep.equal(['run-3']);
+    }));
+
   it('leaves a broken record out of several, says so, and does not call that a pass', () =>
     withRuns(async (folder) => {
       await keepAsBefore(join(folder, 'lab-results'), 'z-broken', '{');
