@@ -1,6 +1,7 @@
 // `npm test`: installs what is missing, then runs the checks, the unit tests, one failover and two twins on real virtual machines.
 // `npm test -- --complete` adds the installed package, Vagrant, VirtualBox and the other tests on machines.
-// Suites run side by side, and each prints when it has ended. The last line is "N passed, N failed".
+// Suites run side by side, and each prints when it has ended. The output ends with the failures, the time of each suite,
+// and the line "N passed, N failed".
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -14,6 +15,17 @@ const complete = process.argv.includes('--complete');
 const lanes = Math.min(4, availableParallelism());
 let passed = 0;
 let failed = 0;
+/** Repeated at the end, because CI systems show only the end of a long log. */
+const failures = [];
+const headings = [];
+
+/** Returns Mocha's list of failures without stack frames, or else the last lines. */
+function failuresIn(output) {
+  const lines = output.split('\n').filter((line) => line.trim() !== '' && !/^\s+at /.test(line));
+  const first = lines.findIndex((line) => /^\s+\d+ failing/.test(line));
+  const shown = first === -1 ? lines.slice(-20) : lines.slice(first, first + 60);
+  return shown.map((line) => line.slice(0, 300)).join('\n');
+}
 
 /** Runs a program, and shows its output when it has ended or this one is stopped. @returns its status and output */
 function run(title, [program, ...args]) {
@@ -25,7 +37,10 @@ function run(title, [program, ...args]) {
     let output = '';
     const show = (how) => {
       const seconds = ((performance.now() - startedMs) / 1000).toFixed(0);
-      process.stdout.write(`\n== ${title}: ${how}, ${seconds} s\n${output}`);
+      const heading = `== ${title}: ${how}, ${seconds} s`;
+      process.stdout.write(`\n${heading}\n${output}`);
+      headings.push(heading);
+      if (how !== 'ok') failures.push(`${heading}\n${failuresIn(output)}`);
     };
     const unfinished = () => show('unfinished');
     process.on('exit', unfinished);
@@ -48,24 +63,37 @@ async function tally([title, command]) {
 }
 
 const mocha = join(folder, 'node_modules', '.bin', 'mocha');
-const suite = (name, ...options) => [mocha, '--config', join('test', name, '.mocharc.json'), ...options];
+/** Without KVM these suites have virtual time, so they can yield to the others. */
+const suite = (name, ...options) => [
+  'nice',
+  mocha,
+  '--config',
+  join('test', name, '.mocharc.json'),
+  ...options,
+];
 const script = (file, ...args) => [process.execPath, '--import', 'tsx', join(folder, 'test', file), ...args];
-const stack = (name) => [`a failover of ${name}`, suite('stacks', '--grep', `^${name}, from nothing `)];
+const stack = (name) => [`a failover of ${name}`, suite('stacks', '--grep', `^one failover of ${name} `)];
 const ifComplete = (...suites) => (complete ? suites : []);
 
-/** The longest come first, so that all lanes end at about the same time. `failover` and `e2e` have the other two stacks. */
+/**
+ * VirtualBox follows the clock of the host, so it runs beside the suite that loads the host least. Otherwise the longest come
+ * first, so that all lanes end at about the same time. `failover` has the sixth stack.
+ */
 const suites = [
+  ...ifComplete(
+    ['VirtualBox, without Linux guests', script('virtualbox/run.ts')],
+    ['every fault in a real cluster', suite('contract')],
+    ['virtual time and workers', suite('virtual-time')],
+    ['commands on real machines', suite('e2e')],
+  ),
   ['own clusters: audit and two twins', suite('own-clusters')],
   ...ifComplete(
-    ['every fault in a real cluster', suite('contract')],
-    ['commands on real machines', suite('e2e')],
-    ['virtual time and workers', suite('virtual-time')],
-    ['VirtualBox, without Linux guests', script('virtualbox/run.ts')],
-    ...['heartbeat-lenny-vm', 'pacemaker-nfs', 'heartbeat-etch-iscsi', 'heartbeat-etch-apache'].map(stack),
     ['calibration of the NFS writer', suite('calibration', '--grep', 'planted faults: NFSv3')],
-    ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests')],
+    ...['heartbeat-lenny-vm', 'pacemaker-nfs', 'pacemaker-centos7'].map(stack),
+    ...['heartbeat-etch-iscsi', 'heartbeat-etch-apache'].map(stack),
   ),
   ['a failover on real machines', suite('failover')],
+  ...ifComplete(['Vagrant, without guests', script('vagrant/run.ts', '--no-guests')]),
   ['unit tests', [mocha]],
 ];
 
@@ -97,5 +125,6 @@ const lane = async () => {
 };
 await Promise.all(Array.from({ length: lanes }, lane));
 
+process.stdout.write(`\n${[...failures, ...headings].join('\n')}\n`);
 process.stdout.write(`\n${String(passed)} passed, ${String(failed)} failed\n`);
 process.exitCode = failed === 0 ? 0 : 1;

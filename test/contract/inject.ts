@@ -1,6 +1,7 @@
 // A runner that injects one fault and then waits to be killed: inject.ts HOME CASES INDEX TTL injected|proven
 import type { FaultCase } from './fault-case.ts';
 import { attach } from '../../lab/run/run.ts';
+import { hostClock, hostWork } from '../../lab/util/lab-clock.ts';
 import { pause } from '../../lab/util/wait.ts';
 import { specIn } from './spec.ts';
 
@@ -22,4 +23,5 @@ const context = {
 await fault.inject(context);
 if (until === 'proven') await fault.proven(context);
 process.stdout.write('done\n');
-await pause(600_000);
+// The clock of the lab stays paused. Otherwise the fault could end before the test has seen it.
+await hostWork(pause(600_000, undefined, hostClock));

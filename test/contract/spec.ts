@@ -10,7 +10,7 @@ export function specIn(home: string): LabSpec {
     name: 'contract',
     stack: heartbeatSarge,
     edition: 'current',
-    settings: resolveSettings(heartbeatSarge, 'current', {}),
+    settings: resolveSettings(heartbeatSarge, 'current', { 'drbd.size': 32 }),
     provider: qemuProvider({ home }),
   };
 }

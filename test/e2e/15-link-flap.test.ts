@@ -3,7 +3,7 @@ import type { RunRecord } from '../../lab/results/record.ts';
 import { linkFlap } from '../../scenarios/link-flap.ts';
 import { expectVerdict, soundRun, type SoundRun } from './sound-run.ts';
 
-describe('lab scenario link-flap, on the lab of the scenario before', () => {
+describe('lab scenario link-flap', () => {
   let run: SoundRun;
   let record: RunRecord;
 

@@ -23,7 +23,7 @@ describe('a night on real machines', () => {
         running.kill('SIGKILL');
       },
       ...words,
-      ...['--repeat', '3', '--jobs', '2', '--seed', '7'],
+      ...['--repeat', '3', '--jobs', '2', '--seed', '7', '--set', 'drbd.size=32'],
     );
     before = onlyNight().night;
     expect(before.endedAt).to.equal(null);

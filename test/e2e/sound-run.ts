@@ -25,7 +25,9 @@ export async function soundRun(
       throw new Error(`no record; status ${String(outcome.status)}: ${outcome.stderr}`);
     const [record] = RunRecord.array().parse(JSON.parse(outcome.stdout));
     if (record === undefined) throw new Error(`no record: ${outcome.stderr}`);
-    const starved = record.checks.find((check) => check.name === 'measurement-sound')?.verdict !== 'pass';
+    const starved = record.checks.some(
+      ({ name, verdict }) => name === 'measurement-sound' && verdict !== 'pass',
+    );
     if (!starved || attempt === attempts) return { record, outcome, starved };
   }
 }

@@ -1,12 +1,24 @@
 import { expect } from 'chai';
+import type { RunRecord } from '../../lab/results/record.ts';
 import { hardHalt } from '../../scenarios/hard-halt.ts';
 import { lab, processesLeft, runtimeFilesLeft } from '../e2e/rig.ts';
 import { expectVerdict, soundRun } from '../e2e/sound-run.ts';
 
 /** Checks that a stack fails in hard-halt: its soft mount gives up, and its article configures no `nfs_ip`, so locks are lost. */
-const failedChecks: Readonly<Record<string, readonly string[]>> = {
+export const failedChecks: Readonly<Record<string, readonly string[]>> = {
   'pacemaker-centos7': ['no-failed-operation', 'locks-kept'],
 };
+
+/** Checks that the stall is explained, beginning with its detection. @param phases those that must have been seen, in this order */
+export function expectPhasesToAddUp(record: RunRecord, phases: readonly string[] = []): void {
+  expect(record.stallSeconds).to.be.greaterThan(1);
+  const total = record.phases.reduce((sum, phase) => sum + Math.round((phase.seconds ?? 0) * 1000), 0);
+  expect(total).to.equal(Math.round((record.stallSeconds ?? 0) * 1000));
+  const seen = record.phases.filter((phase) => phase.observed).map((phase) => phase.name);
+  expect(seen.filter((name) => phases.includes(name))).to.deep.equal(phases);
+  expect(seen).not.to.include('unexplained');
+  expect(record.phases[0]?.observed, record.phases[0]?.name).to.equal(true);
+}
 
 /**
  * A stack from nothing to nothing on the embedded provider: up, the active server halted, down.
@@ -36,13 +48,7 @@ export function stackSurvives(
     it(`${verdict} hard-halt; the phases of the stall add up to it, and how it was detected was seen`, async () => {
       const run = await soundRun('hard-halt', stack, settings);
       expectVerdict(run, hardHalt.checks.length, fails);
-      const { record } = run;
-      expect(record.stallSeconds).to.be.greaterThan(1);
-      const total = record.phases.reduce((sum, phase) => sum + Math.round((phase.seconds ?? 0) * 1000), 0);
-      expect(total).to.equal(Math.round((record.stallSeconds ?? 0) * 1000));
-      const seen = record.phases.filter((phase) => phase.observed).map((phase) => phase.name);
-      expect(seen.filter((name) => phases.includes(name))).to.deep.equal(phases);
-      expect(record.phases[0]?.observed, record.phases[0]?.name).to.equal(true);
+      expectPhasesToAddUp(run.record, phases);
     });
 
     it('leaves nothing when it is taken down', async () => {

@@ -6,7 +6,7 @@ import { hostClock } from '../../lab/util/lab-clock.ts';
 import { drawn } from '../../lab/util/seeded-random.ts';
 import { pause, waitFor } from '../../lab/util/wait.ts';
 import { lab, processesLeft, startLab, workFolder } from '../e2e/rig.ts';
-import { onShared, shortCut } from './shared-cluster.ts';
+import { expectUnchanged, onShared, shortCut, undisturbedRuns } from './shared-cluster.ts';
 
 /*
  * Kills a random part of a running scenario with SIGKILL at a random moment. LAB_KILLS=50 does it fifty times, LAB_KILL_SEED chooses
@@ -55,11 +55,9 @@ function pidsOf(part: Part, command: number): number[] {
 describe('a lab that is disturbed in the middle of a run', () => {
   let usualLines = 0;
   before(async () => {
-    const frozen = await lab(...scenario);
-    expect(frozen.status, frozen.stderr).to.equal(0);
-    const { status, stderr } = await lab(...scenario);
-    expect(status, stderr).to.equal(0);
-    usualLines = linesOf(stderr).findIndex((text) => text.includes('stop the cluster'));
+    const lines = linesOf((await undisturbedRuns()).stderr);
+    const lineOf = (words: string): number => lines.findIndex((text) => text.includes(words));
+    usualLines = lineOf('stop the cluster') - lineOf('run 2 of 2');
     expect(usualLines).to.be.greaterThan(10);
   });
 
@@ -135,8 +133,9 @@ describe('a lab that is disturbed in the middle of a run', () => {
   }
 
   it('works again with the next command after parts were killed', async () => {
-    const { status, stderr } = await lab(...scenario);
+    const { status, stdout, stderr } = await lab(...scenario, '--seed', '7', '--json');
     expect(status, stderr).to.equal(0);
+    for (const record of JSON.parse(stdout) as RunRecord[]) await expectUnchanged(record);
     expect(processesLeft()).to.deep.equal([]);
   });
 });

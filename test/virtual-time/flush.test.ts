@@ -48,8 +48,10 @@ describe('a flush of a disk in virtual time', () => {
     return Number((await lab?.machine('sv01').exec(program))?.stdout);
   }
 
-  it('takes the set time, and always the same', async () => {
+  it('takes the set time, and always the same', async function () {
     lab = await withFlushMs(0).up(request, silent, never);
+    // Mocha's time limit must not count as a pending timer, which would make the clock follow the host's.
+    (this.runnable().timer as NodeJS.Timeout).unref();
     await lab.snapshot('first', silent, never);
     const first = await averageNs(10);
     expect(first).to.be.within(10_000_000, 10_100_000); // with the system call

@@ -1,20 +1,28 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
+import { RunRecord } from '../../lab/results/record.ts';
 import type { RunComparison } from '../../reports/compare/runs.ts';
 import { lab } from '../e2e/rig.ts';
-import { onShared, sharedName } from './shared-cluster.ts';
+import { expectUnchanged, onShared, sharedName, shortCut, undisturbedRuns } from './shared-cluster.ts';
 
-async function run(scenario: string, seed: number): Promise<void> {
-  const { status, stderr } = await lab('scenario', scenario, ...onShared, '--seed', String(seed));
+async function run(scenario: string, seed: number): Promise<RunRecord> {
+  const { status, stdout, stderr } = await lab(
+    'scenario',
+    scenario,
+    ...onShared,
+    '--seed',
+    `${seed}`,
+    '--json',
+  );
   expect(status, stderr).to.equal(0);
+  return RunRecord.parse((JSON.parse(stdout) as unknown[])[0]);
 }
 
-async function expectNewestTwo(expected: 'the same' | 'different'): Promise<void> {
-  const { digests, parting } = JSON.parse((await lab('compare', '--json')).stdout) as RunComparison;
-  process.stdout.write(`      ${JSON.stringify(digests)}\n`);
+async function expectNewestTwoToDiffer(): Promise<void> {
+  const { digests } = JSON.parse((await lab('compare', '--json')).stdout) as RunComparison;
   expect([digests.a, digests.b]).not.to.include(null);
-  expect(digests.a === digests.b ? 'the same' : 'different', JSON.stringify(parting)).to.equal(expected);
+  expect(digests.a).not.to.equal(digests.b);
 }
 
 async function onBusyHost(work: () => Promise<void>): Promise<void> {
@@ -31,30 +39,27 @@ describe('a scenario in virtual time', () => {
     const leaking = join(import.meta.dirname, 'host-time-leak.ts');
     await run(leaking, 7);
     await run(leaking, 7);
-    await expectNewestTwo('different');
-  });
-
-  it('has the same digest with the same seed, also on a busy host', async () => {
-    await run('planned-switchover', 7);
-    await onBusyHost(() => run('planned-switchover', 7));
-    await expectNewestTwo('the same');
+    await expectNewestTwoToDiffer();
   });
 
   it('has the same digest on a cluster that was built again', async () => {
+    await undisturbedRuns();
     await lab('down', sharedName, '--purge');
-    await run('planned-switchover', 7);
-    await expectNewestTwo('the same');
+    await expectUnchanged(await run(shortCut, 7));
   });
 
   it('has another digest with another seed', async () => {
-    await run('planned-switchover', 8);
-    await expectNewestTwo('different');
+    await run(shortCut, 8);
+    await expectNewestTwoToDiffer();
   });
 
-  it('is identical when it is replayed, also with its frames', async () => {
-    const { status, stdout, stderr } = await lab('replay', '--pcap', '--json');
-    expect(status, stderr).to.equal(0);
-    expect(JSON.parse(stdout)).to.include({ parting: 'identical' });
+  it('is identical when it is replayed, also with its frames and on a busy host', async () => {
+    await run('planned-switchover', 7);
+    await onBusyHost(async () => {
+      const { status, stdout, stderr } = await lab('replay', '--pcap', '--json');
+      expect(status, stderr).to.equal(0);
+      expect((JSON.parse(stdout) as { parting: unknown }).parting).to.equal('identical');
+    });
   });
 
   it('stops just before an event, and the cluster stands still there', async () => {

@@ -1,5 +1,8 @@
 import { join } from 'node:path';
-import { lab, removeWorkFolder } from '../e2e/rig.ts';
+import { expect } from 'chai';
+import type { RunRecord } from '../../lab/results/record.ts';
+import { partingOf } from '../../reports/compare/parting.ts';
+import { lab, removeWorkFolder, type Outcome } from '../e2e/rig.ts';
 
 /** The tests of this folder use one cluster, so that it is provisioned only once. */
 export const sharedName = 'virtual';
@@ -14,6 +17,27 @@ export const onShared = [
   'drbd.size=32',
 ];
 export const shortCut = join(import.meta.dirname, 'short-cut.ts');
+export const twice = ['scenario', shortCut, ...onShared, '--seed', '7', '--repeat', '2', '--json'];
+
+export const recordsIn = (stdout: string) => (JSON.parse(stdout) as { records: RunRecord[] }).records;
+
+let undisturbed: Promise<Outcome> | undefined;
+
+/** Two runs, one after the other, with which the tests compare theirs. The first call makes them. */
+export async function undisturbedRuns(): Promise<Outcome> {
+  const outcome = await (undisturbed ??= lab(...twice, '--jobs', '1'));
+  expect(outcome.status, outcome.stderr).to.equal(0);
+  return outcome;
+}
+
+/** Checks that a run has the digest of its undisturbed counterpart. */
+export async function expectUnchanged(record: RunRecord): Promise<void> {
+  const usual = recordsIn((await undisturbedRuns()).stdout).find(
+    ({ blow }) => blow?.run === record.blow?.run,
+  );
+  const parting = partingOf(usual ?? null, record);
+  expect(parting, JSON.stringify(parting)).to.equal('identical');
+}
 
 after(async () => {
   await lab('down', sharedName, '--purge');

@@ -7,13 +7,10 @@ import type { RunRecord } from '../../lab/results/record.ts';
 import { hostClock } from '../../lab/util/lab-clock.ts';
 import { waitFor } from '../../lab/util/wait.ts';
 import { lab, labWhen, processesLeft, workFolder } from '../e2e/rig.ts';
-import { onShared, shortCut } from './shared-cluster.ts';
+import { expectUnchanged, recordsIn, twice, undisturbedRuns } from './shared-cluster.ts';
 
-const twice = ['scenario', shortCut, ...onShared, '--seed', '7', '--repeat', '2', '--json'];
 const sideBySide = [...twice, '--jobs', '2'];
 const secondMeasures = /run 2 of 2: inject/;
-
-const recordsIn = (stdout: string) => (JSON.parse(stdout) as { records: RunRecord[] }).records;
 
 function workers(): number[] {
   return readdirSync('/proc')
@@ -45,20 +42,17 @@ async function expectNothingLeft(): Promise<void> {
 }
 
 describe('runs side by side', () => {
-  let digests: string[];
-  before(async () => {
-    const { status, stdout, stderr } = await lab(...twice, '--jobs', '1');
-    expect(status, stderr).to.equal(0);
-    digests = recordsIn(stdout).map(digestOf);
-    expect(new Set(digests).size).to.equal(2);
-  });
+  before(undisturbedRuns);
   afterEach(expectNothingLeft);
 
   it('have the same digests as one after the other, in the same order', async () => {
     const { status, stdout, stderr } = await lab(...sideBySide);
     expect(status, stderr).to.equal(0);
     expect(stderr).to.include('2 runs, 2 at a time').and.not.include('provision');
-    expect(recordsIn(stdout).map(digestOf)).to.deep.equal(digests);
+    const records = recordsIn(stdout);
+    expect(records.map(({ blow }) => blow?.run)).to.deep.equal([1, 2]);
+    expect(new Set(records.map(digestOf)).size).to.equal(2);
+    for (const record of records) await expectUnchanged(record);
   });
 
   it('lose only the run of a worker that is killed', async () => {
@@ -71,8 +65,7 @@ describe('runs side by side', () => {
       'the worker of this run was killed by SIGKILL',
     ]);
     expect(records.map(({ verdict }) => verdict)).to.have.members(['pass', 'unknown']);
-    const kept = records.findIndex(({ verdict }) => verdict === 'pass');
-    expect(records.map(digestOf)[kept]).to.equal(digests[kept]);
+    for (const record of records) if (record.verdict === 'pass') await expectUnchanged(record);
   });
 
   for (const [signal, expected] of [

@@ -3,6 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 
+// The default would depend on the load of this host.
+process.env['LAB_JOBS'] = '1';
+
 export interface Outcome {
   code: number;
   stdout: string;

@@ -1,0 +1,21 @@
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { stacks } from '../../lab/cli/registry.ts';
+import { lab, processesLeft } from '../e2e/rig.ts';
+import { expectVerdict, soundRun } from '../e2e/sound-run.ts';
+import { expectPhasesToAddUp, failedChecks } from './stack-survives.ts';
+
+const crash = join(import.meta.dirname, '..', '..', 'bench', 'advice', 'crash.ts');
+
+// What CI runs of each stack. The server does not return, which would double the time.
+describe('one failover', () => {
+  for (const { name } of stacks)
+    it(`of ${name} is measured and explained, and loses no write`, async () => {
+      const run = await soundRun(crash, name).finally(() => lab('down', name, '--purge'));
+      expectVerdict(run, 4, failedChecks[name]);
+      expectPhasesToAddUp(run.record);
+      expect(run.record.final?.active).to.deep.equal(['nfs02']);
+      expect(run.record.clients.map(({ lost }) => lost)).to.deep.equal([0, 0]);
+      expect(processesLeft()).to.deep.equal([]);
+    });
+});
