@@ -6,7 +6,7 @@ import { recordsOf } from './advice/run-series.ts';
 import { measures, type SmallRecord } from './advice/series.ts';
 import type { BenchRow } from './row.ts';
 
-const page = join(import.meta.dirname, '../docs/failover-times.md');
+const page = join(import.meta.dirname, '../docs/results.md');
 const sarge = 'heartbeat-sarge';
 
 /** Service, clients, stack, scenario, settings. The crashes are those of the advice, with five runs each. */
@@ -31,7 +31,7 @@ const rows: readonly (readonly [string, string, string, string, ...string[]])[] 
   ['HTTP', 'a connection per request', 'heartbeat-etch-apache', 'power-cut'],
 ];
 
-/** Writes the table of docs/failover-times.md. */
+/** Writes the first table of docs/results.md. */
 export async function benchFailoverTimes(): Promise<BenchRow[]> {
   const lines = ['service | clients | timer | detected | stall | new lock | runs', '-|-|-|-|-|-|-'];
   for (const [service, clients, stack, scenario, ...set] of rows) {
@@ -56,5 +56,5 @@ export async function benchFailoverTimes(): Promise<BenchRow[]> {
     lines.map((line) => `| ${line} |\n`).join(''),
   );
   writeFileSync(page, await format(text, { ...(await resolveConfig(page)), parser: 'markdown' }));
-  return [{ what: 'docs/failover-times.md', measured: `${rows.length} rows`, goal: '', ratio: '' }];
+  return [{ what: 'docs/results.md', measured: `${rows.length} rows`, goal: '', ratio: '' }];
 }

@@ -5,6 +5,7 @@ import { benchImage } from './image.ts';
 import { benchJudgement } from './judgement.ts';
 import { benchLabs, benchStallMeter } from './labs.ts';
 import { benchNight } from './night.ts';
+import { benchPictures } from './pictures.ts';
 import type { BenchRow } from './row.ts';
 import { benchStore } from './store.ts';
 import { benchVagrant } from './vagrant.ts';
@@ -21,6 +22,7 @@ const parts: Readonly<Record<string, () => Promise<BenchRow[]>>> = {
   jobs: benchJobs,
   advice: benchAdvice,
   'failover-times': benchFailoverTimes,
+  pictures: benchPictures,
   image: benchImage,
   night: benchNight,
   store: benchStore,

@@ -1,4 +1,4 @@
-# .github/workflows/nightly.yml; docs/ci.md explains it.
+# .github/workflows/nightly.yml; docs/nightly.md explains it.
 name: nightly
 on:
   schedule:

@@ -1,4 +1,4 @@
-# .gitlab-ci.yml, for a pipeline schedule; docs/ci.md explains it.
+# .gitlab-ci.yml, for a pipeline schedule; docs/nightly.md explains it.
 workflow:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"

@@ -23,7 +23,8 @@ export const fenceParameters = [
 /** Beside those that the daemons of Pacemaker 2.1 list. */
 export const otherProperties = words(`
   last-lrm-refresh expected-quorum-votes default-resource-stickiness default-action-timeout is-managed-default node-pending-timeout
-  crmd-integration-timeout crmd-finalization-timeout crmd-transition-delay`);
+  crmd-integration-timeout crmd-finalization-timeout crmd-transition-delay fencing-enabled fencing-action fencing-timeout
+  fencing-watchdog-timeout fencing-max-attempts fencing-reaction`);
 
 export const corosyncKeys = words(`
   totem logging quorum nodelist node interface member device net heuristics logger_subsys system resources nozzle amf service aisexec

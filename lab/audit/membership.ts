@@ -1,3 +1,4 @@
+import { propertyOf } from '../own-cluster/formats/cib-pairs.ts';
 import { sectionsOf } from '../own-cluster/formats/corosync.ts';
 import { startsPacemaker, wordsOf } from '../own-cluster/formats/heartbeat.ts';
 import { isSameNode, nodeLists } from '../own-cluster/nodes.ts';
@@ -26,17 +27,17 @@ export const noFencing: Rule = (configuration) => {
       }),
     ];
   }
-  const enabled = optionOf(cib.properties, 'stonith-enabled');
-  const remedy = 'Configure a fence device for each server, and set stonith-enabled=true.';
+  const enabled = propertyOf(cib.properties, 'fencing-enabled');
+  const remedy = `Configure a fence device for each server, and set ${enabled?.name ?? 'stonith-enabled'}=true.`;
   if (enabled !== undefined && !isOn(enabled.value))
     return [
       finding('no-fencing', 'serious', enabled.at, {
-        message: `Fencing is off (stonith-enabled=${enabled.value}).`,
+        message: `Fencing is off (${enabled.name}=${enabled.value}).`,
         consequence: splitBrain,
         remedy,
       }),
     ];
-  const hasWatchdog = secondsOf(valueOf(cib.properties, 'stonith-watchdog-timeout') ?? '0') !== 0;
+  const hasWatchdog = secondsOf(propertyOf(cib.properties, 'fencing-watchdog-timeout')?.value ?? '0') !== 0;
   if (hasWatchdog || resourcesOf(configuration, 'fence').length > 0) return [];
   return [
     finding('no-fencing', 'serious', enabled?.at ?? { file: cib.source.file, line: 1 }, {

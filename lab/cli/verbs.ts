@@ -16,6 +16,11 @@ export const verbGroups: readonly { title: string; verbs: readonly Verb[] }[] = 
     title: 'Clusters',
     verbs: [
       {
+        name: 'collect',
+        summary: 'copy the files of your own cluster from its servers',
+        load: async () => (await import('./commands/collect.ts')).defineCollect,
+      },
+      {
         name: 'audit',
         summary: 'find problems in the files of your own cluster',
         load: async () => (await import('./commands/audit.ts')).defineAudit,

@@ -4,7 +4,7 @@ import { pause } from '../util/wait.ts';
 import type { Judgement } from '../results/judgement.ts';
 import type { Night } from '../results/night.ts';
 
-/** The JSON that is posted after a night. docs/nightly.md describes it. */
+/** The JSON that is posted after a night. docs/files.md describes it. */
 export interface Notification {
   schema: 1;
   night: string;

@@ -1,6 +1,7 @@
 import { basename } from 'node:path/posix';
 import { UsageError } from '../util/errors.ts';
 import type { Cluster, Configuration } from './cluster.ts';
+import { olderNames } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
 import { readCorosync } from './formats/corosync.ts';
 import { plainCrmsh } from './formats/crmsh.ts';
@@ -14,6 +15,7 @@ import { placeholdersIn } from './input/placeholders.ts';
 import { isSameNode, nodeLists, type NamedNode } from './nodes.ts';
 import { unreadable, valueOf, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
+import { isOlderThan } from './versions.ts';
 
 /** The best source of Pacemaker's configuration comes first. */
 const ofPacemaker: readonly Kind[] = ['cib', 'crmsh', 'pcs'];
@@ -128,13 +130,19 @@ async function readConfiguration(
     haresources: haresources && readHaresources(haresources),
     corosync: corosync && readCorosync(corosync),
     exports: all('exports').flatMap(readExports),
-    nfsConf: all('nfs.conf').flatMap(readNfsConf),
+    nfsConf: readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped),
   };
   const [cib, drbd] = await Promise.all([
     pacemaker && readCib(pacemaker, tools),
     all('drbd').length > 0 ? readDrbd(all('drbd'), tools) : undefined,
   ]);
-  return { folder, sources: given.filter((each) => !unused.has(each)), ...plain, cib, drbd };
+  const configuration = { folder, sources: given.filter((each) => !unused.has(each)), ...plain, cib, drbd };
+  if (cib !== undefined && isOlderThan(configuration, 'Pacemaker', '3.0.2')) {
+    for (const { name, at } of cib.properties)
+      if (olderNames.has(name)) skipped.push({ text: `Pacemaker ignores ${name} before release 3.0.2`, at });
+    cib.properties = cib.properties.filter(({ name }) => !olderNames.has(name));
+  }
+  return configuration;
 }
 
 function ensureOneCluster(configurations: readonly Configuration[]): void {

@@ -1,5 +1,5 @@
 import type { Configuration } from './cluster.ts';
-import { linesOf, type Option } from './source.ts';
+import { linesOf, valueOf, type Option } from './source.ts';
 
 /** As rpm -qa, dpkg -l, /proc/drbd, os-release and the sysinfo.txt of crm report write them. */
 const packaged = (names: string): RegExp =>
@@ -29,4 +29,10 @@ export function versionsOf({ sources, cib }: Configuration): (Option & { name: S
       ? []
       : [{ name: name as Software, value: pattern.exec(line.text)?.[1] ?? '', at: line.at }];
   });
+}
+
+/** Tells whether the files show that the user's release of a program is older than this one. */
+export function isOlderThan(configuration: Configuration, software: Software, release: string): boolean {
+  const own = valueOf(versionsOf(configuration), software);
+  return own !== undefined && own.localeCompare(release, 'en', { numeric: true }) < 0;
 }

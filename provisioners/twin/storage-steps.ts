@@ -1,5 +1,6 @@
 import { dirname } from 'node:path/posix';
-import { drbdConf } from '../../lab/own-cluster/formats/drbd-includes.ts';
+import { spelledFor84 } from '../../lab/own-cluster/formats/drbd-dialects.ts';
+import { drbdConf, joinDrbdFiles } from '../../lab/own-cluster/formats/drbd-includes.ts';
 import type { DrbdResource } from '../../lab/own-cluster/formats/drbd.ts';
 import type { PlanSection, PlanStep } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
@@ -29,9 +30,13 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
     .filter(({ type }) => type !== 'none')
     .sort((a, b) => a.directory.length - b.directory.length);
   const groups = [...new Set(storage.devices.flatMap(({ logical }) => logical?.group ?? []))];
+  // The udev of the guests makes no links for DRBD.
+  const links = storage.devices
+    .filter(({ path, minor, logical }) => logical === undefined && path !== `/dev/drbd${minor}`)
+    .map(({ path, minor }) => `mkdir -p ${dirname(path)}; ln -sfn /dev/drbd${minor} ${path}`);
+  const sizeMib = numberSetting(settings, 'drbd.size');
   const disks = servers.map(
-    (server) =>
-      [server.node, diskCommands(storage.resources, server, numberSetting(settings, 'drbd.size'))] as const,
+    (server) => [server.node, [...diskCommands(storage.resources, server, sizeMib), ...links]] as const,
   );
   return {
     title: 'DRBD',
@@ -124,11 +129,17 @@ function drbdFileSteps(
   added: readonly DrbdResource[],
   settings: Settings,
 ): PlanStep[] {
+  const tuned = [...(configuration.drbd?.files ?? [])].map(
+    ([path, source]) => [path, { ...source, text: tunedText(source, configuration, settings) }] as const,
+  );
+  const translated = (): string =>
+    spelledFor84(joinDrbdFiles(tuned.map(([, source]) => source)).lines)
+      .map(({ text }) => `${text}\n`)
+      .join('');
   const texts = new Map(
-    [...(configuration.drbd?.files ?? [])].map(([path, source]) => [
-      path,
-      tunedText(source, configuration, settings),
-    ]),
+    configuration.drbd?.onlyIn9 === undefined
+      ? tuned.map(([path, { text }]) => [path, text])
+      : [[drbdConf, translated()]],
   );
   const includes = [...texts.keys()].map((path) => `include ${JSON.stringify(path)};\n`).join('');
   texts.set(drbdConf, [texts.get(drbdConf) ?? includes, ...added.map(resourceText)].join('\n'));

@@ -1,6 +1,6 @@
 import { clusterFileSystems } from '../../lab/audit/storage.ts';
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
-import type { DrbdResource } from '../../lab/own-cluster/formats/drbd.ts';
+import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
 import { isBelow, minorOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
@@ -24,6 +24,8 @@ export interface Device {
   /** The DRBD device that it is, or that is under its volume group. */
   minor: number;
   logical?: { group: string; name: string };
+  /** Of a path below /dev/drbd/by-res, if the files of DRBD are missing. */
+  volume?: { resource: string; number: number };
 }
 
 export function minorsOf({ hosts }: DrbdResource): number[] {
@@ -38,12 +40,17 @@ export function storageOf(
   group: readonly Resource[],
 ): Storage {
   const { configuration, start } = input;
-  const refusal = configuration.drbd?.onlyIn9;
-  if (refusal !== undefined)
+  const { onlyIn9, needs9 } = configuration.drbd ?? {};
+  if (needs9 !== undefined)
     throw new NoTwinError(
-      refusal.at,
-      'only DRBD 9 understands this line, and twins have DRBD 8.4',
-      'remove the options of DRBD 9 in a copy of the files',
+      needs9.at,
+      'only DRBD 9 can do what this line asks for, and twins have DRBD 8.4',
+      'remove it in a copy of the files, if you want to see the cluster without it',
+    );
+  if (onlyIn9 !== undefined)
+    input.standIn(
+      onlyIn9.at,
+      'These files are for DRBD 9. The twin has DRBD 8.4, and gets them in its spelling.',
     );
   const mounts = mountsOf(input);
   const used = [
@@ -115,9 +122,12 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
   );
   const taken = new Set(used.map(({ path }) => minorOf(configuration, path)));
   const under = new Map<string, number>();
-  return used.map(({ path, user }) => {
+  return used.map(({ path, user }, n) => {
     const direct = minorOf(configuration, path);
     if (direct !== undefined) return { path, user, minor: direct };
+    const [, resource, number = '0'] = /^\/dev\/drbd\/by-res\/([^/]+)(?:\/(\d+))?$/.exec(path) ?? [];
+    if (resource !== undefined)
+      return { path, user, minor: 200 + n, volume: { resource, number: Number(number) } };
     const mapped = /^\/dev\/mapper\/(.*?[^-])-([^-].*)$/
       .exec(path)
       ?.map((each) => each.replaceAll('--', '-'));
@@ -158,11 +168,12 @@ function addedResources(
       `the files of DRBD do not define ${lacking[0]?.path ?? drbdNames([stray]).join('')}`,
       `they have ${given.map(({ name }) => name).join(', ')}; add the missing file`,
     );
-  const minors = new Map(drbdNames(unknown).map((name) => [name, [] as number[]]));
-  for (const { user, minor } of lacking) {
+  const minors = new Map(drbdNames(unknown).map((name) => [name, [] as Pick<Volume, 'number' | 'minor'>[]]));
+  for (const { user, minor, volume } of lacking) {
     const names = drbdNames(movingWith(configuration, user));
-    const name = names.find((each) => minors.get(each)?.length === 0) ?? names[0] ?? 'r0';
-    minors.set(name, [...(minors.get(name) ?? []), minor]);
+    const name = volume?.resource ?? names.find((each) => minors.get(each)?.length === 0) ?? names[0] ?? 'r0';
+    const own = minors.get(name) ?? [];
+    minors.set(name, [...own, { number: volume?.number ?? own.length, minor }]);
   }
   return [...minors].map(([name, own], n) => {
     const at = stray?.at ?? start;
@@ -170,7 +181,7 @@ function addedResources(
       at,
       `The files do not define the DRBD resource ${plainWord(name, 'the name', at)}; it has no options of its own.`,
     );
-    const volumes = (own.length > 0 ? own : [100 + n]).map((minor, number) => ({
+    const volumes = (own.length > 0 ? own : [{ number: 0, minor: 100 + n }]).map(({ number, minor }) => ({
       number,
       minor,
       disk: `/dev/lab/disk${minor}`,

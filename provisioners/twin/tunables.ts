@@ -11,6 +11,7 @@ import {
   type Source,
 } from '../../lab/own-cluster/source.ts';
 import { secretStandIn } from '../../lab/own-cluster/input/secrets.ts';
+import { isOlderThan } from '../../lab/own-cluster/versions.ts';
 import type { SettingValue } from '../../lab/plans/plan.ts';
 import type { SettingLine } from '../../lab/results/twin-facts.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
@@ -87,15 +88,19 @@ function ofHeartbeat({ haCf }: Configuration): Tunable[] {
   ];
 }
 
-function ofCorosync({ corosync }: Configuration): Tunable[] {
-  const options = (corosync?.options ?? [])
+/** Since Corosync 3.1. */
+export const defaultTokenMs = 3000;
+
+function ofCorosync(configuration: Configuration): Tunable[] {
+  const tokenMs = isOlderThan(configuration, 'Corosync', '3.1') ? 1000 : defaultTokenMs;
+  const options = (configuration.corosync?.options ?? [])
     .filter(({ name }) => /^(?:totem|quorum)\.\w+$/.test(name))
     .map((each) => ({ ...each, name: each.name.replace(/.*\./, '') }));
   const time = (name: string, description: string): Tunable =>
     tunable(
       withDefault(
         { name, description, unit: 'ms', schema: millisecondsBetween(100, 300_000) },
-        Number(valueOf(options, name) ?? 3000),
+        Number(valueOf(options, name) ?? tokenMs),
       ),
       optionOf(options, name),
     );

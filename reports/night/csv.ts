@@ -4,7 +4,7 @@ import type { CellView, RunView } from './view.ts';
 import { csvOf, pairs, summaryColumns, type Value } from '../shared/csv.ts';
 import { whyNotMeasured } from './words.ts';
 
-/** Columns with their values. A new column is a new line here, and in docs/night-report.md. */
+/** Columns with their values. A new column is a new line here, and in docs/files.md. */
 const columns: readonly (readonly [
   string,
   (cell: CellView, run: RunView | null, report: NightReport) => Value,

@@ -44,7 +44,7 @@ ${gapSection(view)}
 ${cellSection(view)}
 ${factSection(view)}
 </main>
-<footer class="note"><p>Night ${night.id}. docs/night-report.md explains this page.</p></footer>
+<footer class="note"><p>Night ${night.id}. docs/nightly.md explains this page.</p></footer>
 </body>
 </html>
 `);

@@ -9,7 +9,7 @@ import { nightView } from './view.ts';
 /** Increases only if a field is removed or changes its meaning. */
 const schema = 1;
 
-/** A night as data, for other programs. docs/night-report.md describes it. */
+/** A night as data, for other programs. docs/files.md describes it. */
 export const NightDocument = z.object({
   schema: z.literal(schema),
   kind: z.literal('lab-night'),

@@ -18,7 +18,7 @@ import type { Xml } from '../shared/xml.ts';
 /**
  * Renders a night as JUnit XML, with a suite for each stack and a test case for each cell. Uses only what Jenkins (junit-4 to junit-10
  * of its xunit plugin) and GitLab both accept: no attributes of `skipped`, no properties of a case, and details as text, because
- * GitLab does not show `message`. docs/night-report.md describes the mapping.
+ * GitLab does not show `message`. docs/files.md describes the mapping.
  */
 export function renderNightJunit(report: NightReport): string {
   const view = nightView(report);

@@ -1,7 +1,16 @@
 import { expect } from 'chai';
 import { stacks } from '../../lab/cli/registry.ts';
 import { removeWorkFolder } from '../e2e/rig.ts';
-import { below, edited, filesOf, findingsOf, folderWith, problemsOf, type Files } from './files.ts';
+import {
+  below,
+  edited,
+  filesOf,
+  findingsOf,
+  folderWith,
+  inNewerSpelling,
+  problemsOf,
+  type Files,
+} from './files.ts';
 
 after(removeWorkFolder);
 
@@ -37,6 +46,18 @@ const setsAddress = (files: Files) => crm(/^/, 'ADDRESS="10.0.2.20"\n', files);
 const inHereDocument = (delimiter: string) =>
   crm(/[^]+/, `crm configure <<${delimiter}\n$&EOF\n`, crm('ip=10.0.2.20', 'ip=${ADDRESS}'));
 
+/** Two sets of properties, of which the second switches fencing off, or the first. */
+const twoSets = (first: string, second: string, isFirstOff = false): Files => ({
+  'cib.xml': [
+    '<configuration><crm_config>',
+    ...[first, second].map(
+      (set, n) =>
+        `<cluster_property_set ${set}><nvpair id="p${n}" name="stonith-enabled" value="${(n === 0) !== isFirstOff}"/></cluster_property_set>`,
+    ),
+    '</crm_config><nodes/><resources><primitive id="off" class="stonith" type="fence_ipmilan"/></resources><constraints/></configuration>',
+  ].join('\n'),
+});
+
 const good: Record<string, Files> = {
   heartbeat,
   pacemaker,
@@ -62,6 +83,7 @@ const good: Record<string, Files> = {
   },
   'two primaries with OCFS2': edited(twoPrimaries, 'haresources', 'ext3', 'ocfs2'),
   'DRBD 9 with its handlers': edited(drbd9, 'orders.res', /peer\.sh/g, 'peer.9.sh'),
+  'the spelling of DRBD 9 and Pacemaker 3.0.2': inNewerSpelling(),
   'a quorum device': edited(
     corosync,
     'corosync.conf',
@@ -86,6 +108,10 @@ const bad: [Files, ...string[]][] = [
     ),
     'no-fencing crm.txt:21',
   ],
+  [crm(/$/, 'property stonith-enabled=true fencing-enabled=false\n'), 'no-fencing crm.txt:18'],
+  [twoSets('id="other" score="9"', 'id="cib-bootstrap-options"'), 'no-fencing cib.xml:3'],
+  [twoSets('id="low" score="-1"', 'id="plain"'), 'no-fencing cib.xml:3'],
+  [twoSets('id="first"', 'id="second"', true), 'no-fencing cib.xml:2'],
   [crm(/$/, 'property no_quorum-policy=stop\nproperty stonith-enabled=true\n'), 'unknown-option crm.txt:18'],
   [crm(/primitive ipmi1[^]*/, ''), 'no-fencing crm.txt:1'],
   [edited(heartbeat, 'haresources', 'right', 'right.example.com'), 'unknown-node haresources:1'],

@@ -1,6 +1,15 @@
 import { expect } from 'chai';
 import type { Plan } from '../../lab/plans/plan.ts';
-import { edited, filesOf, folderWith, heartbeatWithTgt, typed, type Files } from './files.ts';
+import {
+  edited,
+  filesOf,
+  folderWith,
+  heartbeatWithTgt,
+  inNewerSpelling,
+  onDevice,
+  typed,
+  type Files,
+} from './files.ts';
 
 const nfs = filesOf('heartbeat-nfs');
 const pacemaker = filesOf('pacemaker-postgres');
@@ -63,6 +72,57 @@ describe('the plan of a twin', () => {
       expect(file('db-1', 'corosync.conf')).to.include(text);
   });
 
+  it('has DRBD 9 and Pacemaker 3.0.2 in the spelling of its own releases, and keeps knet', async () => {
+    const files = inNewerSpelling();
+    const file = await planOf(files, 'drbd.al-extents=911', 'property.fencing-timeout=70s');
+    expect(file('db-1', '/etc/drbd.conf').replaceAll(/\s+/g, ' ').trim()).to.equal(
+      [
+        'resource orders { volume 0 { device minor 4; disk /dev/vdc; meta-disk internal; disk { al-extents 911; } }',
+        'options { } disk { resync-rate 40M; fencing resource-and-stonith; } net { verify-alg crc32c; timeout 50; }',
+        'handlers { fence-peer "/usr/lib/drbd/crm-fence-peer.sh"; unfence-peer "/usr/lib/drbd/crm-unfence-peer.sh"; }',
+        'on DB_1.example.com { address 172.16.9.1:7789; } on DB_2.example.com { address 172.16.9.2:7789; } }',
+      ].join(' '),
+    );
+    expect(file('db-1', 'cib.xml')).to.include('name="stonith-timeout" value="70s"');
+    expect(file('db-1', 'corosync.conf')).to.equal(files['corosync.conf']);
+  });
+
+  it('does not fence after fencing-enabled=false, unless that release of Pacemaker ignores it', async () => {
+    const files = edited(pacemaker, 'crm.txt', /$/, 'property stonith-enabled=true fencing-enabled=false\n');
+    const valuesIn = async (more: Files) =>
+      (await planOf({ ...files, ...more }))('db-1', 'cib.xml').match(
+        /(?<=name="stonith-enabled" value=")\w+/g,
+      );
+    expect(await valuesIn({})).to.deep.equal(['false']);
+    expect(await valuesIn({ 'packages.txt': 'pacemaker-2.1.7-5.el9' })).to.deep.equal(['true']);
+  });
+
+  it("has the default token of the user's Corosync", async () => {
+    const files = edited(pacemaker, 'corosync.conf', /.*token.*/, '');
+    const tokenOf = async (release: string) =>
+      (await planOf({ ...files, 'packages.txt': `corosync-${release}-7.el7` }))(
+        'db-1',
+        'corosync.conf',
+      ).match(/token.*/g);
+    expect(await tokenOf('2.4.5')).to.deep.equal(['token: 1000']);
+    expect(await tokenOf('3.1.10')).to.equal(null);
+  });
+
+  it('defines the volume that a path below /dev/drbd/by-res names, without the files of DRBD', async () => {
+    const files = { ...onDevice('/dev/drbd/by-res/orders/2'), 'orders.res': '' };
+    expect((await planOf(files))('db-1', '/etc/drbd.conf')).to.match(/resource orders \{\s+volume 2 \{/);
+  });
+
+  it('takes variables of nfs.conf from the included file, or else the defaults', async () => {
+    const conf =
+      '[environment]\ninclude = /etc/sysconfig/nfs\n[nfsd]\nlease-time=$LEASE\ngrace-time=$GRACE\nvers4=$V4\n';
+    const files = { ...nfs, 'nfs.conf': conf };
+    const given = await planOf({ ...files, 'etc/sysconfig/nfs': 'LEASE="20"\nGRACE=""\n' });
+    expect(given('north', 'zz-lab.conf')).to.equal('[nfsd]\nlease-time=20\ngrace-time=90\n');
+    expect(given('north', '/etc/sysconfig/nfs')).to.include('LEASE');
+    expect((await planOf(files))('north', 'zz-lab.conf')).to.equal('[nfsd]\nlease-time=90\ngrace-time=90\n');
+  });
+
   it("has no password of heartbeat's fence device", async () => {
     expect((await planOf(filesOf('heartbeat-mariadb')))('left', 'ha.cf')).to.include(
       'stonith_host * external/lab right',
@@ -93,7 +153,20 @@ describe('the plan of a twin', () => {
     [edited(nfs, 'haresources', / IPaddr.*/, ''), /service address is missing/],
     [edited(nfs, 'haresources', 'nfs-kernel-server', 'samba'), /twin.port/],
     [edited(nfs, 'exports', 'rw', 'ro'), /writable export/],
-    [edited(nfs, 'drbd.d/home.res', 'device', 'options { quorum off; } device'), /only DRBD 9/],
+    [
+      edited(nfs, 'drbd.d/home.res', 'device', 'options { quorum majority; } device'),
+      /home.res:\d+.*only DRBD 9/,
+    ],
+    [edited(inNewerSpelling(), 'orders.res', 'timeout 60', 'transport rdma'), /orders.res:5.*only DRBD 9/],
+    [
+      edited(
+        edited(inNewerSpelling(), 'crm.txt', /primitive disk[^]*?(?=primitive)/, ''),
+        'crm.txt',
+        /^(?:colocation|order).*/gm,
+        '',
+      ),
+      /no resource promotes orders/,
+    ],
   ];
   for (const [files, message] of refused)
     it(`is refused with ${message.source}`, async () => {

@@ -1,11 +1,12 @@
-import { readFileSync } from 'node:fs';
+import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
+import type { Plan } from '../../lab/plans/plan.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { twinVersions } from '../../provisioners/twin/design.ts';
 import { lab, processesLeft, workFolder } from '../e2e/rig.ts';
-import { example } from './files.ts';
+import { example, folderWith, problemsOf } from './files.ts';
 import { notPassed, runOnTwin } from './twin-run.ts';
 
 const onSouth = (command: string) => lab('ssh', '--name', 'heartbeat-nfs', 'south', '--', command);
@@ -54,6 +55,35 @@ describe('hard-halt on twins', () => {
       'cat /etc/os-release /proc/drbd; dpkg-query -W pacemaker corosync heartbeat resource-agents nfs-common',
     );
     for (const version of Object.values(twinVersions)) expect(stdout).to.include(version);
+  });
+
+  it('gives the same twin again from what lab collect finds on its servers', async () => {
+    const command = `${process.execPath} ${join(import.meta.dirname, '../../bin/lab.js')} ssh --name heartbeat-nfs`;
+    const bin = folderWith({ ssh: `#!/bin/sh\nexec ${command} "$2" -- "$3"\n` });
+    chmodSync(join(bin, 'ssh'), 0o755);
+    const env = { PATH: `${bin}:${process.env['PATH'] ?? ''}` };
+    await execa(
+      process.execPath,
+      [join(import.meta.dirname, '../../bin/lab.js'), 'collect', 'north', 'south'],
+      { cwd: workFolder, env },
+    );
+    const [original, collected] = await Promise.all(
+      [example('heartbeat-nfs'), join(workFolder, 'my-cluster')].map(async (path) => {
+        const { stdout, stderr } = await lab('plan', path, '--json');
+        expect(stdout, stderr).not.to.equal('');
+        const { settings, sections } = JSON.parse(stdout) as Plan;
+        const files = sections
+          .flatMap(({ steps }) => steps)
+          .flatMap((step) =>
+            step.kind === 'file' && /ha\.cf|haresources|home\.res|exports|lab\//.test(step.path)
+              ? step.nodes.map((node) => `${node} ${step.path}\n${step.content}`)
+              : [],
+          );
+        const problems = (await problemsOf(path)).map((each) => each.split(' ')[0]);
+        return { settings, files: [...new Set(files)].sort(), problems };
+      }),
+    );
+    expect(collected).to.deep.equal(original);
   });
 
   it('passes on Pacemaker with PostgreSQL, and reads every committed row back, also from both replicas', () => {

@@ -47,6 +47,43 @@ export const waitingForLease = (): Files =>
     ].join('\n'),
   );
 
+/** The PostgreSQL cluster without LVM. */
+export const onDevice = (path: string): Files =>
+  edited(
+    edited(filesOf('pacemaker-postgres'), 'crm.txt', /primitive volumes.*| volumes(?= files)/g, ''),
+    'crm.txt',
+    '/dev/shop/orders',
+    path,
+  );
+
+/** As LINBIT's guide and Pacemaker 3.0.2 write it, with leftovers of older releases. */
+export const inNewerSpelling = (): Files => {
+  const files = edited(
+    onDevice('/dev/drbd/by-res/orders/0'),
+    'corosync.conf',
+    'transport: knet',
+    '$&\n  rrp_mode: passive',
+  );
+  return {
+    ...edited(files, 'crm.txt', /$/, 'property fencing-timeout=90s\n'),
+    'orders.res': `resource orders {
+  volume 0 { device minor 4; disk /dev/vdc; meta-disk internal; disk { al-extents 1237; } }
+  options { auto-promote no; quorum off; on-no-quorum io-error; }
+  syncer { rate 40M; verify-alg crc32c; }
+  net { fencing resource-and-stonith; timeout 60; }
+  handlers { fence-peer "/usr/lib/drbd/crm-fence-peer.9.sh"; unfence-peer "/usr/lib/drbd/crm-unfence-peer.9.sh"; }
+  on DB_1.example.com { node-id 0; }
+  on DB_2.example.com { node-id 1; }
+  connection {
+    host DB_1.example.com address 172.16.9.1:7789;
+    host DB_2.example.com address 172.16.9.2:7789;
+    net { timeout 50; }
+  }
+}
+`,
+  };
+};
+
 export const below = (folder: string, files: Files): Files =>
   Object.fromEntries(Object.entries(files).map(([file, text]) => [`${folder}/${file}`, text]));
 

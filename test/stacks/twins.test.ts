@@ -9,6 +9,7 @@ import {
   filesOf,
   folderWith,
   heartbeatWithTgt,
+  inNewerSpelling,
   waitingForLease,
 } from '../own-clusters/files.ts';
 import { notPassed, runOnTwin } from '../own-clusters/twin-run.ts';
@@ -44,6 +45,12 @@ describe('a twin', () => {
   it('with Pacemaker, LIO and portblock survives a crash', async () => {
     const record = await passes('hard-halt', example('pacemaker-iscsi'));
     expect(observedIn(record)).to.include.members(['fence', 'serve', 'lun', 'unblock', 'reconnect']);
+  });
+
+  it('in the spelling of DRBD 9 and Pacemaker 3.0.2 survives a crash', async () => {
+    const record = await passes('hard-halt', folderWith(inNewerSpelling()));
+    expect(observedIn(record)).to.include.members(['fence', 'promote', 'database']);
+    expect(JSON.stringify(record.twin?.standIns)).to.include('for DRBD 9');
   });
 
   it('with heartbeat and tgt survives a power cut', async () => {

@@ -2,7 +2,10 @@ import { expect } from 'chai';
 import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
+import { labJsonSchema } from '../../lab/cli/labs/config.ts';
+import { scenarios } from '../../lab/cli/registry.ts';
 import { verbs } from '../../lab/cli/verbs.ts';
+import { phases } from '../../lab/results/phases.ts';
 import { inFolder, runLab } from './cli/run-lab.ts';
 
 const page = fileURLToPath(new URL('../../docs/reference.md', import.meta.url));
@@ -21,6 +24,27 @@ function settingLine({ name, unit, current, description }: Setting): string {
   return `- \`${name}=${value}\`${unit === '' ? '' : ` (${unit})`}: ${escaped(description)}`;
 }
 
+const table = (...[head = [], ...rows]: string[][]): string =>
+  [head, head.map(() => '-'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+
+interface Key {
+  description?: string;
+  enum?: unknown[];
+  properties?: Record<string, Key>;
+  additionalProperties?: Key | false;
+}
+
+/** Returns a line for each key of a JSON schema, with the keys inside it indented. */
+function keyLines({ properties = {}, additionalProperties }: Key): string[] {
+  return [
+    ...Object.entries(properties).flatMap(([name, key]) => [
+      `- \`${name}\`${key.enum ? ` (${key.enum.join(', ')})` : ''}${key.description ? `: ${escaped(key.description)}` : ''}`,
+      ...keyLines(key).map((line) => `  ${line}`),
+    ]),
+    ...(additionalProperties ? keyLines(additionalProperties) : []),
+  ];
+}
+
 /** Returns the page, from what lab itself prints. */
 async function reference(cwd: string): Promise<string> {
   const printed = async (...words: string[]): Promise<string> => (await runLab(cwd, words)).stdout.trimEnd();
@@ -32,6 +56,19 @@ async function reference(cwd: string): Promise<string> {
   for (const { name } of verbs)
     parts.push(`### lab ${name}`, `\`\`\`text\n${await printed(name, '--help')}\n\`\`\``);
   parts.push(
+    '## Scenarios',
+    table(
+      ['scenario', 'what happens'],
+      ...scenarios.map(({ name, title }) => [`\`${name}\``, escaped(title)]),
+    ),
+    '## Phases',
+    'The parts of a stall, and of a wait for a lock. Records have the name, reports the label.',
+    table(
+      ['name', 'label', 'ends when'],
+      ...Object.entries(phases).map(([name, { label, endsWhen }]) => [`\`${name}\``, label, endsWhen]),
+    ),
+    '## lab.yaml',
+    keyLines(labJsonSchema() as Key).join('\n'),
     '## Settings',
     'Each has its default here. Change it with `--set`, or in [`lab.yaml`](command-line.md#settings).',
   );

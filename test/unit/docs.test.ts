@@ -149,7 +149,7 @@ describe('the documentation', () => {
     );
   });
 
-  const files = read('docs/lab-folder.md') + read('docs/store.md');
+  const files = read('docs/files.md');
 
   it('describes every file of a running lab', () => {
     expect(writtenFiles).to.have.length.greaterThan(8);

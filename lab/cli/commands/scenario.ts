@@ -63,7 +63,7 @@ export function defineScenario(program: Program, context: CliContext): void {
         ['lab scenario hard-halt --repeat 20 --keep-failed', 'run until it fails, then look at the cluster'],
         ['lab scenario --failed', 'repeat what failed last time'],
         ["lab scenario 'kill-*' --reports reports", 'also as JUnit, Markdown and CSV, for CI'],
-        ['lab scenario ./my-scenario.ts', 'your own scenario, see docs/scenarios.md'],
+        ['lab scenario ./my-scenario.ts', 'your own scenario, see docs/own-scenarios.md'],
         ['lab scenario ./my-scenario.ts --check', 'is the file correct?'],
       ]),
     )

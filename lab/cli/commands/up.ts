@@ -33,7 +33,7 @@ export function defineUp(program: Program, context: CliContext): void {
         ['lab up heartbeat-sarge', 'two servers and two clients'],
         ['lab up heartbeat-sarge --set deadtime=6', 'with a shorter deadtime'],
         ['lab up ./my-cluster', 'the twin of your own cluster, see docs/own-clusters.md'],
-        ['lab up ./my-stack.ts', 'your own stack, see docs/scenarios.md'],
+        ['lab up ./my-stack.ts', 'your own stack, see docs/own-scenarios.md'],
         ['lab up heartbeat-sarge --name second', 'a second cluster next to the first one'],
       ]),
     )

@@ -52,4 +52,4 @@ export function checkedExport(
   );
 }
 
-export const exampleHint = 'docs/scenarios.md has a complete example';
+export const exampleHint = 'docs/own-scenarios.md has a complete example';

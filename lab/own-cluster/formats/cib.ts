@@ -12,6 +12,7 @@ import {
 } from '../source.ts';
 import { Element, attribute, childrenOf, descendantsOf } from '../tools/element.ts';
 import type { Tools } from '../tools/sandbox.ts';
+import { pairsOf } from './cib-pairs.ts';
 import { cibPlaces, type CibPlaces } from './cib-places.ts';
 import { readPcsScript } from './pcs.ts';
 
@@ -116,16 +117,6 @@ function placeNamedIn(message: string, source: Source): Place {
     score: wordsOf(text).filter((word) => said.has(word)).length,
   }));
   return scored.reduce((best, each) => (each.score > best.score ? each : best)).at;
-}
-
-function pairsOf(parent: Element | undefined, tag: string, places: CibPlaces, from?: Place): Option[] {
-  return childrenOf(parent, tag)
-    .flatMap((set) => childrenOf(set, 'nvpair'))
-    .map(({ attributes: { name = '', value = '' } }) => ({
-      name,
-      value,
-      at: places.ofOption(name, value, from),
-    }));
 }
 
 function resourcesIn(

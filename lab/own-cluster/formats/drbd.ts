@@ -1,7 +1,16 @@
 import { z } from 'zod';
-import { unreadable, wordPattern, type Line, type Option, type Place, type Source } from '../source.ts';
+import {
+  placeText,
+  unreadable,
+  wordPattern,
+  type Line,
+  type Option,
+  type Place,
+  type Source,
+} from '../source.ts';
 import { Element, attribute, childrenOf, descendantsOf } from '../tools/element.ts';
 import type { Tools } from '../tools/sandbox.ts';
+import { spelledFor84, withoutSyncer } from './drbd-dialects.ts';
 import { joinDrbdFiles, type DrbdFiles } from './drbd-includes.ts';
 
 export interface Drbd extends DrbdFiles {
@@ -9,6 +18,8 @@ export interface Drbd extends DrbdFiles {
   versions: ('8.4' | '9')[];
   /** Where version 8.4 stops, if it does. */
   onlyIn9?: Line;
+  /** Where it stops even in its own spelling: the first option whose effect it does not have. */
+  needs9?: Line;
   common: Option[];
   resources: DrbdResource[];
 }
@@ -44,27 +55,23 @@ const olderNames = new Map([
 export async function readDrbd(sources: readonly Source[], tools: Tools): Promise<Drbd> {
   const { lines, files } = joinDrbdFiles(sources);
   const start = { file: sources[0]?.file ?? '', line: 1 };
-  const answer = Answer.parse(await tools('read-drbd.py', requestFor(lines)));
+  const answer = await askDrbdadm(lines, tools);
+  const is84 = answer['8.4'].config !== undefined;
+  const hasSyncer = !is84 && lines.some(({ text }) => /(?<![\w-])syncer\b/.test(text));
+  if (hasSyncer) answer['9'] = (await askDrbdadm(withoutSyncer(lines), tools))['9'];
   const config = answer['8.4'].config ?? answer['9'].config;
-  const lineOf = (error: string): number => Number(/drbd\.conf:(\d+)/.exec(error)?.[1] ?? 0);
-  const refusal = (error: string): Line => ({
-    text: error
-      .replaceAll(/\/tmp\/drbd\.conf:\d+:?|.*(?:__DRBD_NODE__|PRETENDING).*/g, '')
-      .replaceAll(/\s+/g, ' ')
-      .replace(/'[^']{100,}'/, 'an option')
-      .trim(),
-    at: lines[Math.min(lineOf(error), lines.length) - 1]?.at ?? start,
-  });
   if (config === undefined) {
     // The version that got further is the one for which the files were written.
-    const [error = ''] = [answer['8.4'].error, answer['9'].error].sort((a, b) => lineOf(b) - lineOf(a));
-    const { text, at } = refusal(error);
+    const reached = ({ at }: Line): number => lines.findIndex((each) => placeText(each.at) === placeText(at));
+    const [older, newer] = [answer['8.4'].refusal, answer['9'].refusal];
+    const { text, at } = reached(newer) > reached(older) ? newer : older;
     throw unreadable(
       at,
       `drbdadm cannot read this: ${text}`,
       'correct the line; drbd.conf(5) lists the options',
     );
   }
+  const translated = is84 ? answer['8.4'] : (await askDrbdadm(spelledFor84(lines), tools))['8.4'];
   const from = (pattern: string, among: Line[]): Line[] =>
     among.slice(
       Math.max(
@@ -84,10 +91,16 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   const resources = childrenOf(config, 'resource').map((resource) => {
     const name = attribute(resource, 'name');
     const own = from(`resource\\s*"?${wordPattern(name)}`, lines);
+    const ends = childrenOf(resource, 'connection').flatMap((each) => descendantsOf(each, 'host'));
+    const addressOf = (host: Element): Element | undefined =>
+      childrenOf(
+        ends.find((each) => attribute(each, 'name') === attribute(host, 'name')) ?? host,
+        'address',
+      )[0];
     const hosts = childrenOf(resource, 'host').map((host) => ({
       name: attribute(host, 'name'),
-      address: childrenOf(host, 'address')[0]?.text ?? '',
-      port: Number(attribute(childrenOf(host, 'address')[0], 'port')),
+      address: addressOf(host)?.text ?? '',
+      port: Number(attribute(addressOf(host), 'port')),
       volumes: childrenOf(host, 'volume').map(volumeOf),
       at: from(`(?<!-)on\\s*"?${wordPattern(attribute(host, 'name'))}`, own)[0]?.at ?? start,
     }));
@@ -99,8 +112,29 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     common,
     resources: resources.filter(({ name }) => name !== filler),
     versions: (['8.4', '9'] as const).filter((version) => answer[version].config !== undefined),
-    ...(answer['8.4'].config === undefined ? { onlyIn9: refusal(answer['8.4'].error) } : {}),
+    ...(is84 ? {} : { onlyIn9: answer['8.4'].refusal }),
+    ...(translated.config === undefined ? { needs9: translated.refusal } : {}),
   };
+}
+
+/** What one version of drbdadm has read, or else the line that it refuses. */
+interface Reading {
+  config: Element | undefined;
+  refusal: Line;
+}
+
+async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<'8.4' | '9', Reading>> {
+  const answer = Answer.parse(await tools('read-drbd.py', requestFor(lines)));
+  const readingOf = ({ config, error }: z.infer<typeof Dump>): Reading => {
+    const number = Math.min(Number(/drbd\.conf:(\d+)/.exec(error)?.[1] ?? 1), lines.length);
+    const text = error
+      .replaceAll(/\/tmp\/drbd\.conf:\d+:?|.*(?:__DRBD_NODE__|PRETENDING).*/g, '')
+      .replaceAll(/\s+/g, ' ')
+      .replace(/'[^']{100,}'/, 'an option')
+      .trim();
+    return { config, refusal: { text, at: lines[number - 1]?.at ?? { file: '', line: 1 } } };
+  };
+  return { '8.4': readingOf(answer['8.4']), '9': readingOf(answer['9']) };
 }
 
 /** drbdadm has to take itself for one of the servers, without looking for its address. No line moves. */

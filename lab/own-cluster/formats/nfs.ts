@@ -1,4 +1,13 @@
-import { statementsOf, unreadable, type Option, type Place, type Source } from '../source.ts';
+import { basename } from 'node:path/posix';
+import {
+  optionOf,
+  statementsOf,
+  unreadable,
+  type Line,
+  type Option,
+  type Place,
+  type Source,
+} from '../source.ts';
 
 /** A directory for one kind of clients, from /etc/exports or from the agent exportfs. */
 export interface Export {
@@ -32,9 +41,41 @@ export function readExports(source: Source): Export[] {
   });
 }
 
-/** Reads nfs.conf(5). Options are named with their section, such as nfsd.grace-time. */
-export function readNfsConf(source: Source): Option[] {
-  let section = '';
+/**
+ * Reads nfs.conf(5). Options are named with their section, such as nfsd.grace-time. A value `$NAME` comes from the section
+ * `environment`; without one, the option is not set.
+ * @param included files that `include` may name
+ * @param skipped gets the includes whose file is missing
+ */
+export function readNfsConf(
+  sources: readonly Source[],
+  included: readonly Source[],
+  skipped: Line[],
+): Option[] {
+  const all = sources
+    .flatMap((source) => optionsOf(source, ''))
+    .flatMap((option) => {
+      const [, section] = /^(.*)\.include$/.exec(option.name) ?? [];
+      if (section === undefined) return option;
+      const path = option.value.replace(/^-/, '');
+      const file = included.find((each) => basename(each.file) === basename(path));
+      if (file === undefined && !sources.some((each) => basename(each.file) === basename(path)))
+        skipped.push({
+          text: `${path} is not among the files, so its options have their defaults`,
+          at: option.at,
+        });
+      return file === undefined ? [] : optionsOf(file, section);
+    });
+  return all.flatMap((option) => {
+    const given = option.value.startsWith('$')
+      ? optionOf(all, `environment.${option.value.slice(1).toLowerCase()}`)
+      : option;
+    return given === undefined || given.value === '' ? [] : { ...given, name: option.name };
+  });
+}
+
+function optionsOf(source: Source, first: string): Option[] {
+  let section = first;
   return statementsOf(source).flatMap(({ text, at }) => {
     const header = /^\[\s*([\w-]+).*\]$/.exec(text)?.[1];
     section = header ?? section;

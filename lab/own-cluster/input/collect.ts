@@ -17,7 +17,7 @@ const limits = { files: 200_000, fileMib: 8, totalMib: 256 };
 const mib = 1024 * 1024;
 const ofCluster: readonly Kind[] = ['ha.cf', 'haresources', 'corosync', 'drbd', 'cib', 'crmsh', 'pcs'];
 
-export const collectHint = 'docs/own-clusters.md has the command that collects the files from a server';
+export const collectHint = "'lab collect <host>...' copies the files from the servers";
 
 /**
  * Reads the files of a cluster from a folder, an archive or a single file.

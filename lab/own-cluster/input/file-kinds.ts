@@ -11,6 +11,7 @@ export type Kind =
   | 'pcs'
   | 'exports'
   | 'nfs.conf'
+  | 'nfs-variables'
   | 'hosts'
   | 'hostname'
   | 'lab.yaml'
@@ -27,6 +28,7 @@ const byPath: readonly (readonly [RegExp, Kind])[] = [
   [/\/(?:cib\.txt|configure_show\.txt|crm_configure_show)$|\.crm$/, 'crmsh'],
   [/(?<!\/proc\/fs\/nfsd?)[/.]exports$/, 'exports'],
   [/(?<!\.d)\/nfs\.conf(?:\.d\/.*\.conf)?$/, 'nfs.conf'],
+  [/\/sysconfig\/nfs$/, 'nfs-variables'],
   [/\/etc\/hosts$|^\/hosts$/, 'hosts'],
   [/\/etc\/hostname$/, 'hostname'],
   [/^\/lab\.yaml$/, 'lab.yaml'],

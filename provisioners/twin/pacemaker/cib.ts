@@ -1,3 +1,4 @@
+import { olderNames, setsOf } from '../../../lab/own-cluster/formats/cib-pairs.ts';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, optionOf } from '../../../lab/own-cluster/source.ts';
@@ -10,6 +11,7 @@ import {
   type Element,
 } from '../../../lab/own-cluster/tools/element.ts';
 import type { Settings } from '../../../lab/stack.ts';
+import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
 import { drbdNames, minorsOf } from '../storage.ts';
@@ -62,6 +64,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
       ...(known?.children ?? []),
     );
   });
+  useOlderNames(cib, section('crm_config'));
   leaveOut(layout, cib, section);
   // Emulated machines always exceed the default, and Pacemaker would then run fewer actions at once.
   setPairs(section('crm_config'), { 'load-threshold': '0%' }, 'cluster_property_set');
@@ -120,6 +123,17 @@ function tune(section: Section, changed: ReadonlyMap<string, string>): void {
   }
 }
 
+/** The twin's Pacemaker ignores the names of release 3.0.2. */
+function useOlderNames({ properties }: Cib, config: Element): void {
+  const pairs = setsOf(config, 'cluster_property_set').flatMap((set) => childrenOf(set, 'nvpair'));
+  for (const { name } of properties) {
+    const older = olderNames.get(name);
+    const value = pairs.find((pair) => attribute(pair, 'name') === name)?.attributes['value'];
+    if (older !== undefined && value !== undefined)
+      setPairs(config, { [older]: value }, 'cluster_property_set');
+  }
+}
+
 /** Removes what the twin has no hardware for, and what a report keeps of the moment at which it was made. */
 function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void {
   const constraints = section('constraints');
@@ -138,11 +152,17 @@ function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void 
   for (const name of removed) standIn(optionOf(cib.properties, name)?.at ?? start, `${name} is left out.`);
 }
 
-/** DRBD 9 promotes itself when a device is opened; DRBD 8.4 needs a resource for that. */
+/** Posted files often lack the resource that promotes DRBD. With DRBD 9 there may be none, because it promotes itself. */
 function addDrbd(layout: Layout, section: Section): void {
   for (const resource of layout.storage.resources) {
     const { primitive, clone, isAdded } = drbdIds(layout, resource.name);
     if (!isAdded) continue;
+    if (layout.configuration.drbd?.onlyIn9 !== undefined)
+      throw new NoTwinError(
+        resource.at,
+        `no resource promotes ${resource.name}, and the DRBD 8.4 of twins cannot promote itself`,
+        'add a promotable clone of ocf:linbit:drbd in a copy of the files',
+      );
     layout.standIn(resource.at, `No resource promotes ${resource.name}, so the twin adds one.`);
     const monitors = ['Promoted', 'Unpromoted'].map((role, n) =>
       element('op', { id: `${primitive}-${role}`, name: 'monitor', role, interval: String(29 + n) }),

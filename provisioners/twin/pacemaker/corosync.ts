@@ -1,11 +1,12 @@
 import { sectionsOf } from '../../../lab/own-cluster/formats/corosync.ts';
 import { isOn, optionOf, valueOf, type Line } from '../../../lab/own-cluster/source.ts';
+import { versionsOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
 import type { Layout } from '../layout.ts';
 import { entryName, type Server } from '../servers.ts';
-import { changedTunables, tunedText } from '../tunables.ts';
+import { defaultTokenMs, tunedText } from '../tunables.ts';
 
 /** Returns why Corosync 3 cannot use the user's file in a twin; undefined if it can. */
 function obstacleOf({ configuration: { corosync, haCf }, servers, start }: Layout): Line | undefined {
@@ -17,7 +18,7 @@ function obstacleOf({ configuration: { corosync, haCf }, servers, start }: Layou
   const { options, stray, sections } = corosync;
   const at = sections[0]?.at ?? start;
   const [device] = sectionsOf(corosync, 'quorum.device');
-  const isKnet = (valueOf(options, 'totem.transport') ?? 'knet') === 'knet';
+  const transport = valueOf(options, 'totem.transport');
   const isSigned =
     isOn(valueOf(options, 'totem.secauth')) || (valueOf(options, 'totem.crypto_hash') ?? 'none') !== 'none';
   const hasRings = optionOf(options, 'nodelist.node.ring1_addr') !== undefined;
@@ -32,11 +33,11 @@ function obstacleOf({ configuration: { corosync, haCf }, servers, start }: Layou
     )
   )
     return { text: 'Corosync 3 needs a quorum provider, and a nodelist with ids', at };
-  if (
-    isKnet
-      ? optionOf(options, 'totem.rrp_mode', 'totem.interface.bindnetaddr') !== undefined
-      : isSigned || hasRings
-  )
+  // Without a transport, these options show the multicast of Corosync 2. Beside knet they are leftovers, which Corosync 3 ignores.
+  const isMulticast =
+    transport === undefined &&
+    optionOf(options, 'totem.rrp_mode', 'totem.interface.bindnetaddr') !== undefined;
+  if (isMulticast || ((transport ?? 'knet') !== 'knet' && (isSigned || hasRings)))
     return { text: 'Corosync 3 has other transports', at };
   return undefined;
 }
@@ -61,15 +62,14 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
   const obstacle = obstacleOf(layout);
   const lines = (names: readonly string[]): string =>
     names.flatMap((name) => (name in settings ? `\n    ${name}: ${String(settings[name])}` : [])).join('');
-  if (source !== undefined && optionOf(configuration.corosync?.options, 'totem.token') === undefined)
+  const hasToken = optionOf(configuration.corosync?.options, 'totem.token') !== undefined;
+  if (source !== undefined && !hasToken && valueOf(versionsOf(configuration), 'Corosync') === undefined)
     layout.standIn(
       { file: source.file, line: 1 },
       'token has its default of 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
     );
   if (source !== undefined && obstacle === undefined) {
-    const adds = changedTunables(configuration, settings).some(
-      ({ setting, written }) => setting.name === 'token' && written.length === 0,
-    );
+    const adds = !hasToken && settings['token'] !== defaultTokenMs;
     return `${tunedText(source, configuration, settings)
       .replace(/^[ \t]*totem\s*\{/m, `$&${adds ? lines(['token']) : ''}`)
       .trimEnd()}\n`;

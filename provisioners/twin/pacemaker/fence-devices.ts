@@ -7,7 +7,7 @@ import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
 
 export function fences(settings: Settings): boolean {
-  return isOn(String(settings['property.stonith-enabled'] ?? true));
+  return isOn(String(settings['property.fencing-enabled'] ?? settings['property.stonith-enabled'] ?? true));
 }
 
 /** Returns the servers that a device can switch off; both if it does not say. */

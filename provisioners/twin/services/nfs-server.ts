@@ -45,6 +45,14 @@ export function prepareNfs(
             ),
           ),
       ),
+      ...servers.flatMap(({ node, configuration: { sources } }) =>
+        sources
+          .filter(({ kind }) => kind === 'nfs-variables')
+          .flatMap(({ text }) => [
+            run([node], 'Make the folder of the variables of NFS', ['mkdir -p /etc/sysconfig']),
+            file([node], '/etc/sysconfig/nfs', `${text.trimEnd()}\n`),
+          ]),
+      ),
       file(
         nodes,
         '/etc/nfs.conf.d/zz-lab.conf',

@@ -12,10 +12,8 @@ function rows(heading: string): string[] {
 }
 
 describe('the page of scenarios', () => {
-  it('has every scenario, and no other', () => {
-    expect(rows('## Scenarios'), 'the table of scenarios in docs/scenarios.md').to.deep.equal(
-      scenarios.map(({ name }) => name),
-    );
+  it('has the number of scenarios', () => {
+    expect(page).to.contain(`[${scenarios.length} scenarios]`);
   });
 
   it('has every fault, and no other', () => {

@@ -1,0 +1,83 @@
+import { existsSync } from 'node:fs';
+import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { findProgram } from '../../host/programs.ts';
+import { folderOfServer, readServer, type ServerFile } from '../../own-cluster/input/read-server.ts';
+import { HostError, UsageError, messageOf } from '../../util/errors.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
+import type { CliContext } from '../context.ts';
+import { examples } from '../help.ts';
+import { print, printJson } from '../output.ts';
+import type { Program } from '../program.ts';
+
+export function defineCollect(program: Program, context: CliContext): void {
+  program
+    .command('collect')
+    .description(
+      'Copy the configuration of your cluster from its servers, with your own ssh. It changes nothing there, and leaves out keys and passwords.',
+    )
+    .argument('<host...>', 'the servers, as host or user@host')
+    .option('--out <dir>', 'new folder for the files', 'my-cluster')
+    .option('--sudo', 'read the files with sudo, which must not ask for a password')
+    .addHelpText(
+      'after',
+      examples([
+        ['lab collect root@nfs1 root@nfs2', 'then: lab audit ./my-cluster'],
+        ['lab collect db1 db2 --sudo --out orders', 'as an ordinary user'],
+      ]),
+    )
+    .action(async (hosts, _options, command) => {
+      const { out, sudo = false, json } = command.optsWithGlobals();
+      const folder = resolve(context.cwd, out);
+      if (new Set(hosts.map(folderOfServer)).size < hosts.length)
+        throw new UsageError(`a server is named twice: ${hosts.join(' ')}`, 'name each server once');
+      if (existsSync(folder))
+        throw new UsageError(`${out} exists`, 'remove it, or name another folder with --out');
+      const env = { PATH: context.env['PATH'] ?? '' };
+      if (process.platform !== 'win32' && findProgram('ssh', env.PATH) === undefined)
+        throw new HostError('ssh is not installed', "install it with 'apt-get install openssh-client'");
+      const servers = new Map<string, ServerFile[]>();
+      // One after the other, because ssh may ask for a password.
+      for (const host of hosts)
+        servers.set(folderOfServer(host), await readServer(host, { sudo, env, signal: context.signal }));
+      await write(folder, servers);
+      const written = [...servers].map(([server, files]) => ({
+        server,
+        files: files.map(({ path }) => path),
+      }));
+      if (json === true) printJson(context, { folder, servers: written });
+      else
+        print(
+          context,
+          [
+            ...written.flatMap(({ server, files }) => [`${server}:`, ...files.map((path) => `  ${path}`)]),
+            '',
+            'Passwords in options are replaced. Read the files before you share them: commands may contain others.',
+            `Next: lab audit ${shellQuote(/^[./]/.test(out) ? out : `./${out}`)}\n`,
+          ].join('\n'),
+        );
+    });
+}
+
+/** The folder appears complete or not at all. */
+async function write(folder: string, servers: ReadonlyMap<string, readonly ServerFile[]>): Promise<void> {
+  await makeFolder(dirname(folder));
+  const fresh = await mkdtemp(`${folder}.new-`);
+  try {
+    for (const [server, files] of servers)
+      for (const { path, text, isLink } of files.toSorted((a, b) => Number(a.isLink) - Number(b.isLink))) {
+        const file = join(fresh, server, path);
+        await makeFolder(dirname(file));
+        await (isLink ? symlink(text, file) : writeFile(file, text));
+      }
+    await rename(fresh, folder);
+  } catch (error) {
+    await rm(fresh, { recursive: true, force: true });
+    throw new HostError(
+      `cannot write ${folder}: ${messageOf(error)}`,
+      'name another folder with --out',
+      error,
+    );
+  }
+}

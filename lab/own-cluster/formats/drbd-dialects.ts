@@ -1,0 +1,138 @@
+import type { Line, Place } from '../source.ts';
+
+/** `words;`, or `words { inner }`. */
+interface Statement {
+  words: string[];
+  inner?: Statement[];
+  at: Place;
+}
+
+const sections = ['disk', 'net', 'options', 'handlers', 'startup'];
+
+/** Where DRBD 8.4 and 9 have the options of the section `syncer`; the others are in `disk`. */
+const ofSyncer = {
+  net: ['verify-alg', 'csums-alg', 'use-rle'],
+  options: ['cpu-mask', 'on-no-data-accessible'],
+};
+const renamedInSyncer = new Map([
+  ['rate', 'resync-rate'],
+  ['after', 'resync-after'],
+]);
+
+/**
+ * What only DRBD 9 knows, but changes nothing for two replicas that a cluster manager promotes. The policies for a lost quorum
+ * act only with `quorum`, which is not among them unless it is off.
+ */
+const harmless =
+  /^(?:node-id|auto-promote(?:-timeout)?|on-no-quorum|quorum-minimum-redundancy|peer-ack-\w+|twopc-[\w-]+|max-peers) |^(?:quorum off|transport tcp|tls no|bitmap yes)$/;
+
+/** Returns the lines without the section `syncer`, which current releases of drbdadm accept for DRBD 9, and Debian's does not. */
+export function withoutSyncer(lines: readonly Line[]): Line[] {
+  return printed(rewritten(parsed(lines), (inner) => merged(inner.flatMap(ofSection('syncer', fromSyncer)))));
+}
+
+/** Returns a configuration of DRBD 9 in the spelling of 8.4. What 8.4 cannot do stays, so that its drbdadm refuses it. */
+export function spelledFor84(lines: readonly Line[]): Line[] {
+  const translate = (inner: Statement[]): Statement[] =>
+    merged(withoutConnections(inner).flatMap(ofSection('net', fencingToDisk))).flatMap((each) => {
+      if (harmless.test(each.words.join(' ').replaceAll('"', ''))) return [];
+      return {
+        ...each,
+        words: each.words.map((word) => word.replace(/(crm-(?:un)?fence-peer)\.9\.sh/, '$1.sh')),
+      };
+    });
+  return printed(rewritten(parsed(withoutSyncer(lines)), translate));
+}
+
+function parsed(lines: readonly Line[]): Statement[] {
+  const top: Statement[] = [];
+  const open = [top];
+  let statement: Statement | undefined;
+  for (const { text, at } of lines)
+    for (const [token] of text.matchAll(/"(?:[^"\\]|\\.)*"|[{};]|[^\s{};"]+/g)) {
+      if (token === '}' && open.length > 1) open.pop();
+      if (token === '{' && statement !== undefined) open.push((statement.inner = []));
+      if ('{};'.includes(token)) statement = undefined;
+      else if (statement === undefined) open.at(-1)?.push((statement = { words: [token], at }));
+      else statement.words.push(token);
+    }
+  return top;
+}
+
+/** Each statement has a line of its own, which keeps its place in the user's files. */
+function printed(statements: readonly Statement[], indent = ''): Line[] {
+  return statements.flatMap(({ words, inner, at }) =>
+    inner === undefined
+      ? [{ text: `${indent}${words.join(' ')};`, at }]
+      : [
+          { text: `${indent}${words.join(' ')} {`, at },
+          ...printed(inner, `${indent}  `),
+          { text: `${indent}}`, at },
+        ],
+  );
+}
+
+/** Changes the content of each section, from the outside in. */
+function rewritten(statements: Statement[], change: (inner: Statement[]) => Statement[]): Statement[] {
+  return change(statements).map((each) =>
+    each.inner ? { ...each, inner: rewritten(each.inner, change) } : each,
+  );
+}
+
+/** Replaces a section by one for each of its options. */
+const ofSection =
+  (name: string, move: (option: Statement) => [section: string, option: Statement]) =>
+  (statement: Statement): Statement[] =>
+    statement.words[0] !== name || statement.inner === undefined
+      ? [statement]
+      : statement.inner
+          .map(move)
+          .map(([section, option]) => ({ words: [section], inner: [option], at: option.at }));
+
+function fromSyncer({ words: [name = '', ...value], at }: Statement): [string, Statement] {
+  const section = Object.entries(ofSyncer).find(([, names]) => names.includes(name))?.[0] ?? 'disk';
+  return [section, { words: [renamedInSyncer.get(name) ?? name, ...value], at }];
+}
+
+function fencingToDisk(option: Statement): [string, Statement] {
+  return [option.words[0] === 'fencing' ? 'disk' : 'net', option];
+}
+
+/** drbdadm allows each section once. Of two options with one name, the later one counts. */
+function merged(statements: readonly Statement[]): Statement[] {
+  const isSection = ({ words: [name = ''], inner }: Statement): boolean =>
+    inner !== undefined && sections.includes(name);
+  return statements.flatMap((statement) => {
+    if (!isSection(statement)) return statement;
+    const same = statements.filter((each) => isSection(each) && each.words[0] === statement.words[0]);
+    const options = new Map(same.flatMap(({ inner = [] }) => inner).map((each) => [each.words[0], each]));
+    return same[0] === statement ? { ...statement, inner: [...options.values()] } : [];
+  });
+}
+
+/** Moves the addresses of the only connection to the hosts, and its options to the resource. */
+function withoutConnections(statements: readonly Statement[]): Statement[] {
+  const named = (among: readonly Statement[], pattern: RegExp): Statement[] =>
+    among.filter(({ words: [name = ''] }) => pattern.test(name));
+  const [connection, ...further] = named(statements, /^connection(?:-mesh)?$/);
+  const paths = named(connection?.inner ?? [], /^path$/);
+  if (connection?.inner === undefined || further.length > 0 || paths.length > 1) return [...statements];
+  const ends = named(paths[0]?.inner ?? connection.inner, /^host$/);
+  const withAddress = (host: Statement): Statement => {
+    const end = ends.find(
+      ({ words }) => words[1]?.replaceAll('"', '') === host.words[1]?.replaceAll('"', ''),
+    );
+    const [, , how, ...value] = end?.words ?? [];
+    if (host.words[0] !== 'on' || end === undefined || how === undefined) return host;
+    const [own] = named(host.inner ?? [], /^address$/);
+    const words =
+      how === 'port'
+        ? (own?.words ?? []).map((word) => word.replace(/:\d+$/, `:${value.join('')}`))
+        : [how, ...value];
+    return { ...host, inner: [...(host.inner ?? []).filter((each) => each !== own), { words, at: end.at }] };
+  };
+  return [
+    ...statements.filter((each) => each !== connection).map(withAddress),
+    ...connection.inner.filter(({ words: [name = ''] }) => !['host', 'hosts', 'path'].includes(name)),
+  ];
+}

@@ -1,0 +1,67 @@
+import { HostError, RigError, UsageError, inQuotes } from '../../util/errors.ts';
+import { guestProgram } from '../../util/guest-program.ts';
+import { lastLines, runProgram } from '../../util/run-program.ts';
+import { withoutSecrets } from './secrets.ts';
+
+/** A file of a server without its secrets, or a symbolic link with its target as text. */
+export interface ServerFile {
+  path: string;
+  text: string;
+  isLink: boolean;
+}
+
+export interface Access {
+  /** Read the files with sudo, which must not ask for a password. */
+  sudo: boolean;
+  env: Readonly<Record<string, string>>;
+  signal: AbortSignal;
+}
+
+/** Enough to type a password. */
+const timeoutMs = 120_000;
+
+/** Returns the name of a server's folder. @throws UsageError if ssh could take the destination for something else */
+export function folderOfServer(destination: string): string {
+  const [, host] = /^(?:\w[\w.@-]*@)?(\w[\w.:-]*)$/.exec(destination) ?? [];
+  if (host === undefined)
+    throw new UsageError(
+      `${inQuotes(destination)} is no host name`,
+      'write host or user@host; put ports and other options into ~/.ssh/config',
+    );
+  return host;
+}
+
+/**
+ * Reads the files of a cluster from one of its servers, with the user's own ssh. It changes nothing there.
+ * @throws HostError if ssh fails or a file may not be read; RigError if the answer is incomplete
+ */
+export async function readServer(destination: string, { sudo, env, signal }: Access): Promise<ServerFile[]> {
+  const input = guestProgram(new URL('read-server.sh', import.meta.url));
+  const words = ['-T', destination, `cd / && ${sudo ? 'sudo -n ' : ''}sh -s`];
+  const end = await runProgram('ssh', words, { input, env, signal, timeoutMs, endWith: 'TERM' });
+  if (!end.succeeded)
+    throw new HostError(
+      `ssh ${destination} ${end.how}: ${lastLines(end.stderr, 3)}`,
+      `check that 'ssh ${destination} ${sudo ? 'sudo -n ' : ''}true' works`,
+    );
+  // What comes first is from the login, e.g. a greeting.
+  const parts = [...end.stdout.matchAll(/\0([a-z]+) ([^\0]*)\0([^\0]*)/g)].map(
+    ([, kind, path = '', text = '']) => ({ kind, path, text }),
+  );
+  const refused = parts.filter(({ kind }) => kind === 'refused').map(({ path }) => `/${path}`);
+  if (refused.length > 0)
+    throw new HostError(
+      `${destination}: permission denied: ${refused.join(', ')}`,
+      'log in as root, or add --sudo',
+    );
+  const isPlain = ({ path }: { path: string }): boolean =>
+    path.split('/').every((name) => /^[^\p{Cc}\\]+$/u.test(name) && !/^\.\.?$/.test(name));
+  if (parts.pop()?.kind !== 'end' || !parts.every(isPlain))
+    throw new RigError(`the answer of ${destination} is incomplete or damaged`, 'try again');
+  return parts.map(({ kind, path, text }) =>
+    // Nothing may be written through a link, so there is only this one.
+    kind === 'link' && path === 'var/lib/nfs'
+      ? { path, text: text.trim(), isLink: true }
+      : { path, text: withoutSecrets(text), isLink: false },
+  );
+}
