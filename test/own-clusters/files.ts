@@ -44,6 +44,7 @@ export const waitingForLease = (): Files =>
       'primitive nfs systemd:nfs-server',
       'clone nfs-everywhere nfs',
       'group service files share address',
+      'order server-first Mandatory: nfs-everywhere service',
     ].join('\n'),
   );
 
