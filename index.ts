@@ -27,6 +27,7 @@ export { clockJump } from './lab/faults/clock-jump.ts';
 export { diskError } from './lab/faults/disk-error.ts';
 export { diskFull } from './lab/faults/disk-full.ts';
 export { diskStall } from './lab/faults/disk-stall.ts';
+export { fenceDevice } from './lab/faults/fence-device.ts';
 export { flap } from './lab/faults/flap.ts';
 export { freeze } from './lab/faults/freeze.ts';
 export { halt } from './lab/faults/halt.ts';

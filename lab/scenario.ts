@@ -42,7 +42,9 @@ export interface Stage {
   readonly active: () => Promise<string>;
   /** Names of the clients. */
   readonly clients: readonly string[];
-  /** Returns the other server. */
+  /** Names of the servers. */
+  readonly servers: readonly string[];
+  /** Returns the other server. Of several, it is the one that holds the service, or else the first. */
   readonly peerOf: (node: string) => string;
   /** Injects a fault on a node and waits for its proof; by then the fault has lasted for at least `elapsedMs`. */
   readonly inject: (fault: Fault, node: string) => Promise<{ elapsedMs: number }>;
@@ -103,6 +105,8 @@ export interface ServiceMoves extends AnyWindow {
   cause: 'node-lost' | 'planned';
   /** The server keeps serving although it seems dead, so clients do not have to wait until that is detected. */
   servesOn?: true;
+  /** How long the scenario keeps the cluster from taking over, e.g. by withholding its quorum. */
+  heldUpMs?: number;
 }
 
 export interface ServiceStays extends AnyWindow {

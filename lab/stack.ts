@@ -51,7 +51,7 @@ export interface PhaseMarker {
   shorten?: Advice[];
 }
 
-export type Workload = NfsAppend | HttpPut | BlockAppend | SqlInsert | Connect;
+export type Workload = NfsAppend | SmbAppend | HttpPut | BlockAppend | SqlInsert | Connect;
 
 /**
  * Adds one record per operation to a file of the client's own in `directory`, an existing folder as the clients see it, past the
@@ -61,6 +61,11 @@ export interface NfsAppend {
   kind: 'nfs-append';
   directory: string;
   intervalMs: number;
+}
+
+/** The same on a share of Samba. */
+export interface SmbAppend extends Omit<NfsAppend, 'kind'> {
+  kind: 'smb-append';
 }
 
 /**
@@ -142,6 +147,15 @@ export interface Service {
   path: string;
 }
 
+/** One of several services of a cluster, with clients of its own. */
+export interface MeasuredService {
+  title: string;
+  address: string;
+  clients: readonly string[];
+  workload: Workload;
+  budget(takeover: Takeover): Budget;
+}
+
 export type Budget = Window['budget'];
 export type Health = FinalState['health'];
 
@@ -199,6 +213,8 @@ export interface Stack {
   monitors(lab: Lab, settings: Settings): Monitor[];
   /** What the clients do while a scenario runs; the engine has a writer for each kind. */
   workload(settings: Settings): Workload;
+  /** All services, if there are several. The other members describe the first one, which scenarios aim at. */
+  services?(settings: Settings): readonly MeasuredService[];
   /** How long the cluster takes a silent server for a living one: heartbeat's deadtime, Corosync's token timeout. */
   detectionMs(settings: Settings): number;
   /** Time between two signs of life of a server, at most: heartbeat's keepalive, the retransmission of Corosync's token. */

@@ -1,6 +1,6 @@
 import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -13,7 +13,7 @@ export const bothDisksFail: Scenario = {
   title: 'The disk of the active server fails, then that of the standby; an operator repairs it',
   question: 'Do clients wait or get errors when no replica is left, and does the service recover?',
   needs: [],
-  unsuited: withoutWrites,
+  unsuited: withoutReplicatedWrites,
 
   async run(stage) {
     const { replication, moves } = stage.anatomy();

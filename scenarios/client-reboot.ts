@@ -19,7 +19,7 @@ export const clientReboot: Scenario = {
     const server = await stage.active();
     await stage.baseline(3000);
     // The first client is the time server of all nodes.
-    const client = stage.clients.at(-1);
+    const client = stage.clients[1] ?? stage.clients[0];
     if (client === undefined) throw new RigError('the lab has no client');
     const others = { from: server, cause: 'none', without: client } as const;
 

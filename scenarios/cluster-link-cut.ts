@@ -1,7 +1,7 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
-import { writersRecover } from './parts/recovery.ts';
+import { othersThan, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 /** With a second path, such as heartbeat.media=eth+serial, the servers still hear each other. */
@@ -17,7 +17,7 @@ export const clusterLinkCut: Scenario = {
     const server = await stage.active();
     await stage.baseline(3000);
     const standby = stage.peerOf(server);
-    const cut = partition({ networks: networks.heartbeat, peer: standby });
+    const cut = partition({ networks: networks.heartbeat, peer: othersThan(stage, server) });
     const replicationCut = networks.heartbeat.includes(networks.replication);
 
     await stage.window(

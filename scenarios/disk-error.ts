@@ -1,6 +1,6 @@
 import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -9,7 +9,7 @@ export const diskErrorScenario: Scenario = {
   title: 'The disk under the replica of the active server fails, then works again and is reattached',
   question: 'Does the service survive a disk failure of the active server, and at what cost?',
   needs: [],
-  unsuited: withoutWrites,
+  unsuited: withoutReplicatedWrites,
 
   async run(stage) {
     const { replication } = stage.anatomy();

@@ -12,7 +12,7 @@ export const diskFullScenario: Scenario = {
   question: 'What do clients see when the disk is full, and do they continue once there is space again?',
   needs: [],
   unsuited: unsuitedWhere((_anatomy, { stack, settings }) =>
-    stack.twin === undefined || stack.workload(settings).kind === 'nfs-append'
+    stack.twin === undefined || ['nfs-append', 'smb-append'].includes(stack.workload(settings).kind)
       ? undefined
       : 'its clients do not write files to the replicated disk',
   ),

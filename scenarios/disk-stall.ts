@@ -1,6 +1,6 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 import { whileBroken } from './parts/while-broken.ts';
 
@@ -9,7 +9,7 @@ export const diskStallScenario: Scenario = {
   title: 'The disk under the replica of the active server hangs for twice the detection time',
   question: 'Does the cluster notice a server whose disk hangs, or do the clients hang, too?',
   needs: [],
-  unsuited: withoutWrites,
+  unsuited: withoutReplicatedWrites,
 
   async run(stage) {
     const server = await stage.active();

@@ -1,7 +1,7 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { activeServerSurvives } from '../lab/checks/active-server-survives.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { serverCount, unsuitedWhere } from './parts/anatomy-needed.ts';
 import { networkReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -10,10 +10,15 @@ export const fencingRace: Scenario = {
   title: 'The servers lose each other, and each tries to fence the other',
   question: 'Does the healthy active server win, so that the service stays where it is?',
   needs: ['network-rules'],
-  unsuited: unsuitedWhere(({ fences }) => (fences ? undefined : 'this cluster has no fencing')),
+  unsuited: unsuitedWhere(({ fences }, cluster) => {
+    if (!fences) return 'this cluster has no fencing';
+    return serverCount(cluster) > 2
+      ? 'with more than two servers, the majority decides; see minority-cut'
+      : undefined;
+  }),
 
   async run(stage) {
-    const { networks, replication } = stage.anatomy();
+    const { networks, replication, fenceLevels } = stage.anatomy();
     const server = await stage.active();
     const standby = stage.peerOf(server);
     const cut = partition({
@@ -28,7 +33,8 @@ export const fencingRace: Scenario = {
         from: server,
         cause: 'none',
         // Writes wait until DRBD has given up the standby, and until that is fenced.
-        outageMs: Math.max(replication.silenceMs, stage.detectionMs),
+        outageMs:
+          Math.max(replication.silenceMs, stage.detectionMs) + (fenceLevels?.(standby)[0]?.waitMs ?? 0),
         outageEnds: 'replication-lost',
       },
       async () => {

@@ -20,7 +20,11 @@ export const gracefulStop: Scenario = {
       { name: 'handover', title: `${first} leaves the cluster`, from: first, cause: 'planned' },
       async () => {
         await stage.inject(stopped, first);
-        await stage.serviceOn(stage.peerOf(first), { timeoutMs: stage.patience.takeoverMs });
+        const limit = { timeoutMs: stage.patience.takeoverMs };
+        await stage.serviceOn(
+          stage.servers.length > 2 ? await stage.settled(limit) : stage.peerOf(first),
+          limit,
+        );
         await writersRecover(stage);
       },
     );

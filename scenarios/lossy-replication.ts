@@ -1,6 +1,6 @@
 import { lossy } from '../lab/faults/slow-link.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutReplicas } from './parts/anatomy-needed.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 import { whileBroken } from './parts/while-broken.ts';
 
@@ -11,7 +11,7 @@ export const lossyReplication: Scenario = {
   title: 'One in ten frames between the servers is lost, each way',
   question: 'How much does packet loss between the servers delay writes, and does it cause a failover?',
   needs: ['network-rules'],
-  unsuited: withoutAnatomy,
+  unsuited: withoutReplicas,
 
   async run(stage) {
     const server = await stage.active();

@@ -1,6 +1,6 @@
 import { portCut } from '../lab/faults/port-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutReplicas } from './parts/anatomy-needed.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -9,7 +9,7 @@ export const replicationCut: Scenario = {
   title: 'Replication between the servers is cut, but their heartbeats still pass',
   question: 'Does the service stay where it is when only replication fails, and how long do clients wait?',
   needs: [],
-  unsuited: withoutAnatomy,
+  unsuited: withoutReplicas,
 
   async run(stage) {
     const cut = portCut(stage.anatomy().replication.tcpPort);

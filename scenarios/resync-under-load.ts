@@ -1,6 +1,6 @@
 import { portCut } from '../lab/faults/port-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutReplicas } from './parts/anatomy-needed.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,7 +12,7 @@ export const resyncUnderLoad: Scenario = {
   title: `The standby misses ${missedMib} MiB of writes and resyncs while clients write`,
   question: 'How much does a resync slow the clients down?',
   needs: [],
-  unsuited: withoutAnatomy,
+  unsuited: withoutReplicas,
 
   async run(stage) {
     const { tcpPort, mountPoint } = stage.anatomy().replication;

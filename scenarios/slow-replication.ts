@@ -1,6 +1,6 @@
 import { delayed } from '../lab/faults/slow-link.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutReplicas } from './parts/anatomy-needed.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 import { whileBroken } from './parts/while-broken.ts';
 
@@ -11,7 +11,7 @@ export const slowReplication: Scenario = {
   title: `Frames between the servers are delayed by ${delayMs} ms each way`,
   question: 'How much does a slow link between the servers delay writes, and does it cause a failover?',
   needs: ['network-rules'],
-  unsuited: withoutAnatomy,
+  unsuited: withoutReplicas,
 
   async run(stage) {
     const server = await stage.active();

@@ -10,7 +10,7 @@ import { serviceOnExpectedNode } from '../lab/checks/service-on-expected-node.ts
 import { twoActiveSeen } from '../lab/checks/two-active-seen.ts';
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere, withoutWrites } from './parts/anatomy-needed.ts';
+import { unsuitedWhere, withoutReplicatedWrites } from './parts/anatomy-needed.ts';
 import { writersRecover } from './parts/recovery.ts';
 
 /** How long both servers stay active: enough for clients to write on both. */
@@ -27,7 +27,7 @@ export const splitBrain: Scenario = {
       ? 'fencing prevents a split brain: the lost server is powered off before the other one takes over'
       : networks.serialLine === true
         ? 'the servers also hear each other over a serial line, which a network cut does not affect'
-        : withoutWrites(cluster),
+        : withoutReplicatedWrites(cluster),
   ),
 
   async run(stage) {

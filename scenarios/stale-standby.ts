@@ -2,7 +2,7 @@ import { portCut } from '../lab/faults/port-cut.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario, Stage } from '../lab/scenario.ts';
 import { NotRecoveredError } from '../lab/util/errors.ts';
-import { withoutWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -20,7 +20,7 @@ export const staleStandby: Scenario = {
   title: 'Replication is cut, the active server writes on, then loses power for a minute',
   question: 'Does a standby with old data stay passive, or does it take over and lose acknowledged writes?',
   needs: ['power'],
-  unsuited: withoutWrites,
+  unsuited: withoutReplicatedWrites,
 
   async run(stage) {
     const { replication, bootAlone } = stage.anatomy();

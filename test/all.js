@@ -1,4 +1,4 @@
-// `npm test`: installs what is missing, then runs the checks, the unit tests, one failover and two twins on real virtual machines.
+// `npm test`: installs what is missing, then runs the checks, the unit tests, one failover and three twins on real virtual machines.
 // `npm test -- --complete` adds the installed package, Vagrant, VirtualBox and the other tests on machines.
 // Suites run side by side, and each prints when it has ended. The output ends with the failures, the time of each suite,
 // and the line "N passed, N failed".
@@ -86,7 +86,7 @@ const suites = [
     ['virtual time and workers', suite('virtual-time')],
     ['commands on real machines', suite('e2e')],
   ),
-  ['own clusters: audit and two twins', suite('own-clusters')],
+  ['own clusters: audit and three twins', suite('own-clusters')],
   ...ifComplete(
     ['calibration of the NFS writer', suite('calibration', '--grep', 'planted faults: NFSv3')],
     ...['heartbeat-lenny-vm', 'pacemaker-nfs', 'pacemaker-centos7'].map(stack),

@@ -53,7 +53,8 @@ export function stretchesOf(
       : lacking && blind.includes(period)
         ? 'unexplained'
         : lacking;
-    isRecovering = obstacle !== undefined;
+    // With quorum, a usual takeover goes on.
+    isRecovering = obstacle !== undefined && obstacle !== 'no-quorum';
     const last = stretches.at(-1);
     const hasPrimary = (each: ClusterState): boolean => serversThat(each, isPrimary).length > 0;
     // Once a primary without data is gone, a usual takeover may follow.
@@ -105,6 +106,7 @@ function obstacleIn(
     return primaries.some(({ replicas }) => Object.values(replicas).every(reachesData))
       ? undefined
       : 'no-data';
+  if (up.every(({ lostQuorum }) => lostQuorum)) return 'no-quorum';
   if (all.some(({ fencing }) => fencing === 'failed')) return 'fence-failed';
   const current = up.filter((server) => isCurrent(server, stallMs));
   const isFormed = up.some(({ joining }) => joining === null);

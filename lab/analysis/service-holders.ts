@@ -31,13 +31,13 @@ const reports: Readonly<Record<string, { ends: string; of: Tenure['of'] }>> = {
  *
  * `replica` comes from the `promoted` and `demoted` events of the nodes.
  *
- * Every tenure ends when its node is lost or fenced.
+ * Every tenure ends when its node is lost, is fenced or resets itself.
  * @param endMs end of the run, which ends the remaining tenures
  */
 export function tenuresOf(events: readonly TimelineEvent[], endMs: number): Tenure[] {
   const inOrder = [...events].sort((a, b) => a.atMs - b.atMs);
   const losses = inOrder.flatMap((event) =>
-    (event.kind === 'node-lost' || event.kind === 'fenced') && event.subject !== undefined
+    ['node-lost', 'fenced', 'reset-itself'].includes(event.kind) && event.subject !== undefined
       ? [{ node: event.subject, atMs: event.atMs }]
       : [],
   );

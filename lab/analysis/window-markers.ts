@@ -70,5 +70,15 @@ function stayingMarkers(
   // DRBD may hold the writes until its peer is fenced.
   const isFenced =
     during.findLast(({ kind }) => kind === 'fenced' || kind === 'replication-lost')?.kind === 'fenced';
-  return isFenced && markers[0]?.name === 'outage' ? markers.toSpliced(1, 0, phase('fence')) : markers;
+  // With SBD, no power switch reports it.
+  const isConfirmed =
+    !during.some(({ kind }) => kind === 'fenced') &&
+    during.findLast(({ kind }) => kind === 'fence-confirmed' || kind === 'replication-lost')?.kind ===
+      'fence-confirmed';
+  const fence = isFenced
+    ? phase('fence')
+    : isConfirmed
+      ? phase('fence', { ends: [['fence-confirmed']] })
+      : undefined;
+  return fence !== undefined && markers[0]?.name === 'outage' ? markers.toSpliced(1, 0, fence) : markers;
 }

@@ -13,9 +13,15 @@ import {
   twoPrimaries,
 } from './storage.ts';
 import { unknownOption } from './unknown-option.ts';
+import { keepalivedPromotes } from './keepalived.ts';
+import { sbdWithoutMajority, watchdogBeforeVote, watchdogWithoutSbd } from './sbd.ts';
 
 const rules: readonly Rule[] = [
   noFencing,
+  keepalivedPromotes,
+  watchdogWithoutSbd,
+  sbdWithoutMajority,
+  watchdogBeforeVote,
   unknownNode,
   ignoredFile,
   votes,

@@ -4,10 +4,17 @@ import type { RunRecord } from '../results/record.ts';
 /** When the servers lose each other, the one that was active fences the standby, and is not fenced itself. */
 export const activeServerSurvives: Check = {
   name: 'active-server-survives',
-  judge({ tenures, events }: RunRecord): Judgement {
-    const [first] = tenures.filter(({ of }) => of === 'replica').sort((a, b) => a.fromMs - b.fromMs);
+  judge({ tenures, events, faults }: RunRecord): Judgement {
+    const primaries = tenures.filter(({ of }) => of === 'replica').sort((a, b) => a.fromMs - b.fromMs);
+    // With several services, each server may be primary.
+    const first =
+      primaries.find(
+        ({ node, fromMs }) => node === faults[0]?.node && fromMs <= (faults[0].injectedMs ?? 0),
+      ) ?? primaries[0];
     if (first === undefined) return { verdict: 'unknown', message: 'no server was seen as primary' };
-    const fenced = events.flatMap(({ kind, subject }) => (kind === 'fenced' ? (subject ?? []) : []));
+    const fenced = events.flatMap(({ kind, subject }) =>
+      kind === 'fenced' || kind === 'reset-itself' ? (subject ?? []) : [],
+    );
     if (fenced.includes(first.node))
       return {
         verdict: 'fail',

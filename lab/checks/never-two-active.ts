@@ -58,6 +58,7 @@ function both(overlap: Overlap): string {
 }
 
 function nameOf({ of, subject }: Pick<Overlap, 'of' | 'subject'>): string {
+  if (subject?.startsWith('/') === true) return `the shared file system ${subject}`;
   return things[of].thing + (subject === undefined ? '' : ` ${subject}`);
 }
 

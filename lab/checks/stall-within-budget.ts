@@ -33,7 +33,8 @@ function judgeWindow(
   outside: readonly OutsideStall[],
 ): Judgement[] {
   const { name, stalls, budget, without } = window;
-  const allowed = `the budget of ${seconds(budget.seconds)} (${termsOf(budget.terms)})`;
+  const allowedFor = ({ budget: own = budget }: Window['stalls'][number]): string =>
+    `the budget of ${seconds(own.seconds)} (${termsOf(own.terms)})`;
   const silent = clients.filter(
     (client) => client !== without && !stalls.some((stall) => stall.client === client),
   );
@@ -44,7 +45,8 @@ function judgeWindow(
     return [{ verdict: 'unknown', message: `no stall was measured in ${name}` }];
 
   const bad = stalls.flatMap((stall): Judgement[] => {
-    const over = stall.seconds - budget.seconds;
+    const over = stall.seconds - (stall.budget ?? budget).seconds;
+    const allowed = allowedFor(stall);
     const excess = over > 0 ? `${seconds(over)} over` : 'within';
     if (stall.open) {
       const whole = outside.find((each) => each.window === name && each.client === stall.client);
@@ -70,7 +72,7 @@ function judgeWindow(
   return [
     {
       verdict: 'pass',
-      message: `the longest stall in ${name} was ${seconds(longest.seconds)} (${longest.client}), within ${allowed}`,
+      message: `the longest stall in ${name} was ${seconds(longest.seconds)} (${longest.client}), within ${allowedFor(longest)}`,
     },
   ];
 }

@@ -37,6 +37,11 @@ import { replacedMachine } from '../../scenarios/replaced-machine.ts';
 import { interfaceDownScenario } from '../../scenarios/interface-down.ts';
 import { cutWhileBooting } from '../../scenarios/cut-while-booting.ts';
 import { bothDisksFail } from '../../scenarios/both-disks-fail.ts';
+import { minorityCut } from '../../scenarios/minority-cut.ts';
+import { oneLinkCut } from '../../scenarios/one-link-cut.ts';
+import { quorumDeviceLoss } from '../../scenarios/quorum-device-loss.ts';
+import { fenceDeviceFails } from '../../scenarios/fence-device-fails.ts';
+import { sbdDiskLoss } from '../../scenarios/sbd-disk-loss.ts';
 import { currentSystems } from '../platforms/current-systems.ts';
 import type { LabTime } from '../providers/qemu/virtual-time/choice.ts';
 import type { VirtualHardware } from '../providers/qemu/virtual-time/hardware.ts';
@@ -92,6 +97,11 @@ export const scenarios: readonly Scenario[] = [
   interfaceDownScenario,
   cutWhileBooting,
   bothDisksFail,
+  oneLinkCut,
+  minorityCut,
+  quorumDeviceLoss,
+  fenceDeviceFails,
+  sbdDiskLoss,
 ];
 
 export interface ProviderEntry {

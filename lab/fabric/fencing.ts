@@ -7,6 +7,26 @@ export const fencePort = 'lab.fence';
 /** Where udev shows it. */
 export const fenceDevice = `/dev/virtio-ports/${fencePort}`;
 
+/** The program that uses it. */
+export const fenceAgentPath = '/usr/sbin/fence_lab';
+
+/** How that program imitates a real device. */
+export interface FenceBehaviour {
+  /** Until it cuts the power, or fails. */
+  actSeconds?: number;
+  /** From then until it says so. */
+  answerSeconds?: number;
+  fails?: boolean;
+}
+
+/** Returns a line for /etc/lab-fence or /run/lab-fence-*. @param device its id, or * for all */
+export function fenceBehaviourLine(device: string, behaviour: FenceBehaviour): string {
+  const words = Object.entries(behaviour).flatMap(([name, value]) =>
+    Number(value) > 0 ? `${name}=${Number(value)}` : [],
+  );
+  return `${[device, ...words].join(' ')}\n`;
+}
+
 /** Actions that change the power; `status` and `list` only ask. */
 export const fenceActions = ['off', 'on', 'reboot'] as const;
 export type FenceAction = (typeof fenceActions)[number];

@@ -5,15 +5,16 @@ import { rulesFault, type RuleWish } from './parts/network-rules.ts';
 /** Selects the frames between the node of the fault and another one. */
 export interface Between {
   networks: readonly string[];
-  /** The other node (default: all of them). */
-  peer?: string;
+  /** The other node, or several (default: all of them). */
+  peer?: string | readonly string[];
   /** Seen from the node of the fault (default: both). */
   direction?: 'both' | 'out' | 'in';
 }
 
 /** Frames are dropped silently; the NICs keep their link. */
 export function partition(between: Between, bounds: FaultBounds = {}): Fault {
-  const { peer = 'all other nodes', direction = 'both' } = between;
+  const { direction = 'both' } = between;
+  const peer = [between.peer ?? 'all other nodes'].flat().join(' and ');
   const titles = {
     both: `partition from ${peer}`,
     out: `one-way partition to ${peer}`,
@@ -33,9 +34,16 @@ export function wishesFor(
   { networks, peer, direction = 'both' }: Between,
   effect: RuleWish['effect'],
 ): RuleWish[] {
-  const other = (end: 'from' | 'to'): object => (peer === undefined ? {} : { [end]: peer });
-  return networks.flatMap((network): RuleWish[] => [
-    ...(direction === 'in' ? [] : [{ network, from: node, ...other('to'), effect }]),
-    ...(direction === 'out' ? [] : [{ network, to: node, ...other('from'), effect }]),
-  ]);
+  return networks.flatMap((network) =>
+    [peer]
+      .flat()
+      .flatMap((other): RuleWish[] => [
+        ...(direction === 'in'
+          ? []
+          : [{ network, from: node, ...(other !== undefined && { to: other }), effect }]),
+        ...(direction === 'out'
+          ? []
+          : [{ network, to: node, ...(other !== undefined && { from: other }), effect }]),
+      ]),
+  );
 }

@@ -44,7 +44,7 @@ function degraded(
   effect: RuleWish['effect'],
   bounds: FaultBounds,
 ): Fault {
-  const { peer = 'all other nodes' } = between;
+  const peer = [between.peer ?? 'all other nodes'].flat().join(' and ');
   return rulesFault(
     { name, title: `${title} to ${peer}` },
     ({ node }) => wishesFor(node, between, effect),

@@ -5,6 +5,7 @@ import type { ResourceLine } from './formats/heartbeat.ts';
 import type { Export } from './formats/nfs.ts';
 import type { Collected } from './input/collect.ts';
 import type { Line, Option, Place, Source } from './source.ts';
+import type { Keepalived } from './formats/keepalived.ts';
 
 /** A user's cluster, as far as the files describe it. Every value knows its file and line. */
 export interface Cluster {
@@ -26,12 +27,15 @@ export interface Configuration {
   haresources: ResourceLine[] | undefined;
   corosync: Corosync | undefined;
   cib: Cib | undefined;
+  /** The variables of SBD, and the timeouts on its disk. */
+  sbd: Option[];
+  keepalived: Keepalived | undefined;
   drbd: Drbd | undefined;
   exports: Export[];
   nfsConf: Option[];
 }
 
-/** A primitive of Pacemaker, or a word of haresources. */
+/** A primitive of Pacemaker, a word of haresources, or a command of keepalived's scripts. */
 export interface Resource {
   id: string;
   /** Such as ocf:heartbeat:IPaddr2, systemd:nfs-server, or heartbeat:drbddisk for haresources. */

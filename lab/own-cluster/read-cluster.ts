@@ -16,6 +16,8 @@ import { isSameNode, nodeLists, type NamedNode } from './nodes.ts';
 import { unreadable, valueOf, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
 import { isOlderThan } from './versions.ts';
+import { readKeepalived } from './formats/keepalived.ts';
+import { readSbd } from './formats/sbd.ts';
 
 /** The best source of Pacemaker's configuration comes first. */
 const ofPacemaker: readonly Kind[] = ['cib', 'crmsh', 'pcs'];
@@ -119,9 +121,9 @@ async function readConfiguration(
     }
     return chosen;
   };
-  const [haCf, haresources, corosync] = (['ha.cf', 'haresources', 'corosync'] as const).map((kind) =>
-    best(all(kind)),
-  );
+  const [haCf, haresources, corosync, keepalived] = (
+    ['ha.cf', 'haresources', 'corosync', 'keepalived'] as const
+  ).map((kind) => best(all(kind)));
   const pacemaker = best(ofPacemaker.flatMap(all));
   for (const name of new Set(all('drbd').map(({ file }) => basename(file))))
     best(all('drbd').filter(({ file }) => basename(file) === name));
@@ -129,6 +131,8 @@ async function readConfiguration(
     haCf: haCf && readHaCf(haCf),
     haresources: haresources && readHaresources(haresources),
     corosync: corosync && readCorosync(corosync),
+    sbd: all('sbd').flatMap(readSbd),
+    keepalived: keepalived && readKeepalived(keepalived, all('copied')),
     exports: all('exports').flatMap(readExports),
     nfsConf: readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped),
   };

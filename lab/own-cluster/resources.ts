@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { Configuration, Resource } from './cluster.ts';
-import { startsPacemaker } from './formats/heartbeat.ts';
+import { startsPacemaker, type ResourceLine } from './formats/heartbeat.ts';
 import type { Export } from './formats/nfs.ts';
 import { valueOf } from './source.ts';
 
@@ -13,6 +13,7 @@ const kinds = {
   nfs: /^(?:nfsserver|nfs|nfs-server|nfs-kernel-server)$/,
   export: /^exportfs$/,
   portblock: /^portblock$/,
+  samba: /^(?:smbd?|samba)$/,
   apache: /^(?:apache2?|httpd)$/,
   nginx: /^nginx$/,
   mariadb: /^(?:mysqld?|mariadb)$/,
@@ -30,15 +31,32 @@ export function kindOf({ agent, type }: Resource): ResourceKind {
 }
 
 /** Undefined if the files do not say what runs. */
-export function managerOf({ haCf, haresources, cib }: Configuration): 'heartbeat' | 'pacemaker' | undefined {
+export function managerOf({
+  haCf,
+  haresources,
+  cib,
+  keepalived,
+}: Configuration): 'heartbeat' | 'pacemaker' | 'keepalived' | undefined {
   if (cib !== undefined) return 'pacemaker';
-  return haresources === undefined || startsPacemaker(haCf) ? undefined : 'heartbeat';
+  if (haresources !== undefined && !startsPacemaker(haCf)) return 'heartbeat';
+  return keepalived?.instances.length ? 'keepalived' : undefined;
+}
+
+/** Returns what heartbeat or keepalived start together. */
+function linesOf(configuration: Configuration): ResourceLine[] {
+  const manager = managerOf(configuration);
+  return (
+    (manager === 'heartbeat'
+      ? configuration.haresources
+      : manager === 'keepalived'
+        ? configuration.keepalived?.instances
+        : []) ?? []
+  );
 }
 
 /** Returns the resources of these kinds, or all. */
 export function resourcesOf(configuration: Configuration, ...wanted: ResourceKind[]): Resource[] {
-  const lines = managerOf(configuration) === 'heartbeat' ? (configuration.haresources ?? []) : [];
-  const all = configuration.cib?.resources ?? lines.flatMap(({ resources }) => resources);
+  const all = configuration.cib?.resources ?? linesOf(configuration).flatMap(({ resources }) => resources);
   return all.filter((resource) => wanted.length === 0 || wanted.includes(kindOf(resource)));
 }
 
@@ -59,7 +77,7 @@ function groupOf(configuration: Configuration, resource: Resource): Resource[] {
   const group = resource.parents.find(({ kind }) => kind === 'group');
   if (group !== undefined) return membersOf(configuration, group.id);
   return (
-    configuration.haresources?.find(({ resources }) => resources.includes(resource))?.resources ?? [resource]
+    linesOf(configuration).find(({ resources }) => resources.includes(resource))?.resources ?? [resource]
   );
 }
 

@@ -3,9 +3,23 @@ import { strictShape } from '../util/strict-schema.ts';
 
 /** `twin` in lab.yaml: what the files of a cluster cannot say. */
 export const TwinOptions = strictShape({
-  address: z.ipv4().optional().describe('Service address that the clients use. Default: the first one'),
+  address: z
+    .ipv4()
+    .optional()
+    .describe(
+      'Address of the service that scenarios aim at, also if the files have none. Default: the first one',
+    ),
+  export: z
+    .string()
+    .regex(/^\/[\w./-]*$/, 'expected an absolute path')
+    .optional()
+    .describe('Folder that NFS exports, if the files have no export'),
+  system: z
+    .enum(['debian-12', 'debian-13'])
+    .optional()
+    .describe('debian-13 has Pacemaker 3, and is not tested. Default: debian-12'),
   clients: z
-    .enum(['nfs', 'iscsi', 'mariadb', 'postgresql', 'http', 'connect'])
+    .enum(['nfs', 'iscsi', 'smb', 'mariadb', 'postgresql', 'http', 'records', 'connect'])
     .optional()
     .describe('What the clients do. Default: the first of these that the service offers'),
   port: z.int().min(1).max(65_535).optional().describe('TCP port for http and connect'),

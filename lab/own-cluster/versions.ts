@@ -10,6 +10,7 @@ const patterns = {
   Pacemaker: packaged('pacemaker'),
   Corosync: packaged('corosync'),
   heartbeat: packaged('heartbeat'),
+  keepalived: packaged('keepalived'),
   'resource-agents': packaged('resource-agents'),
   'nfs-utils': packaged('nfs-utils|nfs-kernel-server'),
 };

@@ -2,35 +2,51 @@ import { debian12 } from './debian-12.ts';
 import { debianImage } from './debian-image.ts';
 import type { Platform } from './platform.ts';
 
-const image = debianImage('bookworm');
-
 /** Only the articles' clusters use these. */
 const unused = ['user-mode-linux', 'busybox-static', 'opensmtpd', 'bsd-mailx'];
 
 const added = [
   ...['crmsh', 'pcs', 'python3-packaging'],
-  ...['postgresql', 'nginx', 'targetcli-fb', 'socat'],
+  ...['corosync-qdevice', 'corosync-qnetd', 'sbd', 'keepalived'],
+  ...['postgresql', 'nginx', 'samba', 'targetcli-fb', 'socat'],
   // For the clients, and for the monitors of web servers.
   ...['libdbd-mariadb-perl', 'libdbd-pg-perl', 'wget'],
 ];
 
-/** The system of twins, and of the tools that read their files. It has its own image, so that the built-in stacks do not wait for it. */
-export const twinSystem = {
-  name: 'debian-12-twin',
-  title: 'Debian 12 twin',
-  init: 'systemd',
-  haltNowCommand: debian12.haltNowCommand,
-  image: {
-    ...image,
-    packages: [...image.packages.filter((name) => !unused.includes(name)), ...added],
-    disabledUnits: [
-      'pcsd',
-      'pcsd-ruby',
-      'postgresql',
-      'nginx',
-      'rtslib-fb-targetctl',
-      'targetclid',
-      'targetclid.socket',
-    ],
-  },
-} as const satisfies Platform;
+const disabledUnits = [
+  ...['pcsd', 'pcsd-ruby', 'corosync-qdevice', 'corosync-qnetd', 'sbd', 'keepalived'],
+  ...[
+    'postgresql',
+    'nginx',
+    'smbd',
+    'nmbd',
+    'samba-ad-dc',
+    'rtslib-fb-targetctl',
+    'targetclid',
+    'targetclid.socket',
+  ],
+];
+
+export type TwinSystem = Platform & { image: NonNullable<Platform['image']> };
+
+/** Twins have images of their own, so that the built-in stacks do not wait for them. */
+function twinSystemOf(release: number, suite: string, further: readonly string[]): TwinSystem {
+  const image = debianImage(suite);
+  return {
+    name: `debian-${release}-twin`,
+    title: `Debian ${release} twin`,
+    init: 'systemd',
+    haltNowCommand: debian12.haltNowCommand,
+    image: {
+      ...image,
+      packages: [...image.packages.filter((name) => !unused.includes(name)), ...added, ...further],
+      disabledUnits,
+    },
+  };
+}
+
+/** The usual system of twins. */
+export const twinSystem = twinSystemOf(12, 'bookworm', ['sosreport']);
+
+/** With Pacemaker 3, for those who ask for it. */
+export const newerTwinSystem = twinSystemOf(13, 'trixie', ['fence-agents-sbd']);

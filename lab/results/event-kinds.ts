@@ -55,12 +55,18 @@ export type EventKind =
   | 'fence-asked'
   | 'fence-failed'
   | 'fenced'
+  // what the manager believes; only `fenced` and `reset-itself` prove that a server has stopped
+  | 'fence-confirmed'
   | 'powered-on'
   // cluster managers
   | 'peer-late'
   | 'peer-dead'
   | 'peer-active'
   | 'token-lost'
+  | 'quorum-lost'
+  | 'quorum-acquired'
+  | 'became-master'
+  | 'became-backup'
   | 'link-dead'
   | 'link-up'
   | 'standby-requested'
@@ -90,6 +96,7 @@ export type EventKind =
   // kernels of the nodes
   | 'kernel-crashed'
   | 'halted-itself'
+  | 'reset-itself'
   | 'mounted'
   | 'unmounted'
   | 'address-added'

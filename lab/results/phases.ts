@@ -33,7 +33,7 @@ const table = {
     happens: '{node} declares {subject} dead',
     colour: 1,
     ends: [['peer-dead']],
-    settings: ['deadtime', 'token'],
+    settings: ['deadtime', 'token', 'advert_int'],
   },
   fence: {
     label: 'fence',
@@ -217,6 +217,13 @@ const table = {
     label: 'no current data',
     endsWhen: 'a server with current data is back',
     colour: 5,
+    ends: [],
+    notTunable: true,
+  },
+  'no-quorum': {
+    label: 'no quorum',
+    endsWhen: 'a server has quorum again',
+    colour: 2,
     ends: [],
     notTunable: true,
   },

@@ -14,6 +14,7 @@ const Version7 = z.looseObject({
   settings: z.looseObject({}),
   locks: z.looseObject({ outcome: z.string() }).nullable(),
 });
+const Version8 = z.looseObject({ schema: z.literal(8) });
 
 /** The NFS writer of these versions wrote through the client's cache, which sent a page of 32 records again with each new one. */
 const hiddenByCache = 31;
@@ -30,9 +31,13 @@ const hiddenByCache = 31;
  * 5 to 6: `lab` is new.
  * 6 to 7: `twin` is optional.
  * 7 to 8: `unseenLoss` marks the earlier NFS writer; `missing`, `problem` and `uncertaintyMs` of tenures are optional.
+ * 8 to 9: `service` of clients, `budget` of stalls and `twin.sharedDisk` are optional.
  */
 export function withNewerFields(json: unknown): unknown {
-  return version8(version7(version6(version5(version4(version3(version2(json)))))));
+  return [version2, version3, version4, version5, version6, version7, version8, version9].reduce(
+    (record, migrate) => migrate(record),
+    json,
+  );
 }
 
 function version2(json: unknown): unknown {
@@ -75,4 +80,9 @@ function version8(json: unknown): unknown {
   const { locks, settings } = old.data;
   const isNfs = locks === null ? 'nfs.mountOptions' in settings : locks.outcome !== 'none';
   return { ...old.data, schema: 8, ...(isNfs ? { unseenLoss: hiddenByCache } : {}) };
+}
+
+function version9(json: unknown): unknown {
+  const old = Version8.safeParse(json);
+  return old.success ? { ...old.data, schema: 9 } : json;
 }

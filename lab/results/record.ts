@@ -6,7 +6,7 @@ import { TimelineEvent } from './timeline.ts';
 import { TwinFacts } from './twin-facts.ts';
 
 /** Version of the record's schema. A reader refuses newer ones and reads older ones. */
-export const recordSchema = 8;
+export const recordSchema = 9;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
@@ -58,12 +58,28 @@ export const Prediction = z.strictObject({
 });
 export type Prediction = z.infer<typeof Prediction>;
 
+/** What the stack's settings allow, and how that figure comes about. */
+const Budget = z.strictObject({
+  seconds: z.number().positive(),
+  terms: z.array(
+    z.strictObject({
+      name: z.string(),
+      seconds: z.number().nonnegative(),
+      from: z.string(),
+      /** The phases that it is meant for. */
+      phases: z.array(z.string()).optional(),
+    }),
+  ),
+});
+
 const StallOfClient = z.strictObject({
   client: z.string(),
   seconds: z.number().nonnegative(),
   startMs: z.number(),
   endMs: z.number(),
   open: z.boolean(),
+  /** Of a client of a further service, instead of the window's. */
+  budget: Budget.optional(),
 });
 
 /** A stretch of the run in which clients may stall for one reason: the failover, the failback. */
@@ -76,23 +92,11 @@ export const Window = z.strictObject({
   stalls: z.array(StallOfClient),
   /** A client that is broken itself in it: how long it waited is not the cluster's doing, and not among the stalls. Absent: none. */
   without: z.string().optional(),
-  /** Of the client that waited longest; null when none acknowledged anything. */
+  /** Of the client of the first service that waited longest; null when none acknowledged anything. */
   worst: z.string().nullable(),
   stallSeconds: z.number().nonnegative().nullable(),
   phases: z.array(Phase),
-  /** What the stack's settings allow, and how that figure comes about. */
-  budget: z.strictObject({
-    seconds: z.number().positive(),
-    terms: z.array(
-      z.strictObject({
-        name: z.string(),
-        seconds: z.number().nonnegative(),
-        from: z.string(),
-        /** The phases that it is meant for. */
-        phases: z.array(z.string()).optional(),
-      }),
-    ),
-  }),
+  budget: Budget,
   /** null in records that were made before there were predictions. */
   prediction: Prediction.nullable(),
 });
@@ -129,6 +133,8 @@ export type ReadBack = z.infer<typeof ReadBack>;
 
 export const ClientResult = z.strictObject({
   name: z.string(),
+  /** The service that it uses, if there are several. */
+  service: z.string().optional(),
   /** Longest stall after the first fault; null when the client never acknowledged anything. */
   stallSeconds: z.number().nonnegative().nullable(),
   operations: z.int().nonnegative(),

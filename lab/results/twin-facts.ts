@@ -16,6 +16,8 @@ export const TwinFacts = z.strictObject({
   path: z.string(),
   /** False if the clients only connect or read. */
   writes: z.boolean(),
+  /** Its data is on a shared disk, so there are no replicas to compare. */
+  sharedDisk: z.literal(true).optional(),
   standIns: z.array(StandIn),
   lines: z.record(z.string(), SettingLine),
 });

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import { explainStall } from '../analysis/explain-stall.ts';
-import { tightBudget } from '../analysis/tight-budget.ts';
 import { markersOf } from '../analysis/window-markers.ts';
 import { historyOf, type StateChange } from '../state/history.ts';
 import { readBacksOf } from '../writers/written-records.ts';
@@ -15,12 +14,12 @@ import type { TimelineEvent } from '../results/timeline.ts';
 import { idTime } from '../util/id-time.ts';
 import { round, type Journal } from './journal.ts';
 import { withStaleArp } from '../analysis/stale-arp.ts';
-import { predictWindow, timingOf } from './predict-window.ts';
+import { predictWindow } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';
 import type { OpenedWindow, StageResult } from './stage.ts';
 import { withDecidingTimer } from '../analysis/deciding-timer.ts';
 import { explainByRetries } from '../analysis/client-retries.ts';
-import { undisturbedBudget } from '../analysis/outage.ts';
+import { budgetOf, furtherBudget } from './window-budget.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 
 export interface RunMaterial {
@@ -72,7 +71,15 @@ export function buildRecord(material: RunMaterial): RunRecord {
     startedAt: journal.startedAt.toISOString(),
     durationMs,
     stallSeconds: first?.stallSeconds ?? null,
-    clients: data.map((writer) => clientResult(writer, material.readBacks, windows)),
+    clients: data.map((writer) => {
+      const service = spec.stack
+        .services?.(spec.settings)
+        .find(({ clients }) => clients.includes(writer.client));
+      return {
+        ...clientResult(writer, material.readBacks, windows),
+        ...(service && { service: service.title }),
+      };
+    }),
     faults: stage.faults,
     phases: first?.phases ?? [],
     windows,
@@ -144,19 +151,23 @@ function measureWindow(
   history: readonly StateChange[],
 ): Omit<Window, 'prediction'> {
   const { name, title, startMs, endMs, without } = window;
-  const stalls = data.flatMap((writer) => {
+  const { stack, settings } = spec;
+  const inWindow = events.filter((event) => event.atMs >= startMs - 1000 && event.atMs <= endMs);
+  const further = stack.services?.(settings).slice(1) ?? [];
+  const stalls = data.flatMap((writer): Window['stalls'] => {
     if (writer.client === without) return [];
     const stall = longestStall(writer.samples, writer.intervalMs, { fromMs: startMs, toMs: endMs });
-    return stall === undefined
-      ? []
-      : [{ client: writer.client, ...stall, seconds: round(stall.seconds * 1000) / 1000 }];
+    if (stall === undefined) return [];
+    const service = further.find(({ clients }) => clients.includes(writer.client));
+    const own = service && { budget: furtherBudget(service, window, spec, inWindow) };
+    return [{ client: writer.client, ...stall, seconds: round(stall.seconds * 1000) / 1000, ...own }];
   });
-  const worst = stalls.reduce<(typeof stalls)[number] | undefined>(
-    (held, stall) => (held === undefined || stall.seconds > held.seconds ? stall : held),
-    undefined,
-  );
-  const inWindow = events.filter((event) => event.atMs >= startMs - 1000 && event.atMs <= endMs);
-  const { stack, settings } = spec;
+  const worst = stalls
+    .filter(({ budget }) => budget === undefined)
+    .reduce<(typeof stalls)[number] | undefined>(
+      (held, stall) => (held === undefined || stall.seconds > held.seconds ? stall : held),
+      undefined,
+    );
   const phases =
     worst === undefined
       ? []
@@ -183,26 +194,6 @@ function measureWindow(
     phases,
     budget: budgetOf(window, spec, lab.accelerator === 'virtual' ? phases : undefined),
   };
-}
-
-/** @param phases of the stall, if it was in virtual time */
-function budgetOf(
-  window: OpenedWindow,
-  { stack, settings, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
-  phases: Window['phases'] | undefined,
-): Window['budget'] {
-  if (maxStallSeconds !== undefined)
-    return {
-      seconds: maxStallSeconds,
-      terms: [{ name: 'max-stall', seconds: maxStallSeconds, from: 'set by the user' }],
-    };
-  const budget =
-    window.cause === 'none' ? undisturbedBudget(window) : stack.budget(window.takeover, settings);
-  if (phases === undefined) return budget;
-  // A service that was to stay may restart, and its clients then wait as after a crash.
-  const ofRestart =
-    window.cause === 'none' ? [stack.timing({ ...window.takeover, cause: 'node-lost' }, settings)] : [];
-  return tightBudget({ budget, phases }, [timingOf(window, stack, settings), ...ofRestart]);
 }
 
 function clientResult(

@@ -34,7 +34,7 @@ export function watchCluster(
     const before = state;
     // A lost node is reported some seconds late, and may have been fenced meanwhile.
     state =
-      event.kind === 'node-lost'
+      event.kind === 'node-lost' || event.kind === 'reset-itself'
         ? inOrder(journal).reduce(nextState, initialState(servers))
         : nextState(state, event);
     const nowMs = journal.nowMs();
@@ -48,6 +48,7 @@ export function watchCluster(
   journal.listen(fold);
   const isComplete = (): boolean =>
     waits !== undefined &&
+    Object.values(state.servers).some(({ replicas }) => Object.keys(replicas).length > 0) &&
     Object.values(state.servers).every(({ power, watched }) => power !== 'up' || watched);
   return {
     get state() {

@@ -54,7 +54,7 @@ export async function gatherFinalState(
       : { done: false, state: problems.join('; ') };
   };
   const awaited = { what: 'a healthy cluster', timeoutMs: wholeWithinMs, look, isLikely: isRedundant };
-  if (replicas !== null)
+  if (replicas !== null || stack.twin?.(settings).sharedDisk === true)
     await recovery(waitForCluster(awaited, waiting)).catch((error: unknown) => {
       if (!(error instanceof NotRecoveredError)) throw error;
     });

@@ -5,6 +5,8 @@ import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import type { CheckResult, RunRecord } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
+import { judgeServices, ofService } from './judge-services.ts';
+import { replicasIdentical } from '../checks/replicas-identical.ts';
 
 /** What no cluster may do to its clients, whatever the scenario. */
 const always = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
@@ -22,7 +24,9 @@ export function judgeRun(
   const isNamedIn = (those: readonly { name: string }[], { name }: { name: string }): boolean =>
     those.some((each) => each.name === name);
   const own =
-    checks === undefined ? record.checks.filter((each) => !isNamedIn(always, each)) : judge(record, checks);
+    checks === undefined
+      ? record.checks.filter((each) => !isNamedIn(always, each) && !each.name.startsWith(ofService))
+      : judge(record, checks);
   const others = judge(
     record,
     always.filter((each) => !isNamedIn(own, each)),
@@ -31,8 +35,11 @@ export function judgeRun(
   const crash = judge(record, [noKernelCrash]).filter(
     (each) => each.verdict === 'fail' && !isNamedIn(own, each),
   );
-  const results = [...crash, ...own, ...others, ...further].filter(
-    ({ name }) => record.twin?.writes !== false || name !== noAcknowledgedWriteLost.name,
-  );
+  const inapplicable = [
+    ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
+    ...(record.twin?.sharedDisk === true ? [replicasIdentical] : []),
+  ];
+  const ofRun = [...crash, ...own, ...others, ...further].filter((each) => !isNamedIn(inapplicable, each));
+  const results = [...ofRun, ...judgeServices(record, ofRun)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }

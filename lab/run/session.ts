@@ -58,8 +58,10 @@ export function newSession(parts: SessionParts): Session {
       if (lab.accelerator !== 'virtual') watchdogs = await startWatchdogs(lab, journal);
       lock = await startLockWatch?.(lab, workload, { zeroMs, signal });
       if (captureFolder !== undefined) captures = await startCaptures(lab, captureFolder);
-      for (const { name } of clientsOf(lab.topology))
-        writers.push(await startWriter(lab, name, workload, zeroMs));
+      for (const { name } of clientsOf(lab.topology)) {
+        const service = stack.services?.(settings).find(({ clients }) => clients.includes(name));
+        writers.push(await startWriter(lab, name, service?.workload ?? workload, zeroMs));
+      }
       return bothOf(witnesses, watchdogs);
     },
 

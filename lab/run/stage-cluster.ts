@@ -59,6 +59,14 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     );
   };
 
+  const order: Stage['order'] = async ({ node, title, command, timeoutMs = orderTimeoutMs, before }) => {
+    if (before !== undefined) await order(before);
+    await log.step(`${title}: ${command}`, async () => {
+      await lab.machine(node).exec(command, { timeoutMs, signal });
+      log.note(`${title}: ${command}`, 'order', node);
+    });
+  };
+
   return {
     anatomy: () => faultTargetsOf(stack, edition, settings),
     nicsOf: (node, network) => {
@@ -134,12 +142,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       );
       if (!end.ok) throw new NotRecoveredError(`the replicas refuse to reconnect: ${end.found}`);
     },
-    order: async ({ node, title, command, timeoutMs = orderTimeoutMs }) => {
-      await log.step(`${title}: ${command}`, async () => {
-        await lab.machine(node).exec(command, { timeoutMs, signal });
-        log.note(`${title}: ${command}`, 'order', node);
-      });
-    },
+    order,
     see: async ({ node, what, command, prints }, { timeoutMs = takeoverMs } = {}) => {
       const nodes = typeof node === 'string' ? [node] : node;
       const look = async (each: string): Promise<{ each: string; text: string }> => {

@@ -16,6 +16,7 @@ import { stageLog } from './stage-log.ts';
 import { stageUntil } from './stage-until.ts';
 import { stageWriters } from './stage-writers.ts';
 import type { Witnesses } from './witnesses.ts';
+import { isActive, serversThat } from '../state/cluster-state.ts';
 
 /** A period of the run whose stalls are measured. */
 export type OpenedWindow = WindowRequest & {
@@ -95,7 +96,7 @@ export function openStage(parts: StageParts): OpenStage {
     },
   });
   const peerOf = (node: string): string => {
-    const peer = servers.find((each) => each !== node);
+    const peer = [...serversThat(waiting.watch.state, isActive), ...servers].find((each) => each !== node);
     if (peer === undefined) throw new UsageError(`${node} has no peer`);
     return peer;
   };
@@ -137,6 +138,7 @@ export function openStage(parts: StageParts): OpenStage {
     patience,
     failsBack: stack.failsBack(settings),
     detectionMs: stack.detectionMs(settings),
+    servers,
     peerOf,
     inject: acting(inject),
     heal: acting(heal),

@@ -10,6 +10,7 @@ import type { Journal } from './journal.ts';
 import { sightingNotes } from './sightings.ts';
 import type { LabSpec } from './spec.ts';
 import type { EventKind } from '../results/event-kinds.ts';
+import { watchSelfResets } from './self-resets.ts';
 
 /** Observes a run: the network, the monitors that the stack runs inside the nodes, and the clocks of the nodes. */
 export interface Witnesses {
@@ -44,6 +45,7 @@ export async function startWitnesses(
   const source = lab.network.witness === 'fabric' ? 'fabric' : 'capture';
   // Captures have the time of their guest, so its clock must be known before the first frame.
   if (source === 'capture') await Promise.all(lab.machines.map((machine) => machine.calibrate(8)));
+  const resets = await watchSelfResets(lab, journal);
   const addresses = [service.address, ...(service.furtherAddresses ?? [])];
   const noteSighting = sightingNotes(lab, journal, addresses, () => ({
     source,
@@ -75,15 +77,40 @@ export async function startWitnesses(
     const lacking = monitors.filter((each) => each.node === node && running.get(each)?.ended !== false);
     await Promise.all(
       lacking.map(async (monitor) => {
-        const isMissed = (): boolean => !stopped && !away.has(node);
-        const command = await startMonitor(lab.machine(node), monitor, journal, isMissed);
+        const machine = lab.machine(node);
+        const command = await machine.stream(monitor.command, (line, hostMs) => {
+          noteLine(journal, machine, monitor, line, hostMs);
+        });
         const started = { command, ended: false };
         running.set(monitor, started);
         void command.ended.then(() => {
           started.ended = true;
+          if (!stopped) booting.push(noteEnd(monitor, !away.has(node)));
         });
       }),
     );
+  };
+  /** All monitors of a node end together, and one look at its console is enough. */
+  const looks = new Map<string, Promise<boolean>>();
+  const hasReset = async (node: string): Promise<boolean> => {
+    const words = await resets.seen(node);
+    if (words === undefined) return false;
+    away.add(node);
+    await lab.reachable(node, fencedBootMs, over.signal);
+    await resets.note(node, words);
+    await witnesses.rejoin(node);
+    return true;
+  };
+  const noteEnd = async ({ node, command }: Monitor, isMissed: boolean): Promise<void> => {
+    const look = looks.get(node) ?? hasReset(node).finally(() => looks.delete(node));
+    looks.set(node, look);
+    const isWatched = await look.then(
+      (reset) => reset || !isMissed,
+      () => false,
+    );
+    if (isWatched) return;
+    const text = `a monitor ended, so its events are missing from now on: ${command.slice(0, 100)}`;
+    journal.note({ source: 'lab', node, kind: 'monitor-ended', text });
   };
   /** Restarts the monitors of a fenced node after its boot. It may serve again long before its fault is healed. */
   const watchAfterBoot = async (node: string): Promise<void> => {
@@ -157,23 +184,6 @@ export async function startWitnesses(
     await witnesses.stop({ hurry: true });
     throw error;
   }
-}
-
-async function startMonitor(
-  machine: Machine,
-  monitor: Monitor,
-  journal: Journal,
-  isMissed: () => boolean,
-): Promise<RunningCommand> {
-  const running = await machine.stream(monitor.command, (line, hostMs) => {
-    noteLine(journal, machine, monitor, line, hostMs);
-  });
-  void running.ended.then(() => {
-    if (!isMissed()) return;
-    const text = `a monitor ended, so its events are missing from now on: ${monitor.command.slice(0, 100)}`;
-    journal.note({ source: 'lab', node: machine.name, kind: 'monitor-ended', text });
-  });
-  return running;
 }
 
 function noteLine(journal: Journal, machine: Machine, monitor: Monitor, line: string, hostMs: number): void {

@@ -9,6 +9,8 @@ export interface Anatomy {
     service: string;
     replication: string;
     heartbeat: readonly string[];
+    /** Leads to the quorum device. */
+    quorum?: string;
     /** The servers hear each other over a serial line, too, which no cut of a network touches. */
     serialLine?: boolean;
   };
@@ -20,6 +22,14 @@ export interface Anatomy {
   daemons: readonly Daemon[];
   /** A lost server is switched off and on before its resources are taken. */
   fences: boolean;
+  /** Returns the fence devices of a server, level by level; absent if there is one level, of the lab's power switch. */
+  fenceLevels?: (victim: string) => readonly FenceLevel[];
+  /** The helper that has a vote. */
+  quorumDevice?: string;
+  /** A server resets itself instead of being switched off. Its disks are device-mapper devices of a helper. */
+  sbd?: { watchdogMs: number; disks?: { node: string; names: readonly string[] } };
+  /** The helper that has the data, if there are no replicas. `replication` then describes its disk. */
+  sharedDisk?: string;
   /** How long a server that boots without its peer waits for it before it serves alone, by the settings of the cluster. */
   bootAlone: {
     waitMs: number;
@@ -54,6 +64,13 @@ export interface Anatomy {
   clientReturns?: (client: string) => Order;
 }
 
+export interface FenceLevel {
+  /** The ids of those that use the lab's power switch. */
+  devices: readonly string[];
+  /** The longest time that it takes. */
+  waitMs: number;
+}
+
 export interface Daemon {
   /** Name of its processes, as `pgrep -x` matches it: at most 15 characters. */
   process: string;
@@ -70,6 +87,8 @@ export interface Order {
   title: string;
   command: string;
   timeoutMs?: number;
+  /** What has to be typed first, on another node. */
+  before?: Order;
 }
 
 /** Returns what faults can act on in a cluster. @throws UsageError if its stack does not define that */

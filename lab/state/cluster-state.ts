@@ -18,6 +18,8 @@ export interface ServerState {
   started: boolean;
   /** Another server has declared it dead. */
   declaredDead: boolean;
+  /** It has reported the loss of its quorum, and may start nothing. */
+  lostQuorum: boolean;
   fencing: 'asked' | 'failed' | null;
   /** How often an attempt to fence it was reported as failed. */
   fenceFailures: number;
@@ -25,7 +27,7 @@ export interface ServerState {
   busy: string[];
   /** A resource has failed there since the boot. */
   failed: boolean;
-  /** By DRBD resource. */
+  /** By DRBD resource. A file system on a shared disk counts as a replica that is primary while it is mounted. */
   replicas: Record<string, ReplicaState>;
   /** The service addresses that it has. */
   addresses: string[];
@@ -69,6 +71,7 @@ export function afterPowerLoss(): Omit<
     watched: false,
     joining: 'alone',
     started: false,
+    lostQuorum: false,
     busy: [],
     failed: false,
     addresses: [],

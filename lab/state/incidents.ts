@@ -42,6 +42,7 @@ function incidentOf(
   const outcome = /timed out|timer expired/i.test(text) ? 'timed out' : 'failed';
   if (kind === 'kernel-crashed') return [`the kernel of ${node} crashed`, true];
   if (kind === 'halted-itself') return [`${node} halted itself`, true];
+  if (kind === 'reset-itself') return [`${node} reset itself`, true];
   if (kind === 'fence-failed') return [`fencing of ${subject} ${outcome}`, true];
   if (kind === 'takeover-failed') return [`${node} gave up its takeover because ${subject} failed`, false];
   if (kind === 'resource-failed') {

@@ -15,20 +15,21 @@ type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) =
 export function nextState(before: ClusterState, event: TimelineEvent): ClusterState {
   const { kind, node = '', subject = '', source } = event;
   const [own, other] = [ofNode[kind], ofSubject[kind]];
-  if (own === undefined && other === undefined && source !== 'drbd') return before;
+  const isOfVolume = source === 'drbd' || kind === 'promoted' || kind === 'demoted';
+  if (own === undefined && other === undefined && !isOfVolume) return before;
   const state = structuredClone(before);
   const named = (name: string): ServerState | undefined =>
     Object.hasOwn(state.servers, name) ? state.servers[name] : undefined;
   const [server, about] = [named(node), named(subject)];
-  if (server === undefined) return before;
+  if (server === undefined && about === undefined) return before;
   // The monitor of addresses reports at once. DRBD is silent after a boot, until the cluster manager starts it.
-  if (source === 'drbd' || (kind.startsWith('address-') && source === 'kernel')) {
+  if (server !== undefined && (isOfVolume || (kind.startsWith('address-') && source === 'kernel'))) {
     // A server that reboots still logs after its last frame.
     if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
-    if (source === 'drbd') noteDrbdLine(server, event);
-    server.watched = Object.keys(server.replicas).length > 0;
+    if (isOfVolume) noteVolume(server, event);
+    server.watched = true;
   }
-  own?.(server, event, state);
+  if (server !== undefined) own?.(server, event, state);
   if (about !== undefined && about !== server) other?.(about, event, state);
   noteWhoIsBehind(state, event.atMs);
   return JSON.stringify(state) === JSON.stringify(before) ? before : state;
@@ -86,6 +87,13 @@ const ofNode: Partial<Record<string, Change>> = {
     if (server.downBy === subject) server.downBy = null;
     if (server.power === 'booting') server.power = 'up';
   },
+  'reset-itself': (server) => {
+    losePower(server, 'booting');
+  },
+  'quorum-lost': (server) => (server.lostQuorum = true),
+  'quorum-acquired': (server) => (server.lostQuorum = false),
+  'became-master': (server) => Object.assign(server, { started: true, joining: null }),
+  'became-backup': (server) => (server.joining = null),
   'monitor-ended': (server) => (server.watched = false),
   'takeover-begun': (server) => Object.assign(server, { busy: ['takeover'], started: true, joining: null }),
   // heartbeat does not report the end of each script, nor that of a release.
@@ -127,6 +135,7 @@ const ofSubject: Partial<Record<string, Change>> = {
     for (const each of both) if (each.power === 'up') each.joining = isRunning ? null : 'met';
   },
   'fence-asked': (server) => (server.fencing ??= 'asked'),
+  'fence-confirmed': (server) => (server.fencing = null),
   'fence-failed': (server) => {
     server.fenceFailures += 1;
     // The server may have come back meanwhile.
@@ -141,7 +150,7 @@ const ofSubject: Partial<Record<string, Change>> = {
 };
 
 /** The text of DRBD's events is a line of `drbdsetup events2`, in records of every version. */
-function noteDrbdLine(server: ServerState, { kind, subject = '', text }: TimelineEvent): void {
+function noteVolume(server: ServerState, { source, kind, subject = '', text }: TimelineEvent): void {
   if (server.power === 'down') return;
   const [action, object] = text.split(' ');
   const field = (name: string): string | undefined => new RegExp(` ${name}:(\\S+)`).exec(text)?.[1];
@@ -157,6 +166,8 @@ function noteDrbdLine(server: ServerState, { kind, subject = '', text }: Timelin
   if (kind === 'promoted' || kind === 'demoted') replica.primary = kind === 'promoted';
   if (kind === 'demoted' && !Object.values(server.replicas).some(({ primary }) => primary))
     server.serves = false;
+  // A shared disk has no peer to lose.
+  if (source === 'kernel') replica.connection = 'Connected';
   if (object === 'connection')
     replica.connection = action === 'destroy' ? 'Off' : (field('connection') ?? replica.connection);
   const volume = String(Number(field('volume')));

@@ -23,6 +23,7 @@ function programFor(
 ): Pick<WriterProgram, 'program' | 'further' | 'operationMs'> {
   switch (workload.kind) {
     case 'nfs-append':
+    case 'smb-append':
       return { program: clientProgram('file-writer'), further: [0] };
     case 'block-append':
       return { program: clientProgram('file-writer'), further: [allocatedSectors] };

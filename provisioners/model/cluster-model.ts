@@ -18,8 +18,10 @@ import type { Timing } from '../../lab/stack/prediction.ts';
 export interface ClusterModel {
   manager: Manager;
   /** Faults of disks and of replication aim at the first one. */
-  volumes: readonly [Volume, ...Volume[]];
-  /** The clients of the first one are measured. */
+  volumes: readonly Volume[];
+  /** Instead of volumes. */
+  sharedDisk?: SharedDisk | undefined;
+  /** Scenarios aim at the first one. */
   services: readonly [Service, ...Service[]];
   /** Conditions of machines and programs that belong to no service. */
   health?: HealthCheck;
@@ -40,8 +42,19 @@ export interface Manager {
   files: readonly string[];
   /** Whether a server sees the others, and what else the manager reports there. */
   status(server: string, others: readonly string[]): Reading<Health>;
-  networks: Pick<Anatomy['networks'], 'heartbeat' | 'serialLine'>;
-  targets: Pick<Anatomy, 'clusterService' | 'revive' | 'daemons' | 'fences' | 'bootAlone' | 'moves'>;
+  networks: Pick<Anatomy['networks'], 'heartbeat' | 'serialLine' | 'quorum'>;
+  targets: Pick<
+    Anatomy,
+    | 'clusterService'
+    | 'revive'
+    | 'daemons'
+    | 'fences'
+    | 'fenceLevels'
+    | 'quorumDevice'
+    | 'sbd'
+    | 'bootAlone'
+    | 'moves'
+  >;
   detectionMs: number;
   heartbeatIntervalMs: number;
   failsBack: boolean;
@@ -75,6 +88,15 @@ export interface Volume {
   lacksVerifyAlg?: boolean;
 }
 
+/** A disk that a helper gives to all servers by iSCSI. */
+export interface SharedDisk {
+  node: string;
+  /** The device-mapper device on that node. */
+  dataDisk: string;
+  /** The file systems on it, each of which only one server may mount. */
+  mountPoints: readonly string[];
+}
+
 /** What moves between servers as a whole. */
 export interface Service {
   /** For messages, e.g. NFS. */
@@ -105,6 +127,8 @@ export interface Service {
   /** What it adds to the manager's allowance for a takeover. */
   terms?(takeover: Takeover): Budget['terms'];
   clients: Clients;
+  /** The machines that use it (default: all clients). */
+  clientNames?: readonly string[];
   /** Reads the writers' records on the servers; absent if they write none. */
   stored?: Stored | undefined;
 }

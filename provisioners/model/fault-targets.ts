@@ -1,20 +1,32 @@
 import type { Anatomy, Order } from '../../lab/stack/fault-targets.ts';
 import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
 import type { ClusterModel } from './cluster-model.ts';
+import { iscsiPort } from '../parts/iscsi/iscsi-initiator.ts';
 
 export function order(node: string, title: string, command: string): Order {
   return { node, title, command };
 }
 
 /** Returns what faults and operators act on. */
-export function targetsOf({ manager, volumes: [volume], services }: ClusterModel): Anatomy {
-  const { resource, drbdPort, dataDisk, silenceMs = drbdSilenceMs } = volume;
+export function targetsOf({ manager, volumes: [volume], sharedDisk, services }: ClusterModel): Anatomy {
+  const {
+    resource,
+    drbdPort,
+    dataDisk,
+    silenceMs = drbdSilenceMs,
+  } = volume ?? {
+    resource: '',
+    drbdPort: iscsiPort,
+    dataDisk: sharedDisk?.dataDisk ?? '',
+    silenceMs: 0,
+  };
   const [{ network, mountPoint, clients }] = services;
   const { attach } = clients;
   return {
     ...manager.targets,
+    ...(sharedDisk && { sharedDisk: sharedDisk.node }),
     daemons: [...manager.targets.daemons, ...services.flatMap(({ daemons }) => daemons)],
-    networks: { service: network, replication: volume.network, ...manager.networks },
+    networks: { service: network, replication: volume?.network ?? network, ...manager.networks },
     replication: {
       tcpPort: drbdPort,
       mountPoint,

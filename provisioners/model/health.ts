@@ -8,6 +8,7 @@ import {
   othersThan,
   replicasOn,
   serverNames,
+  usedBy,
   type Answer,
 } from './server-state.ts';
 
@@ -35,7 +36,9 @@ export async function healthOf(
     return [
       ...status(server).read(answer.output),
       ...services.flatMap((service) => roleConditions(service, answer, answers, services.length > 1)),
-      condition(`${server}: both replicas are connected and up to date`, found, problems.join('; ')),
+      ...(volumes.some((volume) => serverNames(lab, volume).includes(server))
+        ? [condition(`${server}: both replicas are connected and up to date`, found, problems.join('; '))]
+        : []),
     ];
   });
   for (const service of services) {
@@ -43,7 +46,11 @@ export async function healthOf(
     // Clients of a service that is known to be down would only block.
     const isDown = active.length === 0 && answers.some((answer) => 'output' in answer);
     conditions.push(
-      ...(await service.clients.health(lab, { ...asked, active, thorough: asked.thorough && !isDown })),
+      ...(await service.clients.health(usedBy(service, lab), {
+        ...asked,
+        active,
+        thorough: asked.thorough && !isDown,
+      })),
     );
   }
   const further = await health?.(lab, { ...asked, active: activeAmong(answers, services[0]) });

@@ -1,10 +1,10 @@
 import { clientsOf } from '../../lab/machines/topology.ts';
 import type { WriterData } from '../../lab/probe.ts';
 import type { ReadBackResult } from '../../lab/stack.ts';
-import type { Clients, ClusterModel, Reachable, Volume } from './cluster-model.ts';
+import type { Clients, ClusterModel, Reachable, Service, Volume } from './cluster-model.ts';
 import { compareReplicas } from './compare-replicas.ts';
 import { parseEncoded } from './replicas.ts';
-import { activeServers, serverNames } from './server-state.ts';
+import { activeServers, serverNames, usedBy } from './server-state.ts';
 
 /**
  * Reads the records of each writer on the other clients and from every replica. Then DRBD compares the replicas block by block. The
@@ -12,7 +12,36 @@ import { activeServers, serverNames } from './server-state.ts';
  * @throws RigError if a client cannot read
  */
 export async function readBack(
-  { volumes, services: [service] }: ClusterModel,
+  { volumes, services }: ClusterModel,
+  lab: Reachable,
+  writers: readonly WriterData[],
+  signal: AbortSignal,
+): Promise<ReadBackResult> {
+  const all: ReadBackResult[] = [];
+  for (const service of services) {
+    // The first service answers for the volumes that no other one uses.
+    const own = volumes.filter(
+      ({ minor }) => (services.find(({ minors }) => minors.includes(minor)) ?? services[0]) === service,
+    );
+    const its = writers.filter(({ client }) => service.clientNames?.includes(client) ?? true);
+    all.push(await readService(service, own, usedBy(service, lab), its, signal));
+  }
+  const unread = all.flatMap((each) => each.unread ?? []);
+  const compared = all.map(({ replicas }) => replicas);
+  const [worst = compared[0] ?? null] = [
+    ...compared.filter((each) => each !== null && 'identical' in each && !each.identical),
+    ...compared.filter((each) => each === null || !('identical' in each)),
+  ];
+  return {
+    texts: all.flatMap(({ texts }) => texts),
+    ...(all.some((each) => 'unread' in each) && { unread }),
+    replicas: worst,
+  };
+}
+
+async function readService(
+  service: Service,
+  volumes: readonly Volume[],
   lab: Reachable,
   writers: readonly WriterData[],
   signal: AbortSignal,

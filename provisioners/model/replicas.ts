@@ -10,8 +10,9 @@ type Texts = ReadBackResult['texts'];
 
 /** Where the data of a DRBD device is, whose lower device is an image file. */
 export interface Replica {
-  minor: number;
-  /** Default: all. */
+  /** Absent for a shared disk, whose only copy is on a helper. */
+  minor?: number | undefined;
+  /** The nodes that have it (default: all servers). */
   servers?: readonly string[];
   /** File behind the lower device, on both servers. */
   dataImage: string;
@@ -69,8 +70,15 @@ export function filesOn(
  */
 export function storedOn(replica: Replica, script: (writers: readonly WriterData[]) => string): Stored {
   return async (lab, active, writers, signal) => {
-    const { stdout } = await lab.machine(active).exec('cat /proc/drbd', { timeoutMs: 60_000, signal });
-    const { disk = 'UpToDate', peerDisk = 'UpToDate' } = parseProcDrbd(stdout, replica.minor) ?? {};
+    const { minor } = replica;
+    const state =
+      minor === undefined
+        ? undefined
+        : parseProcDrbd(
+            (await lab.machine(active).exec('cat /proc/drbd', { timeoutMs: 60_000, signal })).stdout,
+            minor,
+          );
+    const { disk = 'UpToDate', peerDisk = 'UpToDate' } = state ?? {};
     const read = async (node: string): Promise<Texts | string> => {
       const cutOff = (node === active ? disk : peerDisk) !== 'UpToDate';
       try {
@@ -81,7 +89,7 @@ export function storedOn(replica: Replica, script: (writers: readonly WriterData
         return cutOff ? [] : `the replica of ${node} could not be read: ${complaintOf(error)}`;
       }
     };
-    const servers = [...new Set([active, ...serverNames(lab, replica)])];
+    const servers = serverNames(lab, replica).toSorted((a, b) => Number(b === active) - Number(a === active));
     const found = await whileFrozen(lab, active, replica, () => Promise.all(servers.map(read)), signal);
     return {
       texts: found.filter((each) => typeof each !== 'string').flat(),

@@ -1,9 +1,10 @@
 import { serversOf } from '../../lab/machines/topology.ts';
-import type { Stack } from '../../lab/stack.ts';
+import { problemsOf } from '../../lab/results/health.ts';
+import type { Health, Stack } from '../../lab/stack.ts';
 import { messageOf } from '../../lab/util/errors.ts';
 import { describeDrbd, drbdProblems, parseProcDrbd, type DrbdState } from '../parts/cluster/drbd.ts';
 import { parseSections, printOutput } from '../parts/guest/sections.ts';
-import type { Reachable, Reading, Service, Volume } from './cluster-model.ts';
+import type { Manager, Reachable, Reading, Service, Volume } from './cluster-model.ts';
 
 export type Output = (name: string) => string;
 export type Answer = { server: string } & ({ output: Output } | { error: string });
@@ -14,6 +15,14 @@ export function serverNames(
   of: { servers?: readonly string[] } = {},
 ): readonly string[] {
   return of.servers ?? serversOf(topology).map(({ name }) => name);
+}
+
+/** Returns the lab without the clients of other services. */
+export function usedBy({ clientNames }: Service, lab: Reachable): Reachable {
+  const nodes = lab.topology.nodes.filter(
+    ({ name, role }) => role !== 'client' || (clientNames?.includes(name) ?? true),
+  );
+  return { topology: { ...lab.topology, nodes }, machine: (node) => lab.machine(node) };
 }
 
 export function othersThan(server: string, servers: readonly string[]): string[] {
@@ -109,4 +118,14 @@ export async function redundant(lab: Reachable, volumes: readonly Volume[]): Ret
     ...(views.some(({ stuck }) => stuck) ? { stuck: true } : {}),
     found: views.map(({ server, found }) => `${server}: ${found}`).join('; '),
   };
+}
+
+/** Checks that every server is a member of the cluster. With a shared disk, each of them can then take over. */
+export async function allMembers(lab: Reachable, manager: Manager): ReturnType<Stack['redundant']> {
+  const servers = serverNames(lab);
+  const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));
+  const problems = (await ask(lab, servers, (server) => [status(server)])).flatMap((answer) =>
+    'output' in answer ? problemsOf(status(answer.server).read(answer.output).slice(0, 1)) : [answer.error],
+  );
+  return { ok: problems.length === 0, found: problems.join('; ') || 'all servers are online' };
 }

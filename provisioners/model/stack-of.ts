@@ -1,7 +1,7 @@
 import { clientsOf, type Topology } from '../../lab/machines/topology.ts';
 import type { Plan } from '../../lab/plans/plan.ts';
 import type { Platform } from '../../lab/platforms/platform.ts';
-import type { Monitor, Secrets, Settings, Stack } from '../../lab/stack.ts';
+import type { MeasuredService, Monitor, Secrets, Settings, Stack } from '../../lab/stack.ts';
 import { drbdEvents } from '../parts/cluster/drbd-events.ts';
 import { common } from '../parts/cluster/machines.ts';
 import { parseKernelLine } from '../parts/guest/kernel-log.ts';
@@ -12,8 +12,9 @@ import type { ClusterModel, Reachable } from './cluster-model.ts';
 import { targetsOf } from './fault-targets.ts';
 import { healthOf } from './health.ts';
 import { readBack } from './read-back.ts';
-import { activeServers, redundant, serverNames } from './server-state.ts';
+import { activeServers, allMembers, redundant, serverNames, usedBy } from './server-state.ts';
 import { takeoverBudget, takeoverPhases, timeLimits, waitsOf } from './takeover.ts';
+import { mountEvents } from '../parts/cluster/mount-events.ts';
 
 export interface StackDescription extends Pick<
   Stack,
@@ -33,8 +34,16 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     Object.fromEntries(described.settings.map(({ name, defaults }) => [name, defaults.current])),
   );
   const { manager, volumes, services, packages = [], files = [] } = usual;
-  const [{ addresses, network, tcpPort, path, preferred }] = services;
-  const [address, ...furtherAddresses] = addresses;
+  const [
+    {
+      addresses: [address],
+      network,
+      tcpPort,
+      path,
+      preferred,
+    },
+  ] = services;
+  const furtherAddresses = services.flatMap(({ addresses }) => addresses).slice(1);
   return {
     secretNames: [],
     ...described,
@@ -54,9 +63,10 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     preferredActive: () => preferred,
     health: (lab, settings, asked) => healthOf(cluster(settings), lab, asked),
     active: (lab) => activeServers(lab, services[0]),
-    redundant: (lab) => redundant(lab, volumes),
+    redundant: (lab) => (volumes.length > 0 ? redundant(lab, volumes) : allMembers(lab, manager)),
     monitors: (lab, settings) => monitorsOf(cluster(settings), lab),
     workload: (settings) => cluster(settings).services[0].clients.workload,
+    ...(services.length > 1 && { services: (settings: Settings) => measured(cluster(settings)) }),
     detectionMs: (settings) => cluster(settings).manager.detectionMs,
     heartbeatIntervalMs: (settings) => cluster(settings).manager.heartbeatIntervalMs,
     failsBack: (settings) => cluster(settings).manager.failsBack,
@@ -89,8 +99,21 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
   };
 }
 
+function measured(model: ClusterModel): MeasuredService[] {
+  return model.services.map((service) => ({
+    title: service.title,
+    address: service.addresses[0],
+    clients: service.clientNames ?? [],
+    workload: service.clients.workload,
+    budget: (takeover) => takeoverBudget(model, takeover, service),
+  }));
+}
+
 /** Follows DRBD, the kernel and the manager on each server, and whatever the services and their clients report. */
-function monitorsOf({ manager, services, monitors = [] }: ClusterModel, lab: Reachable): Monitor[] {
+function monitorsOf(
+  { manager, volumes, sharedDisk, services, monitors = [] }: ClusterModel,
+  lab: Reachable,
+): Monitor[] {
   const parse: Monitor['parse'] = (line) => parseKernelLine(line) ?? manager.parse(line);
   const servers = serverNames(lab);
   return [
@@ -98,10 +121,13 @@ function monitorsOf({ manager, services, monitors = [] }: ClusterModel, lab: Rea
       serverNames(lab, service).flatMap((name) => service.monitors?.(name) ?? []),
     ),
     ...servers.flatMap((name) => [
-      drbdEvents(name),
+      ...(volumes.some((volume) => serverNames(lab, volume).includes(name)) ? [drbdEvents(name)] : []),
+      ...(sharedDisk === undefined ? [] : [mountEvents(name, sharedDisk.mountPoints)]),
       followLogs(name, [...manager.logs, common.kernelLog], parse),
     ]),
-    ...clientsOf(lab.topology).flatMap(({ name }) => services[0].clients.monitors?.(name) ?? []),
+    ...services.flatMap((service) =>
+      clientsOf(usedBy(service, lab).topology).flatMap(({ name }) => service.clients.monitors?.(name) ?? []),
+    ),
     ...monitors,
   ];
 }

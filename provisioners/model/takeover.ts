@@ -21,7 +21,11 @@ export function takeoverPhases(
 }
 
 /** Returns the longest stall that a healthy cluster causes, term by term. */
-export function takeoverBudget({ manager, services: [service] }: ClusterModel, takeover: Takeover): Budget {
+export function takeoverBudget(
+  { manager, services }: ClusterModel,
+  takeover: Takeover,
+  service = services[0],
+): Budget {
   const own = service.terms?.(takeover) ?? [];
   const starts = service
     .starts(takeover.to)
@@ -39,7 +43,7 @@ export function timeLimits(model: ClusterModel): Patience {
   const { manager, volumes, services } = model;
   const seconds = (cause: Takeover['cause']): number =>
     takeoverBudget(model, { cause, from: services[0].preferred, to: '', emulated: true }).seconds;
-  const resyncSeconds = Math.max(...volumes.map((volume) => volume.resyncSeconds));
+  const resyncSeconds = Math.max(0, ...volumes.map((volume) => volume.resyncSeconds));
   return {
     takeoverMs: 1000 * 3 * seconds('node-lost'),
     redundancyMs: 1000 * (bootSeconds + 2 * resyncSeconds + manager.joinSeconds),

@@ -18,7 +18,7 @@ export function bootScriptSteps(
     file(
       nodes,
       `/etc/systemd/system/${unit}`,
-      `[Unit]\nBefore=${before}\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -e ${script}\n[Install]\nWantedBy=multi-user.target\n`,
+      `[Unit]\nBefore=${before}\n${what === 'network' ? '' : 'After=network.target\n'}[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -e ${script}\n[Install]\nWantedBy=multi-user.target\n`,
     ),
     run(nodes, `Set up the ${what}, now and at every boot`, [
       `systemctl enable --no-reload ${unit}`,

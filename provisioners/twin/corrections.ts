@@ -1,4 +1,4 @@
-import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { oneOf } from '../parts/guest/setting-values.ts';
@@ -11,7 +11,7 @@ export const agentsSetting = withDefault(
   {
     name: 'agents',
     description:
-      "corrected: without the known faults of Debian 12's agents and units, which other systems do not have. packaged: with them.",
+      "corrected: without the known faults of Debian's agents and units, which other systems do not have. packaged: with them.",
     schema: oneOf('corrected', 'packaged'),
   },
   'corrected',
@@ -22,7 +22,7 @@ export function correctsAgents(settings: Settings): boolean {
 }
 
 export function correctionSteps(
-  { configuration, nodes, start, standIn }: Layout,
+  { configuration, nodes, system, start, standIn }: Layout,
   settings: Settings,
 ): PlanStep[] {
   const withType = (type: string) =>
@@ -32,8 +32,8 @@ export function correctionSteps(
   for (const { at } of withType('nfsnotify'))
     standIn(at, "Debian's nfsnotify tells no client, so NFSv3 locks may be lost only in the twin.");
   if (!correctsAgents(settings)) return [];
-  const undo = 'If you run Debian 12, use --set agents=packaged.';
-  if (configuration.cib === undefined)
+  const undo = `If you run Debian ${system.release}, use --set agents=packaged.`;
+  if (managerOf(configuration) === 'heartbeat')
     standIn(start, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${undo}`);
   return [
     ...withType('portblock').flatMap(({ at }) => {

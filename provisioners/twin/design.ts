@@ -6,77 +6,78 @@ import { secretStandIn } from '../../lab/own-cluster/input/secrets.ts';
 import { managerOf } from '../../lab/own-cluster/resources.ts';
 import { linesOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
-import { versionsOf, type Software } from '../../lab/own-cluster/versions.ts';
+import { versionsOf } from '../../lab/own-cluster/versions.ts';
+import { withGiven } from './given.ts';
+import { keepalivedManager } from './keepalived/manager.ts';
 import { heartbeatManager } from './heartbeat/manager.ts';
 import { NoTwinError, type Input } from './input.ts';
 import { layoutOf, type Layout } from './layout.ts';
 import { topologyOf } from './machines.ts';
 import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
-import { usageOf } from './services/choose.ts';
-import type { Usage } from './services/service.ts';
+import { usedServices, type UsedService } from './services/choose.ts';
+import { systems } from './system.ts';
 
 /** All that is decided about a twin before its settings are known. */
 export interface Design extends Layout {
   topology: Topology;
   manager: ManagerDesign;
-  usage: Usage;
+  /** The services that clients use. Scenarios aim at the first one. */
+  used: [UsedService, ...UsedService[]];
 }
 
 /** With one of these findings, the cluster itself does not start. */
-const fatal = ['placeholder', 'unknown-node', 'unknown-option', 'never-promoted'];
+const fatal = ['placeholder', 'unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
 
 /** @throws NoTwinError with what is missing or not supported */
-export function designOf(cluster: Cluster, options: TwinOptions, standIn: Input['standIn']): Design {
-  const obstacle = audit(cluster).find(({ id, severity }) => severity === 'serious' && fatal.includes(id));
+export function designOf(given: Cluster, options: TwinOptions, standIn: Input['standIn']): Design {
+  const obstacle = audit(given).find(({ id, severity }) => severity === 'serious' && fatal.includes(id));
   if (obstacle !== undefined)
     throw new NoTwinError(obstacle, obstacle.message.replace(/\.$/, ''), obstacle.remedy);
+  const cluster = withGiven(given, options, standIn);
   const [configuration] = cluster.configurations;
-  const { cib, haresources, sources } = configuration;
-  const start = { file: cib?.source.file ?? haresources?.[0]?.at.file ?? sources[0]?.file ?? '', line: 1 };
-  if (managerOf(configuration) === undefined)
+  const { cib, haresources, keepalived, sources } = configuration;
+  const start = {
+    file: cib?.source.file ?? haresources?.[0]?.at.file ?? keepalived?.source.file ?? sources[0]?.file ?? '',
+    line: 1,
+  };
+  const kind = managerOf(configuration);
+  if (kind === undefined)
     throw new NoTwinError(
       start,
-      `the resources are missing (haresources, or the configuration of Pacemaker); found ${sources.map(({ file }) => file).join(', ')}`,
+      `the resources are missing (haresources, keepalived.conf, or the configuration of Pacemaker); found ${sources.map(({ file }) => file).join(', ')}`,
       collectHint,
     );
-  const input = { configuration, options, start, standIn };
+  const input = { configuration, options, system: systems[options.system ?? 'debian-12'], start, standIn };
   reportSystem(input);
   const layout = layoutOf(cluster, input);
-  const usage = usageOf(layout);
-  return {
-    ...layout,
-    usage,
-    topology: topologyOf(input, layout.servers, usage.clients, layout.networks),
-    manager: cib === undefined ? heartbeatManager(layout) : pacemakerManager(layout, cib),
-  };
+  const used = usedServices(layout);
+  const clients = used.flatMap(({ usage }) => usage.clients);
+  const manager =
+    cib !== undefined
+      ? pacemakerManager(layout, cib)
+      : (kind === 'heartbeat' ? heartbeatManager : keepalivedManager)(layout);
+  return { ...layout, used, topology: topologyOf(layout, clients), manager };
 }
 
-export const twinVersions: Readonly<Record<Software, string>> = {
-  system: 'Debian GNU/Linux 12 (bookworm)',
-  DRBD: '8.4.11',
-  Pacemaker: '2.1.5',
-  Corosync: '3.1.7',
-  heartbeat: '3.0.6',
-  'resource-agents': '4.12.0',
-  'nfs-utils': '2.6.2',
-};
+const softwareOf = {
+  pacemaker: ['Pacemaker', 'Corosync', 'resource-agents'],
+  heartbeat: ['heartbeat', 'resource-agents'],
+  keepalived: ['keepalived'],
+} as const;
 
-function reportSystem({ configuration, options, start, standIn }: Input): void {
-  const names = [
-    'DRBD',
-    ...(configuration.cib === undefined ? (['heartbeat'] as const) : (['Pacemaker', 'Corosync'] as const)),
-    'resource-agents',
-  ] as const;
+function reportSystem({ configuration, options, system, start, standIn }: Input): void {
+  const { release, versions } = system;
+  const names = ['DRBD', ...softwareOf[managerOf(configuration) ?? 'pacemaker']] as const;
   const own =
     options.debs === undefined && options.apt === undefined ? '' : ', unless your own packages replace them';
   standIn(
     start,
-    `The twin runs Debian 12 with ${names.map((name) => `${name} ${twinVersions[name]}`).join(', ')}${own}.`,
+    `The twin runs Debian ${release} with ${names.map((name) => `${name} ${versions[name]}`).join(', ')}${own}.`,
   );
   for (const { name, value, at } of versionsOf(configuration))
-    if (value !== twinVersions[name])
-      standIn(at, `Your ${name} is ${value}, that of the twin ${twinVersions[name]}.`);
+    if (value !== versions[name])
+      standIn(at, `Your ${name} is ${value}, that of the twin ${versions[name]}.`);
   const secret = configuration.sources.flatMap(linesOf).find(({ text }) => text.includes(secretStandIn));
   if (secret !== undefined) standIn(secret.at, 'Passwords and shared secrets are replaced.');
 }

@@ -2,12 +2,14 @@ import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { placeText, type Place } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { UsageError } from '../../lab/util/errors.ts';
+import type { System } from './system.ts';
 
 /** What each part of a twin is made from. */
 export interface Input {
   /** Of the first server. */
   configuration: Configuration;
   options: TwinOptions;
+  system: System;
   /** The place for what no file says. */
   start: Place;
   /** Reports where the twin differs from the cluster. */

@@ -2,41 +2,83 @@ import type { Cluster, Resource } from '../../lab/own-cluster/cluster.ts';
 import { kindOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, type Input } from './input.ts';
-import { networksOf, type Networks } from './networks.ts';
+import { offerOf, type Offer } from './services/offer.ts';
+import { isOn, networksOf, type Networks } from './networks.ts';
 import { serversOf, type Servers } from './servers.ts';
 import { storageOf, type Storage } from './storage.ts';
 
-/** The servers, networks and disks of a twin. */
-export interface Layout extends Input {
-  servers: Servers;
-  /** Their names in the lab. */
-  nodes: string[];
+/** What moves between the servers as a whole. */
+export interface Service {
   /** The resource with the address that the clients use. */
   address: Resource;
   /** What moves with it, in the order of the start. */
   group: Resource[];
+  offer: Offer;
+}
+
+/** The servers, networks and disks of a twin, and one of its services. */
+export interface Layout extends Input, Service {
+  servers: Servers;
+  /** Their names in the lab. */
+  nodes: string[];
+  /** All that have data, and that the clients can reach. */
+  services: Service[];
   networks: Networks;
   storage: Storage;
 }
 
+/** Each further service needs a machine for its client. */
+const mostServices = 4;
+
 export function layoutOf(cluster: Cluster, input: Input): Layout {
+  const { configuration, standIn } = input;
   const servers = serversOf(cluster, input);
   const address = serviceAddress(input);
-  const group = movingWith(input.configuration, address);
+  const group = movingWith(configuration, address);
+  const first = { address, group, offer: offerOf(input, group, input.options, 0) };
   const networks = networksOf(input, servers, address);
+  const services = [first];
+  for (const other of resourcesOf(configuration, 'address').filter(
+    (each) => ipOf(each) !== '' && each !== address,
+  )) {
+    const own = movingWith(configuration, other);
+    const isUsable = hasData(own) && !services.some((each) => each.group.includes(other));
+    if (isUsable && services.length < mostServices && isOn(networks.all[0], ipOf(other)))
+      services.push({ address: other, group: own, offer: offerOf(input, own, {}, services.length) });
+    else standIn(other.at, `No client uses ${ipOf(other)}; twin.address in lab.yaml chooses it.`);
+  }
   const storage = storageOf(input, servers, networks, group);
-  return { ...input, servers, nodes: servers.map(({ node }) => node), address, group, networks, storage };
+  return { ...input, ...first, servers, nodes: servers.map(({ node }) => node), services, networks, storage };
 }
 
-function serviceAddress({ configuration, options, start, standIn }: Input): Resource {
-  const ipOf = ({ params }: Resource): string => valueOf(params, 'ip') ?? '';
+/** Returns the layout as one of its further services sees it. */
+export function layoutFor(layout: Layout, service: Service): Layout {
+  return {
+    ...layout,
+    ...service,
+    options: {},
+    networks: { ...layout.networks, service: ipOf(service.address) },
+  };
+}
+
+/** Returns the mount points of its service. */
+export function foldersOf({ storage, group }: Layout): string[] {
+  return storage.mounts
+    .filter(({ resource }) => group.includes(resource))
+    .map(({ directory }) => directory.replace(/(?<=.)\/$/, ''));
+}
+
+const ipOf = ({ params }: Resource): string => valueOf(params, 'ip') ?? '';
+
+function hasData(group: readonly Resource[]): boolean {
+  return group.some((each) => ['drbd', 'filesystem', 'lun'].includes(kindOf(each)));
+}
+
+function serviceAddress({ configuration, options, start }: Input): Resource {
   const all = resourcesOf(configuration, 'address');
-  const real = all.filter((each) => ipOf(each) !== '');
-  const hasData = (address: Resource): boolean =>
-    movingWith(configuration, address).some((each) => ['drbd', 'filesystem', 'lun'].includes(kindOf(each)));
   const chosen =
     options.address === undefined
-      ? (real.find(hasData) ?? all[0])
+      ? (all.find((each) => ipOf(each) !== '' && hasData(movingWith(configuration, each))) ?? all[0])
       : all.find((each) => ipOf(each) === options.address);
   if (chosen === undefined)
     throw new NoTwinError(
@@ -46,12 +88,9 @@ function serviceAddress({ configuration, options, start, standIn }: Input): Reso
           .map(({ id }) => id)
           .join(', ') || 'no resource'
       }`,
-      'give the whole configuration, with its IPaddr2 or IPaddr',
-    );
-  if (real.length > 1 && options.address === undefined)
-    standIn(
-      chosen.at,
-      `The clients use only ${ipOf(chosen)}; twin.address in lab.yaml chooses another address.`,
+      all.length === 0
+        ? 'give the whole configuration, or set twin.address in lab.yaml'
+        : `set twin.address to ${all.map(ipOf).join(' or ')}`,
     );
   return chosen;
 }

@@ -3,10 +3,11 @@ import type { PlanSection } from '../../lab/plans/plan.ts';
 import { complaints } from '../../lab/util/strict-schema.ts';
 import { node } from '../parts/cluster/machines.ts';
 import { file, run } from '../parts/guest/steps.ts';
-import { NoTwinError, type Input } from './input.ts';
+import type { Helper } from './helpers.ts';
+import { layoutFor, type Layout } from './layout.ts';
+import { NoTwinError } from './input.ts';
 import { nthAddress } from './ipv4.ts';
-import { managementAddress, type Networks } from './networks.ts';
-import type { Servers } from './servers.ts';
+import { managementAddress } from './networks.ts';
 import { bootScriptSteps } from './boot-script.ts';
 
 export interface Client {
@@ -18,17 +19,28 @@ export interface Client {
   alias?: string;
 }
 
-export function clientsOf(servers: Servers, { clients }: Networks): Client[] {
-  const stem = servers.some((server) => /^sv0[12]$/.test(server.node)) ? 'client' : 'sv0';
-  return clients.map((address, n) => ({ name: `${stem}${n + 1}`, address }));
+export function clientsOf({ servers, networks }: Layout): Client[] {
+  const stem = servers.some((server) => /^sv0\d$/.test(server.node)) ? 'client' : 'sv0';
+  return networks.clients.map((address, n) => ({ name: `${stem}${n + 1}`, address }));
 }
 
-export function topologyOf(
-  { configuration, start }: Input,
-  servers: Servers,
-  clients: readonly Client[],
-  networks: Networks,
-): Topology {
+/** Servers and helpers, each with an address on every network. */
+function hostsOf({
+  servers,
+  networks,
+}: Layout): (Pick<Helper, 'name' | 'addresses' | 'routed'> & { role: 'server' | 'helper' })[] {
+  return [
+    ...servers.map(({ node: name }, s) => ({
+      name,
+      role: 'server' as const,
+      addresses: networks.all.map(({ addresses }) => addresses[s] ?? ''),
+    })),
+    ...networks.helpers.map((helper) => ({ ...helper, role: 'helper' as const })),
+  ];
+}
+
+export function topologyOf(layout: Layout, clients: readonly Client[]): Topology {
+  const { configuration, start, servers, networks } = layout;
   const [{ prefix }] = networks.all;
   const hasSerialLine =
     configuration.cib === undefined && configuration.haCf?.some(({ name }) => name === 'serial') === true;
@@ -45,15 +57,15 @@ export function topologyOf(
           { name: 'eth1', network: 'cluster', address: `${address}/${prefix}`, sendsFrom: source },
         ]),
       ),
-      ...servers.map((server, s) =>
+      ...hostsOf(layout).map(({ name, role, addresses }) =>
         node(
-          server.node,
-          'server',
+          name,
+          role,
           networks.all.map((each, n) => ({
             name: `eth${n + 1}`,
             guestName: each.nic,
             network: each.name,
-            address: `${each.addresses[s] ?? ''}/${each.prefix}`,
+            address: `${addresses[n] ?? ''}/${each.prefix}`,
           })),
         ),
       ),
@@ -71,16 +83,22 @@ export function topologyOf(
 }
 
 /** Gives the machines the user's host names, card names and addresses. */
-export function machinesSection(
-  servers: Servers,
-  clients: readonly Client[],
-  networks: Networks,
-): PlanSection {
+export function machinesSection(layout: Layout, clients: readonly Client[]): PlanSection {
+  const { servers, networks } = layout;
   const [first] = networks.all;
-  const all = [...clients.map(({ name }) => name), ...servers.map((each) => each.node)];
+  const services = [
+    networks.service,
+    ...layout.services.slice(1).map((each) => layoutFor(layout, each).networks.service),
+  ];
+  const all = [...clients, ...hostsOf(layout)].map(({ name }) => name);
   const up = (nic: string, prefix: number, addresses: readonly string[]): string[] => [
     ...addresses.map((address) => `ip address add ${address}/${prefix} broadcast + dev ${nic}`),
     `ip link set ${nic} up`,
+  ];
+  const behindRouter = [
+    ...networks.pinged,
+    ...clients.flatMap(({ source }) => source ?? []),
+    ...networks.helpers.flatMap(({ routed }) => routed ?? []),
   ];
   const scripts = [
     ...clients.map(({ address, source }, n) => [
@@ -89,25 +107,24 @@ export function machinesSection(
       ...[...(n === 0 ? networks.pinged : []), ...(source === undefined ? [] : [source])].map(
         (each) => `ip address replace ${each}/32 dev eth1`,
       ),
-      ...(source === undefined ? [] : [`ip route add ${networks.service} dev eth1 src ${source}`]),
+      ...(source === undefined ? [] : services.map((each) => `ip route add ${each} dev eth1 src ${source}`)),
     ]),
-    ...servers.map(({ host }, s) => [
+    ...hostsOf(layout).map(({ name, addresses, routed }, s) => [
       // hostname(1) refuses an underscore.
-      `echo ${host} >/proc/sys/kernel/hostname; echo ${host} >/etc/hostname`,
+      `echo ${servers[s]?.host ?? name} | tee /etc/hostname >/proc/sys/kernel/hostname`,
       ...renamed(networks.all.map(({ nic }) => nic)),
-      ...networks.all.flatMap(({ nic, prefix, addresses, aliases }) =>
-        up(nic, prefix, [addresses[s] ?? '', ...(aliases[s] ?? [])]),
+      ...networks.all.flatMap(({ nic, prefix, aliases }, n) =>
+        up(nic, prefix, [addresses[n] ?? '', ...(aliases[s] ?? [])]),
       ),
-      ...[...networks.pinged, ...clients.flatMap(({ source }) => source ?? [])].map(
-        (each) => `ip route replace ${each} dev ${first.nic}`,
-      ),
+      ...(routed === undefined ? [] : [`ip address add ${routed}/32 dev ${first.nic}`]),
+      ...behindRouter.map((each) => `ip route replace ${each} dev ${first.nic}`),
     ]),
   ];
   const hosts = [
     '127.0.0.1 localhost',
     ...[...networks.hosts].map(([name, address]) => `${address} ${name}`),
     // sm-notify refuses a source address without a name, and the twin has no DNS.
-    `${networks.service} lab-service`,
+    ...services.map((address, n) => `${address} lab-service${n || ''}`),
     ...clients.map(({ name, address, source = address, alias = '' }) => `${source} ${alias} ${name}`),
   ];
   return {

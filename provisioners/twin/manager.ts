@@ -2,13 +2,13 @@ import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Ending } from '../../lab/results/phases.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
-import type { Manager } from '../model/cluster-model.ts';
+import type { HealthCheck, Manager } from '../model/cluster-model.ts';
 import type { Server } from './servers.ts';
 
 /** Gets the messages of the cluster manager, whichever facility the user chose. */
 export const clusterLog = '/var/log/lab-cluster.log';
 
-/** What differs between twins with heartbeat and with Pacemaker. */
+/** What differs between twins with heartbeat, Pacemaker and keepalived. */
 export interface ManagerDesign {
   title: string;
   preferred: Server;
@@ -18,4 +18,6 @@ export interface ManagerDesign {
   /** The events that show that a resource runs. */
   started(resource: Resource): Ending[];
   model(settings: Settings): Manager;
+  /** Conditions of what the manager relies on, such as its quorum device. */
+  health?: HealthCheck | undefined;
 }

@@ -12,18 +12,38 @@ import { slowestResyncMib } from '../parts/cluster/drbd.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
 import type { Design } from './design.ts';
 import { serverNamed } from './servers.ts';
-import { backingDisk } from './storage-steps.ts';
-import { minorsOf } from './storage.ts';
+import { backingDisk } from './disks.ts';
+import { foldersOf, type Layout } from './layout.ts';
+import type { ManagerDesign } from './manager.ts';
+import type { UsedService } from './services/choose.ts';
+import { storageHelper } from './shared-disks.ts';
+import { minorsOf, replicatedFor } from './storage.ts';
 import { storedRecords } from './stored-records.ts';
 
 /** Describes the twin as a cluster. */
 export function modelOf(design: Design, settings: Settings): ClusterModel {
-  const [first, ...further] = volumesOf(design, settings);
-  if (first === undefined) throw new TypeError('a twin has a DRBD device');
+  const {
+    manager,
+    storage,
+    used: [first, ...further],
+  } = design;
+  const helper = storage.resources.length === 0 ? storageHelper(design) : undefined;
   return {
     manager: managerOf(design, settings),
-    volumes: [first, ...further],
-    services: [serviceOf(design, settings)],
+    volumes: volumesOf(design, settings),
+    sharedDisk:
+      helper === undefined
+        ? undefined
+        : {
+            node: helper,
+            dataDisk: backingDisk(0),
+            mountPoints: design.used.flatMap(({ layout }) => foldersOf(layout)),
+          },
+    services: [
+      serviceOf(first, design, settings),
+      ...further.map((each) => serviceOf(each, design, settings)),
+    ],
+    ...(manager.health && { health: manager.health }),
   };
 }
 
@@ -50,6 +70,7 @@ function volumesOf({ storage, networks }: Design, settings: Settings): Volume[] 
         resource: name,
         number,
         minor,
+        servers: storage.holders.map(({ node }) => node),
         network:
           networks.all.find(({ addresses, aliases }) => [...addresses, ...aliases.flat()].includes(address))
             ?.name ?? 'cluster',
@@ -65,29 +86,27 @@ function volumesOf({ storage, networks }: Design, settings: Settings): Volume[] 
 }
 
 const daemonsOfUnits: Partial<Record<ResourceKind, Daemon>> = {
+  samba: { process: 'smbd', service: 'smbd' },
   apache: { process: 'apache2', service: 'apache2' },
   target: { process: 'tgtd', service: 'tgt' },
 };
 
-function serviceOf(design: Design, settings: Settings): Service {
-  const { manager, networks, storage, group, usage } = design;
-  const folders = storage.mounts
-    .filter(({ resource }) => group.includes(resource))
-    .map(({ directory }) => directory);
+function serviceOf({ layout, usage }: UsedService, { manager, used }: Design, settings: Settings): Service {
+  const { networks, storage, group } = layout;
+  const folders = foldersOf(layout);
+  const isAmbiguous = used.filter((each) => each.usage.title === usage.title).length > 1;
   return {
-    title: usage.title,
+    title: isAmbiguous ? `${usage.title} at ${networks.service}` : usage.title,
+    servers: storage.holders.map(({ node }) => node),
+    clientNames: usage.clients.map(({ name }) => name),
     addresses: [networks.service],
     network: 'cluster',
     tcpPort: usage.port,
     path: '/',
     preferred: manager.preferred.node,
-    minors: minorsOf(storage.resources[0]),
+    minors: replicatedFor(storage, group).flatMap(minorsOf),
     mountPoint: folders[0] ?? '',
-    parts: [
-      addressPart(networks.service),
-      ...folders.map((each) => mountPart(each.replace(/\/$/, ''))),
-      portPart(usage.port),
-    ],
+    parts: [addressPart(networks.service), ...folders.map((each) => mountPart(each)), portPart(usage.port)],
     monitors: usage.monitors?.(settings),
     packages: [],
     daemons: [
@@ -96,9 +115,9 @@ function serviceOf(design: Design, settings: Settings): Service {
         .filter(({ agent }) => !agent.startsWith('ocf:'))
         .flatMap((each) => daemonsOfUnits[kindOf(each)] ?? []),
     ],
-    starts: (on) => startsOf(design, on),
+    starts: (on) => startsOf(layout, manager, on),
     clients: usage.model(settings),
-    stored: usage.records && storedRecords(storage, usage.records),
+    stored: usage.records && storedRecords(layout, usage.records),
   };
 }
 
@@ -107,6 +126,7 @@ const phaseOfKind: Partial<Record<ResourceKind, PhaseName>> = {
   volumes: 'mount',
   filesystem: 'mount',
   nfs: 'serve',
+  samba: 'serve',
   apache: 'serve',
   nginx: 'serve',
   target: 'serve',
@@ -117,9 +137,10 @@ const phaseOfKind: Partial<Record<ResourceKind, PhaseName>> = {
 };
 
 /** Each phase ends with the last resource that starts in it. A resource without a phase counts for the next one. */
-function startsOf({ group, address, manager }: Design, on: string): PhaseMarker[] {
+function startsOf({ group, address, offer }: Layout, manager: ManagerDesign, on: string): PhaseMarker[] {
   const nameOf = (resource: Resource): PhaseName | undefined => {
     if (resource === address) return 'address';
+    if (offer.use === 'records' && resource === offer.resource) return 'serve';
     if (kindOf(resource) === 'portblock')
       return valueOf(resource.params, 'action') === 'unblock' ? 'unblock' : undefined;
     return kindOf(resource) === 'other' ? 'other-resources' : phaseOfKind[kindOf(resource)];

@@ -1,7 +1,7 @@
 import { isIP, isIPv4 } from 'node:net';
-import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
-import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { statementsOf, unreadable, valueOf, type Place } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, type Input } from './input.ts';
 import { prefixOfMask } from './ipv4.ts';
@@ -9,7 +9,7 @@ import type { Servers } from './servers.ts';
 
 /** What one line says about a network. No file describes the networks, so they are put together from these. */
 export interface Hint {
-  use: 'service' | 'replication' | 'heartbeat' | 'other';
+  use: 'service' | 'replication' | 'heartbeat' | 'storage' | 'other';
   nic?: string | undefined;
   prefix?: number | undefined;
   /** Addresses or names of the servers, in their order. */
@@ -60,6 +60,7 @@ export function networkHints(input: Input, servers: Servers, service: Resource |
       at,
     })),
     ...heartbeatHints(input, servers),
+    ...keepalivedHints(input, servers),
   ];
   for (const { nic, at, ofServers = [] } of hints) {
     if (nic !== undefined && (!/^\w[\w.-]{0,14}$/.test(nic) || nic === 'lo'))
@@ -84,12 +85,12 @@ function corosyncHints({ configuration: { corosync, cib }, start }: Input, serve
   const members = sectionsOf(corosync, 'totem.interface.member').map(({ options }) =>
     valueOf(options, 'memberaddr'),
   );
-  return [0, 1, 2, 3].flatMap((ring) => {
+  return [0, 1, 2, 3, 4, 5, 6, 7].flatMap((ring) => {
     const ofServers = servers.map(
       ({ entry, member }, n) =>
         valueOf(entry, `ring${ring}_addr`) ??
         cib?.nodes.find(({ name }) => name === member)?.addresses[ring] ??
-        members[2 * ring + n],
+        members[servers.length * ring + n],
     );
     const address = valueOf(interfaces[ring]?.options, 'bindnetaddr');
     if (ofServers[0] === undefined && address === undefined) return [];
@@ -113,4 +114,23 @@ function heartbeatHints(input: Input, servers: Servers): Hint[] {
       const nics = name === 'mcast' ? [nic] : name === 'bcast' || name === 'udp' ? [nic, ...rest] : [];
       return nics.map((each) => ({ use: 'heartbeat', nic: each, at }));
     });
+}
+
+function keepalivedHints({ configuration }: Input, servers: Servers): Hint[] {
+  if (managerOf(configuration) !== 'keepalived') return [];
+  return (configuration.keepalived?.instances ?? []).map(({ options, at }) => {
+    const ends = [valueOf(options, 'unicast_src_ip'), valueOf(options, 'unicast_peer')];
+    const ofServers = servers[vrrpOwner(configuration)] === servers[0] ? ends : ends.toReversed();
+    return { use: 'heartbeat', nic: valueOf(options, 'interface'), ofServers, at };
+  });
+}
+
+/** Returns the number of the server whose keepalived.conf this is, as far as its addresses tell. */
+export function vrrpOwner({ keepalived, drbd }: Configuration): number {
+  const options = keepalived?.instances[0]?.options;
+  const [first, second] = drbd?.resources[0]?.hosts.map(({ address }) => address) ?? [];
+  return Number(
+    (second !== undefined && valueOf(options, 'unicast_src_ip') === second) ||
+      (first !== undefined && valueOf(options, 'unicast_peer') === first),
+  );
 }

@@ -7,6 +7,9 @@ import { NoTwinError, plainWord, type Input } from './input.ts';
 import { commonPrefix, takeAddress } from './ipv4.ts';
 import { networkHints, resolved, type Hint } from './network-hints.ts';
 import type { Servers } from './servers.ts';
+import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
+import { quorumDeviceOf } from '../../lab/own-cluster/fencing.ts';
+import { hasSharedData, hasStorageHelper, helpersOf, type Helper } from './helpers.ts';
 
 export interface Network {
   /** The first one, with the clients, is called `cluster`. */
@@ -23,7 +26,9 @@ export interface Network {
 export interface Networks {
   all: [Network, ...Network[]];
   service: string;
+  /** Addresses for the clients, of which not all may be needed. */
   clients: string[];
+  helpers: Helper[];
   /** Gateways and other hosts that the cluster pings. The first client answers for them. */
   pinged: string[];
   /** The address of each name that the files use. */
@@ -43,7 +48,11 @@ export function networksOf(input: Input, servers: Servers, service: Resource | u
       .map((each = '') => resolved(input, each))
       .filter((each) => isIPv4(each));
   const targets = pingTargets(input);
-  const taken = new Set([...addressesIn(hints), ...targets.map(({ value }) => resolved(input, value))]);
+  const voter = quorumDeviceOf(input.configuration)?.host ?? [];
+  const taken = new Set([
+    ...addressesIn(hints),
+    ...[targets, voter].flat().map(({ value }) => resolved(input, value)),
+  ]);
   if (taken.has(managementAddress))
     throw new NoTwinError(
       input.start,
@@ -52,6 +61,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource | u
     );
   taken.add(managementAddress);
   const groups = grouped(hints, addressesIn, input);
+  if (hasStorageHelper(input.configuration)) groups.push([{ use: 'storage', nic: 'san0', at: input.start }]);
   const nics = groups.map((group) => group.find(({ nic }) => nic !== undefined)?.nic);
   const hosts = new Map<string, string>();
   const take = (base: string, prefix: number): string => {
@@ -109,13 +119,18 @@ export function networksOf(input: Input, servers: Servers, service: Resource | u
   const [first, ...further] = all;
   if (first === undefined || all.length > 9)
     throw new NoTwinError(input.start, `the files name ${all.length} networks`, 'a twin has up to 9');
+  const helpers = helpersOf(input, servers, all, hosts, take);
   const another = (): string => take(first.addresses[0] ?? '', first.prefix);
   for (const [s, { host, member, node }] of servers.entries())
     for (const name of [host, member, node]) if (!hosts.has(name)) hosts.set(name, first.addresses[s] ?? '');
   const pinged = targets.flatMap(({ value, at }) => {
     if (!isIPv4(value) && !hosts.has(value)) hosts.set(plainWord(value, 'the name', at), another());
     const address = hosts.get(value) ?? value;
-    if (all.some(({ addresses }) => addresses.includes(address))) return [];
+    if (
+      [...all, ...helpers].some(({ addresses }) => addresses.includes(address)) ||
+      helpers.some(({ routed }) => routed === address)
+    )
+      return [];
     input.standIn(at, `The first client answers the pings to ${value}.`);
     return [address];
   });
@@ -123,11 +138,16 @@ export function networksOf(input: Input, servers: Servers, service: Resource | u
   return {
     all: [first, ...further],
     service: address,
-    clients: [another(), another()],
+    clients: [another(), another(), ...resourcesOf(input.configuration, 'address').slice(1, 4).map(another)],
+    helpers,
     pinged: [...new Set(pinged)],
     hosts,
     taken,
   };
+}
+
+export function isOn({ addresses, prefix }: Network, address: string): boolean {
+  return commonPrefix([addresses[0] ?? '', address]) >= prefix;
 }
 
 function pingTargets({ configuration }: Input): Option[] {
@@ -137,14 +157,25 @@ function pingTargets({ configuration }: Input): Option[] {
       each.name === 'ping_group' ? { ...each, value: each.value.replace(/^\S+ /, '') } : each,
     ),
   ];
-  return wordsOf(lists, 'host_list', 'ping', 'ping_group').filter(({ value }) => value !== '');
+  const heuristics = sectionsOf(configuration.corosync, 'quorum.device.heuristics')
+    .flatMap(({ options }) => options)
+    .flatMap(
+      (each) =>
+        /\bping\b.* (\w[\w.-]*)"?$/
+          .exec(each.value)
+          ?.slice(1)
+          .map((value) => ({ ...each, name: 'ping', value })) ?? [],
+    );
+  return wordsOf([...lists, ...heuristics], 'host_list', 'ping', 'ping_group').filter(
+    ({ value }) => value !== '',
+  );
 }
 
 /** Returns the hints of each network, that of the clients first. Hints belong together if they share a card or a range of addresses. */
 function grouped(
   hints: readonly Hint[],
   addressesIn: (hints: readonly Hint[]) => string[],
-  { start }: Input,
+  { start, configuration }: Input,
 ): Hint[][] {
   const together = (a: Hint, b: Hint): boolean =>
     (a.nic !== undefined && a.nic === b.nic) ||
@@ -178,6 +209,8 @@ function grouped(
         'use one of these names in a copy of the files',
       );
   }
-  const lacking = (['service', 'replication', 'heartbeat'] as const).filter((use) => !has(hints, use));
+  const lacking = (['service', 'replication', 'heartbeat'] as const).filter(
+    (use) => !has(hints, use) && !(use === 'replication' && hasSharedData(configuration)),
+  );
   return [[...(known[0] ?? []), ...lacking.map((use) => ({ use, at: start }))], ...known.slice(1)];
 }

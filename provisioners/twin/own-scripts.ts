@@ -9,8 +9,9 @@ import type { Input } from './input.ts';
 import type { Layout } from './layout.ts';
 
 /** The unit of each service in the twin. Other systems have other names for them. */
-export const units: Partial<Record<ResourceKind, string>> = {
+const units: Partial<Record<ResourceKind, string>> = {
   nfs: 'nfs-server',
+  samba: 'smbd',
   apache: 'apache2',
   nginx: 'nginx',
   mariadb: 'mariadb',
@@ -18,12 +19,43 @@ export const units: Partial<Record<ResourceKind, string>> = {
   target: 'tgt',
 };
 
+export function recordUnit(service: number): string {
+  return `lab-records${service}`;
+}
+
+/** Returns the unit that runs for a resource, if one does. */
+export function unitOf({ services }: Layout, resource: Resource): string | undefined {
+  const replaced = services.find(({ offer }) => offer.use === 'records' && offer.resource === resource);
+  return replaced === undefined ? units[kindOf(resource)] : recordUnit(replaced.offer.number);
+}
+
+/** Agents, scripts and units that the image has, and that need nothing outside of the twin. */
+const harmless =
+  /^(?:Dummy|Delay|Stateful|IPsrcaddr|SendArp|symlink|nfsnotify|nfs-mountd|nfs-idmapd|rpcbind|rpc-statd)(?:\.service)?$/;
+
+/** Tells whether it runs in the twin as it is. */
+export function staysAsItIs(input: Input, resource: Resource): boolean {
+  return (
+    isProvided(input, resource) ||
+    (harmless.test(resource.type) && !/^heartbeat:(?!Delay|IPsrcaddr|SendArp)/.test(resource.agent))
+  );
+}
+
+/** Tells whether the twin has nothing like it. */
+export function doesNothing(input: Input, resource: Resource): boolean {
+  return (
+    kindOf(resource) === 'other' &&
+    !staysAsItIs(input, resource) &&
+    !resource.parents.some(({ kind }) => kind !== 'group')
+  );
+}
+
 function isScriptOf({ type }: Resource, source: Source): boolean {
   return source.kind === 'copied' && [type, `${type}.service`].includes(basename(source.file));
 }
 
 /** Tells whether the user provides its script, agent or unit. */
-export function isProvided({ configuration, options }: Input, resource: Resource): boolean {
+function isProvided({ configuration, options }: Input, resource: Resource): boolean {
   return (
     options.keep?.includes(resource.id) === true ||
     (kindOf(resource) === 'other' && configuration.sources.some((each) => isScriptOf(resource, each)))

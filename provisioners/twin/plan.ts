@@ -15,11 +15,18 @@ import { prepareDatabases } from './services/database-servers.ts';
 import { prepareIscsi } from './services/iscsi-targets.ts';
 import { prepareNfs } from './services/nfs-server.ts';
 import { storageSection } from './storage-steps.ts';
-import { minorsOf } from './storage.ts';
+import { foldersOf } from './layout.ts';
+import { minorsOf, replicatedFor } from './storage.ts';
 
 export function sectionsOf(design: Design, settings: Settings, secrets: Secrets): PlanSection[] {
-  const { servers, nodes, networks, usage, manager, topology } = design;
-  const prepared = [prepareNfs(design, settings), prepareIscsi(design), ...prepareDatabases(design)];
+  const { nodes, networks, used, manager, topology } = design;
+  const [{ usage }] = used;
+  const prepared = [
+    prepareNfs(design, settings),
+    prepareIscsi(design),
+    ...prepareDatabases(design),
+    ...used.flatMap((each) => each.usage.preparation ?? []),
+  ];
   const tickling = resourcesOf(design.configuration, 'portblock').flatMap((resource) => {
     const folder = valueOf(resource.params, 'tickle_dir');
     return folder === undefined ? [] : [{ resource, folder: shellQuote(folder) }];
@@ -40,7 +47,10 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       ),
     );
   return [
-    machinesSection(servers, usage.clients, networks),
+    machinesSection(
+      design,
+      used.flatMap((each) => each.usage.clients),
+    ),
     {
       ...time,
       steps: [
@@ -64,19 +74,23 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
     // Only clients that mount something stay connected.
     {
       title: 'Clients',
-      steps: [...usage.steps(settings), ...(usage.model(settings).attach === undefined ? [] : listed)],
+      steps: [
+        ...used.flatMap((each) => each.usage.steps(settings)),
+        ...(usage.model(settings).attach === undefined ? [] : listed),
+      ],
     },
   ].filter(({ steps }) => steps.length > 0);
 }
 
 /** Succeeds on a server that has the whole service. */
-function servesCommand({ networks, storage, group, usage }: Design): string {
+function servesCommand(design: Design): string {
+  const { networks, storage, group, used } = design;
   return [
-    ...minorsOf(storage.resources[0]).map((minor) => `grep -q '^ *${minor}: .* ro:Primary/' /proc/drbd`),
+    ...replicatedFor(storage, group)
+      .flatMap(minorsOf)
+      .map((minor) => `grep -q '^ *${minor}: .* ro:Primary/' /proc/drbd`),
     `[ -n "$(ip -o address show to ${networks.service})" ]`,
-    ...storage.mounts
-      .filter(({ resource }) => group.includes(resource))
-      .map(({ directory }) => `grep -q ' ${directory.replace(/\/$/, '')} ' /proc/mounts`),
-    listensCommand(usage.port, '-qs'),
+    ...foldersOf(design).map((folder) => `grep -q ' ${folder} ' /proc/mounts`),
+    listensCommand(used[0].usage.port, '-qs'),
   ].join(' && ');
 }

@@ -17,7 +17,11 @@ export interface Server {
   configuration: Configuration;
 }
 
-export type Servers = readonly [Server, Server];
+/** Those with DRBD come first. */
+export type Servers = readonly [Server, Server, ...Server[]];
+
+/** With more, a run would need too much memory and time. */
+const mostServers = 5;
 
 export function serversOf({ configurations }: Cluster, input: Input): Servers {
   const { configuration } = input;
@@ -26,13 +30,14 @@ export function serversOf({ configurations }: Cluster, input: Input): Servers {
   const entries = sectionsOf(configuration.corosync, 'nodelist.node').map(({ options }) => options);
   const fits = (name: string, host: string): boolean =>
     name === host || (!hosts.includes(name) && isSameNode(name, host));
+  const matching = hosts.map((host, n) => {
+    const address = configuration.drbd?.resources[0]?.hosts[n]?.address;
+    return entries.find((each) => each.some(({ value }) => value === address || fits(value, host)));
+  });
+  const spare = entries.filter((each) => !matching.includes(each));
   const serverAt = (n: number): Server => {
     const host = hosts[n] ?? '';
-    const address = configuration.drbd?.resources[0]?.hosts[n]?.address;
-    const entry =
-      entries.find((each) => each.some(({ value }) => value === address || fits(value, host))) ??
-      entries[n] ??
-      [];
+    const entry = matching[n] ?? spare.shift() ?? [];
     const member =
       entryName(entry) ?? configuration.cib?.nodes.find(({ name }) => fits(name, host))?.name ?? host;
     const own = configurations.find(
@@ -41,14 +46,14 @@ export function serversOf({ configurations }: Cluster, input: Input): Servers {
         sources.some(({ kind, text }) => kind === 'hostname' && fits(text.trim(), host)),
     );
     return {
-      node: `${shorts[n] ?? ''}${shorts[0] === shorts[1] ? `-${n + 1}` : ''}`,
+      node: `${shorts[n] ?? ''}${new Set(shorts).size < shorts.length ? `-${n + 1}` : ''}`,
       host,
       member: plainWord(member, 'the node name', input.start),
       entry,
       configuration: own ?? configurations[n] ?? configuration,
     };
   };
-  return [serverAt(0), serverAt(1)];
+  return [serverAt(0), serverAt(1), ...hosts.slice(2).map((_, n) => serverAt(n + 2))];
 }
 
 export function entryName(entry: readonly Option[]): string | undefined {
@@ -60,26 +65,38 @@ export function entryName(entry: readonly Option[]): string | undefined {
 function hostNames({ configuration, start, standIn }: Input): string[] {
   const lists = nodeLists(configuration);
   const entries = sectionsOf(configuration.corosync, 'nodelist.node');
+  const [most, rule] =
+    configuration.cib === undefined
+      ? [2, 'only twins with Pacemaker have more than two servers']
+      : [mostServers, `a twin has two to ${mostServers} servers`];
   for (const list of [...lists, entries])
-    if (list[0] !== undefined && list.length !== 2)
+    if (list[0] !== undefined && (list.length < 2 || list.length > most))
       throw new NoTwinError(
         list[0].at,
         list.length === 1 ? 'the second node is missing here' : `this cluster has ${list.length} nodes`,
-        'a twin has two servers',
+        rule,
       );
-  const known = lists[0]?.map(({ name }) => name) ?? [
-    ...new Set([
-      ...entries.flatMap(({ options }) => entryName(options) ?? []),
-      ...(configuration.haresources ?? []).map(({ node }) => node),
-    ]),
-  ];
-  if (known.length > 2)
-    throw new NoTwinError(start, `this cluster has ${known.length} nodes`, 'a twin has two servers');
-  const names = [...new Set([...known, 'server1', 'server2'])]
-    .slice(0, 2)
+  const replicas = configuration.drbd?.resources.find(({ hosts }) => hosts.length > 2);
+  if (replicas !== undefined)
+    throw new NoTwinError(
+      replicas.at,
+      `${replicas.name} is on ${replicas.hosts.length} nodes, which only DRBD 9 can do, and twins have DRBD 8.4`,
+      'keep two of them in a copy of the files, if you want to see the cluster without the others',
+    );
+  const [first = [], ...others] = [
+    ...lists.map((list) => list.map(({ name }) => name)),
+    entries.flatMap(({ options }) => entryName(options) ?? []),
+    [...new Set(configuration.haresources?.map(({ node }) => node))],
+  ].filter((list) => list.length > 0);
+  const count = Math.max(2, first.length, entries.length, ...lists.map(({ length }) => length));
+  if (count > most) throw new NoTwinError(start, `this cluster has ${count} nodes`, rule);
+  const longest = others.find(({ length }) => length === count) ?? [];
+  const known = [...first, ...longest.filter((name) => !first.some((each) => isSameNode(each, name)))];
+  const names = [...new Set([...known, ...Array.from({ length: count }, (_, n) => `server${n + 1}`)])]
+    .slice(0, count)
     .map((name) => plainWord(name, 'the host name', start));
-  if (known.length < 2)
-    standIn(start, `The files do not name both servers; they are called ${names.join(' and ')}.`);
+  if (known.length < count)
+    standIn(start, `The files do not name all servers; they are called ${names.join(' and ')}.`);
   return names;
 }
 

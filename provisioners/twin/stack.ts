@@ -3,7 +3,6 @@ import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { placeText } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import type { OwnPackages } from '../../lab/platforms/platform.ts';
-import { twinSystem } from '../../lab/platforms/twin-system.ts';
 import { standInText, type StandIn } from '../../lab/results/twin-facts.ts';
 import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
@@ -14,14 +13,19 @@ import { agentsSetting } from './corrections.ts';
 import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
-import { settingLines, tunablesOf, withDefault } from './tunables.ts';
+import { tunablesOf, withDefault } from './tunables.ts';
+import { settingLines } from './tuned-files.ts';
 
-/** All twins have the same image. */
+/** Every twin has all of them. */
 const notedPackages = [
   'heartbeat',
   'corosync',
   'pacemaker',
   'resource-agents',
+  'corosync-qdevice',
+  'sbd',
+  'keepalived',
+  'samba',
   'drbd-utils',
   'nfs-kernel-server',
 ];
@@ -40,8 +44,15 @@ export interface TwinRequest {
  */
 export function twinOf(cluster: Cluster, { name, path, options, packages }: TwinRequest): Stack {
   const design = designOf(cluster, options, () => undefined);
-  const { manager, usage, topology } = design;
-  const title = `Twin of ${name}: ${usage.title} with DRBD and ${manager.title}`;
+  const {
+    manager,
+    topology,
+    storage,
+    system: { platform },
+  } = design;
+  const usages = design.used.map(({ usage }) => usage);
+  const isShared = storage.resources.length === 0;
+  const title = `Twin of ${name}: ${usages.map((usage) => usage.title).join(' and ')} with ${isShared ? 'a shared disk' : 'DRBD'} and ${manager.title}`;
   /** Each part reports its stand-ins where it makes them, so they are collected by making a plan. */
   const standIns = (values: Settings): StandIn[] => {
     const found = new Map<string, StandIn>();
@@ -55,12 +66,21 @@ export function twinOf(cluster: Cluster, { name, path, options, packages }: Twin
   const stack = stackOf({
     name,
     title,
-    twin: (values) => ({ path, writes: usage.records !== undefined, standIns: standIns(values), lines }),
+    twin: (values) => ({
+      path,
+      writes: usages.some(({ records }) => records !== undefined),
+      ...(isShared && { sharedDisk: true }),
+      standIns: standIns(values),
+      lines,
+    }),
     settings: settingsOf(design),
-    validate: (values) => [...manager.validate(values), ...(usage.validate?.(values) ?? [])],
+    validate: (values) => [
+      ...manager.validate(values),
+      ...usages.flatMap((usage) => usage.validate?.(values) ?? []),
+    ],
     topology: () => topology,
     platform:
-      packages === undefined ? twinSystem : { ...twinSystem, image: { ...twinSystem.image, own: packages } },
+      packages === undefined ? platform : { ...platform, image: { ...platform.image, own: packages } },
     secretNames: ['authkeys'],
     plan: (settings, secrets) => {
       const introduction = standIns(settings).map(standInText);
@@ -88,19 +108,19 @@ export function twinOf(cluster: Cluster, { name, path, options, packages }: Twin
   };
 }
 
-function settingsOf({ configuration, usage, storage }: Design): Setting[] {
+function settingsOf({ configuration, used, storage }: Design): Setting[] {
   const volumes = Math.max(1, storage.devices.filter(({ logical }) => logical !== undefined).length);
   return [
     ...tunablesOf(configuration).map(({ setting, written }) => ({
       ...setting,
       description: `${setting.description} ${written.length === 0 ? 'Your files do not set it' : `See ${written.map(({ at }) => placeText(at)).join(', ')}`}.`,
     })),
-    ...usage.settings,
+    ...new Map(used.flatMap(({ usage }) => usage.settings).map((each) => [each.name, each])).values(),
     withDefault(
       sizeSetting(64),
       64 * volumes * (1 + resourcesOf(configuration, 'mariadb', 'postgresql').length),
     ),
-    withDefault(probeIntervalSetting, usage.records === undefined ? 100 : 250),
+    withDefault(probeIntervalSetting, used[0].usage.records === undefined ? 100 : 250),
     agentsSetting,
   ];
 }

@@ -9,57 +9,64 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
 import { bootScriptSteps } from './boot-script.ts';
 import type { Layout } from './layout.ts';
+import { backingDisk, diskCommands } from './disks.ts';
+import { sharedDisks } from './shared-disks.ts';
 import type { Server } from './servers.ts';
-import { minorsOf, type Device } from './storage.ts';
-import { tunedText } from './tunables.ts';
-
-/** The device-mapper device under a DRBD device, on which faults act. */
-export const backingDisk = (minor: number): string => `lab-data${minor}`;
-
-/** The file behind a device-mapper device. */
-export const imageOf = (disk: string): string => `/var/lib/lab/${disk}.img`;
+import { minorsOf } from './storage.ts';
+import { tunedText } from './tuned-files.ts';
+import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { valueOf } from '../../lab/own-cluster/source.ts';
 
 /** @param fill commands that put the data of the services on the mounted file systems */
 export function storageSection(layout: Layout, settings: Settings, fill: readonly string[]): PlanSection {
   const { servers, nodes, storage } = layout;
-  const first = [servers[0].node];
-  const count = storage.resources.flatMap(minorsOf).length;
-  const everyDevice = (state: string): string =>
-    `cat /proc/drbd; [ "$(grep -c ' ${state} ' /proc/drbd)" = ${count} ]`;
+  const isShared = storage.resources.length === 0;
   const real = storage.mounts
     .filter(({ type }) => type !== 'none')
     .sort((a, b) => a.directory.length - b.directory.length);
   const groups = [...new Set(storage.devices.flatMap(({ logical }) => logical?.group ?? []))];
+  const deviceOf = (minor: number): string =>
+    isShared ? `/dev/mapper/${backingDisk(minor)}` : `/dev/drbd${minor}`;
   // The udev of the guests makes no links for DRBD.
   const links = storage.devices
-    .filter(({ path, minor, logical }) => logical === undefined && path !== `/dev/drbd${minor}`)
-    .map(({ path, minor }) => `mkdir -p ${dirname(path)}; ln -sfn /dev/drbd${minor} ${path}`);
-  const sizeMib = numberSetting(settings, 'drbd.size');
-  const disks = servers.map(
-    (server) => [server.node, [...diskCommands(storage.resources, server, sizeMib), ...links]] as const,
-  );
+    .filter(({ path, minor, logical }) => logical === undefined && path !== deviceOf(minor))
+    .map(({ path, minor }) => `mkdir -p ${dirname(path)}; ln -sfn ${deviceOf(minor)} ${path}`);
+  const shared = sharedDisks(layout, settings);
+  const disks = servers.map((server) => {
+    const own = [
+      ...replicaCommands(storage.resources, server, numberSetting(settings, 'drbd.size')),
+      ...links,
+    ];
+    return [
+      server.node,
+      [
+        'modprobe -a loop dm-mod',
+        ...shared.attach(server.node),
+        ...(storage.holders.includes(server) ? own : []),
+      ],
+    ] as const;
+  });
+  const onDrbd = (...commands: string[]): string[] => (isShared ? [] : commands);
   return {
-    title: 'DRBD',
-    text: 'Your disks are links to files behind loop devices. Both replicas start as zeroes, so they need no initial sync.',
+    title: isShared ? 'Shared disks' : 'DRBD',
+    text: `Your disks are links to files behind loop devices.${isShared ? '' : ' Both replicas start as zeroes, so they need no initial sync.'}`,
     steps: [
-      ...(groups.length === 0 ? [] : [file(nodes, '/etc/lvm/lvmlocal.conf', lvmConf)]),
-      ...bootScriptSteps('disks', new Map(disks), 'drbd.service heartbeat.service pacemaker.service'),
-      ...servers.flatMap((server) => drbdFileSteps(server, storage.added, settings)),
-      run(nodes, 'Write the meta-data and bring the resources up', [
-        ...storage.mounts.map(({ directory }) => `mkdir -p ${directory}`),
-        'drbdadm create-md --force all </dev/null',
-        'drbdadm up all </dev/null',
+      ...(groups.length === 0
+        ? []
+        : [file(nodes, '/etc/lvm/lvmlocal.conf', lvmConf(deviceOf(0).slice(0, -1)))]),
+      ...shared.steps,
+      ...bootScriptSteps('disks', new Map(disks), managerUnits),
+      run(nodes, 'Make the mount points', [
+        `mkdir -p /mnt ${storage.mounts.map(({ directory }) => directory).join(' ')}`,
       ]),
-      wait(nodes, 'the servers to be Connected', everyDevice('cs:Connected')),
-      run(first, 'Declare both replicas equal', ['drbdadm new-current-uuid --clear-bitmap all']),
-      wait(nodes, 'both replicas to be UpToDate', everyDevice('ds:UpToDate/UpToDate')),
+      ...(isShared ? [] : drbdSteps(layout, settings)),
       run(
-        first,
+        [servers[0].node],
         'Create the file systems and the data of the services',
         [
-          'drbdadm primary all',
+          ...onDrbd('drbdadm primary all'),
           'udevadm settle',
-          ...groups.flatMap((group) => volumeCommands(group, storage.devices)),
+          ...groups.flatMap((group) => volumeCommands(group, layout, deviceOf)),
           ...real.flatMap(({ device, directory, type }) => [
             `${makeFileSystem(type)} ${device}`,
             `mkdir -p ${directory}`,
@@ -70,7 +77,7 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
           ...real.toReversed().map(({ directory }) => `umount ${directory}`),
           ...groups.map((group) => `vgchange -an ${group}`),
           'udevadm settle',
-          'drbdadm secondary all',
+          ...onDrbd('drbdadm secondary all'),
         ],
         { timeoutMs: 600_000 },
       ),
@@ -78,16 +85,47 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
   };
 }
 
-/** LVM scans only DRBD devices, and leaves activation to the cluster. */
-const lvmConf = `devices { global_filter = [ "a|^/dev/drbd|", "r|.*|" ] }
+const managerUnits = ['drbd', 'heartbeat', 'keepalived', 'corosync', 'sbd', 'pacemaker']
+  .map((name) => `${name}.service`)
+  .join(' ');
+
+function drbdSteps({ storage }: Layout, settings: Settings): PlanStep[] {
+  const nodes = storage.holders.map(({ node }) => node);
+  const count = storage.resources.flatMap(minorsOf).length;
+  const everyDevice = (state: string): string =>
+    `cat /proc/drbd; [ "$(grep -c ' ${state} ' /proc/drbd)" = ${count} ]`;
+  return [
+    ...storage.holders.flatMap((server) => drbdFileSteps(server, storage.added, settings)),
+    run(nodes, 'Write the meta-data and bring the resources up', [
+      'drbdadm create-md --force all </dev/null',
+      'drbdadm up all </dev/null',
+    ]),
+    wait(nodes, 'the servers to be Connected', everyDevice('cs:Connected')),
+    run(nodes.slice(0, 1), 'Declare both replicas equal', ['drbdadm new-current-uuid --clear-bitmap all']),
+    wait(nodes, 'both replicas to be UpToDate', everyDevice('ds:UpToDate/UpToDate')),
+  ];
+}
+
+/** LVM scans only the devices that begin like this, and leaves activation to the cluster. */
+function lvmConf(devices: string): string {
+  return `devices { global_filter = [ "a|^${devices}|", "r|.*|" ] }
 global { system_id_source = "uname" }
 activation { auto_activation_volume_list = [] }
 `;
+}
 
-function volumeCommands(group: string, devices: readonly Device[]): string[] {
-  const own = devices.filter(({ logical }) => logical?.group === group);
+function volumeCommands(
+  group: string,
+  { configuration, storage }: Layout,
+  deviceOf: (minor: number) => string,
+): string[] {
+  const own = storage.devices.filter(({ logical }) => logical?.group === group);
+  // LVM-activate moves the system id, and refuses a group without one. Other agents could not use a group that has one.
+  const hasOwner = resourcesOf(configuration, 'volumes').some(
+    ({ params }) => valueOf(params, 'vgname') === group && valueOf(params, 'vg_access_mode') === 'system_id',
+  );
   return [
-    `vgcreate -y -s 1M --systemid '' ${group} /dev/drbd${own[0]?.minor ?? 0}`,
+    `vgcreate -y -s 1M ${hasOwner ? '' : "--systemid '' "}${group} ${deviceOf(own[0]?.minor ?? 0)}`,
     ...own.map(
       ({ logical }) => `lvcreate -y -l ${Math.floor(100 / own.length)}%VG -n ${logical?.name ?? ''} ${group}`,
     ),
@@ -101,7 +139,7 @@ function makeFileSystem(type: string): string {
     : `mkfs.${type} -q -F -b 4096 -N 8192 -E nodiscard,lazy_itable_init=0,lazy_journal_init=0`;
 }
 
-function diskCommands(resources: readonly DrbdResource[], { host }: Server, sizeMib: number): string[] {
+function replicaCommands(resources: readonly DrbdResource[], { host }: Server, sizeMib: number): string[] {
   const disks = new Map<string, { name: string; mib: number }>();
   for (const { disk, metaDisk, minor } of resources.flatMap(
     ({ hosts }) => hosts.find(({ name }) => name === host)?.volumes ?? [],
@@ -113,12 +151,9 @@ function diskCommands(resources: readonly DrbdResource[], { host }: Server, size
     if (path !== 'internal') disks.set(path, { name: `lab-meta${minor}`, mib });
   }
   return [
-    'modprobe -a loop dm-mod drbd',
-    'mkdir -p /var/lib/lab',
+    ...(disks.size > 0 ? ['modprobe drbd'] : []),
     ...[...disks].flatMap(([path, { name, mib }], n) => [
-      `truncate -s ${mib}M ${imageOf(name)}`,
-      `losetup /dev/loop${100 + n} ${imageOf(name)}`,
-      `dmsetup create ${name} --table '0 ${mib * 2048} linear /dev/loop${100 + n} 0'`,
+      ...diskCommands(name, mib, n),
       `mkdir -p ${dirname(path)}; ln -sf /dev/mapper/${name} ${path}`,
     ]),
   ];

@@ -1,16 +1,19 @@
 import { clusterFileSystems } from '../../lab/audit/storage.ts';
-import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
 import { isBelow, minorOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import type { Networks } from './networks.ts';
-import type { Servers } from './servers.ts';
+import { hasSharedData } from './helpers.ts';
+import type { Server, Servers } from './servers.ts';
 import { lunsOf } from './services/iscsi-targets.ts';
 
 export interface Storage {
-  /** The one under the measured service comes first. */
-  resources: [DrbdResource, ...DrbdResource[]];
+  /** The servers that can have the data. */
+  holders: readonly Server[];
+  /** The one under the first service comes first. There are none if the disks are shared. */
+  resources: DrbdResource[];
   /** Those that the files lack. */
   added: DrbdResource[];
   /** Each device that a file system or a LUN is on. */
@@ -21,7 +24,7 @@ export interface Storage {
 export interface Device {
   path: string;
   user: Resource;
-  /** The DRBD device that it is, or that is under its volume group. */
+  /** The number of the DRBD device or shared disk that it is, or that is under its volume group. */
   minor: number;
   logical?: { group: string; name: string };
   /** Of a path below /dev/drbd/by-res, if the files of DRBD are missing. */
@@ -30,6 +33,18 @@ export interface Device {
 
 export function minorsOf({ hosts }: DrbdResource): number[] {
   return hosts[0]?.volumes.map(({ minor }) => minor) ?? [];
+}
+
+/** Returns the DRBD resources under these resources. */
+export function replicatedFor(
+  { resources, devices }: Pick<Storage, 'resources' | 'devices'>,
+  group: readonly Resource[],
+): DrbdResource[] {
+  return resources.filter(
+    (resource) =>
+      devices.some(({ user, minor }) => group.includes(user) && minorsOf(resource).includes(minor)) ||
+      drbdNames(group).includes(resource.name),
+  );
 }
 
 /** @param group the resources of the measured service */
@@ -57,14 +72,17 @@ export function storageOf(
     ...mounts.map(({ device, resource }) => ({ path: device, user: resource })),
     ...lunsOf(input),
   ].filter(({ path }) => !mounts.some(({ directory }) => isBelow(path, directory)));
+  if (hasSharedData(configuration))
+    return { holders: servers, resources: [], added: [], devices: sharedDevicesOf(input, used), mounts };
+  const holders = servers.slice(0, 2);
   const devices = devicesOf(input, used);
   const given = configuration.drbd?.resources ?? [];
   for (const { name, hosts, at } of given) {
-    if (!servers.every(({ host }) => hosts.some((each) => each.name === host)))
+    if (!holders.every(({ host }) => hosts.some((each) => each.name === host)))
       throw new NoTwinError(
         at,
-        `${name} has no section 'on' for each server`,
-        'twins support neither floating nor stacked resources',
+        `${name} has no section 'on' for ${holders.map(({ host }) => host).join(' and ')}`,
+        'in a twin, all resources are on the same two servers, and none is floating or stacked',
       );
     for (const word of [
       name,
@@ -74,15 +92,17 @@ export function storageOf(
     ])
       plainWord(word, 'the name or disk', at);
   }
-  const added = addedResources(input, servers, networks, devices);
-  const isMeasured = (resource: DrbdResource): number =>
-    Number(
-      devices.some(({ user, minor }) => group.includes(user) && minorsOf(resource).includes(minor)) ||
-        drbdNames(group).includes(resource.name),
+  const added = addedResources(input, holders, networks, devices);
+  const all = [...given, ...added];
+  const [first] = replicatedFor({ resources: all, devices }, group);
+  if (first === undefined)
+    throw new NoTwinError(
+      start,
+      'the service has no data on DRBD or on a shared disk',
+      configuration.keepalived === undefined
+        ? 'add the resource that mounts its file system, and tie it to the address'
+        : 'add the scripts that keepalived calls, with their commands drbdadm and mount /dev/drbd<number> <folder>',
     );
-  const [first, ...further] = [...given, ...added].sort((a, b) => isMeasured(b) - isMeasured(a));
-  if (first === undefined || isMeasured(first) === 0)
-    throw new NoTwinError(start, 'the service uses no DRBD device', 'twins are for services on DRBD');
   const disks = new Set(
     given.flatMap(({ hosts }) => hosts.flatMap(({ volumes }) => volumes.map(({ disk }) => disk))),
   );
@@ -91,7 +111,7 @@ export function storageOf(
       first.at,
       `Small, empty files are behind ${[...disks].join(', ')}; drbd.size sets their size.`,
     );
-  return { resources: [first, ...further], added, devices, mounts };
+  return { holders, resources: [first, ...all.filter((each) => each !== first)], added, devices, mounts };
 }
 
 export function drbdNames(resources: readonly Resource[]): string[] {
@@ -116,10 +136,34 @@ function mountsOf({ configuration, standIn }: Input): Storage['mounts'] {
   });
 }
 
-function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' | 'user'>[]): Device[] {
-  const groups = resourcesOf(configuration, 'volumes').map(({ params }) =>
-    valueOf(params, 'volgrpname', 'vgname'),
+/** Returns undefined unless a resource activates its volume group. */
+function logicalVolume(configuration: Configuration, path: string): Device['logical'] {
+  const mapped = /^\/dev\/mapper\/(.*?[^-])-([^-].*)$/.exec(path)?.map((each) => each.replaceAll('--', '-'));
+  const [, group = '', name = ''] = mapped ?? /^\/dev\/([^/]+)\/([^/]+)$/.exec(path) ?? [];
+  const isActivated = resourcesOf(configuration, 'volumes').some(
+    ({ params }) => valueOf(params, 'volgrpname', 'vgname') === group,
   );
+  return isActivated ? { group, name } : undefined;
+}
+
+/** Each volume group gets a disk, and so does each other device. */
+function sharedDevicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' | 'user'>[]): Device[] {
+  const disks: string[] = [];
+  return used.map(({ path, user }) => {
+    if (!path.startsWith('/dev/'))
+      throw new NoTwinError(
+        user.at,
+        `${path} is neither DRBD nor a disk`,
+        'name a device below /dev in a copy of the files',
+      );
+    const logical = logicalVolume(configuration, path);
+    const disk = logical?.group ?? path;
+    if (!disks.includes(disk)) disks.push(disk);
+    return { path, user, minor: disks.indexOf(disk), ...(logical && { logical }) };
+  });
+}
+
+function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' | 'user'>[]): Device[] {
   const taken = new Set(used.map(({ path }) => minorOf(configuration, path)));
   const under = new Map<string, number>();
   return used.map(({ path, user }, n) => {
@@ -128,16 +172,14 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
     const [, resource, number = '0'] = /^\/dev\/drbd\/by-res\/([^/]+)(?:\/(\d+))?$/.exec(path) ?? [];
     if (resource !== undefined)
       return { path, user, minor: 200 + n, volume: { resource, number: Number(number) } };
-    const mapped = /^\/dev\/mapper\/(.*?[^-])-([^-].*)$/
-      .exec(path)
-      ?.map((each) => each.replaceAll('--', '-'));
-    const [, group = '', name = ''] = mapped ?? /^\/dev\/([^/]+)\/([^/]+)$/.exec(path) ?? [];
+    const logical = logicalVolume(configuration, path);
+    const group = logical?.group ?? '';
     const names = drbdNames(movingWith(configuration, user));
     const candidates = (configuration.drbd?.resources ?? [])
       .filter((each) => names.includes(each.name))
       .flatMap(minorsOf);
     const minor = under.get(group) ?? candidates.find((each) => !taken.has(each));
-    if (!groups.includes(group) || minor === undefined)
+    if (logical === undefined || minor === undefined)
       throw new NoTwinError(
         user.at,
         `the files do not show that ${path} is on DRBD`,
@@ -145,14 +187,14 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
       );
     taken.add(minor);
     under.set(group, minor);
-    return { path, user, minor, logical: { group, name } };
+    return { path, user, minor, logical };
   });
 }
 
 /** People often post the resources without the files of DRBD. */
 function addedResources(
   { configuration, start, standIn }: Input,
-  servers: Servers,
+  servers: readonly Server[],
   networks: Networks,
   devices: readonly Device[],
 ): DrbdResource[] {

@@ -4,11 +4,14 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Stored } from '../model/cluster-model.ts';
 import { storedOn } from '../model/replicas.ts';
 import type { Records } from './services/service.ts';
-import { backingDisk, imageOf } from './storage-steps.ts';
+import { backingDisk, imageOf } from './disks.ts';
+import type { Layout } from './layout.ts';
+import { storageHelper } from './shared-disks.ts';
 import type { Storage } from './storage.ts';
 
-/** Finds the writers' records on the replicas, below the user's mounts and logical volumes. */
-export function storedRecords(storage: Storage, records: Records): Stored {
+/** Finds the writers' records on the replicas or the shared disk, below the user's mounts and logical volumes. */
+export function storedRecords(layout: Layout, records: Records): Stored {
+  const { storage } = layout;
   return async (lab, active, writers, signal) => {
     const { mount, path } = mountOf(storage.mounts, records.path);
     const device = storage.devices.find((each) => each.path === (mount?.device ?? path));
@@ -16,7 +19,9 @@ export function storedRecords(storage: Storage, records: Records): Stored {
     const table =
       device.logical && (await lab.machine(active).exec(`dmsetup table ${device.path}`, { signal })).stdout;
     const replica = {
-      minor: device.minor,
+      ...(storage.resources.length === 0
+        ? { servers: [storageHelper(layout) ?? ''] }
+        : { minor: device.minor, servers: storage.holders.map(({ node }) => node) }),
       dataImage: imageOf(backingDisk(device.minor)),
       // A logical volume is one piece: "0 <length> linear <device> <offset>", in sectors.
       dataOffsetMib: Number(table?.split(' ')[4] ?? 0) / 2048,

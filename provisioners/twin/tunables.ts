@@ -1,20 +1,11 @@
 import { z } from 'zod';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
-import {
-  isOn,
-  optionOf,
-  secondsOf,
-  valueOf,
-  wordPattern,
-  type Option,
-  type Source,
-} from '../../lab/own-cluster/source.ts';
+import { isOn, optionOf, secondsOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { secretStandIn } from '../../lab/own-cluster/input/secrets.ts';
 import { isOlderThan } from '../../lab/own-cluster/versions.ts';
 import type { SettingValue } from '../../lab/plans/plan.ts';
-import type { SettingLine } from '../../lab/results/twin-facts.ts';
-import type { Setting, Settings } from '../../lab/stack.ts';
+import type { Setting } from '../../lab/stack.ts';
 import {
   autoFailbackSetting,
   deadtimeSetting,
@@ -22,8 +13,14 @@ import {
   keepaliveSetting,
   warntimeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import { millisecondsBetween, secondsBetween } from '../parts/guest/setting-values.ts';
+import {
+  millisecondsBetween,
+  oneOf,
+  secondsBetween,
+  wholeSecondsBetween,
+} from '../parts/guest/setting-values.ts';
 import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
+import { isSbdDevice, quorumDeviceOf, sbdOf, usualWatchdogSeconds } from '../../lab/own-cluster/fencing.ts';
 
 /** A value of the user's files as a setting, so that --set and lab sweep can change it. */
 export interface Tunable {
@@ -39,13 +36,15 @@ const word = z.coerce
 
 /** The twin is built around these. */
 const structural =
-  /^(?:ip|nic|cidr_netmask|device|directory|fstype|drbd_resource|clientspec|fsid|path|lun|\w*iqn|implementation|host_list|pcmk_host_\w+|datadir|pgdata|pgport|nfsd_args|volgrpname|vgname|promotable|dc-version|cluster-(?:name|infrastructure)|last-lrm-refresh|have-watchdog)$/;
+  /^(?:ip|nic|cidr_netmask|device|directory|fstype|drbd_resource|clientspec|fsid|path|lun|\w*iqn|implementation|host_list|pcmk_host_\w+|datadir|pgdata|pgport|nfsd_args|volgrpname|vgname|promotable|dc-version|cluster-(?:name|infrastructure)|last-lrm-refresh|have-watchdog|devices|sbd_device)$/;
 
 export function tunablesOf(configuration: Configuration): Tunable[] {
   const all = [
-    ...(managerOf(configuration) === 'heartbeat'
-      ? ofHeartbeat(configuration)
-      : [...ofCorosync(configuration), ...ofPacemaker(configuration)]),
+    ...{
+      heartbeat: [ofHeartbeat],
+      keepalived: [ofKeepalived],
+      pacemaker: [ofCorosync, ofQuorumDevice, ofPacemaker, ofFencing],
+    }[managerOf(configuration) ?? 'pacemaker'].flatMap((of) => of(configuration)),
     ...(resourcesOf(configuration, 'nfs', 'export').length > 0 ? ofNfs(configuration) : []),
     ...ofDrbd(configuration),
   ];
@@ -88,6 +87,17 @@ function ofHeartbeat({ haCf }: Configuration): Tunable[] {
   ];
 }
 
+function ofKeepalived({ keepalived }: Configuration): Tunable[] {
+  const written = (keepalived?.instances ?? []).flatMap(
+    ({ options }) => optionOf(options, 'advert_int') ?? [],
+  );
+  return plain(
+    'advert_int',
+    'Seconds between two advertisements of VRRP; the standby takes over after three.',
+    ...written,
+  );
+}
+
 /** Since Corosync 3.1. */
 export const defaultTokenMs = 3000;
 
@@ -117,6 +127,78 @@ function ofCorosync(configuration: Configuration): Tunable[] {
     ...options
       .filter(({ name, value }) => /^\d+$/.test(value) && !name.endsWith('version'))
       .flatMap((each) => plain(each.name, 'An option of Corosync.', each)),
+  ];
+}
+
+/** The defaults of corosync-qdevice(8). */
+export const quorumDeviceDefaults = { timeout: 10_000, sync_timeout: 30_000 };
+
+function ofQuorumDevice(configuration: Configuration): Tunable[] {
+  const options = (configuration.corosync?.options ?? [])
+    .filter(({ name }) => /^quorum\.device\.(?:(?:sync_)?timeout|net\.(?:algorithm|tie_breaker))$/.test(name))
+    .map((each) => ({ ...each, name: each.name.replace(/.*\./, '') }));
+  const description = 'An option of the quorum device.';
+  if (quorumDeviceOf(configuration) === undefined) return [];
+  return [
+    ...Object.entries(quorumDeviceDefaults).map(([name, otherwise]) =>
+      tunable(
+        withDefault(
+          { name: `qdevice.${name}`, description, unit: 'ms', schema: millisecondsBetween(100, 300_000) },
+          Number(valueOf(options, name) ?? otherwise),
+        ),
+        optionOf(options, name),
+      ),
+    ),
+    ...options.flatMap((each) => plain(`qdevice.${each.name}`, description, each)),
+  ];
+}
+
+function ofFencing(configuration: Configuration): Tunable[] {
+  const sbd = sbdOf(configuration);
+  const switches = resourcesOf(configuration, 'fence').filter((each) => !isSbdDevice(each));
+  const seconds = (name: string, description: string, otherwise: number, option?: Option): Tunable =>
+    tunable(
+      withDefault(
+        { name, description, unit: 's', schema: wholeSecondsBetween(Math.min(1, otherwise), 3600) },
+        Number(option?.value ?? otherwise),
+      ),
+      option,
+    );
+  const ofSwitch = [
+    seconds('fence.actSeconds', 'How long a fence device takes to cut the power.', 0),
+    seconds('fence.answerSeconds', 'How much later it answers.', 0),
+    tunable(
+      withDefault(
+        {
+          name: 'fence.failing',
+          description: 'A fence device that always fails.',
+          schema: oneOf('none', 'all', ...switches.map(({ id }) => id)),
+        },
+        'none',
+      ),
+      undefined,
+    ),
+  ];
+  if (sbd === undefined) return ofSwitch;
+  const msgwait = 2 * Number(sbd.watchdog?.value ?? usualWatchdogSeconds);
+  return [
+    seconds(
+      'sbd.watchdogTimeout',
+      'A server resets itself if SBD does not feed the watchdog for this long.',
+      usualWatchdogSeconds,
+      sbd.watchdog,
+    ),
+    ...(sbd.disks.length === 0
+      ? []
+      : [
+          seconds(
+            'sbd.msgwait',
+            'After this time, a server counts as fenced; it should be twice the watchdog timeout.',
+            msgwait,
+            sbd.msgwait,
+          ),
+        ]),
+    ...(switches.length === 0 ? [] : ofSwitch),
   ];
 }
 
@@ -184,56 +266,5 @@ function ofDrbd({ drbd }: Configuration): Tunable[] {
     .filter(({ name }) => !['meta-disk', 'usage-count', 'size'].includes(name));
   return written.flatMap(({ name }) =>
     plain(`drbd.${name}`, 'An option of DRBD.', ...written.filter((each) => each.name === name)),
-  );
-}
-
-/** Returns those whose value is not that of the files, each with its new text. */
-export function changedTunables(
-  configuration: Configuration,
-  settings: Settings,
-): (Tunable & { text: string })[] {
-  return tunablesOf(configuration).flatMap((each) => {
-    const value = settings[each.setting.name];
-    if (value === undefined || value === each.setting.defaults.current) return [];
-    if (each.setting.name === 'warntime' && value === 0)
-      return [{ ...each, text: String(Number(settings['deadtime']) / 2) }];
-    return [{ ...each, text: typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value) }];
-  });
-}
-
-/** Cuts a line around the value of an option. */
-function around(line: string, { name, value }: Option): Pick<SettingLine, 'before' | 'after'> | undefined {
-  const [, before, after = ''] =
-    new RegExp(`^(.*?${wordPattern(name)}(?:" value)?[\\s:="']+)${wordPattern(value)}(.*)$`, 'i').exec(
-      line,
-    ) ?? [];
-  return before === undefined ? undefined : { before, after };
-}
-
-/** Returns a file with the values that settings have changed. All lines keep their numbers. */
-export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
-  const lines = source.text.split('\n');
-  for (const { written, text } of changedTunables(configuration, settings))
-    for (const option of written.filter(({ at }) => at.file === source.file)) {
-      const parts = around(lines[option.at.line - 1] ?? '', option);
-      if (parts === undefined)
-        throw new TypeError(`${option.name} is not in line ${option.at.line} of ${source.file}`);
-      lines[option.at.line - 1] = parts.before + text + parts.after;
-    }
-  return lines.join('\n');
-}
-
-/** Returns the line of each setting that the files have. */
-export function settingLines(configuration: Configuration): Record<string, SettingLine> {
-  return Object.fromEntries(
-    tunablesOf(configuration).flatMap(({ setting, written }) =>
-      written.slice(-1).flatMap((option) => {
-        const line = configuration.sources.find(({ file }) => file === option.at.file)?.text.split('\n')[
-          option.at.line - 1
-        ];
-        const parts = around(line?.trim() ?? '', option);
-        return parts === undefined ? [] : [[setting.name, { ...option.at, ...parts }] as const];
-      }),
-    ),
   );
 }

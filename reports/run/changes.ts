@@ -133,7 +133,9 @@ function phasesOf(window: Window): Phase[] {
 
 /** Nobody can tell what a quicker takeover would have saved if it got nowhere. */
 function isInterrupted({ phases }: Window): boolean {
-  return phases.some(({ name }) => ['no-server', 'server-boot', 'no-data', 'fence-failed'].includes(name));
+  return phases.some(({ name }) =>
+    ['no-server', 'server-boot', 'no-data', 'no-quorum', 'fence-failed'].includes(name),
+  );
 }
 
 /** Advice on a shorter phase would distract from those that matter. */

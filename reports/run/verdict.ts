@@ -169,7 +169,9 @@ function splitSeconds({ tenures }: RunRecord): number {
 }
 
 function isFenced({ events }: RunRecord): boolean {
-  return events.some(({ kind }) => ['fence-asked', 'fence-failed', 'fenced'].includes(kind));
+  return events.some(({ kind }) =>
+    ['fence-asked', 'fence-failed', 'fenced', 'fence-confirmed'].includes(kind),
+  );
 }
 
 /** Why acknowledged writes may be lost without being counted; empty if all were read back. */

@@ -19,8 +19,22 @@ export function unsuitedWhere(
 }
 
 /** Rejects clusters whose clients write nothing, where the question is about their data or about a disk. */
-export function withoutWrites(cluster: Cluster): string | undefined {
+function withoutWrites(cluster: Cluster): string | undefined {
   return cluster.stack.workload(cluster.settings).kind === 'connect'
     ? 'its clients write nothing'
     : withoutAnatomy(cluster);
+}
+
+/** Rejects clusters with a shared disk, where the question is about replicas. */
+export const withoutReplicas = unsuitedWhere(({ sharedDisk }) =>
+  sharedDisk === undefined ? undefined : 'it has a shared disk instead of replicas',
+);
+
+/** Rejects both kinds of cluster. */
+export function withoutReplicatedWrites(cluster: Cluster): string | undefined {
+  return withoutReplicas(cluster) ?? withoutWrites(cluster);
+}
+
+export function serverCount({ stack, edition, settings }: Cluster): number {
+  return stack.topology(edition, settings).nodes.filter(({ role }) => role === 'server').length;
 }

@@ -1,6 +1,10 @@
 import type { Fault } from '../../lab/fault.ts';
 import type { Stage } from '../../lab/scenario.ts';
 
+export function othersThan({ servers }: Stage, server: string): string[] {
+  return servers.filter((each) => each !== server);
+}
+
 /** Waits until every client writes again and is back on schedule. */
 export async function writersRecover(stage: Stage): Promise<void> {
   await stage.clientsWrite();

@@ -8,6 +8,7 @@ export const fakeAnatomy: Anatomy = {
   clusterService: 'heartbeat',
   revive: order('revive'),
   fences: false,
+  sbd: { watchdogMs: 5000, disks: { node: 'storage', names: ['lab-sbd0'] } },
   bootAlone: { waitMs: 30_000, from: 'initdead' },
   daemons: [
     { process: 'heartbeat', service: 'heartbeat' },
@@ -50,6 +51,7 @@ export function fakeStage(changes: Partial<Stage> = {}): { stage: Stage; calls: 
     until: () => Promise.resolve({ servers: {} }),
     baseline: call('baseline'),
     active: () => Promise.resolve('nfs02'),
+    servers: ['nfs01', 'nfs02'],
     peerOf: (node) => (node === 'nfs01' ? 'nfs02' : 'nfs01'),
     inject: async ({ name }, node) => {
       await call('inject')(name, node);

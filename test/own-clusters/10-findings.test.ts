@@ -9,6 +9,7 @@ import {
   folderWith,
   inNewerSpelling,
   problemsOf,
+  published,
   type Files,
 } from './files.ts';
 
@@ -58,7 +59,18 @@ const twoSets = (first: string, second: string, isFirstOff = false): Files => ({
   ].join('\n'),
 });
 
+const withWatchdog = (files: Files, ...more: string[]) =>
+  crm(/$/, `property ${['stonith-watchdog-timeout=10', ...more].join(' ')}\n`, files);
+const withVote = (timeout: number) => ({
+  ...withWatchdog(filesOf('quorum-device')),
+  'etc/default/sbd': `SBD_WATCHDOG_TIMEOUT=${timeout}\n`,
+});
+
 const good: Record<string, Files> = {
+  ...Object.fromEntries(
+    published.filter((name) => name !== 'keepalived').map((name) => [`examples/${name}`, filesOf(name)]),
+  ),
+  'a watchdog that waits for the quorum device': withVote(35),
   heartbeat,
   pacemaker,
   nfs,
@@ -99,6 +111,15 @@ const good: Record<string, Files> = {
 };
 
 const bad: [Files, ...string[]][] = [
+  [withWatchdog(pacemaker), 'sbd-without-majority crm.txt:18'],
+  [withWatchdog(pacemaker, 'have-watchdog=false'), 'watchdog-without-sbd crm.txt:18'],
+  [withVote(5), 'watchdog-before-vote etc/default/sbd:1'],
+  [filesOf('keepalived'), 'no-fencing start.sh:5'],
+  [
+    edited(filesOf('keepalived'), 'start.sh', 'primary', 'primary --force'),
+    'no-fencing start.sh:5',
+    'forced-promotion start.sh:5',
+  ],
   [edited(heartbeat, 'ha.cf', /^stonith/gm, '#stonith'), 'no-fencing ha.cf:7'],
   [crm(/$/, 'property stonith-enabled=no\n'), 'no-fencing crm.txt:18'],
   [

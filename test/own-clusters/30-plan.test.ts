@@ -143,6 +143,37 @@ describe('the plan of a twin', () => {
     expect((await planOf(heartbeatWithTgt()))('south', 'home.conf')).to.include('backing-store /dev/drbd1');
   });
 
+  it('takes a missing address and export from lab.yaml', async () => {
+    const files = edited(edited(nfs, 'haresources', / IPaddr.*/, ''), 'exports', /[^]+/, '# none\n');
+    const file = await planOf({ ...files, 'lab.yaml': 'twin: { address: 192.0.2.77, export: /srv/home/a }' });
+    expect(file('south', 'haresources')).to.include('nfs-kernel-server IPaddr2::192.0.2.77/24');
+    expect(file('south', 'lab.exports')).to.match(/^\/srv\/home\/a \*\(rw/);
+  });
+
+  it("has the user's quorum device without TLS, also in a new corosync.conf", async () => {
+    const files = filesOf('quorum-device');
+    for (const each of [files, edited(files, 'corosync.conf', 'knet', 'udpu')])
+      expect(
+        (await planOf(each, 'qdevice.timeout=2000'))('nfs2', 'corosync.conf').replaceAll(/#.*/g, ''),
+      ).to.match(
+        /device \{\s+timeout: 2000\s+model: net\s+votes: 1\s+net \{\s+tls: off\s+host: 192.0.2.20\s+algorithm: ffsplit\s+\}\s+\}\s+\}\s+$/,
+      );
+  });
+
+  it('lets fence devices take their time or fail, and fence_kdump always', async () => {
+    const files = edited(pacemaker, 'crm.txt', /$/, 'primitive dump stonith:fence_kdump params timeout=30\n');
+    expect(
+      (await planOf(files, 'fence.actSeconds=4', 'fence.failing=ipmi2'))('db-1', '/etc/lab-fence'),
+    ).to.equal('* actSeconds=4\nipmi1\nipmi2 fails=1\ndump actSeconds=30 fails=1\n');
+  });
+
+  it('gives the second server of keepalived a lower priority', async () => {
+    const file = await planOf(filesOf('keepalived'));
+    expect(
+      ['web1', 'web2'].map((node) => /priority (\d+)/.exec(file(node, 'keepalived.conf'))?.[1]),
+    ).to.deep.equal(['110', '100']);
+  });
+
   const refused: [Files, RegExp][] = [
     [{ 'ha.cf': 'node a b' }, /the resources are missing.*found ha.cf/],
     [edited(nfs, 'ha.cf', 'south', 'south west'), /has 3 nodes/],
@@ -151,7 +182,17 @@ describe('the plan of a twin', () => {
     [edited(nfs, 'haresources', 'drbd1', 'sdb'), /do not show that \/dev\/sdb is on DRBD/],
     [edited(nfs, 'haresources', '/srv/home', '/srv/a;b'), /unusual characters/],
     [edited(nfs, 'haresources', / IPaddr.*/, ''), /service address is missing/],
-    [edited(nfs, 'haresources', 'nfs-kernel-server', 'samba'), /twin.port/],
+    [{ ...nfs, 'lab.yaml': 'twin: { clients: smb }' }, /a service for smb clients is missing/],
+    [
+      edited(
+        filesOf('keepalived'),
+        'keepalived.conf',
+        'notify_fault /etc/keepalived/stop',
+        'notify_fault /opt/alarm',
+      ),
+      /the script \/opt\/alarm.sh is missing/,
+    ],
+    [edited(filesOf('quorum-device'), 'corosync.conf', /.*host:.*/, ''), /the quorum device has no host/],
     [edited(nfs, 'exports', 'rw', 'ro'), /writable export/],
     [
       edited(nfs, 'drbd.d/home.res', 'device', 'options { quorum majority; } device'),

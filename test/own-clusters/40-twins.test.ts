@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { execa } from 'execa';
 import type { Plan } from '../../lab/plans/plan.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { twinVersions } from '../../provisioners/twin/design.ts';
+import { systems } from '../../provisioners/twin/system.ts';
 import { lab, processesLeft, workFolder } from '../e2e/rig.ts';
 import { example, folderWith, problemsOf } from './files.ts';
 import { notPassed, runOnTwin } from './twin-run.ts';
@@ -52,9 +52,9 @@ describe('hard-halt on twins', () => {
 
   it('has the versions that the audit names', async () => {
     const { stdout } = await onSouth(
-      'cat /etc/os-release /proc/drbd; dpkg-query -W pacemaker corosync heartbeat resource-agents nfs-common',
+      'cat /etc/os-release /proc/drbd; dpkg-query -W pacemaker corosync heartbeat keepalived resource-agents nfs-common',
     );
-    for (const version of Object.values(twinVersions)) expect(stdout).to.include(version);
+    for (const version of Object.values(systems['debian-12'].versions)) expect(stdout).to.include(version);
   });
 
   it('gives the same twin again from what lab collect finds on its servers', async () => {

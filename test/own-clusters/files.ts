@@ -8,8 +8,16 @@ import { runLab } from '../unit/cli/run-lab.ts';
 
 export type Files = Record<string, string>;
 
+/** The folders in examples/. */
+export const published = readdirSync(new URL('../../examples', import.meta.url));
+
 export const example = (name: string) =>
-  fileURLToPath(new URL(`../fixtures/clusters/${name}`, import.meta.url));
+  fileURLToPath(
+    new URL(
+      `${published.includes(name) ? '../../examples' : '../fixtures/clusters'}/${name}`,
+      import.meta.url,
+    ),
+  );
 
 export function filesOf(name: string): Files {
   const all = readdirSync(example(name), { recursive: true, encoding: 'utf8' });

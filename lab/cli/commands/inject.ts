@@ -64,7 +64,10 @@ export function defineInject(program: Program, context: CliContext): void {
       }
       const stands = holdMs === undefined;
       const endsAfterSeconds = stands && fault.ttlMs !== undefined ? fault.ttlMs / 1000 : null;
-      const isFenced = anatomy.fences && serversOf(topology).some(({ name: server }) => server === node);
+      const isFenced =
+        anatomy.fences &&
+        anatomy.sbd === undefined &&
+        serversOf(topology).some(({ name: server }) => server === node);
       const ending = stands ? howItEnds(fault, { node, isFenced }) : null;
       if (options.json === true)
         printJson(context, {

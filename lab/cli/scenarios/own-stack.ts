@@ -61,6 +61,7 @@ const StackShape = strictShape({
   redundant: method,
   monitors: method,
   workload: method,
+  services: method.optional(),
   detectionMs: method,
   heartbeatIntervalMs: method,
   failsBack: method,

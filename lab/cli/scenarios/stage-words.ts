@@ -13,6 +13,7 @@ const known = Object.keys({
   baseline: true,
   active: true,
   clients: true,
+  servers: true,
   peerOf: true,
   inject: true,
   heal: true,

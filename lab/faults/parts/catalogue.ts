@@ -23,6 +23,7 @@ import { stopService } from '../stop-service.ts';
 import { named } from '../../util/did-you-mean.ts';
 import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
 import type { Node, Topology } from '../../machines/topology.ts';
+import { fenceDevice } from '../fence-device.ts';
 
 /** Where a fault is injected. */
 export interface FaultSite {
@@ -193,6 +194,21 @@ export const namedFaults: readonly NamedFault[] = [
   ),
   faultOf('disk-full', 'fill the replicated file system', {}, (_values, { anatomy }, standing) =>
     diskFull(anatomy.replication.mountPoint, standing),
+  ),
+  faultOf(
+    'fence-device',
+    'make the fence device fail when this node uses it, or only take its time',
+    {
+      act: amount(0.1, 3600).optional().describe('seconds until it cuts the power'),
+      answer: amount(0.1, 3600).optional().describe('seconds from then until it answers'),
+      device: z
+        .string()
+        .regex(/^\w[\w.-]*$/, 'must be the id of a resource')
+        .optional()
+        .describe('only this device of a twin (default: all)'),
+    },
+    ({ act = 0, answer = 0, device = '*' }, _place, standing) =>
+      fenceDevice({ actSeconds: act, answerSeconds: answer, fails: act + answer === 0 }, [device], standing),
   ),
   faultOf(
     'clock-jump',

@@ -15,7 +15,16 @@ export interface Collected {
 
 const limits = { files: 200_000, fileMib: 8, totalMib: 256 };
 const mib = 1024 * 1024;
-const ofCluster: readonly Kind[] = ['ha.cf', 'haresources', 'corosync', 'drbd', 'cib', 'crmsh', 'pcs'];
+const ofCluster: readonly Kind[] = [
+  'ha.cf',
+  'haresources',
+  'corosync',
+  'keepalived',
+  'drbd',
+  'cib',
+  'crmsh',
+  'pcs',
+];
 
 export const collectHint = "'lab collect <host>...' copies the files from the servers";
 
@@ -26,6 +35,11 @@ export const collectHint = "'lab collect <host>...' copies the files from the se
 export async function collect(path: string): Promise<Collected> {
   const { texts, links } = await readTexts(path);
   const isReport = [...texts.keys()].some((file) => ofReport.test(file));
+  const called = new Set(
+    [...texts].flatMap(([file, text = '']) =>
+      kindByPath(file) === 'keepalived' ? (text.match(/(?<=\/)[\w.-]+(?![\w./-])/g) ?? []) : [],
+    ),
+  );
   const collected: Collected = { sources: [], others: [] };
   for (const [file, own] of texts) {
     const link = links.get(file);
@@ -37,7 +51,8 @@ export async function collect(path: string): Promise<Collected> {
         `${file} is ${link === undefined ? 'not a text file' : `a link to ${link}, which is not among the files`}`,
         'copy the file itself from the server',
       );
-    const kind = isText && (named !== undefined || !isReport) ? kindOf(file, text) : undefined;
+    const found = isText && (named !== undefined || !isReport) ? kindOf(file, text) : undefined;
+    const kind = found ?? (isText && called.has(posix.basename(file)) ? 'copied' : undefined);
     if (link !== undefined && /(?:^|\/)var\/lib\/nfs$/.test(file))
       collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
     else if (kind === undefined || text === undefined)
@@ -52,7 +67,7 @@ export async function collect(path: string): Promise<Collected> {
   ];
   throw new UsageError(
     `${path} has no configuration of a cluster\n` +
-      'missing: ha.cf and haresources, or corosync.conf and the configuration of Pacemaker, or that of DRBD\n' +
+      'missing: ha.cf and haresources, or corosync.conf and the configuration of Pacemaker, or keepalived.conf, or that of DRBD\n' +
       `found: ${found.length === 0 ? 'nothing; it is empty' : listed(found, 8)}`,
     collectHint,
   );

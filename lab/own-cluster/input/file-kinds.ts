@@ -5,6 +5,8 @@ export type Kind =
   | 'ha.cf'
   | 'haresources'
   | 'corosync'
+  | 'sbd'
+  | 'keepalived'
   | 'drbd'
   | 'cib'
   | 'crmsh'
@@ -23,6 +25,8 @@ const byPath: readonly (readonly [RegExp, Kind])[] = [
   [/\/ha\.cf$/, 'ha.cf'],
   [/\/haresources$/, 'haresources'],
   [/\/corosync\.conf$/, 'corosync'],
+  [/\/(?:(?:sysconfig|default)\/sbd|sbd\.txt)$/, 'sbd'],
+  [/\/keepalived\.conf$/, 'keepalived'],
   [/\/drbd\.conf$|\.res$|\/global_common\.conf$|\/drbd\.d\/.*\.conf$/, 'drbd'],
   [/\/(?:cib\.xml|pcs_cluster_cib|cibadmin_[-\w]*)$/, 'cib'],
   [/\/(?:cib\.txt|configure_show\.txt|crm_configure_show)$|\.crm$/, 'crmsh'],
@@ -37,7 +41,7 @@ const byPath: readonly (readonly [RegExp, Kind])[] = [
 
 /** Own agents, handlers and units, and the targets of tgt. */
 const copied =
-  /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt))\/|\/etc\/systemd\/system\/[^/]+\.service$/;
+  /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt|keepalived))\/|\/etc\/systemd\/system\/[^/]+\.service$/;
 
 const byContent: readonly (readonly [RegExp, Kind])[] = [
   [/<crm_config[\s/>]/, 'cib'],
@@ -49,6 +53,8 @@ const byContent: readonly (readonly [RegExp, Kind])[] = [
     /^[ \t]*(?:sudo )?(?:crm(?: -[\w-]+)* |crm\(\S*\))?(?:configure#? )?(?:primitive[ \t]+\S+[ \t]+\S|property[ \t]+\S+[=:])/m,
     'crmsh',
   ],
+  [/^SBD_(?:DEVICE|WATCHDOG_\w+|PACEMAKER)=|^Timeout \(msgwait\)/m, 'sbd'],
+  [/^[ \t]*vrrp_instance[ \t]/m, 'keepalived'],
   [/^[ \t]*totem[ \t]*\{/m, 'corosync'],
   [/^[ \t]*(?:common|resource[ \t]+\S+?)\s*\{|\busage-count\s+\w+\s*;/m, 'drbd'],
   [/^[ \t]*(?:deadtime|auto_failback|initdead|bcast|ucast)[ \t]+\S/im, 'ha.cf'],

@@ -20,6 +20,7 @@ export function withoutSecrets(text: string): string {
       .replace(/(pcs .*\bauth\b.* -p[ \t]*)\S+/g, `$1${secretStandIn}`)
       .replace(/^[ \t]*key[ \t]*:.*/gm, `# key: ${secretStandIn}`)
       .replace(/^([ \t#]*(?:incoming|outgoing)user[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
+      .replace(/(\bauth_pass[ \t]+)\S+/g, `$1${secretStandIn}`)
       // The arguments of heartbeat's fence devices have no names.
       .replace(/^([ \t#]*stonith_host[ \t]+\S+[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
   );

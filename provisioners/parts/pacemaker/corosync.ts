@@ -3,6 +3,8 @@ export interface CorosyncOptions {
   tokenMs: number;
   /** With addresses on further networks, the servers hear each other over all of them. */
   nodes: readonly { id: number; name: string; address: string; further?: readonly string[] }[];
+  /** The whole section `quorum` (default: that of two nodes). */
+  quorum?: string | undefined;
   logFile: string;
   /** Facility of syslog(3), e.g. local0. */
   facility: string;
@@ -50,10 +52,7 @@ export function corosyncConf(options: CorosyncOptions): string {
     ]),
     '}',
     '',
-    'quorum {',
-    '    provider: corosync_votequorum',
-    '    two_node: 1',
-    '}',
+    options.quorum ?? 'quorum {\n    provider: corosync_votequorum\n    two_node: 1\n}',
     '',
   ].join('\n');
 }

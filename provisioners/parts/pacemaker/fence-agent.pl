@@ -62,7 +62,21 @@ sub ask {
     }
 }
 
+# Lines such as "ipmi1 actSeconds=5 fails=1" make it as slow or as broken as a real device. * stands for every device.
+my %behaviour;
+for my $path ('/etc/lab-fence', glob '/run/lab-fence-*') {
+    open my $lines, '<', $path or next;
+    while (<$lines>) {
+        my ($device, @pairs) = split;
+        %behaviour = (%behaviour, map { split /=/ } @pairs) if $device eq '*' or $device eq ($option{name} // '');
+    }
+}
+
 my $action = $option{action};
+if ($action eq 'behaviour') {
+    print join(' ', map { "$_=$behaviour{$_}" } sort keys %behaviour), "\n";
+    exit 0;
+}
 if ($action eq 'metadata') {
     local $/;
     print <DATA>;
@@ -77,7 +91,11 @@ fail("there is no action $action") unless $action =~ /^(?:on|off|reboot|status)$
 my $node = $option{port} // $option{plug} // $option{nodename};
 fail("$action of which server? port= names it") unless defined $node and $node =~ /^[a-z0-9-]+$/;
 sleep $1 if $action =~ /^(?:off|reboot)$/ and ($option{delay} // 0) =~ /^([1-9][0-9]*)/;
+%behaviour = () if $action eq 'status';
+sleep $behaviour{actSeconds} if $behaviour{actSeconds};
+fail('the device does not respond') if $behaviour{fails};
 my $state = ask("$action $node");
+sleep $behaviour{answerSeconds} if $behaviour{answerSeconds};
 fail("$node is $state") if $action =~ /^(?:on|off)$/ and $state ne $action;
 exit($action eq 'status' && $state eq 'off' ? 2 : 0);
 

@@ -1,8 +1,6 @@
 import { fenceDevice } from '../../../lab/fabric/fencing.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
 
-export const fenceAgentPath = '/usr/sbin/fence_lab';
-
 /**
  * A fence agent (ClusterLabs, FenceAgentAPI.md): options on standard input, or as arguments when a person runs it. Status 0 is
  * done or on, 2 is off, 1 is an error. Its requests go through a port to the host; lab/fabric/fence-request.ts describes the

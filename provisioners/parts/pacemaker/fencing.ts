@@ -1,6 +1,6 @@
-import { fenceDevice } from '../../../lab/fabric/fencing.ts';
+import { fenceAgentPath, fenceDevice } from '../../../lab/fabric/fencing.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
-import { fenceAgent, fenceAgentPath } from './fence-agent.ts';
+import { fenceAgent } from './fence-agent.ts';
 import type { Constraint, Primitive } from './pacemaker-cib.ts';
 import { file, run } from '../guest/steps.ts';
 import { wholeSecondsBetween } from '../guest/setting-values.ts';

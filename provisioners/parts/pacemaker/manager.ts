@@ -1,6 +1,6 @@
 import { secondsOf } from '../../../lab/own-cluster/source.ts';
 import type { Health, Settings, Waits } from '../../../lab/stack.ts';
-import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import type { Anatomy, Order } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { order } from '../../model/fault-targets.ts';
@@ -22,6 +22,8 @@ export interface PacemakerOptions extends TakeoverOptions {
   files: readonly string[];
   /** The id of the promotable clone of DRBD. */
   promotable: string;
+  /** With a shared disk, `promotable` is the service itself, which may run on any of these servers. */
+  anyOf?: readonly string[];
   failsBack?: boolean;
   /** The longest time until a monitor acts, and the longest time limit of one. */
   monitors: { intervalSeconds: number; timeoutSeconds: number };
@@ -67,12 +69,15 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
         waitMs: 1000 * dcDeadtimeSeconds,
         from: `dc-deadtime=${dcDeadtimeSeconds}s of Pacemaker, which looks for another controller as long`,
       },
-      moves: movesOf(promotable, memberOf),
+      moves:
+        options.anyOf === undefined
+          ? movesOf(promotable, memberOf)
+          : movesAmong(options.anyOf, promotable, memberOf),
     },
-    detectionMs: detectionMs(settings),
+    detectionMs: detectionMs(settings, options),
     heartbeatIntervalMs: tokenRetransmitMs(numberSetting(settings, 'token')),
     failsBack: options.failsBack ?? false,
-    joinSeconds: detectionMs(settings) / 1000 + joinDelaySeconds,
+    joinSeconds: detectionMs(settings, options) / 1000 + joinDelaySeconds,
     waits: waitsOf(settings, options),
     phases: (takeover) => takeoverBegins(takeover, settings, options),
     terms: (takeover, starts) => awayTerms(takeover, settings, options, starts),
@@ -83,17 +88,25 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
   };
 }
 
-function waitsOf(
-  settings: Settings,
-  { monitors, failureTimeouts, fenceDelays, servers = ['any'], joinDelaySeconds = 0 }: PacemakerOptions,
-): Waits {
+function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
+  const {
+    monitors,
+    failureTimeouts,
+    fenceDelays,
+    servers = ['any'],
+    joinDelaySeconds = 0,
+    voteMs = 0,
+  } = options;
   const seconds = (name: string, otherwise: number): number =>
     secondsOf(String(settings[`property.${name}`] ?? otherwise));
   const deadtime = seconds('dc-deadtime', dcDeadtimeSeconds);
   const delays = Math.max(
     ...servers.map((server) => fenceDelays(server).reduce((total, delay) => total + delay.seconds, 0)),
   );
-  const quietMs = Math.max(detectionMs(settings) + 1000 * delays, 1000 * monitors.intervalSeconds);
+  const quietMs = Math.max(
+    detectionMs(settings, options) + voteMs + 1000 * delays,
+    1000 * monitors.intervalSeconds,
+  );
   return {
     quietMs,
     faultyMs: quietMs + 1000 * monitors.timeoutSeconds,
@@ -119,6 +132,30 @@ function movesOf(promotable: string, memberOf: (server: string) => string): Anat
     takeover: (to, from) =>
       order(to, `${to} may be the promoted one again, ${from} may not`, `${clear} && ${ban(from)}`),
     forget: (node) => order(node, 'any of them may be the promoted one', clear),
+  };
+}
+
+/** The service is banned from all servers but one. */
+function movesAmong(
+  servers: readonly string[],
+  service: string,
+  memberOf: (server: string) => string,
+): Anatomy['moves'] {
+  const clear = `crm_resource --clear --resource ${service}`;
+  const only = (to: string): Order => {
+    const bans = servers
+      .filter((each) => each !== to)
+      .map((each) => `crm_resource --ban --resource ${service} --node ${memberOf(each)}`);
+    return order(
+      to,
+      `only ${to} may run the service`,
+      [`${clear} --node ${memberOf(to)}`, ...bans].join(' && '),
+    );
+  };
+  return {
+    standby: (from) => only(servers.find((each) => each !== from) ?? from),
+    takeover: only,
+    forget: (node) => order(node, 'any of them may run the service', clear),
   };
 }
 

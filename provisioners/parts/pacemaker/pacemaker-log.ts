@@ -9,6 +9,9 @@ const meanings: readonly { pattern: RegExp; kind: EventKind }[] = [
   { pattern: /\bNode (?<subject>\S+) state is now lost\b/, kind: 'peer-dead' },
   { pattern: /\bNode (?<subject>\S+) state is now member\b/, kind: 'peer-active' },
   { pattern: /\bPeer (?<subject>\S+) was not terminated\b/, kind: 'fence-failed' },
+  { pattern: /\bPeer (?<subject>\S+) was terminated\b/, kind: 'fence-confirmed' },
+  { pattern: /\bQuorum lost\b/, kind: 'quorum-lost' },
+  { pattern: /\bQuorum acquired\b/, kind: 'quorum-acquired' },
   {
     pattern: /\bRequesting local execution of (?:start|promote) operation for (?<subject>\S+) on /,
     kind: 'resource-starting',

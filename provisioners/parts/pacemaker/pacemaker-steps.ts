@@ -2,11 +2,11 @@ import type { RunStep, WaitStep } from '../../../lab/plans/plan.ts';
 import { run, wait } from '../guest/steps.ts';
 import { statusCommand } from './pacemaker-status.ts';
 
-/** Waits until both servers are members of the cluster. */
+/** Waits until all servers are members of the cluster. */
 export function membersStep(servers: readonly string[]): WaitStep {
   return wait(
     servers,
-    'both servers to be online',
+    `${servers.length > 2 ? 'all' : 'both'} servers to be online`,
     `crm_mon -1; crm_mon -1 | grep -q 'Online: \\[ ${servers.map(() => '[^ ]*').join(' ')} \\]'`,
   );
 }

@@ -11,6 +11,8 @@ export interface FenceDelay {
   seconds: number;
   /** Any time up to that. */
   isRandom?: boolean;
+  /** It is the time of the device itself, or of a watchdog, and fencing only counts when the manager has confirmed it. */
+  ofDevice?: { why: string; risk?: string };
 }
 
 /** What a takeover by Pacemaker depends on, beside the setting `token`. */
@@ -18,8 +20,12 @@ export interface TakeoverOptions {
   fences: boolean;
   /** The longest one first. */
   fenceDelays: (victim: string) => readonly FenceDelay[];
-  /** The id of the DRBD resource. */
+  /** The id of the resource that starts first, which is DRBD unless the disk is shared. */
   drbd: string;
+  /** What Corosync adds to the token for more than two nodes. */
+  furtherTokenMs?: number;
+  /** How long a quorum device may take to vote after a change. */
+  voteMs?: number;
 }
 
 /**
@@ -40,9 +46,15 @@ const anotherTry = {
   from: 'the resource agent repeats a refused promotion after a second',
 };
 
+const fasterStandby =
+  'if the servers lose each other, the standby may be faster, and the service moves without need';
+
 /** How long Corosync takes a silent server for a living one: until the token is lost, then until all others agree. */
-export function detectionMs(settings: Settings): number {
-  const token = numberSetting(settings, 'token');
+export function detectionMs(
+  settings: Settings,
+  { furtherTokenMs = 0 }: Pick<TakeoverOptions, 'furtherTokenMs'> = {},
+): number {
+  const token = numberSetting(settings, 'token') + furtherTokenMs;
   return token + Number(settings['consensus'] ?? consensusMs(token));
 }
 
@@ -59,20 +71,31 @@ export function takeoverBegins(
   const { cause, from: about, to: on } = takeover;
   const ends = [['resource-starting', options.drbd]] as const;
   if (cause === 'planned') return [phase('release', { on, ends })];
-  const [delay] = delaysOf(takeover, options);
+  const delays = delaysOf(takeover, options);
+  const [delay] = delays;
+  const risk = delay?.ofDevice === undefined ? fasterStandby : delay.ofDevice.risk;
   const governed = delay && {
     governedBy: `${delay.setting}=${String(settings[delay.setting] ?? delay.seconds)}`,
-    shorten: [
-      {
-        change: `a smaller ${delay.setting}: the standby takes over sooner`,
-        risk: 'if the servers lose each other, the standby may be faster, and the service moves without need',
-        source: 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay',
-      },
-    ],
+    shorten:
+      risk === undefined
+        ? []
+        : [
+            {
+              change: `a smaller ${delay.setting}: the standby takes over sooner`,
+              risk,
+              source:
+                delay.ofDevice === undefined
+                  ? 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay'
+                  : 'sbd(8)',
+            },
+          ],
   };
+  const confirmed =
+    delays.some(({ ofDevice }) => ofDevice !== undefined) && ({ on, ends: [['fence-confirmed']] } as const);
   return [
     phase('detect', { on, about, settings, shorten: soonerDead(settings) }),
-    ...(options.fences ? [phase('fence', { on, about, settings, ...governed })] : []),
+    // Any server may use the device.
+    ...(options.fences ? [phase('fence', { about, settings, ...governed, ...confirmed })] : []),
     phase('decide', { on, ends }),
   ];
 }
@@ -107,7 +130,8 @@ export function awayTerms(
       `token=${token}: Corosync forms a new membership after this silence`,
       'detect',
     ),
-    term('consensus', (detectionMs(settings) - token) / 1000, consensus, 'detect'),
+    term('consensus', (detectionMs(settings, options) - token) / 1000, consensus, 'detect'),
+    ...voteOf(options).map((vote) => term(vote.name, vote.mostSeconds, vote.from, 'detect')),
     term(anotherTry.name, anotherTry.mostSeconds, anotherTry.from, 'promote'),
     ...delaysOf(takeover, options).map((delay) =>
       term('fencing delay', delay.seconds, delayText(delay), 'fence'),
@@ -133,7 +157,7 @@ export function takeoverTimers(
 ): Timing['timers'] {
   if (takeover.cause === 'planned') return [];
   const token = numberSetting(settings, 'token');
-  const seconds = detectionMs(settings) / 1000;
+  const seconds = detectionMs(settings, options) / 1000;
   const roundSeconds = tokenRetransmitMs(token) / 1000;
   return [
     {
@@ -143,6 +167,7 @@ export function takeoverTimers(
       mostSeconds: seconds,
       from: `token=${token} counts from the last token, which was sent up to ${roundSeconds.toFixed(1)} s before the fault; the consensus time is 1.2 times as long`,
     },
+    ...voteOf(options),
     ...delaysOf(takeover, options).map((delay) => ({
       name: 'fencing delay',
       leastSeconds: delay.isRandom === true ? 0 : delay.seconds,
@@ -154,6 +179,22 @@ export function takeoverTimers(
   ];
 }
 
-function delayText({ setting, seconds }: FenceDelay): string {
-  return `${setting}=${seconds}: the standby waits this long before it fences the active server`;
+function voteOf({ voteMs }: TakeoverOptions): Timing['timers'] {
+  const from =
+    'sync_timeout: Corosync waits for the quorum device, which first has to miss the lost server too';
+  return voteMs === undefined
+    ? []
+    : [
+        {
+          name: 'quorum device',
+          leastSeconds: 0,
+          likelySeconds: voteMs / 6000,
+          mostSeconds: voteMs / 1000,
+          from,
+        },
+      ];
+}
+
+function delayText({ setting, seconds, ofDevice }: FenceDelay): string {
+  return `${setting}=${seconds}: ${ofDevice?.why ?? 'the standby waits this long before it fences the active server'}`;
 }

@@ -49,7 +49,11 @@ export function impatientClients(
   };
 }
 
-export function webClients({ addresses, port, uploads }: WebService, settings: Settings): Clients {
+export function webClients(
+  { addresses, port, uploads }: WebService,
+  settings: Settings,
+  timeout = 'http.timeoutSeconds',
+): Clients {
   const get = (paths: readonly string[], turn: number): string => {
     const address = addresses.at(turn % addresses.length) ?? addresses[0];
     return paths.map((path) => httpRequest({ address, port }, 'GET', path)).join(' && ');
@@ -65,14 +69,14 @@ export function webClients({ addresses, port, uploads }: WebService, settings: S
       ),
   };
   return {
-    ...impatientClients(settings, 'http.timeoutSeconds'),
+    ...impatientClients(settings, timeout),
     workload: {
       kind: 'http-put',
       addresses,
       port,
       directory: uploads,
       intervalMs: numberSetting(settings, 'probe.intervalMs'),
-      timeoutMs: 1000 * numberSetting(settings, 'http.timeoutSeconds'),
+      timeoutMs: 1000 * numberSetting(settings, timeout),
       readEvery: 20,
     },
     health: async (lab, { thorough, signal }) =>

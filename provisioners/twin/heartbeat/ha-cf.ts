@@ -3,7 +3,7 @@ import type { Settings } from '../../../lab/stack.ts';
 import { serialPort } from '../../parts/heartbeat/heartbeat-media.ts';
 import type { Layout } from '../layout.ts';
 import type { Server } from '../servers.ts';
-import { changedTunables, tunedText } from '../tunables.ts';
+import { changedTunables, tunedText } from '../tuned-files.ts';
 
 /** Returns the ha.cf of a server: the user's, with the few lines that a twin needs. */
 export function haCfOf(layout: Layout, server: Server, settings: Settings): string {

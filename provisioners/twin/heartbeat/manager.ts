@@ -36,7 +36,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
     }),
     model: (settings) => {
       const secondsOf = (name: string): number =>
-        Number(settings[`drbd.${name}`] ?? valueOf(storage.resources[0].options, name) ?? 0);
+        Number(settings[`drbd.${name}`] ?? valueOf(storage.resources[0]?.options, name) ?? 0);
       const name = 'degr-wfc-timeout';
       const seconds = secondsOf(name);
       const usual = heartbeat(settings, {

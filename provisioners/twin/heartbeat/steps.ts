@@ -13,7 +13,7 @@ import { nfsResourceScript } from '../../parts/nfs/nfs-server.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { correctsAgents } from '../corrections.ts';
 import type { Layout } from '../layout.ts';
-import { isProvided, units } from '../own-scripts.ts';
+import { staysAsItIs, unitOf } from '../own-scripts.ts';
 import { haCfOf } from './ha-cf.ts';
 
 const program = (name: string, values?: Record<string, string>): string =>
@@ -67,17 +67,14 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
   ];
 }
 
-/** Scripts of heartbeat that need nothing outside of the twin. */
-const harmless = ['Delay', 'IPsrcaddr', 'SendArp'];
-
 function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
   return resourcesOf(layout.configuration).flatMap((resource) => {
     const { type, at } = resource;
     const kind = kindOf(resource);
-    const unit = units[kind];
+    const unit = unitOf(layout, resource);
     const script = (text: string): PlanStep =>
       file(layout.nodes, `/etc/ha.d/resource.d/${type}`, text, { mode: 0o755 });
-    if (isProvided(layout, resource) || harmless.includes(type)) return [];
+    if (staysAsItIs(layout, resource)) return [];
     if (
       !correctsAgents(settings) &&
       ['nfs-kernel-server', 'apache2', 'nginx', 'mariadb', 'tgt'].includes(type)

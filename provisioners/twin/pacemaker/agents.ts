@@ -3,14 +3,12 @@ import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts
 import { valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Element } from '../../../lab/own-cluster/tools/element.ts';
 import type { Layout } from '../layout.ts';
-import { isProvided, units } from '../own-scripts.ts';
+import { staysAsItIs, unitOf } from '../own-scripts.ts';
 import { dataFolderOf, postgresPrograms } from '../services/database-servers.ts';
-import { powerSwitchParams } from './fence-devices.ts';
+import { isSbdDevice } from '../../../lab/own-cluster/fencing.ts';
+import { sbdDisks } from '../shared-disks.ts';
+import { kdumpSeconds, powerSwitchParams } from './fence-devices.ts';
 import { removePairs, setAgent, setPairs } from './pairs.ts';
-
-/** Agents and units that the image has, and that need nothing outside of the twin. */
-const harmless =
-  /^(?:Dummy|Delay|Stateful|IPsrcaddr|SendArp|nfsnotify|nfs-mountd|nfs-idmapd|rpcbind|rpc-statd)(?:\.service)?$/;
 
 /** Parameters with the paths or accounts of the user's system. */
 const foreign: Partial<Record<ResourceKind, RegExp>> = {
@@ -36,14 +34,26 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     setAgent(primitive, other);
     tell(`${other} runs instead of ${agent}.`);
   };
-  const unit = units[kind];
-  if (isProvided(layout, resource) || harmless.test(type)) return;
-  if (kind === 'fence') {
+  const unit = unitOf(layout, resource);
+  if (staysAsItIs(layout, resource)) return;
+  if (type === 'fence_watchdog') return;
+  if (isSbdDevice(resource)) {
+    const isOlder = layout.system.release === 12;
+    removePairs(primitive, (name) => !/^pcmk_/.test(name));
+    replace(isOlder ? 'stonith:external/sbd' : 'stonith:fence_sbd');
+    const paths = sbdDisks(layout).map(({ path }) => path);
+    setPairs(
+      primitive,
+      isOlder ? { sbd_device: paths.join(';') } : { devices: paths.join(','), power_timeout: '3600' },
+    );
+  } else if (kind === 'fence') {
     removePairs(primitive, (name) => !/^(?:delay|pcmk_delay_\w+|pcmk_(?:reboot|off)_\w+)$/.test(name));
     removePairs(primitive, (name) => name === 'provides', 'meta_attributes');
     setPairs(setAgent(primitive, 'stonith:fence_lab'), powerSwitchParams(layout, resource));
     tell(
-      `the lab's power switch replaces ${type}, with your delays. It switches at once, and needs no network.`,
+      kdumpSeconds(resource) === undefined
+        ? `the lab's power switch replaces ${type}, with your delays. It needs no network, and switches at once unless you set fence.actSeconds.`
+        : 'no server of the twin writes a crash dump, so this device fails after its timeout.',
     );
   } else if (type === 'azure-lb' && resource === layout.address) {
     removePairs(primitive, () => true);
@@ -51,6 +61,9 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     tell(
       `the address ${layout.networks.service} replaces the load balancer, whose probes add to a real stall.`,
     );
+  } else if (kind === 'other' && unit !== undefined) {
+    removePairs(primitive, () => true);
+    setAgent(primitive, `systemd:${unit}`);
   } else if (kind === 'other' || type === 'azure-lb') {
     removePairs(primitive, () => true);
     setAgent(
@@ -73,8 +86,8 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     if (kind === 'postgresql')
       setPairs(primitive, {
         pgdata: dataFolderOf(layout, resource),
-        pgctl: `${postgresPrograms}/pg_ctl`,
-        psql: `${postgresPrograms}/psql`,
+        pgctl: `${postgresPrograms(layout)}/pg_ctl`,
+        psql: `${postgresPrograms(layout)}/psql`,
       });
     const implementation = valueOf(params, 'implementation');
     if (type.startsWith('iSCSI') && implementation !== 'tgt' && implementation !== 'lio-t') {

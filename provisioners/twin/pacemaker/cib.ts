@@ -1,7 +1,7 @@
 import { olderNames, setsOf } from '../../../lab/own-cluster/formats/cib-pairs.ts';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { isOn, optionOf } from '../../../lab/own-cluster/source.ts';
+import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import {
   attribute,
   childrenOf,
@@ -15,17 +15,20 @@ import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
 import { drbdNames, minorsOf } from '../storage.ts';
-import { changedTunables, operationName } from '../tunables.ts';
+import { operationName } from '../tunables.ts';
+import { changedTunables } from '../tuned-files.ts';
 import { adaptAgent } from './agents.ts';
 import { nodeIdOf } from './corosync.ts';
 import { fences, powerSwitchParams } from './fence-devices.ts';
 import { removePairs, setAgent, setPairs } from './pairs.ts';
+import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
+import { versionsOf } from '../../../lab/own-cluster/versions.ts';
 
 /** The constraint that chooses the first active server. It is deleted once the service runs. */
 export const firstPlace = 'lab-first-place';
 
 /** Returns the ids of the primitive and the clone of a DRBD resource. */
-export function drbdIds(
+function drbdIds(
   { configuration }: Layout,
   name: string,
 ): { primitive: string; clone: string; isAdded: boolean } {
@@ -34,6 +37,27 @@ export function drbdIds(
     primitive: own?.id ?? `lab-drbd-${name}`,
     clone: own?.parents.at(-1)?.id ?? `lab-clone-${name}`,
     isAdded: own === undefined,
+  };
+}
+
+/** Returns what starts first in the first service, and what an operator bans to move it. */
+export function leaderOf(layout: Layout): {
+  primitive: string;
+  whole: string;
+  isPromoted: boolean;
+  isAdded: boolean;
+} {
+  const [replicated] = layout.storage.resources;
+  if (replicated !== undefined) {
+    const { primitive, clone, isAdded } = drbdIds(layout, replicated.name);
+    return { primitive, whole: clone, isPromoted: true, isAdded };
+  }
+  const [first = layout.address] = layout.group;
+  return {
+    primitive: first.id,
+    whole: (first.parents.at(-1) ?? first).id,
+    isPromoted: false,
+    isAdded: false,
   };
 }
 
@@ -68,7 +92,10 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   leaveOut(layout, cib, section);
   // Emulated machines always exceed the default, and Pacemaker would then run fewer actions at once.
   setPairs(section('crm_config'), { 'load-threshold': '0%' }, 'cluster_property_set');
-  if (fences(settings) && resourcesOf(layout.configuration, 'fence').length === 0) {
+  const hasSbd = sbdOf(layout.configuration) !== undefined;
+  // Pacemaker has set this before the configuration is replaced.
+  if (hasSbd) setPairs(section('crm_config'), { 'have-watchdog': 'true' }, 'cluster_property_set');
+  if (fences(settings) && !hasSbd && resourcesOf(layout.configuration, 'fence').length === 0) {
     layout.standIn(layout.start, "Fencing is on without a device, so the twin gets the lab's power switch.");
     section('resources').children.push(
       setPairs(
@@ -78,16 +105,17 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
     );
   }
   addDrbd(layout, section);
-  const rsc = drbdIds(layout, layout.storage.resources[0].name).clone;
-  const standby = layout.servers[layout.servers[0] === preferred ? 1 : 0];
+  keepDrbdOnItsServers(layout, section);
+  const { whole, isPromoted } = leaderOf(layout);
+  const elsewhere = element('expression', {
+    id: `${firstPlace}-node`,
+    attribute: '#uname',
+    operation: 'ne',
+    value: preferred.member,
+  });
+  const rule = { id: `${firstPlace}-rule`, score: '-INFINITY', ...(isPromoted && { role: 'Promoted' }) };
   section('constraints').children.push(
-    element('rsc_location', {
-      id: firstPlace,
-      rsc,
-      role: 'Promoted',
-      node: standby.member,
-      score: '-INFINITY',
-    }),
+    element('rsc_location', { id: firstPlace, rsc: whole }, element('rule', rule, elsewhere)),
   );
   return xmlOf(configuration);
 }
@@ -134,7 +162,7 @@ function useOlderNames({ properties }: Cib, config: Element): void {
   }
 }
 
-/** Removes what the twin has no hardware for, and what a report keeps of the moment at which it was made. */
+/** Removes alerts, and what a report keeps of the moment at which it was made. */
 function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void {
   const constraints = section('constraints');
   const ofHandler = constraints.children.filter((each) =>
@@ -142,8 +170,7 @@ function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void 
   );
   constraints.children = constraints.children.filter((each) => !ofHandler.includes(each));
   const isPassing = (name: string, value: string): boolean =>
-    name === 'stonith-watchdog-timeout' ||
-    (/^(?:standby|maintenance(?:-mode)?|have-watchdog)$/.test(name) && isOn(value));
+    /^(?:standby|maintenance(?:-mode)?)$/.test(name) && isOn(value);
   const removed = [
     ...removePairs(section('crm_config'), isPassing, 'cluster_property_set'),
     ...section('nodes').children.flatMap((node) => removePairs(node, isPassing)),
@@ -152,12 +179,34 @@ function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void 
   for (const name of removed) standIn(optionOf(cib.properties, name)?.at ?? start, `${name} is left out.`);
 }
 
+/** On real servers without a replica, DRBD is often simply not installed. */
+function keepDrbdOnItsServers(layout: Layout, section: Section): void {
+  for (const { member, node } of layout.servers.slice(layout.storage.holders.length))
+    for (const { name, at } of layout.storage.resources) {
+      layout.standIn(at, `${node} has no replica, and a constraint of the twin keeps DRBD off it.`);
+      const rsc = drbdIds(layout, name).clone;
+      section('constraints').children.push(
+        element('rsc_location', {
+          id: `lab-${name}-not-on-${node}`,
+          rsc,
+          node: member,
+          score: '-INFINITY',
+          'resource-discovery': 'never',
+        }),
+      );
+    }
+}
+
 /** Posted files often lack the resource that promotes DRBD. With DRBD 9 there may be none, because it promotes itself. */
 function addDrbd(layout: Layout, section: Section): void {
   for (const resource of layout.storage.resources) {
     const { primitive, clone, isAdded } = drbdIds(layout, resource.name);
     if (!isAdded) continue;
-    if (layout.configuration.drbd?.onlyIn9 !== undefined)
+    const { configuration } = layout;
+    if (
+      configuration.drbd?.onlyIn9 !== undefined ||
+      valueOf(versionsOf(configuration), 'DRBD')?.startsWith('9') === true
+    )
       throw new NoTwinError(
         resource.at,
         `no resource promotes ${resource.name}, and the DRBD 8.4 of twins cannot promote itself`,

@@ -1,4 +1,4 @@
-import { sectionsOf } from '../../../lab/own-cluster/formats/corosync.ts';
+import { quorumDeviceOf } from '../../../lab/own-cluster/fencing.ts';
 import { isOn, optionOf, valueOf, type Line } from '../../../lab/own-cluster/source.ts';
 import { versionsOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
@@ -6,7 +6,8 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
 import type { Layout } from '../layout.ts';
 import { entryName, type Server } from '../servers.ts';
-import { defaultTokenMs, tunedText } from '../tunables.ts';
+import { defaultTokenMs, quorumDeviceDefaults } from '../tunables.ts';
+import { tunedText } from '../tuned-files.ts';
 
 /** Returns why Corosync 3 cannot use the user's file in a twin; undefined if it can. */
 function obstacleOf({ configuration: { corosync, haCf }, servers, start }: Layout): Line | undefined {
@@ -17,13 +18,10 @@ function obstacleOf({ configuration: { corosync, haCf }, servers, start }: Layou
     };
   const { options, stray, sections } = corosync;
   const at = sections[0]?.at ?? start;
-  const [device] = sectionsOf(corosync, 'quorum.device');
   const transport = valueOf(options, 'totem.transport');
   const isSigned =
     isOn(valueOf(options, 'totem.secauth')) || (valueOf(options, 'totem.crypto_hash') ?? 'none') !== 'none';
   const hasRings = optionOf(options, 'nodelist.node.ring1_addr') !== undefined;
-  if (device !== undefined)
-    return { text: 'the twin has no quorum device, so a partition ends differently', at: device.at };
   if (stray[0] !== undefined) return { text: 'Corosync 3 rejects this line', at: stray[0].at };
   if (
     optionOf(options, 'quorum.provider') === undefined ||
@@ -49,6 +47,7 @@ export function nodeIdOf({ servers }: Layout, server: Server): number {
 const timers = [
   'consensus',
   'join',
+  'token_coefficient',
   'hold',
   'token_retransmit',
   'token_retransmits_before_loss_const',
@@ -68,15 +67,18 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
       { file: source.file, line: 1 },
       'token has its default of 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
     );
-  if (source !== undefined && obstacle === undefined) {
+  const text = source && withQuorumDevice(layout, tunedText(source, configuration, settings), settings);
+  if (text !== undefined && obstacle === undefined) {
     const adds = !hasToken && settings['token'] !== defaultTokenMs;
-    return `${tunedText(source, configuration, settings)
-      .replace(/^[ \t]*totem\s*\{/m, `$&${adds ? lines(['token']) : ''}`)
-      .trimEnd()}\n`;
+    return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${adds ? lines(['token']) : ''}`).trimEnd()}\n`;
   }
+  const own = optionOf(configuration.corosync?.options, 'quorum.provider') && quorumSection(text ?? '');
+  const usual = layout.servers.length > 2 ? 'quorum {\n    provider: corosync_votequorum\n}' : undefined;
+  const votes =
+    own !== undefined ? 'your quorum' : usual === undefined ? 'two_node' : 'one vote for each server';
   layout.standIn(
     obstacle?.at ?? layout.start,
-    `corosync.conf is a new one with two_node${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,
+    `corosync.conf is a new one with ${votes}${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,
   );
   const paths = layout.networks.all.filter(({ uses }) => uses.includes('heartbeat'));
   const nodes = layout.servers.map((server, s) => {
@@ -87,9 +89,37 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
     clusterName: 'lab',
     tokenMs: numberSetting(settings, 'token'),
     nodes,
+    quorum: own ?? usual,
     logFile: '/var/log/corosync/corosync.log',
     facility: 'daemon',
-  })
-    .replace('totem {', `$&${lines(timers)}`)
-    .replace('quorum {', `$&${lines(['wait_for_all'])}`);
+  }).replace('totem {', `$&${lines(timers)}`);
+}
+
+/** The twin has no certificates. A changed timeout that the file does not have is added. */
+function withQuorumDevice({ configuration, standIn }: Layout, text: string, settings: Settings): string {
+  const device = quorumDeviceOf(configuration);
+  if (device === undefined) return text;
+  standIn(device.at, 'corosync-qnetd runs on a machine of the twin, without TLS.');
+  const added = Object.entries(quorumDeviceDefaults).flatMap(([name, otherwise]) => {
+    const value = numberSetting(settings, `qdevice.${name}`);
+    return value === otherwise || optionOf(configuration.corosync?.options, `quorum.device.${name}`)
+      ? []
+      : `\n        ${name}: ${value}`;
+  });
+  return text
+    .replace(/^[ \t]*tls[ \t]*:.*\n/gm, '')
+    .replace(/^[ \t]*net[ \t]*\{/m, '$&\n            tls: off')
+    .replace(/^[ \t]*device[ \t]*\{/m, `$&${added.join('')}`);
+}
+
+function quorumSection(text: string): string {
+  const lines = text
+    .replace(/#.*/g, '')
+    .replace(/^[^]*?(?=^[ \t]*quorum[ \t]*\{)/m, '')
+    .split('\n');
+  let depth = 0;
+  const last = lines.findIndex(
+    (line) => (depth += Number(line.includes('{')) - Number(line.includes('}'))) === 0,
+  );
+  return lines.slice(0, last + 1).join('\n');
 }

@@ -5,12 +5,17 @@ import type { Settings } from '../../../lab/stack.ts';
 import type { FenceDelay } from '../../parts/pacemaker/pacemaker-takeover.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
+import { fenceBehaviourLine } from '../../../lab/fabric/fencing.ts';
+import { isSbdDevice, sbdOf, watchdogWaitOf } from '../../../lab/own-cluster/fencing.ts';
+import { attribute, descendantsOf } from '../../../lab/own-cluster/tools/element.ts';
+import type { FenceLevel } from '../../../lab/stack/fault-targets.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
 
 export function fences(settings: Settings): boolean {
   return isOn(String(settings['property.fencing-enabled'] ?? settings['property.stonith-enabled'] ?? true));
 }
 
-/** Returns the servers that a device can switch off; both if it does not say. */
+/** Returns the servers that a device can switch off; all if it does not say. */
 function targetsOf({ servers }: Layout, device: Resource | undefined): readonly Server[] {
   const named = ['pcmk_host_list', 'pcmk_host_map', 'hostlist', 'hostname', 'plug', 'port']
     .map((name) =>
@@ -25,6 +30,7 @@ function targetsOf({ servers }: Layout, device: Resource | undefined): readonly 
 /** Returns the parameters that lead a device to the lab's power switch. */
 export function powerSwitchParams(layout: Layout, device?: Resource): Record<string, string> {
   return {
+    ...(device && { name: device.id }),
     pcmk_host_check: 'static-list',
     pcmk_host_map: targetsOf(layout, device)
       .map(({ member, node }) => `${member}:${node}`)
@@ -32,24 +38,139 @@ export function powerSwitchParams(layout: Layout, device?: Resource): Record<str
   };
 }
 
-/** Returns what delays the fencing of the active server, the longest delay first. */
-export function fenceDelays(layout: Layout, victim: string, settings: Settings): FenceDelay[] {
-  const server = serverNamed(layout.servers, victim) ?? layout.servers[0];
-  const device = resourcesOf(layout.configuration, 'fence').find((each) =>
-    targetsOf(layout, each).includes(server),
+/** Returns how long fence_kdump waits for a crash kernel; undefined for other devices. */
+export function kdumpSeconds({ type, params }: Resource): number | undefined {
+  return type === 'fence_kdump' ? Number(valueOf(params, 'timeout') ?? 60) : undefined;
+}
+
+/** Returns /etc/lab-fence, which tells the power switch how to behave as each device. */
+export function behaviourFile({ configuration }: Layout, settings: Settings): string {
+  const failing = String(settings['fence.failing'] ?? 'none');
+  const seconds = (name: string): number => Number(settings[`fence.${name}`] ?? 0);
+  return [
+    fenceBehaviourLine('*', {
+      actSeconds: seconds('actSeconds'),
+      answerSeconds: seconds('answerSeconds'),
+      fails: failing === 'all',
+    }),
+    ...resourcesOf(configuration, 'fence').map((device) => {
+      const actSeconds = kdumpSeconds(device) ?? 0;
+      return fenceBehaviourLine(device.id, { actSeconds, fails: failing === device.id || actSeconds > 0 });
+    }),
+  ].join('');
+}
+
+/** What Pacemaker tries to fence a server with. The next level is only tried if this one fails. */
+interface Level {
+  devices: readonly Resource[];
+  delays: FenceDelay[];
+  works: boolean;
+}
+
+function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
+  const { configuration, servers } = layout;
+  const server = serverNamed(servers, victim) ?? servers[0];
+  const able = resourcesOf(configuration, 'fence').filter(
+    (each) => each.type !== 'fence_watchdog' && targetsOf(layout, each).includes(server),
   );
+  const topology = descendantsOf(configuration.cib?.configuration, 'fencing-level')
+    .filter(
+      (each) =>
+        serverNamed(servers, attribute(each, 'target')) === server ||
+        matchesPattern(attribute(each, 'target-pattern'), server.member),
+    )
+    .toSorted((a, b) => Number(attribute(a, 'index')) - Number(attribute(b, 'index')))
+    .map((each) => able.filter(({ id }) => attribute(each, 'devices').split(',').includes(id)))
+    .filter((devices) => devices.length > 0);
+  const levels = (topology.length > 0 ? topology : able.map((each) => [each])).map((devices) => ({
+    devices,
+    delays: devices.flatMap((device) => delaysOf(device, server, settings)),
+    works: devices.every(
+      (each) =>
+        kdumpSeconds(each) === undefined &&
+        (isSbdDevice(each) || !['all', each.id].includes(String(settings['fence.failing']))),
+    ),
+  }));
+  const wait = sbdOf(configuration) && watchdogWaitOf(configuration);
+  if (wait === undefined)
+    return levels.length > 0 ? levels : [{ devices: [], delays: switchDelays(settings), works: true }];
+  const setting = `property.${wait.name}`;
+  // A negative value stands for twice the timeout of the watchdog.
+  const seconds =
+    secondsOf(String(settings[setting] ?? wait.value)) || 2 * numberSetting(settings, 'sbd.watchdogTimeout');
+  return [...levels, { devices: [], delays: [{ setting, seconds, ofDevice: ofWatchdog }], works: true }];
+}
+
+function matchesPattern(pattern: string, name: string): boolean {
+  try {
+    return pattern !== '' && new RegExp(pattern).test(name);
+  } catch {
+    return false;
+  }
+}
+
+const ofWatchdog = {
+  why: 'the others wait this long, until the watchdog of the lost server must have reset it',
+  risk: 'below twice the timeout of the watchdog, the lost server may still write when the other one takes over',
+};
+
+function switchDelays(settings: Settings): FenceDelay[] {
+  return ['fence.actSeconds', 'fence.answerSeconds'].map((setting) => ({
+    setting,
+    seconds: Number(settings[setting] ?? 0),
+    ofDevice: { why: 'the fence device takes this long' },
+  }));
+}
+
+function delaysOf(device: Resource, server: Server, settings: Settings): FenceDelay[] {
   const delayOf = (name: string): FenceDelay => {
-    const setting = `${device?.id ?? ''}.${name}`;
+    const setting = `${device.id}.${name}`;
     // Either one time, or node:time;node:time.
-    const parts = String(settings[setting] ?? valueOf(device?.params, name) ?? 0).split(/[;\s]/);
+    const parts = String(settings[setting] ?? valueOf(device.params, name) ?? 0).split(/[;\s]/);
     const own = parts.find((each) => !each.includes(':') || each.startsWith(`${server.member}:`));
     return { setting, seconds: secondsOf(own?.replace(/.*:/, '') ?? '0') };
   };
-  const priority = 'property.priority-fencing-delay';
   const most = delayOf('pcmk_delay_max');
+  const ofPacemaker = most.seconds > 0 ? { ...most, isRandom: true } : delayOf('pcmk_delay_base');
+  const kdump = kdumpSeconds(device);
+  if (isSbdDevice(device))
+    return [
+      ofPacemaker,
+      { setting: 'sbd.msgwait', seconds: Number(settings['sbd.msgwait'] ?? 0), ofDevice: ofWatchdog },
+    ];
+  if (kdump !== undefined)
+    return [
+      ofPacemaker,
+      {
+        setting: `${device.id}.timeout`,
+        seconds: kdump,
+        ofDevice: { why: 'fence_kdump waits this long for a crash dump' },
+      },
+    ];
+  return [delayOf('delay'), ofPacemaker, ...switchDelays(settings)];
+}
+
+/** Returns what delays the fencing of a server, the longest delay first. */
+export function fenceDelays(layout: Layout, victim: string, settings: Settings): FenceDelay[] {
+  const levels = levelsOf(layout, victim, settings);
+  const tried = levels.slice(0, levels.findIndex(({ works }) => works) + 1 || undefined);
+  const priority = 'property.priority-fencing-delay';
   return [
-    delayOf('delay'),
-    most.seconds > 0 ? { ...most, isRandom: true } : delayOf('pcmk_delay_base'),
+    ...tried.flatMap(({ delays }) => delays),
     { setting: priority, seconds: secondsOf(String(settings[priority] ?? 0)) },
   ].sort((a, b) => b.seconds - a.seconds);
+}
+
+/** Returns the levels that work. */
+export function fenceLevels(layout: Layout, victim: string, settings: Settings): FenceLevel[] {
+  const hasSbd = sbdOf(layout.configuration) !== undefined;
+  return levelsOf(layout, victim, settings)
+    .filter(({ works }) => works)
+    .map(({ devices, delays }) => ({
+      devices:
+        devices.length === 0 && !hasSbd
+          ? ['*']
+          : devices.filter((each) => !isSbdDevice(each)).map(({ id }) => id),
+      waitMs: 1000 * delays.reduce((sum, { seconds }) => sum + seconds, 0),
+    }));
 }

@@ -13,18 +13,33 @@ import { startUnit } from '../boot-script.ts';
 import { plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
-import { cibOf, drbdIds, firstPlace } from './cib.ts';
+import { cibOf, firstPlace, leaderOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
-import { fenceDelays, fences } from './fence-devices.ts';
+import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { preferenceOf, stickinessOf } from './preference.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import { hasVoteCommand, supportHealth } from './health.ts';
+import { sbdSteps, sbdTargets } from './sbd.ts';
 
 const cibFile = '/root/lab-cib.xml';
+
+/** The configuration was read with Pacemaker 2.1, and has elements that 3.0 only accepts after an upgrade. */
+const upgrade = [
+  `{ echo '<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">'; cat ${cibFile}; echo '<status/></cib>'; } >${cibFile}.old`,
+  `CIB_file=${cibFile}.old cibadmin --upgrade --force`,
+  `CIB_file=${cibFile}.old cibadmin --query --scope configuration >${cibFile}`,
+];
+
+/** What each node beyond two adds to the token (corosync.conf(5)). */
+const usualTokenCoefficientMs = 650;
 
 export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   const { server: preferred, score } = preferenceOf(layout, cib);
   const first = [preferred.node];
-  const drbd = drbdIds(layout, layout.storage.resources[0].name);
+  const leader = leaderOf(layout);
+  const voter = layout.networks.helpers.find(({ job }) => job === 'quorum');
+  const memberOf = (name: string): string => layout.servers.find(({ node }) => node === name)?.member ?? name;
   return {
     title: 'Pacemaker',
     preferred,
@@ -35,6 +50,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         ...corosyncSteps(layout, settings, secrets),
         file(first, cibFile, cibOf(layout, cib, preferred, settings)),
         run(first, 'Load the configuration', [
+          ...(layout.system.release === 12 ? [] : upgrade),
           `cibadmin --replace --scope configuration --xml-file ${cibFile}`,
         ]),
         wait(first, 'the service to run', `${serves} || { sleep 2; crm_mon -1r; ss -ltn; false; }`, {
@@ -48,6 +64,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         wait(first, 'Pacemaker to be idle', idleCommand),
       ],
     }),
+    health: supportHealth(layout),
     started: ({ id }) => [['resource-started', id]],
     model: (settings) => {
       const longest = (names: RegExp): number => Math.max(0, ...timesOf(settings, names));
@@ -57,8 +74,12 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
           .map(({ name }) => name),
         log: clusterLog,
         files: [],
-        drbd: drbd.primitive,
-        promotable: plainWord(drbd.clone, 'the id', layout.start),
+        drbd: leader.primitive,
+        promotable: plainWord(leader.whole, 'the id', layout.start),
+        ...(!leader.isPromoted && { anyOf: layout.nodes }),
+        furtherTokenMs:
+          (layout.servers.length - 2) * Number(settings['token_coefficient'] ?? usualTokenCoefficientMs),
+        ...(voter && { voteMs: numberSetting(settings, 'qdevice.sync_timeout') }),
         fences: fences(settings),
         fenceDelays: (victim) => fenceDelays(layout, victim, settings),
         failsBack: score > stickinessOf(layout, settings),
@@ -70,14 +91,21 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         failureTimeouts: timesOf(settings, /\.failure-timeout$/),
         joinDelaySeconds: dcDeadtimeSeconds,
         timerSettings: 'consensus' in settings ? ['consensus'] : [],
-        memberOf: (name) => layout.servers.find(({ node }) => node === name)?.member ?? name,
+        memberOf,
       });
       return {
         ...usual,
+        networks: { ...usual.networks, ...(voter && { quorum: voter.network }) },
+        targets: {
+          ...usual.targets,
+          ...sbdTargets(layout, settings),
+          ...(voter && { quorumDevice: voter.name }),
+          fenceLevels: (victim) => fenceLevels(layout, victim, settings),
+        },
         phases: (takeover) => [
           ...(takeover.cause === 'planned' ? leasePhases(layout, takeover, settings) : []),
           ...usual.phases(takeover),
-          ...(drbd.isAdded ? [phase('promote', { on: takeover.to })] : []),
+          ...(leader.isAdded ? [phase('promote', { on: takeover.to })] : []),
         ],
         terms: (takeover, starts) => [
           ...usual.terms(takeover, [...new Set(['promote', ...starts])]),
@@ -96,10 +124,20 @@ function timesOf(settings: Settings, names: RegExp): number[] {
 }
 
 function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {
-  const { nodes, servers, configuration } = layout;
+  const { nodes, servers, configuration, storage, networks } = layout;
+  const voters = networks.helpers.filter(({ job }) => job === 'quorum').map(({ name }) => name);
   const options = configuration.corosync?.options;
+  const units = `${voters.length === 0 ? '' : 'corosync-qdevice.service '}pacemaker.service`;
   return [
     ...fenceAgentSteps(nodes),
+    file(nodes, '/etc/lab-fence', behaviourFile(layout, settings)),
+    ...sbdSteps(layout, settings),
+    ...voters.map((name) =>
+      run([name], 'Start the quorum device, now and at every boot', [
+        `echo 'COROSYNC_QNETD_OPTIONS="-s off -p ${Number(valueOf(options, 'quorum.device.net.port') ?? 5403)}"' >/etc/default/corosync-qnetd`,
+        'systemctl enable --now corosync-qnetd.service',
+      ]),
+    ),
     ...servers.map((server) =>
       file([server.node], '/etc/corosync/corosync.conf', corosyncConfOf(layout, server, settings)),
     ),
@@ -110,12 +148,21 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
       (secrets['authkeys'] ?? '').repeat(8),
       { mode: 0o400, secret: true },
     ),
+    ...(storage.resources.length === 0
+      ? []
+      : [
+          run(
+            storage.holders.map(({ node }) => node),
+            'Leave DRBD to Pacemaker',
+            ['drbdadm down all'],
+          ),
+        ]),
     run(nodes, 'Start Pacemaker, now and at every boot', [
-      'drbdadm down all',
       `mkdir -p ${shellQuote(dirname(valueOf(options, 'logging.logfile') ?? '/var/log/corosync/log'))}`,
-      'systemctl enable pacemaker.service',
-      startUnit('pacemaker.service'),
+      `systemctl enable ${units}`,
+      startUnit(units),
     ]),
+    ...voters.map(() => wait(nodes, 'the servers to reach the quorum device', hasVoteCommand)),
     membersStep(nodes),
   ];
 }

@@ -10,7 +10,7 @@ const scoreOf = (text: string): number => Number(text.replace(/inf(?:inity)?/i, 
 
 /** Returns the server that location constraints prefer for the service, and by how much. */
 export function preferenceOf(
-  { configuration, servers, group }: Layout,
+  { configuration, servers, storage, group }: Layout,
   cib: Cib,
 ): { server: Server; score: number } {
   const scores = descendantsOf(cib.configuration, 'rsc_location')
@@ -27,11 +27,16 @@ export function preferenceOf(
         score: scoreOf(attribute(each, 'score')),
       };
     });
-  const lead = scores.reduce(
-    (sum, { server, score }) => sum + (server === undefined ? 0 : server === servers[0] ? score : -score),
-    0,
-  );
-  return { server: servers[lead >= 0 ? 0 : 1], score: Math.min(Math.abs(lead), infinity) };
+  const [best, next] = storage.holders
+    .map((server) => ({
+      server,
+      total: scores.reduce((sum, each) => sum + (each.server === server ? each.score : 0), 0),
+    }))
+    .sort((a, b) => b.total - a.total);
+  return {
+    server: best?.server ?? servers[0],
+    score: Math.min((best?.total ?? 0) - (next?.total ?? 0), infinity),
+  };
 }
 
 /** Returns the stickiness of all resources of the service together. */

@@ -1,51 +1,50 @@
-import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import { NoTwinError } from '../input.ts';
-import type { Layout } from '../layout.ts';
-import { clientsOf } from '../machines.ts';
+import { foldersOf, layoutFor, type Layout } from '../layout.ts';
+import { clientsOf, type Client } from '../machines.ts';
 import { iscsiUsage } from './iscsi-clients.ts';
 import { nfsUsage } from './nfs-clients.ts';
+import { recordUsage } from './record-server.ts';
 import { connectionUsage, databaseUsage } from './request-clients.ts';
+import { sambaUsage } from './samba.ts';
 import type { Usage } from './service.ts';
 
-const offers: readonly (readonly [string, ResourceKind[]])[] = [
-  ['nfs', ['nfs', 'export']],
-  ['iscsi', ['target', 'lun']],
-  ['mariadb', ['mariadb']],
-  ['postgresql', ['postgresql']],
-  ['http', ['apache', 'nginx']],
-];
+export interface UsedService {
+  /** As this service sees it. */
+  layout: Layout;
+  usage: Usage;
+}
 
-/** Returns what the clients do with the service. */
-export function usageOf(layout: Layout): Usage {
-  const { group, options, start } = layout;
-  const clients = clientsOf(layout.servers, layout.networks);
-  const offered = offers.flatMap(([name, kinds]) =>
-    group
-      .filter((each) => kinds.includes(kindOf(each)))
-      .slice(0, 1)
-      .map((resource) => ({ name, resource })),
-  );
-  const wanted = options.clients ?? (options.port === undefined ? offered[0]?.name : 'connect');
-  if (options.port !== undefined && (wanted === 'connect' || wanted === 'http'))
-    return connectionUsage(layout, clients, wanted === 'http');
-  const resource = offered.find(({ name }) => name === wanted)?.resource;
-  if (resource === undefined)
+/** Returns what the clients do with each service. The first one has two clients, and each further one has one. */
+export function usedServices(layout: Layout): [UsedService, ...UsedService[]] {
+  const clients = clientsOf(layout);
+  const first = { layout, usage: usageOf(layout, clients.slice(0, 2)) };
+  const further = layout.services.slice(1).flatMap((service, n) => {
+    const own = layoutFor(layout, service);
+    try {
+      return { layout: own, usage: usageOf(own, clients.slice(n + 2, n + 3)) };
+    } catch (error) {
+      if (!(error instanceof NoTwinError)) throw error;
+      layout.standIn(service.address.at, `No client uses ${own.networks.service}: ${error.reason}.`);
+      return [];
+    }
+  });
+  return [first, ...further];
+}
+
+function usageOf(layout: Layout, clients: Client[]): Usage {
+  const { use, resource } = layout.offer;
+  if (use === 'nfs') return nfsUsage(layout, clients);
+  if (use === 'iscsi') return iscsiUsage(layout, clients);
+  if (resource !== undefined && (use === 'mariadb' || use === 'postgresql'))
+    return databaseUsage(layout, clients, resource);
+  const [folder] = foldersOf(layout);
+  if (use === 'connect' || (use === 'http' && (folder === undefined || layout.options.port !== undefined)))
+    return connectionUsage(layout, clients, use === 'http');
+  if (folder === undefined)
     throw new NoTwinError(
-      start,
-      `a service for ${wanted ?? 'the'} clients is missing; found ${group.map(({ type }) => type).join(', ')}`,
-      'for a service of your own, add its script or unit, and set twin.port in lab.yaml',
+      layout.address.at,
+      `no file system moves with the address; found ${layout.group.map(({ type }) => type).join(', ')}`,
+      'add the resource that mounts it; for a service without one, add its script or unit, and set twin.port in lab.yaml',
     );
-  if (offered.length > 1 && options.clients === undefined)
-    layout.standIn(
-      resource.at,
-      `The clients use only ${wanted ?? ''}; twin.clients in lab.yaml chooses ${offered
-        .slice(1)
-        .map(({ name }) => name)
-        .join(' or ')}.`,
-    );
-  if (wanted === 'nfs') return nfsUsage(layout, clients);
-  if (wanted === 'iscsi') return iscsiUsage(layout, clients);
-  return wanted === 'http'
-    ? connectionUsage(layout, clients, true)
-    : databaseUsage(layout, clients, resource);
+  return (use === 'smb' ? sambaUsage : recordUsage)(layout, clients, folder);
 }

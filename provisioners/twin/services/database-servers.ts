@@ -6,7 +6,9 @@ import { NoTwinError, plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import type { Preparation } from './service.ts';
 
-export const postgresPrograms = '/usr/lib/postgresql/15/bin';
+export function postgresPrograms({ system }: Layout): string {
+  return `/usr/lib/postgresql/${system.databases.postgresql}/bin`;
+}
 
 export function databasePort(resource: Resource): number {
   const inOptions = /(?:--port=|-p )(\d+)/.exec(
@@ -31,7 +33,7 @@ export function dataFolderOf({ configuration, storage, standIn }: Layout, resour
     throw new NoTwinError(
       resource.at,
       `no file system moves with ${resource.id}`,
-      'twins have databases on DRBD, without replication of their own',
+      'twins have databases on DRBD or a shared disk, without replication of their own',
     );
   const folder = `${mounts[0].directory}/${kindOf(resource)}`;
   standIn(
@@ -53,17 +55,17 @@ export function prepareDatabases(layout: Layout): Preparation[] {
     if (resource === undefined) return [];
     layout.standIn(
       resource.at,
-      `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB 10.11' : 'PostgreSQL 15'} that flushes each commit. A large database takes longer to recover.`,
+      `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit. A large database takes longer to recover.`,
     );
     return (kind === 'mariadb' ? mariadb : postgresql)(
-      layout.nodes,
+      layout,
       dataFolderOf(layout, resource),
       databasePort(resource),
     );
   });
 }
 
-function mariadb(nodes: readonly string[], folder: string, port: number): Preparation {
+function mariadb({ nodes }: Layout, folder: string, port: number): Preparation {
   const options = [
     `datadir=${folder}`,
     `port=${port}`,
@@ -95,7 +97,8 @@ function mariadb(nodes: readonly string[], folder: string, port: number): Prepar
   };
 }
 
-function postgresql(nodes: readonly string[], folder: string, port: number): Preparation {
+function postgresql(layout: Layout, folder: string, port: number): Preparation {
+  const { nodes } = layout;
   const options = [
     "listen_addresses='*'",
     `port=${port}`,
@@ -103,13 +106,13 @@ function postgresql(nodes: readonly string[], folder: string, port: number): Pre
     'min_wal_size=32MB',
     'max_wal_size=32MB',
   ];
-  const unit = `[Service]\nType=notify\nUser=postgres\nExecStart=${postgresPrograms}/postgres -D ${folder}\nKillMode=mixed\nKillSignal=SIGINT\n`;
+  const unit = `[Service]\nType=notify\nUser=postgres\nExecStart=${postgresPrograms(layout)}/postgres -D ${folder}\nKillMode=mixed\nKillSignal=SIGINT\n`;
   return {
     steps: [
       file(nodes, '/etc/systemd/system/lab-postgresql.service', unit),
       run(nodes, 'Put the empty database aside', [
-        'mv /var/lib/postgresql/15/main /var/lib/postgresql.new',
-        'rm -r /etc/postgresql/15',
+        'mv /var/lib/postgresql/*/main /var/lib/postgresql.new',
+        'rm -r /etc/postgresql/*',
       ]),
     ],
     fill: [

@@ -37,7 +37,7 @@ export function iscsiUsage(layout: Layout, clients: Client[]): Usage {
   // The writer has its file system mounted, so the records are taken from the sectors.
   const fromSectors = (device: string, client: string, flags = ''): string =>
     `dd if=${device} of=/dev/shm/part bs=1M skip=${offsetMib(client)} count=${partMib} ${flags}status=none; LC_ALL=C grep -ao 'lab1 [ -~]*' /dev/shm/part || :; rm /dev/shm/part`;
-  layout.standIn(lun.user.at, `Two clients with open-iscsi write to LUN ${lun.number}, over one path each.`);
+  layout.standIn(lun.user.at, `The clients write to LUN ${lun.number} with open-iscsi, over one path each.`);
   return {
     title: 'iSCSI',
     port: iscsiPort,

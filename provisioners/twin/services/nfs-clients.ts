@@ -18,8 +18,7 @@ import { commonPrefix, prefixOfMask, takeAddress } from '../ipv4.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { withDefault } from '../tunables.ts';
-import { recordsFolder } from './nfs-server.ts';
-import { clientsCanUse, printEach, type Usage } from './service.ts';
+import { clientsCanUse, printEach, recordsFolder, type Usage } from './service.ts';
 
 const directory = `/mnt/${recordsFolder}`;
 
@@ -35,7 +34,7 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
     throw new NoTwinError(
       layout.start,
       `a writable export on the replicated disk is missing; found ${all.map((each) => each.directory).join(', ') || 'no export'}`,
-      'add /etc/exports',
+      'add /etc/exports, or set twin.export in lab.yaml',
     );
   const root =
     all.find((each) => each.options.some((option) => /^fsid=(?:0|root)$/.test(option)))?.directory ?? '/';
@@ -51,7 +50,7 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
     `date >${directory}/.health-${client} && sync ${directory}/.health-${client}`;
   layout.standIn(
     chosen.at,
-    `Two clients write to ${chosen.directory}; nfs.version and nfs.mountOptions say how they mount it.`,
+    `The clients write to ${chosen.directory}; nfs.version and nfs.mountOptions say how they mount it.`,
   );
   return {
     title: 'NFS',

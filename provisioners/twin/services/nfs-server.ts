@@ -6,20 +6,17 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
-import { tunedText } from '../tunables.ts';
-import type { Preparation } from './service.ts';
-
-/** Below each export; the writers keep their files in it. */
-export const recordsFolder = 'lab';
+import { tunedText } from '../tuned-files.ts';
+import { recordsFolder, type Preparation } from './service.ts';
 
 export function prepareNfs(
-  { configuration, servers, nodes, standIn }: Layout,
+  { configuration, servers, nodes, system, standIn }: Layout,
   settings: Settings,
 ): Preparation {
   const [first] = resourcesOf(configuration, 'nfs', 'export');
   if (first === undefined) return { steps: [], fill: [] };
   const isManaged = resourcesOf(configuration, 'nfs').length > 0;
-  if (!isManaged) standIn(first.at, 'No resource starts the NFS server, so both servers start it at boot.');
+  if (!isManaged) standIn(first.at, 'No resource starts the NFS server, so all servers start it at boot.');
   const state = configuration.sources
     .filter(({ kind }) => kind === 'nfs-state')
     .map(({ text }) => shellQuote(text));
@@ -63,6 +60,8 @@ export function prepareNfs(
       ),
       run(nodes, 'Prepare NFS', [
         ...folders,
+        // It would keep a file of /var/lib/nfs open.
+        ...(system.release === 12 ? [] : ['systemctl mask --no-reload fsidd.service']),
         ...state.map((folder) => `mv /var/lib/nfs /var/lib/nfs.new; ln -s ${folder} /var/lib/nfs`),
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
       ]),

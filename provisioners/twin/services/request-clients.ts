@@ -13,7 +13,7 @@ import { clientsCanUse, printEach, type Usage } from './service.ts';
 
 const timeout = 'client.timeout';
 
-const timeoutSetting = withDefault(
+export const timeoutSetting = withDefault(
   {
     name: timeout,
     description: 'How long a client waits for an answer.',
@@ -35,8 +35,8 @@ function pace(settings: Settings): { directory: string; intervalMs: number; time
 const dump = {
   mariadb: (folder: string, file: string) =>
     `echo "SELECT record FROM lab.records INTO OUTFILE '${file}';" | mariadbd --bootstrap --user=mysql --datadir=${folder} --secure-file-priv= --innodb-use-native-aio=0`,
-  postgresql: (folder: string, file: string) =>
-    `rm -f ${folder}/postmaster.pid; echo "COPY records (record) TO '${file}'" | setpriv --reuid=postgres --regid=postgres --init-groups ${postgresPrograms}/postgres --single -D ${folder} postgres`,
+  postgresql: (folder: string, file: string, programs: string) =>
+    `rm -f ${folder}/postmaster.pid; echo "COPY records (record) TO '${file}'" | setpriv --reuid=postgres --regid=postgres --init-groups ${programs}/postgres --single -D ${folder} postgres`,
 };
 
 export function databaseUsage(layout: Layout, clients: Client[], resource: Resource): Usage {
@@ -46,7 +46,7 @@ export function databaseUsage(layout: Layout, clients: Client[], resource: Resou
   const query = (sql: string): string =>
     engine === 'mariadb'
       ? `mariadb -h ${address} -P ${port} -u lab -NB -e "${sql}" lab`
-      : `${postgresPrograms}/psql -h ${address} -p ${port} -U postgres -At -c "${sql}"`;
+      : `${postgresPrograms(layout)}/psql -h ${address} -p ${port} -U postgres -At -c "${sql}"`;
   return {
     settings: [timeoutSetting],
     title: engine === 'mariadb' ? 'MariaDB' : 'PostgreSQL',
@@ -70,7 +70,7 @@ export function databaseUsage(layout: Layout, clients: Client[], resource: Resou
       path: dataFolderOf(layout, resource),
       fromReplica: (place, writers) =>
         [
-          `out=/tmp/lab-records-$$; ${dump[engine](place, '$out')} >&2`,
+          `out=/tmp/lab-records-$$; ${dump[engine](place, '$out', postgresPrograms(layout))} >&2`,
           'rows=$(base64 -w0 $out); rm $out',
           ...writers.map(() => 'echo "$rows"'),
         ].join('\n'),

@@ -5,6 +5,9 @@ import type { Clients, HealthCheck, Service } from '../../model/cluster-model.ts
 import { onEachClient } from '../../parts/cluster/clients.ts';
 import type { Client } from '../machines.ts';
 
+/** Below each export or mount point; the writers keep their files in it. */
+export const recordsFolder = 'lab';
+
 /** What the servers need before a kind of service can start. */
 export interface Preparation {
   steps: PlanStep[];
@@ -27,6 +30,7 @@ export interface Usage {
   clients: Client[];
   settings: Setting[];
   validate?: (settings: Settings) => string[];
+  preparation?: Preparation;
   /** Once the service runs. */
   steps(settings: Settings): PlanStep[];
   model(settings: Settings): Clients;

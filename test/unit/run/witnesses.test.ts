@@ -130,6 +130,20 @@ describe('the witnesses of a run', () => {
     expect(kinds()).to.deep.equal(['monitor-ended']);
   });
 
+  it('record a server that has reset itself, date that by its uptime, and watch it again', async () => {
+    const { lab, machine, journal, kinds } = await rig();
+    const printed = ['[ 42.1] softdog: Initiating system reboot'];
+    Object.assign(lab, { console: () => Promise.resolve(printed.pop() ?? '') });
+    Object.assign(machine('nfs01'), {
+      exec: () => Promise.resolve({ stdout: '4.00 1.00', stderr: '', status: 0 }),
+    });
+    const beforeMs = journal.nowMs();
+    for (const stream of machine('nfs01').streams) stream.end(null);
+    await eventually('it is watched again', () => followed(machine('nfs01')).length === 2);
+    expect(kinds()).to.deep.equal(['reset-itself']);
+    expect(journal.events[0]?.atMs).to.be.within(beforeMs - 4001, journal.nowMs() - 3999);
+  });
+
   it('start no monitor twice on a node that a fault left running', async () => {
     const { machine, witnesses, journal } = await rig();
     witnesses.leave('nfs01');

@@ -17,7 +17,7 @@ for (const scenario of scenarios)
       expect(scenario.title).to.match(/^[A-Z][^\n]{20,130}$/);
     });
 
-    it('watches first, and heals what it broke, each fault once, the last one first', async () => {
+    it('watches first, and heals what it broke, each fault once, the last one first unless that is its question', async () => {
       const standing: unknown[] = [];
       let broken = 0;
       const { stage, calls } = fakeStage({
@@ -27,7 +27,8 @@ for (const scenario of scenarios)
           return Promise.resolve({ elapsedMs: 0 });
         },
         heal: (fault) => {
-          expect(standing.pop()).to.equal(fault);
+          const isInOrder = scenario.name !== 'fence-device-fails';
+          expect(isInOrder ? standing.pop() : standing.shift()).to.equal(fault);
           return Promise.resolve();
         },
       });
@@ -109,7 +110,10 @@ describe('scenarios that make no sense', () => {
       }),
     );
   };
-  const elsewhere = ['kill-corosync', 'hang-corosync', 'kill-pacemakerd', 'kill-apache', 'kill-tgtd'];
+  const elsewhere = [
+    ...['kill-corosync', 'hang-corosync', 'kill-pacemakerd', 'kill-apache', 'kill-tgtd'],
+    ...['minority-cut', 'quorum-device-loss', 'one-link-cut', 'fence-device-fails'],
+  ];
 
   it('are those that need what the stack does not have', () => {
     expect(refused({})).to.have.all.keys(...elsewhere, 'fencing-race');
@@ -128,6 +132,18 @@ describe('scenarios that make no sense', () => {
     expect(refused({ networks })).to.have.all.keys(...elsewhere, 'split-brain', 'fencing-race');
   });
 
+  it('are those about replicas where the disk is shared', () => {
+    const reasons = refused({ sharedDisk: 'storage' });
+    expect(Object.keys(reasons).filter((name) => reasons[name]?.includes('shared disk'))).to.have.members([
+      ...['replication-cut', 'slow-replication', 'lossy-replication', 'resync-under-load', 'split-brain'],
+      ...['disk-error', 'disk-stall', 'stale-standby', 'both-disks-fail'],
+    ]);
+  });
+
+  it('are not those about quorum where there is a quorum device', () => {
+    expect(refused({ quorumDevice: 'quorum' })).to.not.have.any.keys('minority-cut', 'quorum-device-loss');
+  });
+
   it('are none of those that every stack can have', () => {
     for (const stack of stacks) {
       const settings = resolveSettings(stack, 'current', {});
@@ -136,8 +152,8 @@ describe('scenarios that make no sense', () => {
         .map(({ name }) => name);
       const fenced = stack.anatomy('current', settings)?.fences === true;
       const expected = fenced
-        ? /^(?:(?:kill|hang)-|split-brain$|degraded-boot$)/
-        : /^(?:(?:kill|hang)-|fencing-race$)/;
+        ? /^(?:(?:kill|hang|minority|quorum|sbd|one-link)-|split-brain$|degraded-boot$)/
+        : /^(?:(?:kill|hang|minority|quorum|sbd|one-link|fence)-|fencing-race$)/;
       for (const name of names) expect(name, stack.name).to.match(expected);
     }
   });

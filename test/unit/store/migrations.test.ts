@@ -56,6 +56,7 @@ const known: Record<
   },
   'schema-6-virtualbox-link-flap': { schema: 6, verdict: 'pass', judgedNow: 'pass', stalls: [7.01], loss: 0 },
   'schema-7-hard-halt': { schema: 7, verdict: 'pass', judgedNow: 'pass', stalls: [13.4, 3.205], loss: 0 },
+  'schema-8-hard-halt': { schema: 8, verdict: 'pass', judgedNow: 'pass', stalls: [13.507, 3.25], loss: 0 },
 };
 
 describe('records of older releases', () => {

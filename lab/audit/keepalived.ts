@@ -1,0 +1,25 @@
+import { managerOf, resourcesOf } from '../own-cluster/resources.ts';
+import { valueOf } from '../own-cluster/source.ts';
+import { finding, type Rule } from './finding.ts';
+
+/** Only warnings, because keepalived cannot fence: whoever chose it has no setting to correct. */
+export const keepalivedPromotes: Rule = (configuration) =>
+  (managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : []).flatMap(
+    ({ id, params, at }) => [
+      finding('no-fencing', 'warning', at, {
+        message: `keepalived promotes ${id}, and has no fencing.`,
+        consequence:
+          'When the servers lose each other, both become active, and the writes to one of them are lost.',
+        remedy: 'Use Pacemaker with a fence device, if you cannot afford to lose writes.',
+      }),
+      ...(valueOf(params, 'force') === undefined
+        ? []
+        : [
+            finding('forced-promotion', 'warning', at, {
+              message: `${id} is promoted by force, without fencing.`,
+              consequence: 'A replica with old or half-copied data becomes active too.',
+              remedy: 'Remove --force, and try again for a while if DRBD refuses.',
+            }),
+          ]),
+    ],
+  );

@@ -1,0 +1,44 @@
+import { crc32 } from 'node:zlib';
+import { fenceAgentPath, fenceBehaviourLine, type FenceBehaviour } from '../fabric/fencing.ts';
+import type { Fault } from '../fault.ts';
+import { shellQuote } from '../util/shell-quote.ts';
+import type { FaultBounds } from './parts/bounds.ts';
+import { guestFault } from './parts/guest-fault.ts';
+
+/**
+ * The lab's power switch fails or takes its time whenever this node uses it to fence another one.
+ * @param devices ids of the fence devices (default: all)
+ */
+export function fenceDevice(
+  behaviour: FenceBehaviour,
+  devices: readonly string[] = ['*'],
+  bounds?: FaultBounds,
+): Fault {
+  const id = `fence-device-${crc32(devices.join()).toString(16)}`;
+  const file = `/run/lab-fence-${id}`;
+  const lines = devices.map((device) => fenceBehaviourLine(device, behaviour));
+  const wanted = fenceBehaviourLine('', behaviour).trim().split(' ');
+  const command = `${fenceAgentPath} --action=behaviour --name=${shellQuote(devices[0] ?? '*')}`;
+  return guestFault(
+    {
+      name: 'fence-device',
+      title: `${behaviour.fails === true ? 'failure' : 'delay'} of ${devices[0] === '*' ? 'the fence device' : devices.join(' and ')}`,
+      id,
+      mustRun: { what: 'a fence agent', command: `test -x ${fenceAgentPath}` },
+      inject: `printf %s ${shellQuote(lines.join(''))} >${file}`,
+      heal: `rm -f ${file}`,
+      proven: {
+        until: 'the fence agent to know the fault',
+        command,
+        accepts: (output) => wanted.every((word) => output.split(' ').includes(word)),
+      },
+      proof: (output) => `the fence agent reports ${output}`,
+      healed: {
+        until: 'the fence agent to work again',
+        command: `[ -e ${file} ] || echo gone`,
+        accepts: (output) => output === 'gone',
+      },
+    },
+    bounds,
+  );
+}

@@ -1,0 +1,66 @@
+import type { Configuration, Resource } from './cluster.ts';
+import { propertyOf } from './formats/cib-pairs.ts';
+import { sectionsOf } from './formats/corosync.ts';
+import { resourcesOf } from './resources.ts';
+import { isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
+
+/** How a cluster uses SBD. */
+export interface Sbd {
+  at: Place;
+  /** None if it has only a watchdog. */
+  disks: string[];
+  /** With disks, the timeout on them counts. Undefined if the files do not show it. */
+  watchdog: Option | undefined;
+  msgwait: Option | undefined;
+}
+
+/** The default of sbd(8), in seconds. msgwait is twice as long. */
+export const usualWatchdogSeconds = 5;
+
+export function isSbdDevice({ type }: Resource): boolean {
+  return type === 'fence_sbd' || type === 'external/sbd';
+}
+
+/** Returns the property with which Pacemaker relies on a watchdog, if it does. */
+export function watchdogWaitOf({ cib }: Configuration): Option | undefined {
+  const option = propertyOf(cib?.properties ?? [], 'fencing-watchdog-timeout');
+  return option === undefined || secondsOf(option.value) === 0 ? undefined : option;
+}
+
+/** Returns undefined if the servers do not run SBD. Pacemaker itself sets have-watchdog, so only its live configuration shows that. */
+export function sbdOf(configuration: Configuration): Sbd | undefined {
+  const { cib, sbd } = configuration;
+  const devices = resourcesOf(configuration, 'fence').filter(isSbdDevice);
+  const detected = optionOf(cib?.properties, 'have-watchdog');
+  const sign =
+    devices[0] ??
+    (detected === undefined
+      ? (watchdogWaitOf(configuration) ?? optionOf(sbd, 'SBD_DEVICE'))
+      : isOn(detected.value)
+        ? detected
+        : undefined);
+  if (cib === undefined || sign === undefined) return undefined;
+  const named = valueOf(sbd, 'SBD_DEVICE') ?? valueOf(devices[0]?.params, 'devices', 'sbd_device');
+  const disks =
+    named?.split(/[;,\s]+/).filter((each) => each !== '') ?? devices.slice(0, 1).map(() => '/dev/lab/sbd');
+  return {
+    at: sign.at,
+    disks,
+    watchdog: optionOf(sbd, disks.length > 0 ? 'watchdog' : 'SBD_WATCHDOG_TIMEOUT'),
+    msgwait: optionOf(sbd, 'msgwait'),
+  };
+}
+
+/** The quorum device of Corosync. Times are in milliseconds, with the defaults of corosync-qdevice(8). */
+export function quorumDeviceOf({
+  corosync,
+}: Configuration): { at: Place; host: Option | undefined; syncMs: number } | undefined {
+  const [device] = sectionsOf(corosync, 'quorum.device');
+  return (
+    device && {
+      at: device.at,
+      host: optionOf(corosync?.options, 'quorum.device.net.host'),
+      syncMs: Number(valueOf(device.options, 'sync_timeout') ?? 30_000),
+    }
+  );
+}

@@ -1,0 +1,146 @@
+import { isIPv4 } from 'node:net';
+import { basename } from 'node:path/posix';
+import type { Resource } from '../cluster.ts';
+import { statementsOf, unreadable, valueOf, type Line, type Option, type Source } from '../source.ts';
+import type { ResourceLine } from './heartbeat.ts';
+import { expandInCommand } from './shell-variables.ts';
+
+export interface Keepalived {
+  source: Source;
+  instances: Instance[];
+  /** The scripts that it calls, with their paths on the servers. `source` is undefined if one is not among the files. */
+  scripts: (Line & { source: Source | undefined })[];
+}
+
+/** A vrrp_instance. Its resources are its addresses, and what its scripts promote, mount and start. */
+export interface Instance extends ResourceLine {
+  /** With the entries of its blocks, such as unicast_peer. */
+  options: Option[];
+}
+
+interface Block extends Option {
+  children: Block[];
+}
+
+/** Programs of the system, as opposed to the user's scripts. */
+const ofSystem = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;
+
+/** @param copied the user's scripts */
+export function readKeepalived(source: Source, copied: readonly Source[]): Keepalived {
+  const blocks = blocksOf(source);
+  const scriptOf = ({ value, at }: Option): Keepalived['scripts'] => {
+    const [path = ''] = value.split(' ');
+    const found = copied.find(({ file }) => basename(file) === basename(path));
+    return path.startsWith('/') && (found !== undefined || !ofSystem.test(path))
+      ? [{ text: path, at, source: found }]
+      : [];
+  };
+  const instances = blocks
+    .filter(({ name }) => name === 'vrrp_instance')
+    .map(({ value: name, at, children }): Instance => {
+      const group = blocks.find(
+        (each) =>
+          each.name === 'vrrp_sync_group' && optionsOf(each.children).some(({ value }) => value === name),
+      );
+      const options = optionsOf([...(group?.children ?? []), ...children]);
+      const commands = options
+        .filter((each) => each.name === 'notify_master' || each.name === 'notify')
+        .flatMap((each) => {
+          const script = scriptOf(each)[0]?.source;
+          return script === undefined ? [{ text: each.value, at: each.at }] : statementsOf(script);
+        });
+      const addresses = options
+        .filter((each) => each.name === 'virtual_ipaddress')
+        .flatMap((each) => addressOf(each, options));
+      return { node: '', at, options, resources: [...addresses, ...resourcesIn(commands)] };
+    });
+  const scripts = optionsOf(blocks.flatMap(({ children }) => children)).filter(({ name }) =>
+    /^(?:notify\w*|script)$/.test(name),
+  );
+  return { source, instances, scripts: scripts.flatMap(scriptOf) };
+}
+
+function blocksOf(source: Source): Block[] {
+  const top: Block[] = [];
+  const open: Block[] = [];
+  const clean = (line: string): string =>
+    line.replace(/"[^"]*"|[#!].*/g, (found) => (found.startsWith('"') ? found : ''));
+  for (const { text, at } of statementsOf(source, clean))
+    for (const part of text.match(/[{}]|(?:"[^"]*"|[^{}])+/g) ?? []) {
+      const siblings = open.at(-1)?.children ?? top;
+      const [name = '', ...words] = part.trim().replace(/["']/g, '').split(/\s+/);
+      if (name === '{') open.push(siblings.at(-1) ?? { name, value: '', at, children: [] });
+      else if (name === '}') {
+        if (open.pop() === undefined) throw unreadable(at, 'this } closes no block', 'remove it');
+      } else if (name !== '') siblings.push({ name, value: words.join(' '), at, children: [] });
+    }
+  const [unclosed] = open;
+  if (unclosed !== undefined)
+    throw unreadable(unclosed.at, `the block ${unclosed.name} does not end`, 'add a }');
+  return top;
+}
+
+/** Each line of a list, such as virtual_ipaddress, becomes an option with the name of that list. */
+function optionsOf(blocks: readonly Block[]): Option[] {
+  return blocks.flatMap(({ name, value, at, children }) =>
+    children.length === 0
+      ? [{ name, value, at }]
+      : children.map((each) => ({ name, value: `${each.name} ${each.value}`.trim(), at: each.at })),
+  );
+}
+
+function resource(
+  type: string,
+  named: Readonly<Record<string, string | undefined>>,
+  at: Line['at'],
+): Resource {
+  const params = Object.entries(named).flatMap(([name, value]) =>
+    value === undefined ? [] : [{ name, value, at }],
+  );
+  return {
+    id: params[0]?.value ?? type,
+    agent: `script:${type}`,
+    type,
+    params,
+    meta: [],
+    operations: [],
+    parents: [],
+    at,
+  };
+}
+
+function addressOf({ value, at }: Option, options: readonly Option[]): Resource[] {
+  const [ip = '', mask] = value.replace(/ .*/, '').split('/');
+  const nic = /\bdev (\S+)/.exec(value)?.[1] ?? valueOf(options, 'interface');
+  return isIPv4(ip) || ip.includes(':') ? [resource('IPaddr2', { ip, cidr_netmask: mask, nic }, at)] : [];
+}
+
+/** The commands are only read, so a branch that is never taken counts too. */
+function resourcesIn(commands: readonly Line[]): Resource[] {
+  const variables = new Map<string, string>();
+  const found = commands.flatMap(({ text: written, at }) => {
+    const text = expandInCommand(written, variables).replace(/["']/g, '');
+    const [, variable, value = ''] = /^(?:export )?(\w+)=([^\s$`]*)$/.exec(text) ?? [];
+    if (variable !== undefined) variables.set(variable, value);
+    return text.split(/[;&|]+/).flatMap((command) => {
+      const promoted = /\bdrbdadm\b.* primary (?:-\S+ +)*([\w.-]+)/.exec(command)?.[1];
+      const [, device, directory] = /(?<![\w-])mount .*?(\/dev\/\S+) +(\/\S*)/.exec(command) ?? [];
+      const units =
+        /\bsystemctl (?:-\S+ +)*(?:re)?start ([\w@. -]+)/.exec(command)?.[1] ??
+        /(?:\bservice |\/etc\/init\.d\/)([\w.-]+) (?:re)?start\b/.exec(command)?.[1];
+      const isForced = /--force|--overwrite-data-of-peer/.test(command) ? 'true' : undefined;
+      return [
+        ...(promoted === undefined
+          ? []
+          : [resource('drbddisk', { drbd_resource: promoted, force: isForced }, at)]),
+        ...(device === undefined
+          ? []
+          : [resource('Filesystem', { directory, device, fstype: /-t +(\w+)/.exec(command)?.[1] }, at)]),
+        ...(units?.match(/(?<!\S)[a-z][\w@.-]*/gi) ?? []).map((unit) =>
+          resource(unit.replace(/\.service$/, ''), {}, at),
+        ),
+      ];
+    });
+  });
+  return found.filter((each, n) => found.findIndex(({ id }) => id === each.id) === n);
+}

@@ -1,0 +1,68 @@
+import { undisturbedBudget } from '../analysis/outage.ts';
+import { tightBudget } from '../analysis/tight-budget.ts';
+import type { Window } from '../results/record.ts';
+import type { TimelineEvent } from '../results/timeline.ts';
+import type { Budget, MeasuredService } from '../stack.ts';
+import { timingOf } from './predict-window.ts';
+import type { LabSpec } from './spec.ts';
+import type { OpenedWindow } from './stage.ts';
+
+/** Returns the longest stall that passes. @param phases of the stall, if it was in virtual time */
+export function budgetOf(
+  window: OpenedWindow,
+  { stack, settings, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
+  phases?: Window['phases'],
+): Budget {
+  if (maxStallSeconds !== undefined)
+    return {
+      seconds: maxStallSeconds,
+      terms: [{ name: 'max-stall', seconds: maxStallSeconds, from: 'set by the user' }],
+    };
+  const budget =
+    window.cause === 'none'
+      ? undisturbedBudget(window)
+      : withDelay(stack.budget(window.takeover, settings), window.heldUpMs);
+  if (phases === undefined) return budget;
+  // A service that was to stay may restart, and its clients then wait as after a crash.
+  const ofRestart =
+    window.cause === 'none' ? [stack.timing({ ...window.takeover, cause: 'node-lost' }, settings)] : [];
+  return tightBudget({ budget, phases }, [timingOf(window, stack, settings), ...ofRestart]);
+}
+
+/**
+ * Returns the budget of a further service. The scenario does not know where that runs, so it gets the time of a takeover of its own
+ * if it has moved, and otherwise what the first service may take.
+ * @param events those of the window
+ */
+export function furtherBudget(
+  service: MeasuredService,
+  window: OpenedWindow,
+  spec: LabSpec,
+  events: readonly TimelineEvent[],
+): Budget {
+  const usual = budgetOf(window, spec);
+  const has = (wanted: string, about?: string): boolean =>
+    events.some(({ kind, subject }) => kind === wanted && subject === (about ?? subject));
+  if (!has('address-added', service.address) || usual.terms[0]?.name === 'max-stall') return usual;
+  const own = service.budget({ ...window.takeover, cause: has('peer-dead') ? 'node-lost' : 'planned' });
+  return own.seconds > usual.seconds ? own : usual;
+}
+
+function withDelay(budget: Budget, heldUpMs: number | undefined): Budget {
+  if (heldUpMs === undefined) return budget;
+  const seconds = Math.ceil(heldUpMs / 1000);
+  const from = 'the scenario keeps the cluster from taking over for this long';
+  return {
+    seconds: budget.seconds + 2 * seconds,
+    terms: [
+      { name: 'held up', seconds, from, phases: ['no-quorum', 'fence-failed', 'fence'] },
+      ...budget.terms,
+      {
+        name: 'retransmission',
+        seconds,
+        from: 'TCP doubles the time between retries',
+        phases: ['reconnect'],
+      },
+    ],
+  };
+}

@@ -1,0 +1,16 @@
+import type { Monitor } from '../../../lab/stack.ts';
+import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
+
+/** Reports which server has a file system of a shared disk. Its mount counts as a promotion, because only one server may have it. */
+export function mountEvents(node: string, folders: readonly string[]): Monitor {
+  return {
+    node,
+    command: `exec ${perlCommand(guestProgram(new URL('mount-events.pl', import.meta.url)), ...folders)}`,
+    parse: (line) => {
+      const [, guestMs, isMounted, subject] = /^([\d.]+) ([01]) (\S+)$/.exec(line) ?? [];
+      if (subject === undefined) return undefined;
+      const [kind, state] = isMounted === '1' ? ['promoted', 'mounted'] : ['demoted', 'not mounted'];
+      return { source: 'kernel', kind, subject, text: `${subject} is ${state}`, guestMs: Number(guestMs) };
+    },
+  };
+}

@@ -1,0 +1,70 @@
+import type { Cluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
+import { readHaresources } from '../../lab/own-cluster/formats/heartbeat.ts';
+import { readExports } from '../../lab/own-cluster/formats/nfs.ts';
+import { exportsOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import type { Source } from '../../lab/own-cluster/source.ts';
+import { childrenOf, element } from '../../lab/own-cluster/tools/element.ts';
+import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
+import type { Input } from './input.ts';
+import { setAgent, setPairs } from './pacemaker/pairs.ts';
+
+/** Returns the cluster with the address and the export of lab.yaml, if its files have none. */
+export function withGiven(cluster: Cluster, options: TwinOptions, standIn: Input['standIn']): Cluster {
+  const completed = (configuration: Configuration): Configuration => {
+    const own = structuredClone(configuration);
+    const [data] = resourcesOf(own, 'filesystem', 'lun');
+    if (data === undefined) return configuration;
+    if (options.address !== undefined && resourcesOf(own, 'address').length === 0) {
+      standIn(
+        data.at,
+        `The files have no service address. ${options.address} of lab.yaml starts after the service.`,
+      );
+      addAddress(own, movingWith(own, data).at(-1) ?? data, options.address);
+    }
+    if (options.export !== undefined && exportsOf(own).length === 0) {
+      standIn(data.at, `The files have no export. ${options.export} of lab.yaml is exported to everyone.`);
+      const source: Source = {
+        file: 'lab.exports',
+        kind: 'exports',
+        text: `${options.export} *(rw,sync,no_subtree_check,fsid=1)\n`,
+      };
+      own.sources.push(source);
+      own.exports = readExports(source).map((each) => ({ ...each, at: data.at }));
+    }
+    return own;
+  };
+  if (options.address === undefined && options.export === undefined) return cluster;
+  const [first, ...further] = cluster.configurations;
+  return { ...cluster, configurations: [completed(first), ...further.map(completed)] };
+}
+
+function addAddress(configuration: Configuration, last: Resource, ip: string): void {
+  const { cib, haresources = [], sources } = configuration;
+  const { at } = last;
+  if (cib === undefined) {
+    const source = sources.find(({ kind }) => kind === 'haresources');
+    if (source === undefined) return;
+    const lines = source.text.split('\n').map(() => '');
+    for (const line of haresources)
+      lines[line.at.line - 1] = [
+        line.node,
+        ...line.resources.map(({ id }) => id),
+        ...(line.resources.includes(last) ? [`IPaddr2::${ip}/24`] : []),
+      ].join(' ');
+    source.text = lines.join('\n');
+    configuration.haresources = readHaresources(source);
+    return;
+  }
+  const [id, agent] = ['lab-address', 'ocf:heartbeat:IPaddr2'];
+  const params = [{ name: 'ip', value: ip, at }];
+  cib.resources.push({ id, agent, type: 'IPaddr2', params, meta: [], operations: [], parents: [], at });
+  for (const kind of ['colocation', 'order'] as const)
+    cib.constraints.push({ kind, leader: last.id, follower: id, at });
+  childrenOf(cib.configuration, 'resources')[0]?.children.push(
+    setPairs(setAgent(element('primitive', { id }), agent), { ip }),
+  );
+  childrenOf(cib.configuration, 'constraints')[0]?.children.push(
+    element('rsc_colocation', { id: `${id}-with`, rsc: id, 'with-rsc': last.id, score: 'INFINITY' }),
+    element('rsc_order', { id: `${id}-after`, first: last.id, then: id }),
+  );
+}

@@ -1,0 +1,85 @@
+import { isIPv4 } from 'node:net';
+import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import { quorumDeviceOf, sbdOf } from '../../lab/own-cluster/fencing.ts';
+import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { valueOf } from '../../lab/own-cluster/source.ts';
+import { NoTwinError, plainWord, type Input } from './input.ts';
+import { commonPrefix } from './ipv4.ts';
+import { resolved } from './network-hints.ts';
+import type { Network } from './networks.ts';
+import type { Servers } from './servers.ts';
+
+/** A machine beside servers and clients. It has the cards of a server, so that both start from the same base machine. */
+export interface Helper {
+  job: 'quorum' | 'storage';
+  name: string;
+  /** One for each network. */
+  addresses: string[];
+  /** The network on which the servers use it. */
+  network: string;
+  /** An address of the user's files that is behind a router. The servers reach it through the first network. */
+  routed?: string;
+}
+
+/** Tells whether the file systems are on disks of which no file says that they are DRBD. */
+export function hasSharedData(configuration: Configuration): boolean {
+  const devices = resourcesOf(configuration, 'filesystem').map(
+    ({ params }) => valueOf(params, 'device') ?? '',
+  );
+  return (
+    configuration.drbd === undefined &&
+    resourcesOf(configuration, 'drbd').length === 0 &&
+    devices.length > 0 &&
+    !devices.some((device) => device.includes('drbd'))
+  );
+}
+
+export function hasStorageHelper(configuration: Configuration): boolean {
+  return hasSharedData(configuration) || (sbdOf(configuration)?.disks.length ?? 0) > 0;
+}
+
+/**
+ * @param hosts gets the name of the quorum device
+ * @param take returns a free address of a network
+ */
+export function helpersOf(
+  input: Input,
+  servers: Servers,
+  networks: readonly Network[],
+  hosts: Map<string, string>,
+  take: (base: string, prefix: number) => string,
+): Helper[] {
+  const helper = (job: Helper['job'], on: Network | undefined, given?: string): Helper => ({
+    job,
+    name: servers.some(({ node }) => node === job) ? `lab-${job}` : job,
+    addresses: networks.map(
+      (each) => (each === on ? given : undefined) ?? take(each.addresses[0] ?? '', each.prefix),
+    ),
+    network: on?.name ?? 'cluster',
+  });
+  const storage = hasStorageHelper(input.configuration) ? [helper('storage', networks.at(-1))] : [];
+  const device = quorumDeviceOf(input.configuration);
+  if (device === undefined) return storage;
+  if (device.host === undefined)
+    throw new NoTwinError(
+      device.at,
+      'the quorum device has no host',
+      'twins have the model net; add net { host: <address> }',
+    );
+  const address = resolved(input, device.host.value);
+  if (address.includes(':'))
+    throw new NoTwinError(device.host.at, `'${address}' is no IPv4 address`, 'twins have only IPv4');
+  const on = isIPv4(address)
+    ? networks.find(({ addresses, prefix }) => commonPrefix([addresses[0] ?? '', address]) >= prefix)
+    : undefined;
+  const quorum = {
+    ...helper('quorum', on, address),
+    ...(isIPv4(address) && on === undefined && { routed: address }),
+  };
+  if (!isIPv4(device.host.value))
+    hosts.set(
+      plainWord(device.host.value, 'the name', device.host.at),
+      isIPv4(address) ? address : (quorum.addresses[0] ?? ''),
+    );
+  return [quorum, ...storage];
+}

@@ -1,0 +1,141 @@
+import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import { optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
+import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import type { Ending } from '../../../lab/results/phases.ts';
+import type { MonitorEvent, Settings } from '../../../lab/stack.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import type { Manager } from '../../model/cluster-model.ts';
+import { order } from '../../model/fault-targets.ts';
+import { drbdSilenceMs } from '../../parts/cluster/drbd.ts';
+import { condition } from '../../parts/guest/conditions.ts';
+import { syslogLine } from '../../parts/guest/logging.ts';
+import { run, wait } from '../../parts/guest/steps.ts';
+import { startUnit } from '../boot-script.ts';
+import type { Layout } from '../layout.ts';
+import { clusterLog, type ManagerDesign } from '../manager.ts';
+import { keepalivedSteps, masterOf } from './steps.ts';
+
+/** keepalived does not log what its scripts do, so the kernel and the network show it. */
+const endings: Partial<Record<ResourceKind, Ending[]>> = {
+  address: [['address-added']],
+  drbd: [['promoted']],
+  filesystem: [['mounted']],
+};
+
+export function keepalivedManager(layout: Layout): ManagerDesign {
+  const preferred = masterOf(layout);
+  return {
+    title: 'keepalived',
+    preferred,
+    validate: (settings) =>
+      Number(settings['advert_int'] ?? 1) > 0 ? [] : ['advert_int must be a number of seconds'],
+    section: (settings, _secrets, serves) => ({
+      title: 'keepalived',
+      steps: [
+        ...keepalivedSteps(layout, settings),
+        run([preferred.node], 'Start keepalived', [startUnit('keepalived.service')]),
+        wait([preferred.node], 'the service to run', `${serves} || { tail ${clusterLog}; false; }`),
+        run(layout.nodes, 'Start it on the other server', [startUnit('keepalived.service')]),
+      ],
+    }),
+    started: (resource) => endings[kindOf(resource)] ?? [['connection-accepted'], ['service-holder']],
+    model: (settings) => modelOf(layout, settings),
+  };
+}
+
+function modelOf(layout: Layout, settings: Settings): Manager {
+  const options = masterOf(layout).configuration.keepalived?.instances[0]?.options;
+  const interval = Number(settings['advert_int'] ?? 1);
+  // RFC 5798, 6.1: three intervals, and a skew of less than one more.
+  const [least, most] = [2 * interval, 4 * interval];
+  const from = `advert_int=${interval}: the standby takes over after three missing advertisements, and a skew by its priority`;
+  const preemptSeconds = Number(valueOf(options, 'preempt_delay') ?? 0);
+  const [start, stop] = ['systemctl start keepalived', 'systemctl stop keepalived'];
+  const peerOf = (node: string): string => layout.nodes.find((each) => each !== node) ?? node;
+  return {
+    packages: ['keepalived'],
+    logs: [clusterLog],
+    parse: parseKeepalivedLine,
+    files: [clusterLog, '/etc/keepalived/keepalived.conf'],
+    status: (server) => ({
+      commands: { cluster: 'systemctl is-active keepalived' },
+      read: (output) => [
+        condition(
+          `${server} runs keepalived`,
+          output('cluster'),
+          output('cluster') !== 'active' && `keepalived does not run on ${server}`,
+        ),
+      ],
+    }),
+    networks: {
+      heartbeat: layout.networks.all.filter(({ uses }) => uses.includes('heartbeat')).map(({ name }) => name),
+    },
+    targets: {
+      clusterService: 'keepalived',
+      revive: (node) => order(node, `${node} is a part of the cluster again`, start),
+      daemons: [{ process: 'keepalived', service: 'keepalived' }],
+      fences: false,
+      bootAlone: { waitMs: 1000 * most, from: `advert_int=${interval}` },
+      // VRRP has no command for a move, so keepalived is stopped for long enough.
+      moves: {
+        standby: (node) => order(node, `${node} leaves the service to ${peerOf(node)}`, stop),
+        takeover: (to, node) => ({
+          ...order(node, `${node} leaves the service to ${to}`, `${stop}; sleep ${2 * most}; ${start}`),
+          before: order(to, `${to} is a part of the cluster again`, start),
+        }),
+      },
+    },
+    detectionMs: 1000 * most,
+    heartbeatIntervalMs: 1000 * interval,
+    failsBack: optionOf(options, 'nopreempt') === undefined || valueOf(options, 'state') === 'MASTER',
+    joinSeconds: most + preemptSeconds,
+    waits: {
+      quietMs: 1000 * most + drbdSilenceMs,
+      faultyMs: 60_000,
+      startMs: 1000 * (most + preemptSeconds),
+      retryMs: { resource: [], fencing: [] },
+      governedBy: {},
+    },
+    phases: ({ cause, to }) => [
+      phase(cause === 'planned' ? 'release' : 'detect', { on: to, ends: [['became-master']], settings }),
+    ],
+    terms: ({ cause, emulated }, starts) => [
+      { name: 'advertisements', seconds: most, from, phases: [cause === 'planned' ? 'release' : 'detect'] },
+      {
+        name: 'replication',
+        seconds: drbdSilenceMs / 1000,
+        from: 'DRBD refuses the promotion until it has given up its peer',
+        phases: ['promote'],
+      },
+      {
+        name: 'takeover',
+        seconds: emulated ? 20 : 10,
+        from: 'allowance for your scripts',
+        phases: [...starts],
+      },
+    ],
+    timing: ({ cause }) => ({
+      timers:
+        cause === 'planned'
+          ? []
+          : [
+              {
+                name: 'advertisements',
+                leastSeconds: least,
+                likelySeconds: 3 * interval,
+                mostSeconds: most,
+                from,
+              },
+            ],
+      settings: ['advert_int'],
+    }),
+  };
+}
+
+export function parseKeepalivedLine(line: string): MonitorEvent<EventKind> | undefined {
+  const parsed = syslogLine(line);
+  if (parsed?.tag.startsWith('Keepalived') !== true) return undefined;
+  const state = /\bEntering (MASTER|BACKUP|FAULT) STATE/.exec(parsed.text)?.[1];
+  const kind = state === undefined ? 'log' : state === 'MASTER' ? 'became-master' : 'became-backup';
+  return { source: 'cluster', kind, text: parsed.text.trim(), guestMs: parsed.guestMs };
+}

@@ -1,0 +1,61 @@
+import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
+import { optionOf } from '../../../lab/own-cluster/source.ts';
+import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import { file, run } from '../../parts/guest/steps.ts';
+import { plainWord } from '../input.ts';
+import type { Layout } from '../layout.ts';
+import { sbdDisks, storageHelper } from '../shared-disks.ts';
+
+/** The variables that the twin takes from the user's file, with the defaults of Debian. */
+const kept = { SBD_PACEMAKER: 'yes', SBD_STARTMODE: 'always', SBD_DELAY_START: 'no' };
+
+/** Sets up SBD, which then starts with Corosync. */
+export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
+  const { configuration, nodes, standIn } = layout;
+  const sbd = sbdOf(configuration);
+  if (sbd === undefined) return [];
+  const watchdog = numberSetting(settings, 'sbd.watchdogTimeout');
+  const paths = sbdDisks(layout).map(({ path }) => path);
+  standIn(
+    sbd.at,
+    "The watchdog of SBD is the kernel's softdog. It always reboots, and cannot reset a server that is halted or frozen.",
+  );
+  if (sbd.watchdog === undefined)
+    standIn(
+      sbd.at,
+      `The files do not show the timeouts of SBD, so they have their defaults. Add ${paths.length > 0 ? "the output of 'sbd -d <disk> dump' as sbd.txt" : '/etc/sysconfig/sbd'}.`,
+    );
+  const variables = [
+    ...Object.entries(kept).map(([name, otherwise]) => {
+      const own = optionOf(configuration.sbd, name);
+      return `${name}=${own === undefined ? otherwise : plainWord(own.value, name, own.at)}`;
+    }),
+    ...(paths.length > 0 ? [`SBD_DEVICE="${paths.join(';')}"`] : []),
+    `SBD_WATCHDOG_TIMEOUT=${watchdog}`,
+    'SBD_WATCHDOG_DEV=/dev/watchdog',
+    'SBD_TIMEOUT_ACTION=flush,reboot',
+    'SBD_SYNC_RESOURCE_STARTUP=yes',
+  ];
+  return [
+    file(nodes, '/etc/default/sbd', `${variables.join('\n')}\n`),
+    ...paths.map((path) =>
+      run(nodes.slice(0, 1), `Prepare ${path} for SBD`, [
+        `sbd -d ${path} -1 ${watchdog} -4 ${numberSetting(settings, 'sbd.msgwait')} create`,
+      ]),
+    ),
+    run(nodes, 'Load the watchdog and enable SBD', [
+      'modprobe softdog; echo "modprobe softdog" >>/usr/local/lib/lab/disks.sh',
+      'systemctl enable --no-reload sbd.service',
+    ]),
+  ];
+}
+
+export function sbdTargets(layout: Layout, settings: Settings): Pick<Anatomy, 'sbd'> {
+  if (sbdOf(layout.configuration) === undefined) return {};
+  const names = sbdDisks(layout).map(({ name }) => name);
+  const disks = names.length > 0 && { disks: { node: storageHelper(layout) ?? '', names } };
+  return { sbd: { watchdogMs: 1000 * numberSetting(settings, 'sbd.watchdogTimeout'), ...disks } };
+}

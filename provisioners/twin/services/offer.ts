@@ -1,0 +1,56 @@
+import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import type { TwinOptions } from '../../../lab/own-cluster/twin-options.ts';
+import { NoTwinError, type Input } from '../input.ts';
+import { doesNothing } from '../own-scripts.ts';
+
+type Use = NonNullable<TwinOptions['clients']>;
+
+/** What the clients of a service do. */
+export interface Offer {
+  use: Use;
+  /** What serves them. For `records`, it is the resource that the lab's own server replaces, if there is one. */
+  resource: Resource | undefined;
+  /** The place of the service among all, from 0. */
+  number: number;
+}
+
+const offers: readonly (readonly [Use, ResourceKind[]])[] = [
+  ['nfs', ['nfs', 'export']],
+  ['iscsi', ['target', 'lun']],
+  ['smb', ['samba']],
+  ['mariadb', ['mariadb']],
+  ['postgresql', ['postgresql']],
+  ['http', ['apache', 'nginx']],
+];
+
+export function offerOf(
+  input: Input,
+  group: readonly Resource[],
+  { clients, port }: TwinOptions,
+  number: number,
+): Offer {
+  const offered = offers.flatMap(([use, kinds]) =>
+    group
+      .filter((each) => kinds.includes(kindOf(each)))
+      .slice(0, 1)
+      .map((resource) => ({ use, resource })),
+  );
+  const use = clients ?? (port === undefined ? (offered[0]?.use ?? 'records') : 'connect');
+  if (use === 'records') return { use, resource: group.findLast((each) => doesNothing(input, each)), number };
+  const resource = offered.find((each) => each.use === use)?.resource;
+  if (resource === undefined && !(port !== undefined && (use === 'connect' || use === 'http')))
+    throw new NoTwinError(
+      input.start,
+      `a service for ${use} clients is missing; found ${group.map(({ type }) => type).join(', ')}`,
+      'for a service of your own, add its script or unit, and set twin.port in lab.yaml',
+    );
+  if (resource !== undefined && offered.length > 1 && clients === undefined) {
+    const others = offered.slice(1).map((each) => each.use);
+    input.standIn(
+      resource.at,
+      `The clients use only ${use}; twin.clients in lab.yaml chooses ${others.join(' or ')}.`,
+    );
+  }
+  return { use, resource, number };
+}

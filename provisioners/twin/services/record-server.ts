@@ -1,0 +1,75 @@
+import { posix } from 'node:path';
+import { kindOf } from '../../../lab/own-cluster/resources.ts';
+import type { PlanStep } from '../../../lab/plans/plan.ts';
+import { guestProgram } from '../../../lab/util/guest-program.ts';
+import { printEncoded } from '../../model/replicas.ts';
+import { file, run } from '../../parts/guest/steps.ts';
+import { webClients } from '../../parts/web/web-clients.ts';
+import type { Layout } from '../layout.ts';
+import type { Client } from '../machines.ts';
+import { recordUnit } from '../own-scripts.ts';
+import { timeoutSetting } from './request-clients.ts';
+import { recordsFolder, type Usage } from './service.ts';
+
+const program = '/usr/local/lib/lab/record-server.pl';
+
+/** The lab's own server stores the records on the file system at `mountPoint`: in the place of an unknown service, or behind a web server. */
+export function recordUsage(layout: Layout, clients: Client[], mountPoint: string): Usage {
+  const { offer, nodes, networks, address, standIn } = layout;
+  const { use, resource, number } = offer;
+  const [port, uploads, unit] = [7070 + number, `/lab${number}`, `${recordUnit(number)}.service`];
+  const folder = posix.join(mountPoint, recordsFolder);
+  const isManaged = use === 'records' && resource !== undefined;
+  standIn(
+    (resource ?? address).at,
+    use === 'http'
+      ? `The web server passes the clients' uploads to a small server of the lab, which stores them in ${folder}.`
+      : `A small server of the lab ${isManaged ? `takes the place of ${resource.id}` : 'runs on all servers'}, and stores the clients' records in ${folder}. Your service may take longer to start.`,
+  );
+  const service = { addresses: [networks.service] as const, port: use === 'http' ? 80 : port, uploads };
+  return {
+    title: use === 'http' ? 'HTTP' : (resource?.id ?? 'records'),
+    port: service.port,
+    clients,
+    settings: [timeoutSetting],
+    preparation: {
+      steps: [
+        file(nodes, program, guestProgram(new URL('record-server.pl', import.meta.url))),
+        file(
+          nodes,
+          `/etc/systemd/system/${unit}`,
+          `[Service]\nExecStart=/usr/bin/perl ${program} 0.0.0.0:${port} ${folder}\n${isManaged ? '' : 'Restart=always\n[Install]\nWantedBy=multi-user.target\n'}`,
+        ),
+        ...(isManaged
+          ? []
+          : [run(nodes, 'Start it, now and at every boot', [`systemctl enable --now ${unit}`])]),
+        ...(use === 'http' ? proxySteps(layout, `${uploads}/`, `http://127.0.0.1:${port}/`) : []),
+      ],
+      fill: [`mkdir -p ${folder}`],
+    },
+    steps: () => [],
+    model: (settings) => webClients(service, settings, timeoutSetting.name),
+    records: {
+      path: folder,
+      fromReplica: (place, writers) =>
+        `cd ${place}; ${printEncoded(writers.map(({ path }) => posix.basename(path)))}`,
+    },
+  };
+}
+
+function proxySteps(
+  { nodes, offer: { resource, number } }: Layout,
+  path: string,
+  target: string,
+): PlanStep[] {
+  if (resource !== undefined && kindOf(resource) === 'nginx')
+    return [
+      run(nodes, 'Let nginx pass uploads on', [
+        `sed -i 's|^\\s*server_name _;|&\\n\\tlocation ${path} { proxy_pass ${target}; }|' /etc/nginx/sites-available/default`,
+      ]),
+    ];
+  return [
+    file(nodes, `/etc/apache2/conf-enabled/lab${number}.conf`, `ProxyPass ${path} ${target} retry=0\n`),
+    run(nodes, 'Let Apache pass uploads on', ['a2enmod -q proxy proxy_http']),
+  ];
+}

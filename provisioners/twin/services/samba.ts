@@ -1,0 +1,116 @@
+import { posix } from 'node:path';
+import type { Settings } from '../../../lab/stack.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
+import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
+import { sum } from '../../model/budget.ts';
+import type { Clients } from '../../model/cluster-model.ts';
+import { printEncoded } from '../../model/replicas.ts';
+import { oneOf, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
+import { file, run, wait } from '../../parts/guest/steps.ts';
+import type { Layout } from '../layout.ts';
+import type { Client } from '../machines.ts';
+import { withDefault } from '../tunables.ts';
+import { clientsCanUse, recordsFolder, type Usage } from './service.ts';
+
+const settings = [
+  withDefault(
+    {
+      name: 'smb.mount',
+      description: 'hard: clients wait for the server. soft, the default of Linux: their writes fail.',
+      schema: oneOf('hard', 'soft'),
+    },
+    'hard',
+  ),
+  withDefault(
+    {
+      name: 'smb.echoInterval',
+      description: 'Silence after which a client checks its connection.',
+      unit: 's',
+      schema: wholeSecondsBetween(1, 600),
+    },
+    60,
+  ),
+];
+
+/** Linux clients write to a share on the file system at `mountPoint`. */
+export function sambaUsage(
+  { nodes, networks, offer, address, standIn }: Layout,
+  clients: Client[],
+  mountPoint: string,
+): Usage {
+  const folder = posix.join(mountPoint, recordsFolder);
+  const share = `lab${offer.number}`;
+  standIn(
+    (offer.resource ?? address).at,
+    `Samba does not get your smb.conf. Linux clients write to a share at ${folder} with SMB 3; Windows reconnects differently.`,
+  );
+  const attach = (values: Settings): string =>
+    `mountpoint -q /mnt || mount -t cifs //${networks.service}/${share} /mnt -o ip=${networks.service},vers=3.0,username=root,password=lab,${textSetting(values, 'smb.mount')},echo_interval=${numberSetting(values, 'smb.echoInterval')}`;
+  return {
+    title: 'Samba',
+    port: 445,
+    clients,
+    settings,
+    preparation: {
+      steps: [
+        file(nodes, `/etc/samba/${share}.conf`, `[${share}]\npath = ${folder}\nread only = no\n`),
+        run(nodes, 'Prepare Samba', [
+          "grep -q '^smb ports' /etc/samba/smb.conf || printf '[global]\\nserver role = standalone server\\nsmb ports = 445\\nload printers = no\\ndisable spoolss = yes\\n' >/etc/samba/smb.conf",
+          `cat /etc/samba/${share}.conf >>/etc/samba/smb.conf`,
+          "printf 'lab\\nlab\\n' | smbpasswd -s -a root",
+        ]),
+      ],
+      fill: [`mkdir -p ${folder}`],
+    },
+    steps: (values) => [
+      wait(
+        clients.map(({ name }) => name),
+        'the share to be mounted',
+        attach(values),
+      ),
+    ],
+    model: (values) => ({
+      ...reconnecting(numberSetting(values, 'smb.echoInterval')),
+      workload: {
+        kind: 'smb-append',
+        directory: '/mnt',
+        intervalMs: numberSetting(values, 'probe.intervalMs'),
+      },
+      health: clientsCanUse((client) => `date >/mnt/.health-${client} && sync /mnt/.health-${client}`),
+      attach: () => attach(values),
+      read: (writers) => `echo 3 >/proc/sys/vm/drop_caches; ${printEncoded(writers.map(({ path }) => path))}`,
+    }),
+    records: {
+      path: folder,
+      fromReplica: (place, writers) =>
+        `cd ${place}; ${printEncoded(writers.map(({ path }) => posix.basename(path)))}`,
+    },
+  };
+}
+
+/** A client notices the new server when it sends again: by the back-off of TCP, or with its next echo (fs/smb/client/connect.c). */
+function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | 'timing'> {
+  const governedBy = `smb.echoInterval=${echoSeconds}`;
+  const terms = (awaySeconds: number): ReturnType<Clients['terms']> =>
+    [
+      {
+        name: 'back-off of the clients',
+        seconds: Math.max(Math.min(awaySeconds, 120), 2 * echoSeconds - awaySeconds),
+        from: `TCP doubles the time between retries; a client whose request had arrived only sends again with an echo, within twice ${governedBy}`,
+      },
+      {
+        name: 'new session',
+        seconds: 6,
+        from: 'allowance: the client connects every 3 s, logs in, and opens its file again',
+      },
+    ].map((term) => ({ ...term, phases: ['reconnect'] }));
+  return {
+    phases: () => [phase('reconnect', { governedBy: `${governedBy}, and the back-off of TCP` })],
+    terms,
+    timing: () => ({
+      mostSeconds: (awaySeconds) => sum(terms(awaySeconds)),
+      grows: true,
+      from: 'in proportion to the outage, as in earlier runs',
+    }),
+  };
+}

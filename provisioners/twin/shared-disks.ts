@@ -1,0 +1,81 @@
+import { dirname } from 'node:path/posix';
+import { sbdOf } from '../../lab/own-cluster/fencing.ts';
+import type { PlanStep } from '../../lab/plans/plan.ts';
+import type { Settings } from '../../lab/stack.ts';
+import { numberSetting } from '../../lab/stack/settings.ts';
+import { awaitDisk, diskPath, loginCommand } from '../parts/iscsi/iscsi-initiator.ts';
+import { bootScriptSteps } from './boot-script.ts';
+import { backingDisk, diskCommands } from './disks.ts';
+import { plainWord } from './input.ts';
+import type { Layout } from './layout.ts';
+
+const iqn = 'iqn.2020-01.example.lab:shared';
+
+export function storageHelper({ networks }: Layout): string | undefined {
+  return networks.helpers.find(({ job }) => job === 'storage')?.name;
+}
+
+/** Returns the disks of SBD: their device-mapper devices, and the user's paths. */
+export function sbdDisks({ configuration }: Layout): { name: string; path: string }[] {
+  const sbd = sbdOf(configuration);
+  return (sbd?.disks ?? []).flatMap((path, n) =>
+    sbd === undefined ? [] : { name: `lab-sbd${n}`, path: plainWord(path, 'the disk', sbd.at) },
+  );
+}
+
+/**
+ * A helper gives the disks of the data and of SBD to all servers, by iSCSI.
+ * @returns its steps, and the commands with which a server gets the disks at each boot
+ */
+export function sharedDisks(
+  layout: Layout,
+  settings: Settings,
+): { steps: PlanStep[]; attach: (node: string) => string[] } {
+  const { networks, storage, configuration, start, standIn } = layout;
+  const helper = networks.helpers.find(({ job }) => job === 'storage');
+  if (helper === undefined) return { steps: [], attach: () => [] };
+  const data = storage.resources.length === 0 ? storage.devices : [];
+  const disks = [
+    ...[...new Set(data.map(({ minor }) => minor))].map((minor) => ({
+      name: backingDisk(minor),
+      mib: numberSetting(settings, 'drbd.size'),
+    })),
+    ...sbdDisks(layout).map(({ name }) => ({ name, mib: 8 })),
+  ];
+  const paths = [...data, ...sbdDisks(layout)].map(({ path }) => path);
+  standIn(
+    data[0]?.user.at ?? sbdOf(configuration)?.at ?? start,
+    `All servers get ${paths.join(', ')} from the machine ${helper.name}, by iSCSI over one path on a network of its own.`,
+  );
+  const portal = { iqn, address: helper.addresses.at(-1) ?? '' };
+  const tgtadm = 'tgtadm --lld iscsi --tid 1';
+  const serve = [
+    'modprobe -a loop dm-mod',
+    ...disks.flatMap(({ name, mib }, n) => diskCommands(name, mib, n)),
+    'systemctl start tgt.service',
+    `${tgtadm} --op new --mode target -T ${iqn}`,
+    // Without the cache of the helper, which would hide a fault of a disk.
+    ...disks.map(
+      ({ name }, n) =>
+        `${tgtadm} --op new --mode logicalunit --lun ${n + 1} -b /dev/mapper/${name} --bsoflags direct`,
+    ),
+    `${tgtadm} --op bind --mode target -I ALL`,
+  ];
+  return {
+    steps: bootScriptSteps('target', new Map([[helper.name, serve]]), 'multi-user.target'),
+    attach: (node) => [
+      `echo InitiatorName=iqn.2020-01.example.lab:${node} >/etc/iscsi/initiatorname.iscsi`,
+      'systemctl start iscsid.service',
+      `iscsiadm -m node -T ${iqn} -p ${portal.address} -o new`,
+      loginCommand(portal),
+      // The user's paths may be the names that Linux gives to other LUNs, so they lead to devices of their own.
+      ...disks.flatMap(({ name, mib }, n) => [
+        awaitDisk(diskPath(portal, n + 1)),
+        `dmsetup create ${name} --table '0 ${mib * 2048} linear ${diskPath(portal, n + 1)} 0'`,
+      ]),
+      ...sbdDisks(layout).map(
+        ({ name, path }) => `mkdir -p ${dirname(path)}; ln -sfn /dev/mapper/${name} ${path}`,
+      ),
+    ],
+  };
+}

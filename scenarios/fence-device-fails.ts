@@ -1,0 +1,59 @@
+import { fenceDevice } from '../lab/faults/fence-device.ts';
+import { halt } from '../lab/faults/halt.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { othersThan, serverReturns } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+/** Without a second level, the device stays broken for this long after its first failure. */
+const brokenMs = 10_000;
+
+export const fenceDeviceFails: Scenario = {
+  name: 'fence-device-fails',
+  title:
+    'The first fence device fails when the active server is halted; without a second level, it is repaired after 10 s',
+  question: 'Does the next fencing level step in, or else does the cluster wait until fencing works?',
+  needs: halt.needs,
+  unsuited: unsuitedWhere(({ fences, fenceLevels, clusterService }, { stack, edition }) => {
+    if (!fences) return 'this cluster has no fencing';
+    if (clusterService !== 'pacemaker') return 'only Pacemaker reports a failed attempt to fence';
+    return fenceLevels?.(stack.preferredActive(edition))[0]?.devices.length === 0
+      ? 'its first fencing level is no power switch; for SBD, see sbd-disk-loss'
+      : undefined;
+  }),
+
+  async run(stage) {
+    const victim = await stage.active();
+    const [first, second] = stage.anatomy().fenceLevels?.(victim) ?? [];
+    const others = othersThan(stage, victim);
+    const broken = fenceDevice({ fails: true }, second === undefined ? undefined : first?.devices);
+    const repair = async (): Promise<void> => {
+      for (const node of others) await stage.heal(broken, node);
+    };
+    await stage.baseline(3000);
+    // Pacemaker tries each device twice, with the delay of its level.
+    const heldUpMs = 2 * (first?.waitMs ?? stage.detectionMs) + (second?.waitMs ?? brokenMs) + 5000;
+    await stage.window(
+      {
+        name: 'failover',
+        title: `${victim} is halted, and its fence device fails`,
+        from: victim,
+        cause: 'node-lost',
+        heldUpMs,
+      },
+      async () => {
+        for (const node of others) await stage.inject(broken, node);
+        await stage.inject(halt, victim);
+        if (second === undefined) {
+          await stage.until({ event: 'fence-failed' }, { afterMs: brokenMs });
+          await repair();
+        }
+        await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + heldUpMs });
+        if (second !== undefined) await repair();
+      },
+    );
+    await serverReturns(stage, halt, victim, `${victim} comes back`);
+  },
+
+  checks: usualChecks,
+};

@@ -1,0 +1,53 @@
+import { partition } from '../lab/faults/partition.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { serverCount, unsuitedWhere } from './parts/anatomy-needed.ts';
+import { othersThan, serverReturns } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+export const minorityCut: Scenario = {
+  name: 'minority-cut',
+  title:
+    'The active server is cut off from the other servers and the quorum device, but not from its clients',
+  question: 'Does the majority take over, and only after the lone server has stopped?',
+  needs: ['network-rules'],
+  unsuited: unsuitedWhere(({ quorumDevice }, cluster) =>
+    quorumDevice === undefined && serverCount(cluster) < 3
+      ? 'two servers without a quorum device have no majority; see fencing-race and split-brain'
+      : undefined,
+  ),
+
+  async run(stage) {
+    const { networks, quorumDevice = [] } = stage.anatomy();
+    const victim = await stage.active();
+    await stage.baseline(3000);
+    const cut = partition({
+      networks: [
+        ...new Set([
+          networks.service,
+          networks.replication,
+          ...networks.heartbeat,
+          networks.quorum ?? networks.service,
+        ]),
+      ],
+      peer: [othersThan(stage, victim), quorumDevice].flat(),
+    });
+    await stage.window(
+      {
+        name: 'failover',
+        title: `${victim} is cut off from the majority`,
+        from: victim,
+        cause: 'node-lost',
+        servesOn: true,
+      },
+      async () => {
+        await stage.inject(cut, victim);
+        await stage.until({ event: 'peer-dead', subject: victim });
+        await stage.until({ event: 'promoted' });
+        await stage.clientsWrite();
+      },
+    );
+    await serverReturns(stage, cut, victim, `${victim} reaches the others again`);
+  },
+
+  checks: usualChecks,
+};

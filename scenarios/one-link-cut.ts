@@ -1,0 +1,49 @@
+import { partition } from '../lab/faults/partition.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { othersThan, writersRecover } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+export const oneLinkCut: Scenario = {
+  name: 'one-link-cut',
+  title: 'Each link between the servers is cut for a while, one at a time',
+  question: 'Does the other link keep the cluster together, so that the service stays where it is?',
+  needs: ['network-rules'],
+  unsuited: unsuitedWhere(({ networks }) =>
+    networks.heartbeat.length < 2
+      ? 'the servers have only one network link; see cluster-link-cut'
+      : undefined,
+  ),
+
+  async run(stage) {
+    const { networks, replication } = stage.anatomy();
+    const server = await stage.active();
+    await stage.baseline(3000);
+    for (const [n, network] of networks.heartbeat.entries()) {
+      const cut = partition({ networks: [network], peer: othersThan(stage, server) });
+      const outage = { outageMs: replication.silenceMs, outageEnds: 'replication-lost' } as const;
+      await stage.window(
+        {
+          name: `link-${n}`,
+          title: `link ${n} (${network}) is cut, then restored`,
+          from: server,
+          cause: 'none',
+          ...(network === networks.replication && outage),
+        },
+        async () => {
+          await stage.inject(cut, server);
+          await stage.observe(2 * stage.detectionMs);
+          await stage.clientsWrite();
+          await stage.heal(cut, server);
+          // The manager needs a few answers before it uses a link again.
+          await stage.observe(stage.detectionMs);
+          await stage.redundant();
+          await writersRecover(stage);
+        },
+      );
+    }
+    await stage.serviceOn(server);
+  },
+
+  checks: usualChecks,
+};

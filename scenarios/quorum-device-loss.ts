@@ -1,0 +1,60 @@
+import { powerOff } from '../lab/faults/power-off.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { writersRecover } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+/** How long the survivor stays alone after it has noticed. */
+const aloneMs = 15_000;
+/** Allowance for both boots, until the cluster has quorum again. */
+const returnMs = 60_000;
+
+export const quorumDeviceLoss: Scenario = {
+  name: 'quorum-device-loss',
+  title: 'The quorum device loses power, then the active server; later both get it back',
+  question:
+    'Does the service run on without the quorum device, and does the cluster recover from a loss of quorum?',
+  needs: ['power'],
+  unsuited: unsuitedWhere(({ quorumDevice }) =>
+    quorumDevice === undefined ? 'this cluster has no quorum device' : undefined,
+  ),
+
+  async run(stage) {
+    const { quorumDevice = '', bootAlone } = stage.anatomy();
+    const [devicesPlug, plug] = [powerOff(), powerOff()];
+    const server = await stage.active();
+    await stage.baseline(3000);
+    await stage.window(
+      { name: 'loss', title: 'the quorum device has no power', from: server, cause: 'none' },
+      async () => {
+        await stage.inject(devicesPlug, quorumDevice);
+        await stage.observe(2 * stage.detectionMs);
+        await writersRecover(stage);
+      },
+    );
+    // With SBD, the survivor resets itself and has to start again.
+    const heldUpMs = aloneMs + returnMs + bootAlone.waitMs;
+    await stage.window(
+      {
+        name: 'failover',
+        title: `${server} has no power either`,
+        from: server,
+        cause: 'node-lost',
+        heldUpMs,
+      },
+      async () => {
+        await stage.inject(plug, server);
+        await stage.observe(stage.detectionMs + aloneMs);
+        // The vote alone would not do: without quorum the survivor stops DRBD, which then waits for its peer.
+        await stage.heal(plug, server);
+        await stage.heal(devicesPlug, quorumDevice);
+        await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + heldUpMs });
+        await stage.redundant();
+        await stage.settled();
+        await writersRecover(stage);
+      },
+    );
+  },
+
+  checks: usualChecks,
+};

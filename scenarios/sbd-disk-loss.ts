@@ -1,0 +1,36 @@
+import { diskError } from '../lab/faults/disk-error.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { writersRecover } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+export const sbdDiskLoss: Scenario = {
+  name: 'sbd-disk-loss',
+  title: 'The disks of SBD fail for four times the timeout of the watchdog',
+  question: 'Do healthy servers keep running when they lose the disk of SBD?',
+  needs: [],
+  unsuited: unsuitedWhere(({ sbd }) =>
+    sbd?.disks === undefined ? 'this cluster has no SBD with a disk' : undefined,
+  ),
+
+  async run(stage) {
+    const { watchdogMs = 0, disks: { node, names } = { node: '', names: [] } } = stage.anatomy().sbd ?? {};
+    const faults = names.map((name) => diskError(name));
+    const server = await stage.active();
+    await stage.baseline(3000);
+    await stage.window(
+      { name: 'loss', title: 'the disks of SBD fail, then work again', from: server, cause: 'none' },
+      async () => {
+        for (const fault of faults) await stage.inject(fault, node);
+        await stage.observe(4 * watchdogMs);
+        for (const fault of faults) await stage.heal(fault, node);
+        await stage.observe(watchdogMs);
+        await writersRecover(stage);
+      },
+    );
+    await stage.redundant();
+    await stage.serviceOn(server);
+  },
+
+  checks: usualChecks,
+};

@@ -1,0 +1,25 @@
+import { expect } from 'chai';
+import { lab } from '../e2e/rig.ts';
+import { example } from '../own-clusters/files.ts';
+import { notPassed, runOnTwin } from '../own-clusters/twin-run.ts';
+
+/** Beside hard-halt: a partition, and what the cluster exists for. */
+const scenarios = {
+  'quorum-device': ['minority-cut', 'quorum-device-loss'],
+  'three-nodes': ['minority-cut'],
+  sbd: ['fencing-race', 'sbd-disk-loss'],
+  'shared-disk': ['fencing-race'],
+  'two-services': ['fencing-race', 'one-link-cut', 'fence-device-fails'],
+  keepalived: [],
+};
+
+for (const [name, further] of Object.entries(scenarios))
+  describe(`examples/${name}`, () => {
+    after(() => lab('down', name, '--purge'));
+
+    for (const scenario of ['hard-halt', ...further])
+      it(`passes ${scenario}`, async () => {
+        const record = await runOnTwin(scenario, example(name));
+        expect(notPassed(record), JSON.stringify(record.checks)).to.deep.equal([]);
+      });
+  });
