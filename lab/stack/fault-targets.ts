@@ -87,7 +87,7 @@ export interface Order {
   title: string;
   command: string;
   timeoutMs?: number;
-  /** What has to be typed first, on another node. */
+  /** An order that runs first, on another node. */
   before?: Order;
 }
 
