@@ -86,11 +86,14 @@ describe('runs side by side', () => {
     });
 
   it('are unknown if the disk of the host fills up', async () => {
-    // Only the command sees this file system. It has a copy of the frozen cluster, and is filled when the file `fill` appears.
+    // Only the command sees this file system. It has a copy of the frozen cluster, and shrinks to what is used when `fill` is written.
+    // That takes no time, whereas filling gigabytes can take longer than the runs.
     const small = join(workFolder, 'small');
     mkdirSync(small);
+    const shrink =
+      'mount --options-source=disable -o "remount,size=$(df -B1 --output=used . | tail -n 1 | tr -d " ")" "$PWD"';
     const script = `set -e; mount -t tmpfs -o size=4G small small; cp -a .lab small/; cd small; mkfifo ../fill
-      { timeout 1200 cat ../fill || exit; fallocate -l "$(df -B1 --output=avail . | tail -n 1)" full || :; cat /dev/zero >more; } >/dev/null 2>&1 &
+      { timeout 1200 cat ../fill || exit; for _ in $(seq 100); do ! ${shrink} || break; done; cat /dev/zero >more; } >/dev/null 2>&1 &
       exec "$@" --out ../full`;
     const command = [process.execPath, join(import.meta.dirname, '..', '..', 'bin', 'lab.js'), ...sideBySide];
     const running = execa('unshare', ['--map-root-user', '--mount', 'sh', '-c', script, 'sh', ...command], {
