@@ -102,8 +102,13 @@ describe('runs side by side', () => {
       reject: false,
       timeout: 20 * 60_000,
     });
-    for await (const line of running.iterable({ from: 'stderr' }))
-      if (secondMeasures.test(line)) writeFileSync(join(workFolder, 'fill'), '\n');
+    let isFull = false;
+    for await (const line of running.iterable({ from: 'stderr' })) {
+      // The line comes again if that step fails. A second write would find no reader, and block.
+      if (isFull || !secondMeasures.test(line)) continue;
+      isFull = true;
+      writeFileSync(join(workFolder, 'fill'), '\n');
+    }
     const { exitCode, stdout, stderr } = await running;
     expect(exitCode, stderr).to.equal(2);
     const records = recordsIn(stdout);
