@@ -3,6 +3,7 @@ import { copyFile, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../../../lab/util/errors.ts';
 import type { MachineId } from '../../../lab/providers/vagrant/hypervisor.ts';
+import { powerOn, stateOf } from '../../../lab/providers/virtualbox/machines.ts';
 import type { VirtualBoxTools } from '../../../lab/providers/virtualbox/tools.ts';
 import { waitFor } from '../../../lab/util/wait.ts';
 
@@ -115,6 +116,9 @@ export async function saveState(tools: VirtualBoxTools, id: string): Promise<voi
       return;
     } catch (error) {
       if (attempt === 3 || !messageOf(error).includes('saveStorageControllers')) throw error;
+      // The machine may have been saved, or have ended, in spite of the error.
+      if ((await stateOf(tools, id)) === 'saved') return;
+      await powerOn(tools, id);
     }
   }
 }
