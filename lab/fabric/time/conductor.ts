@@ -169,9 +169,13 @@ export function startConductor({
       if (endNs === undefined) {
         pace = undefined;
         if (!(await changeSince(seen, serveAfterMs))) await serve(seen);
-        // Reads what was sent on other sockets before the change. This turn of the event loop may have polled them too early.
-        await settled();
-        await settled();
+        // Reads what was sent on other sockets before the change. This turn of the event loop may have polled them too early,
+        // and the same holds for a change that comes meanwhile.
+        for (let last; last !== changes;) {
+          last = changes;
+          await settled();
+          await settled();
+        }
         continue;
       }
       if ([...players.values()].some(({ state }) => state === 'coming')) {

@@ -98,6 +98,20 @@ describe('the conductor of virtual time', () => {
     expect(machine.orders.filter((order) => order === 'run')).to.have.length.at.most(1);
   });
 
+  it('reads the other sockets after every change before time runs, also after one that follows another', async () => {
+    const turn = () => new Promise((resolve) => setImmediate(resolve));
+    for (const turnsBetween of [0, 1, 2, 3]) {
+      conductor.stir();
+      for (let turns = 0; turns < turnsBetween; turns++) await turn();
+      const beforeMs = conductor.clock.nowMs();
+      const passed = audience.until((beforeMs + 1) * 1e6, conductor);
+      await turn();
+      expect(conductor.clock.nowMs(), `${turnsBetween} turns between them`).to.equal(beforeMs);
+      await passed;
+      for (let turns = 0; turns < 5; turns++) await turn();
+    }
+  });
+
   it('lets a machine run when it has something to do, and no further than a quantum ahead of the others', async () => {
     const machine = await add('a', { wakesNs: [1e9] });
     const other = await add('b', { wakesNs: [1e9 + 100_000] });
