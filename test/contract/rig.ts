@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import Mocha from 'mocha';
 import type { FaultContext } from '../../lab/fault.ts';
 import { labDirectory, markDirty } from '../../lab/run/lab-folder.ts';
 import type { Progress } from '../../lab/util/progress.ts';
@@ -19,6 +20,13 @@ const folder = given ?? mkdtempSync(join(tmpdir(), 'lab-contract-'));
 if (given !== undefined && !existsSync(given)) mkdirSync(given, { mode: 0o700 });
 mkdirSync(join(folder, 'run'), { recursive: true, mode: 0o700 });
 usePrivateRuntime(join(folder, 'run'));
+
+// A pending timer would hold the lab's clock to the pace of the host. Mocha's still rings, but no longer counts as pending.
+const { resetTimeout } = Mocha.Runnable.prototype as { resetTimeout: () => void };
+Mocha.Runnable.prototype.resetTimeout = function (this: { timer?: NodeJS.Timeout }) {
+  resetTimeout.call(this);
+  this.timer?.unref();
+};
 
 const never = new AbortController().signal;
 
