@@ -1,7 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { NotRecoveredError } from '../util/errors.ts';
 import { pause, waitFor, type Seen } from '../util/wait.ts';
-import type { ClusterWatch } from './cluster-watch.ts';
+import { resetsInLoop, type ClusterWatch } from './cluster-watch.ts';
 
 export interface Waiting {
   watch: ClusterWatch;
@@ -85,7 +85,9 @@ export function atRest(
   Finding = NotRecoveredError,
 ): NotRecoveredError {
   const seconds = Math.round((watch.nowMs() - watch.changedMs) / 1000);
-  return new Finding(
-    `stopped waiting for ${what}, because the cluster has done nothing for ${seconds} s; last seen: ${found}`,
-  );
+  const why =
+    watch.looping === undefined
+      ? `the cluster has done nothing for ${seconds} s`
+      : `${watch.looping} has reset itself ${resetsInLoop} times`;
+  return new Finding(`stopped waiting for ${what}, because ${why}; last seen: ${found}`);
 }

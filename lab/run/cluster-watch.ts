@@ -12,6 +12,8 @@ export interface ClusterWatch {
   readonly changedMs: number;
   /** The stack describes its waits, and every running server reports its events. Otherwise the state may be wrong. */
   readonly isComplete: boolean;
+  /** A server that resets itself again and again, so that the cluster never comes to rest. */
+  readonly looping: string | undefined;
   nowMs(): number;
   /** Returns when the cluster will have come to rest if nothing more happens; Infinity if it is at work, or if that is not known. */
   restMs(deadlineMs: number): number;
@@ -21,6 +23,8 @@ export interface ClusterWatch {
 
 /** What follows a timer takes a moment until it is reported. */
 const reactionMs = 10_000;
+/** After so many resets of one server, with nothing done to the cluster in between, more are no news. */
+export const resetsInLoop = 3;
 
 export function watchCluster(
   journal: Journal,
@@ -30,6 +34,9 @@ export function watchCluster(
   let state = initialState(servers);
   const at = { changedMs: 0, startedMs: -Infinity, failedMs: -Infinity };
   const waiting = new Set<AbortController>();
+  let resets: string[] = [];
+  const looping = (): string | undefined =>
+    servers.find((server) => resets.filter((each) => each === server).length >= resetsInLoop);
   const fold = (event: TimelineEvent): void => {
     const before = state;
     // A lost node is reported some seconds late, and may have been fenced meanwhile.
@@ -42,6 +49,8 @@ export function watchCluster(
     if (['manager-started', 'fault-healed', 'order'].includes(event.kind) || hasBooted(before, state))
       at.startedMs = nowMs;
     if (event.kind === 'resource-failed' || event.kind === 'fence-failed') at.failedMs = nowMs;
+    if (event.kind === 'reset-itself') resets.push(event.subject ?? '');
+    if (event.source === 'lab' && isActivity(event, servers)) resets = [];
     for (const waiter of waiting) waiter.abort();
   };
   journal.events.forEach(fold);
@@ -60,9 +69,14 @@ export function watchCluster(
     get isComplete() {
       return isComplete();
     },
+    get looping() {
+      return looping();
+    },
     nowMs: () => journal.nowMs(),
-    restMs: (deadlineMs) =>
-      waits === undefined || !isComplete() ? Infinity : restMsOf(state, at, waits, deadlineMs),
+    restMs: (deadlineMs) => {
+      if (looping() !== undefined) return at.changedMs;
+      return waits === undefined || !isComplete() ? Infinity : restMsOf(state, at, waits, deadlineMs);
+    },
     next: async (untilMs, signal) => {
       const waiter = new AbortController();
       waiting.add(waiter);

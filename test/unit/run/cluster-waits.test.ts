@@ -137,6 +137,15 @@ describe('a wait for the cluster', () => {
       expect((await run([...healthy, ...events], onSecond)).seconds).to.equal(seconds);
     });
 
+  it('gives up on a server that resets itself again and again, but counts anew after a heal', async () => {
+    const resets = [10, 20, 30, 40].map((seconds) => event(seconds, 'nfs02', 'reset-itself', 'nfs02'));
+    const { value, seconds } = await run([...healthy, ...resets], onSecond);
+    expect(value).to.have.property('message').that.includes('because nfs02 has reset itself 3 times');
+    expect(seconds).to.be.within(30, 31);
+    const heal = event(25, 'nfs01', 'fault-healed', 'halt');
+    expect((await run([...healthy, ...resets, heal], onSecond)).seconds).to.be.above(41);
+  });
+
   it('does not give up while the scenario does something else, nor if the timers are not known', async () => {
     expect(
       (await run(healthy, (stage) => Promise.all([onSecond(stage), stage.observe(700_000)]))).seconds,
