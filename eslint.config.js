@@ -32,7 +32,7 @@ export const mayImport = {
   'Vagrantfile.ts': 'lab/machines lab/vagrantfile',
 
   // a user's own cluster: reading its files, and finding problems in them
-  'lab/own-cluster': 'lab/providers/qemu lab/util',
+  'lab/own-cluster': 'lab/platforms lab/providers/qemu lab/util',
   'lab/audit': 'lab/own-cluster lab/util',
 
   // what the package exports

@@ -1,62 +1,59 @@
 import { basename } from 'node:path/posix';
 import type { Cluster } from '../own-cluster/cluster.ts';
-import { notRead, placeholder, rejected, serversDiffer } from './files.ts';
+import type { Answers } from './ask/answers.ts';
+import { missingParts, unreadParts } from './coverage.ts';
+import { fenceDelayEatsTimeout, noFencing } from './fencing.ts';
+import { notRead, serversDiffer } from './files.ts';
 import { severities, type Finding, type Rule } from './finding.ts';
-import { ignoredFile, noFencing, unknownNode, votes } from './membership.ts';
-import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
-import {
-  handlerNeverCalled,
-  handlerOfOtherVersion,
-  needsDrbd9,
-  neverPromoted,
-  storageFollowsService,
-  twoPrimaries,
-} from './storage.ts';
-import { unknownOption } from './unknown-option.ts';
 import { keepalivedPromotes } from './keepalived.ts';
+import { ignoredFile, unknownNode } from './membership.ts';
+import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
+import { addressElsewhere, notTiedToData } from './placement.ts';
+import { ignoresQuorum, oneLink, votes } from './quorum.ts';
+import { rejectedByCorosync, rejectedByPacemaker } from './rejected.ts';
+import { handlerOfOtherVersion, needsDrbd9, protection, riskyOptions } from './replication.ts';
 import { sbdWithoutMajority, watchdogBeforeVote, watchdogWithoutSbd } from './sbd.ts';
+import { neverPromoted, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
+import { failsBack, noTakeover, notRestarted, unwatched } from './takeover.ts';
+import { unknownOption } from './unknown-option.ts';
 
 const rules: readonly Rule[] = [
-  noFencing,
-  keepalivedPromotes,
-  watchdogWithoutSbd,
-  sbdWithoutMajority,
-  watchdogBeforeVote,
-  unknownNode,
-  ignoredFile,
-  votes,
-  twoPrimaries,
-  handlerNeverCalled,
-  handlerOfOtherVersion,
-  needsDrbd9,
-  neverPromoted,
-  storageFollowsService,
-  waitsForLease,
-  stateStaysBehind,
-  serverScope,
-  addressBeforeExport,
-  unknownOption,
-  rejected,
+  ...[
+    noFencing,
+    fenceDelayEatsTimeout,
+    keepalivedPromotes,
+    watchdogWithoutSbd,
+    sbdWithoutMajority,
+    watchdogBeforeVote,
+  ],
+  ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink],
+  ...[twoPrimaries, protection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
+  ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
+  ...[noTakeover, failsBack, notRestarted, unwatched],
+  ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
+  ...[unknownOption, rejectedByPacemaker, rejectedByCorosync, missingParts],
 ];
 
-/** Returns what is wrong with a cluster, the most serious first. What both servers have is reported once. */
-export function audit(cluster: Cluster): Finding[] {
-  const keyOf = ({ id, file, line, remedy }: Finding): string =>
-    [id, basename(file), line, remedy].join('\n');
+/**
+ * Returns what is wrong with a cluster, the most serious first. What both servers have is reported once.
+ * @param answers for each configuration; without them, the rules that ask Pacemaker or Corosync find nothing
+ */
+export function audit(cluster: Cluster, answers: readonly Answers[] = []): Finding[] {
+  const seen = new Map<string, Finding[]>();
+  const isNew = (each: Finding): boolean => {
+    const key = [each.id, basename(each.file), each.line, each.remedy].join('\n');
+    const similar = seen.get(key) ?? [];
+    seen.set(key, [...similar, each]);
+    return !similar.some((other) => other.file !== each.file || other.message === each.message);
+  };
   return [
-    ...placeholder(cluster),
-    ...cluster.configurations.flatMap((configuration) => rules.flatMap((rule) => rule(configuration))),
+    ...unreadParts(cluster),
+    ...cluster.configurations.flatMap((configuration, n) =>
+      rules.flatMap((rule) => rule(configuration, answers[n] ?? {})),
+    ),
     ...serversDiffer(cluster),
     ...notRead(cluster),
   ]
-    .filter(
-      (each, n, all) =>
-        !all
-          .slice(0, n)
-          .some(
-            (other) =>
-              keyOf(other) === keyOf(each) && (other.file !== each.file || other.message === each.message),
-          ),
-    )
+    .filter(isNew)
     .sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
 }

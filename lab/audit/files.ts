@@ -3,17 +3,7 @@ import type { Cluster } from '../own-cluster/cluster.ts';
 import { othersInWords } from '../own-cluster/input/collect.ts';
 import { statementsOf, type Line, type Source } from '../own-cluster/source.ts';
 import { counted, listed } from '../util/counted.ts';
-import { finding, type Finding, type Rule } from './finding.ts';
-
-export function placeholder({ placeholders }: Cluster): Finding[] {
-  return placeholders.map(({ text, at }) =>
-    finding('placeholder', 'serious', at, {
-      message: `${text} is a placeholder.`,
-      consequence: 'No cluster runs with it, and lab does not check files of this kind any further.',
-      remedy: 'Fill in the value, or use the file from a server instead of its template.',
-    }),
-  );
-}
+import { finding, type Finding } from './finding.ts';
 
 export function notRead(cluster: Cluster): Finding[] {
   const { skipped, others } = cluster;
@@ -54,12 +44,3 @@ export function serversDiffer({ configurations: [first, ...further] }: Cluster):
       return other === undefined ? [] : [...onlyIn(source, other), ...onlyIn(other, source)].slice(0, 1);
     });
 }
-
-export const rejected: Rule = ({ cib }) =>
-  (cib?.errors ?? []).map(({ text, at }) =>
-    finding('rejected', 'serious', at, {
-      message: `crm_verify reports: ${text.replace(/\.$/, '')}.`,
-      consequence: 'Pacemaker 2.1 ignores this part, or refuses the configuration.',
-      remedy: "Correct it; 'crm_verify --live-check -V' shows what your version says.",
-    }),
-  );

@@ -1,24 +1,35 @@
 import type { Configuration } from '../own-cluster/cluster.ts';
 import type { Place } from '../own-cluster/source.ts';
+import type { Answers } from './ask/answers.ts';
+import type { FindingId } from './catalogue.ts';
 
-/** `serious`: data or the service is at risk. `warning`: clients or operators will notice. `note`: good to know. */
+/** `serious`: data is lost, or nothing takes over. `warning`: clients or operators will notice. `note`: good to know. */
 export const severities = ['serious', 'warning', 'note'] as const;
 
 export interface Finding extends Place {
-  id: string;
+  id: FindingId;
   severity: (typeof severities)[number];
   message: string;
   consequence: string;
   remedy: string;
+  /** Shows the consequence in the twin. */
+  command?: string;
+  /** The reason that lab.yaml gives. Such a finding does not count for the exit code. */
+  accepted?: string;
 }
 
-export type Rule = (configuration: Configuration) => Finding[];
+export type Rule = (configuration: Configuration, answers: Answers) => Finding[];
 
 export function finding(
-  id: string,
+  id: FindingId,
   severity: Finding['severity'],
   { file, line }: Place,
   words: Pick<Finding, 'message' | 'consequence' | 'remedy'>,
 ): Finding {
   return { id, severity, file, line, ...words };
+}
+
+/** Tells whether it says that something could not be checked. */
+export function isGap({ id }: Finding): boolean {
+  return id === 'not-checked' || id === 'placeholder';
 }

@@ -33,6 +33,7 @@ export const corosyncKeys = words(`
   send_join consensus merge downcheck fail_recv_const seqno_unchanged_const heartbeat_failures_allowed max_network_delay window_size
   max_messages miss_count_const vsftype clear_node_high_bit rrp_mode link_mode ringnumber linknumber bindnetaddr broadcast mcastaddr
   mcastport ttl memberaddr knet_transport knet_link_priority knet_ping_interval knet_ping_timeout knet_ping_precision knet_pong_count
+  knet_mtu knet_pmtud_interval knet_compression_model knet_compression_level knet_compression_threshold ip_dscp
   provider expected_votes two_node wait_for_all last_man_standing last_man_standing_window auto_tie_breaker auto_tie_breaker_node
   allow_downscale votes model timeout sync_timeout host port algorithm tie_breaker tls mode interval name nodeid quorum_votes
   ring0_addr ring1_addr ring2_addr ring3_addr ring4_addr ring5_addr ring6_addr ring7_addr timestamp fileline function_name to_stderr

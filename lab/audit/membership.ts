@@ -1,57 +1,20 @@
-import { propertyOf } from '../own-cluster/formats/cib-pairs.ts';
-import { sectionsOf } from '../own-cluster/formats/corosync.ts';
 import { startsPacemaker, wordsOf } from '../own-cluster/formats/heartbeat.ts';
-import { isSameNode, nodeLists } from '../own-cluster/nodes.ts';
-import { resourcesOf } from '../own-cluster/resources.ts';
-import { isOn, optionOf, placeText, secondsOf, valueOf } from '../own-cluster/source.ts';
-import { finding, type Finding, type Rule } from './finding.ts';
-
-const splitBrain =
-  'When the servers lose each other, both become active, and the writes to one of them are lost.';
-
-export const noFencing: Rule = (configuration) => {
-  const { cib, haCf } = configuration;
-  if (cib === undefined) {
-    const [node] = wordsOf(haCf, 'node');
-    if (
-      node === undefined ||
-      startsPacemaker(haCf) ||
-      optionOf(haCf, 'stonith', 'stonith_host') !== undefined
-    )
-      return [];
-    return [
-      finding('no-fencing', 'serious', node.at, {
-        message: 'heartbeat has no fence device.',
-        consequence: splitBrain,
-        remedy: 'Add stonith_host for each server. Until then, send heartbeats over two independent paths.',
-      }),
-    ];
-  }
-  const enabled = propertyOf(cib.properties, 'fencing-enabled');
-  const remedy = `Configure a fence device for each server, and set ${enabled?.name ?? 'stonith-enabled'}=true.`;
-  if (enabled !== undefined && !isOn(enabled.value))
-    return [
-      finding('no-fencing', 'serious', enabled.at, {
-        message: `Fencing is off (${enabled.name}=${enabled.value}).`,
-        consequence: splitBrain,
-        remedy,
-      }),
-    ];
-  const hasWatchdog = secondsOf(propertyOf(cib.properties, 'fencing-watchdog-timeout')?.value ?? '0') !== 0;
-  if (hasWatchdog || resourcesOf(configuration, 'fence').length > 0) return [];
-  return [
-    finding('no-fencing', 'serious', enabled?.at ?? { file: cib.source.file, line: 1 }, {
-      message: 'Fencing is on, but there is no fence device.',
-      consequence: 'If this is the whole configuration, Pacemaker starts no resource.',
-      remedy,
-    }),
-  ];
-};
+import { isMadeUp } from '../own-cluster/input/placeholders.ts';
+import { corosyncNodes, isSameMachine, isSameNode, membersNamed } from '../own-cluster/nodes.ts';
+import { optionOf, placeText } from '../own-cluster/source.ts';
+import { finding, type Rule } from './finding.ts';
 
 export const unknownNode: Rule = (configuration) => {
-  const { haCf, haresources = [], drbd } = configuration;
+  const { haCf, haresources = [], drbd, cib, corosync, sources } = configuration;
   const nodes = wordsOf(haCf, 'node').map(({ value }) => value.toLowerCase());
-  const members = nodeLists({ ...configuration, drbd: undefined })[0] ?? [];
+  const members = membersNamed(configuration);
+  if ([...members.map(({ name }) => name), ...haresources.map(({ node }) => node)].some(isMadeUp)) return [];
+  const ofCorosync = corosyncNodes(corosync).map(({ name }) => name);
+  const replicas = (drbd?.resources ?? []).flatMap(({ hosts }) => hosts);
+  const isMember = ({ name, address, at }: (typeof replicas)[number]): boolean =>
+    members.some((each) => isSameMachine(each, { name, addresses: [address], at }));
+  const own = sources.find(({ kind }) => kind === 'hostname');
+  const hostName = own?.text.replace(/#.*/g, '').trim() ?? '';
   const remedy = 'Use the names that uname -n prints, in all files.';
   return [
     ...(nodes.length === 0 || startsPacemaker(haCf) ? [] : haresources)
@@ -63,16 +26,46 @@ export const unknownNode: Rule = (configuration) => {
           remedy,
         }),
       ),
+    ...(ofCorosync.length < 2 ? [] : (cib?.nodes ?? []))
+      .filter(({ name }) => !ofCorosync.some((each) => isSameNode(each, name)))
+      .map(({ name, at }, _, unknown) =>
+        // A node that has left for good may still be listed.
+        finding('unknown-node', unknown.length === cib?.nodes.length ? 'serious' : 'warning', at, {
+          message: `Pacemaker has the node ${name}, but Corosync has only ${ofCorosync.join(' and ')}.`,
+          consequence:
+            'This node never joins, and the constraints and fence devices that name it have no effect.',
+          remedy,
+        }),
+      ),
     // A third host of DRBD may be a tiebreaker outside of the cluster.
     ...(members.length === 0 ? [] : (drbd?.resources ?? []))
       .flatMap(({ hosts }) => (hosts.length === 2 ? hosts : []))
-      .filter((host) => host.name !== '' && !members.some(({ name }) => isSameNode(name, host.name)))
+      .filter((host) => host.name !== '' && !isMadeUp(host.name) && !isMember(host))
       .map(({ name, at }) =>
-        finding('unknown-node', 'serious', at, {
+        // The nodes of Corosync need not have their host names.
+        finding('unknown-node', haCf !== undefined || replicas.some(isMember) ? 'serious' : 'warning', at, {
           message: `DRBD replicates to ${name}, but the cluster has only ${members.map((each) => each.name).join(' and ')}.`,
-          consequence: 'The service cannot move to this replica.',
+          consequence:
+            'Unless that is another name of the same machine, the service cannot move to this replica.',
           remedy,
         }),
+      ),
+    ...[
+      { program: 'heartbeat', names: nodes, own: hostName.toLowerCase() },
+      { program: 'DRBD', names: replicas.map(({ name }) => name), own: hostName },
+    ]
+      .filter(({ names, own: name }) => !names.includes(name) && names.some((each) => isSameNode(each, name)))
+      .map(({ program, names }) =>
+        finding(
+          'unknown-node',
+          'serious',
+          { file: own?.file ?? '', line: 1 },
+          {
+            message: `The host name is ${hostName}, but ${program} knows only ${[...new Set(names)].join(' and ')}.`,
+            consequence: `${program} does not find this server in its file, and does not start.`,
+            remedy,
+          },
+        ),
       ),
   ];
 };
@@ -104,52 +97,4 @@ export const ignoredFile: Rule = ({ haCf, haresources, cib, drbd, sources }) => 
         ),
       ),
   ];
-};
-
-export const votes: Rule = (configuration) => {
-  const { corosync, cib } = configuration;
-  const [quorum] = sectionsOf(corosync, 'quorum');
-  if (quorum === undefined) return [];
-  const listed = sectionsOf(corosync, 'nodelist.node');
-  const expected = optionOf(quorum.options, 'expected_votes');
-  const twoNode = optionOf(quorum.options, 'two_node');
-  const [device] = sectionsOf(corosync, 'quorum.device');
-  const nodes = listed.length || (nodeLists(configuration).at(-1)?.length ?? Number(expected?.value));
-  const extra = listed.reduce(
-    (sum, { options }) => sum + Number(valueOf(options, 'quorum_votes') ?? 1) - 1,
-    0,
-  );
-  const total = nodes + extra + (device === undefined ? 0 : Number(valueOf(device.options, 'votes') ?? 1));
-  const found: Finding[] = [];
-  if (expected !== undefined && Number(expected.value) !== total)
-    found.push(
-      finding('votes', 'serious', expected.at, {
-        message: `expected_votes is ${expected.value}, but there are ${total} votes.`,
-        consequence:
-          'Quorum may be calculated for another cluster: a minority can get it, or a majority can lack it.',
-        remedy: 'List all nodes in nodelist, and remove expected_votes.',
-      }),
-    );
-  if (twoNode !== undefined && isOn(twoNode.value) && total > 2)
-    found.push(
-      finding('votes', 'serious', twoNode.at, {
-        message: `two_node is on, but there are ${total} votes.`,
-        consequence:
-          'Corosync disables two_node or the quorum device, so quorum does not work as this file suggests.',
-        remedy: 'Remove two_node.',
-      }),
-    );
-  if (total === 2 && !isOn(twoNode?.value) && !isOn(valueOf(quorum.options, 'auto_tie_breaker'))) {
-    const ignores = valueOf(cib?.properties, 'no-quorum-policy') === 'ignore';
-    found.push(
-      finding('votes', ignores ? 'warning' : 'serious', (twoNode ?? expected ?? quorum).at, {
-        message: 'The cluster has two votes, and two_node is off.',
-        consequence: ignores
-          ? 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service, even with old data.'
-          : 'When one server fails, the other loses quorum and stops the service.',
-        remedy: 'Set two_node: 1 in quorum, or add a quorum device.',
-      }),
-    );
-  }
-  return found;
 };

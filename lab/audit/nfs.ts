@@ -1,14 +1,8 @@
-import type { Configuration } from '../own-cluster/cluster.ts';
-import {
-  isBelow,
-  isCloned,
-  kindOf,
-  movingWith,
-  resourcesOf,
-  startedBefore,
-} from '../own-cluster/resources.ts';
+import type { Configuration, Resource } from '../own-cluster/cluster.ts';
+import { isBelow, isCloned, kindOf, movingWith, resourcesOf } from '../own-cluster/resources.ts';
 import { isOn, optionOf, valueOf } from '../own-cluster/source.ts';
 import { finding, type Rule } from './finding.ts';
+import { certainly, startsOf } from './placement.ts';
 
 export const waitsForLease: Rule = (configuration) => {
   const args = resourcesOf(configuration, 'nfs').map(({ params }) => valueOf(params, 'nfsd_args') ?? '');
@@ -62,21 +56,26 @@ export const stateStaysBehind: Rule = (configuration) => {
   ];
 };
 
-/** Only a note, because the files show neither the version of the clients nor a drop-in of systemd that sets the scope. */
+/** Only a note, because the files do not show the version of the clients, and may lack a drop-in of systemd that sets the scope. */
 export const serverScope: Rule = (configuration) =>
   resourcesOf(configuration, 'nfs')
     .filter(
       ({ params }) =>
-        valueOf(params, 'nfs_shared_infodir') !== undefined &&
-        valueOf(params, 'nfs_server_scope') === undefined &&
+        configuration.cib !== undefined &&
+        !configuration.sources.some(
+          ({ file, text }) => file.includes('nfs-server.service.d/') && /unshare|--scope/.test(text),
+        ) &&
+        movesState(configuration, valueOf(params, 'nfs_shared_infodir')) &&
+        (valueOf(params, 'nfs_server_scope') ?? valueOf(configuration.nfsConf, 'nfsd.scope')) === undefined &&
         isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y'),
     )
     .map(({ id, at }) =>
       finding('server-scope', 'note', at, {
-        message: `${id} has no nfs_server_scope, so each server reports its own host name as the scope.`,
+        message: `${id} has no scope of its own, so each server reports its own host name as the scope.`,
         consequence:
           'Clients with NFSv4.1 or later then lose their locks at a failover, although the NFS state moves.',
-        remedy: 'Set nfs_server_scope to any one name, unless nfs-server.service does that already.',
+        remedy:
+          'Set nfs_server_scope, or scope in [nfsd] of nfs.conf, to any one name, unless nfs-server.service does that already.',
       }),
     );
 
@@ -85,6 +84,11 @@ function movesState(configuration: Configuration, infoFolder: string | undefined
   const chosen = [
     infoFolder,
     configuration.sources.find(({ kind }) => kind === 'nfs-state')?.text,
+    ...resourcesOf(configuration).flatMap(({ type, params }) =>
+      type === 'symlink' && isBelow(valueOf(params, 'link') ?? '/', '/var/lib/nfs')
+        ? valueOf(params, 'target')
+        : [],
+    ),
     valueOf(configuration.nfsConf, 'nfsdcld.storagedir', 'statd.state-directory-path'),
   ].flatMap((folder) => folder ?? []);
   // An excerpt without its file system does not show where the folder is.
@@ -93,24 +97,48 @@ function movesState(configuration: Configuration, infoFolder: string | undefined
 }
 
 /** Only the agent exportfs adds exports while the server runs. Those of /etc/exports are there before it answers. */
-export const addressBeforeExport: Rule = (configuration) =>
-  resourcesOf(configuration, 'address').flatMap((address) => {
-    const group = movingWith(configuration, address);
-    const late = group.find(
-      (each) => kindOf(each) === 'export' && !startedBefore(configuration, address).includes(each),
+export const addressBeforeExport: Rule = (configuration, answers) => {
+  const start =
+    startsOf(configuration, answers).find((each) =>
+      each.some(({ resource }) => kindOf(resource) === 'export'),
+    ) ?? [];
+  const waits = new Map(start.map(({ resource, waitsFor }) => [resource, waitsFor]));
+  const isFor = (action: string, { params }: Resource): boolean =>
+    valueOf(params, 'action') === action &&
+    (valueOf(params, 'portno') ?? '').split(',').some((range) => {
+      const [low = NaN, high = low] = range.replace(/^nfs$/, '2049').split(/[:-]/).map(Number);
+      return low <= 2049 && high >= 2049;
+    });
+  const services = new Set(
+    resourcesOf(configuration, 'export').map((each) => movingWith(configuration, each)),
+  );
+  return [...services].flatMap((group) => {
+    const [addresses = [], exports = [], gates = []] = (['address', 'export', 'portblock'] as const).map(
+      (kind) => group.filter((each) => kindOf(each) === kind && waits.has(each)),
     );
-    if (late === undefined) return [];
-    const isBlocked = group.some(
-      (each) =>
-        kindOf(each) === 'portblock' &&
-        valueOf(each.params, 'action') === 'unblock' &&
-        startedBefore(configuration, each).includes(late),
-    );
-    if (isBlocked) return [];
-    return finding('address-before-export', 'serious', (address.parents[0] ?? address).at, {
-      message: `The address ${address.id} can start before the export ${late.id}, and stop after it.`,
-      consequence:
-        'Clients reach a server without the export, and get EACCES or ESTALE, even on a hard mount.',
-      remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is there.',
+    const lateFor = (opener: Resource): Resource | undefined =>
+      exports.find((each) => waits.get(opener)?.has(each) !== true);
+    if (
+      gates.some((each) => isFor('block', each)) &&
+      gates.some((each) => isFor('unblock', each) && lateFor(each) === undefined)
+    )
+      return [];
+    // If one address waits, NFS probably does not use the others.
+    const hasSafeOne = addresses.some((each) => lateFor(each) === undefined);
+    return addresses.flatMap((address) => {
+      const late = lateFor(address);
+      if (late === undefined) return [];
+      return finding(
+        'address-before-export',
+        hasSafeOne ? 'note' : certainly(configuration, answers),
+        (address.parents[0] ?? address).at,
+        {
+          message: `The address ${address.id} can start before the export ${late.id}, and stop after it.`,
+          consequence: `${hasSafeOne ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
+          remedy:
+            'Start the address last, or keep port 2049 closed with portblock until the export is there.',
+        },
+      );
     });
   });
+};

@@ -37,12 +37,13 @@ export const sbdWithoutMajority: Rule = (configuration) => {
 export const watchdogBeforeVote: Rule = (configuration) => {
   const [sbd, device] = [sbdOf(configuration), quorumDeviceOf(configuration)];
   const seconds = Number(sbd?.watchdog?.value ?? usualWatchdogSeconds);
-  if (sbd?.disks.length !== 0 || device === undefined || 1000 * seconds > device.syncMs) return [];
+  if (sbd?.disks.length !== 0 || device === undefined || 1000 * seconds >= device.syncMs) return [];
   const isKnown = configuration.sbd.length > 0;
   return [
     finding('watchdog-before-vote', isKnown ? 'serious' : 'warning', sbd.watchdog?.at ?? device.at, {
       message: `The quorum device may take ${device.syncMs / 1000} s to vote (sync_timeout), but the watchdog of SBD waits only ${seconds} s${isKnown ? '' : ' by default'}.`,
-      consequence: 'When one server fails, the survivor can reset itself before it gets the vote.',
+      consequence:
+        'When one server fails, the survivor can reset itself before it gets the vote. Newer releases of SBD refuse to start instead.',
       remedy:
         'Make SBD_WATCHDOG_TIMEOUT longer than sync_timeout, and stonith-watchdog-timeout twice as long as that.',
     }),

@@ -1,28 +1,40 @@
-import type { Configuration } from '../own-cluster/cluster.ts';
-import { isCloned, kindOf, membersOf, minorOf, resourcesOf } from '../own-cluster/resources.ts';
-import { isOn, optionOf, placeText, valueOf, type Option } from '../own-cluster/source.ts';
+import {
+  isCloned,
+  isPromotable,
+  kindOf,
+  managerOf,
+  metaOf,
+  minorOf,
+  resourcesOf,
+} from '../own-cluster/resources.ts';
+import { isOn, optionOf, placeText, valueOf } from '../own-cluster/source.ts';
 import { versionsOf } from '../own-cluster/versions.ts';
 import { finding, type Rule } from './finding.ts';
+import { deviceOf, needsOf, replicatedName } from './needs.ts';
+import { optionSets } from './replication.ts';
+import type { Resource } from '../own-cluster/cluster.ts';
 
 export const clusterFileSystems = ['gfs', 'gfs2', 'ocfs2'];
-
-/** The options of each resource; those of `common` if no resource was given. */
-function optionSets({ drbd }: Configuration): Option[][] {
-  if (drbd === undefined) return [];
-  return drbd.resources.length === 0 ? [drbd.common] : drbd.resources.map(({ options }) => options);
-}
 
 export const twoPrimaries: Rule = (configuration) =>
   optionSets(configuration).flatMap((options, n) => {
     const allowed = optionOf(options, 'allow-two-primaries');
     if (allowed === undefined || !isOn(allowed.value)) return [];
-    const minors = configuration.drbd?.resources[n]?.hosts[0]?.volumes.map(({ minor }) => minor);
-    const mounts = resourcesOf(configuration, 'filesystem').filter(({ params }) => {
-      const minor = minorOf(configuration, valueOf(params, 'device'));
-      return minor !== undefined && (minors?.includes(minor) ?? true);
-    });
+    const name = configuration.drbd?.resources[n]?.name;
+    const needs = needsOf(configuration);
+    const under = (each: Resource): Resource[] => (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
+    const mounts = resourcesOf(configuration, 'filesystem').filter((each) =>
+      minorOf(configuration, deviceOf(each)) === undefined
+        ? [
+            ...under(each),
+            ...under(each)
+              .filter((one) => kindOf(one) === 'volumes')
+              .flatMap(under),
+          ].some(({ params }) => valueOf(params, 'drbd_resource') === name)
+        : name === undefined || replicatedName(configuration, deviceOf(each)) === name,
+    );
     const single = mounts.find(({ params }) => !clusterFileSystems.includes(valueOf(params, 'fstype') ?? ''));
-    if (single === undefined && resourcesOf(configuration).length > 0) return [];
+    if (single === undefined && mounts.length > 0) return [];
     return finding('two-primaries', single === undefined ? 'warning' : 'serious', allowed.at, {
       message:
         single === undefined
@@ -34,82 +46,94 @@ export const twoPrimaries: Rule = (configuration) =>
     });
   });
 
-export const handlerNeverCalled: Rule = (configuration) =>
-  optionSets(configuration).flatMap((options) => {
-    const handler = optionOf(options, 'fence-peer', 'outdate-peer');
-    if (handler === undefined || (valueOf(options, 'fencing') ?? 'dont-care') !== 'dont-care') return [];
-    return finding('handler-never-called', 'serious', handler.at, {
-      message: 'DRBD has a fence-peer handler, but no fencing policy, so it never calls it.',
-      consequence: 'A standby with old data can take over, and acknowledged writes are lost.',
-      remedy:
-        "Add 'fencing resource-and-stonith;', or resource-only without a fence device: in disk for DRBD 8.4, in net for DRBD 9.",
-    });
-  });
-
-export const handlerOfOtherVersion: Rule = (configuration) => {
+export const neverPromoted: Rule = (configuration) => {
+  const disks = resourcesOf(configuration, 'drbd');
+  const needs = needsOf(configuration);
   const installed = valueOf(versionsOf(configuration), 'DRBD');
-  const possible =
-    installed === undefined
-      ? (configuration.drbd?.versions ?? [])
-      : [installed.startsWith('9') ? '9' : '8.4'];
-  return optionSets(configuration)
-    .flat()
-    .flatMap(({ value, at }) => {
-      const [script, stem = '', nine] = /(crm-(?:un)?fence-peer)(\.9)?\.sh/.exec(value) ?? [];
-      const [meant, other] = nine === undefined ? ['8.4', '9'] : ['9', '8.4'];
-      if (script === undefined || !possible.includes(other)) return [];
-      const isSure = possible.length === 1;
-      return finding('handler-of-other-version', isSure ? 'serious' : 'note', at, {
-        message: `${script} is for DRBD ${meant}, ${isSure ? `but this is DRBD ${other}` : 'and these files do not say which version you run'}.`,
-        consequence: `With DRBD ${other}, it can leave a constraint that forbids every takeover, or set none.`,
-        remedy: `If /proc/drbd shows version ${other}, use ${stem}${nine === undefined ? '.9' : ''}.sh.`,
-      });
-    });
-};
-
-export const neverPromoted: Rule = (configuration) =>
-  resourcesOf(configuration, 'drbd')
-    .filter(
-      ({ agent, parents }) => agent.startsWith('ocf:') && !parents.some(({ kind }) => kind === 'promotable'),
-    )
-    .map((resource) =>
-      finding('never-promoted', 'serious', (resource.parents.at(-1) ?? resource).at, {
-        message: `${resource.id} is ${isCloned(resource) ? 'a plain clone' : 'not a promotable clone'}.`,
-        consequence: 'Pacemaker never makes DRBD primary, so nothing that waits for it starts.',
-        remedy:
-          'Make it a clone with promotable=true and notify=true; older versions call this ms or master.',
-      }),
-    );
-
-export const storageFollowsService: Rule = (configuration) => {
-  const isStorage = (id: string): boolean =>
-    membersOf(configuration, id).some((each) => kindOf(each) === 'drbd');
-  const moves = (id: string): boolean => membersOf(configuration, id).some((each) => !isCloned(each));
-  return (configuration.cib?.constraints ?? [])
-    .filter(
-      ({ kind, leader, follower }) =>
-        kind === 'colocation' && isStorage(follower) && !isStorage(leader) && moves(leader),
-    )
-    .map(({ leader, follower, at }) =>
-      finding('storage-follows-service', 'serious', at, {
-        message: `${follower} is placed where ${leader} runs, instead of the other way round.`,
-        consequence:
-          'Pacemaker can choose a server on which DRBD cannot be promoted, and the service stays down.',
-        remedy: `Swap them: colocate ${leader} with the promoted role of ${follower}.`,
-      }),
-    );
-};
-
-export const needsDrbd9: Rule = (configuration) => {
-  const refusal = configuration.drbd?.onlyIn9;
-  const installed = valueOf(versionsOf(configuration), 'DRBD');
-  if (refusal === undefined || installed?.startsWith('9') === true) return [];
+  const { versions = ['8.4', '9'] } = configuration.drbd ?? {};
+  const [has9, has84] = [
+    installed?.startsWith('9') ?? !versions.includes('8.4'),
+    installed?.startsWith('8') ?? !versions.includes('9'),
+  ];
+  const unpromoted = resourcesOf(configuration).filter(
+    (each) =>
+      deviceOf(each)?.startsWith('/dev/drbd') === true &&
+      !needs.get(each)?.some(({ anyOf }) => anyOf.some((one) => disks.includes(one))),
+  );
   return [
-    finding('needs-drbd-9', installed === undefined ? 'note' : 'serious', refusal.at, {
-      message: 'Only DRBD 9 understands this line.',
-      consequence:
-        'With the DRBD 8.4 of the Linux kernel, drbdadm reports a parse error, even if drbd-utils has version 9.',
-      remedy: "Check the version in /proc/drbd, and install LINBIT's module if it is 8.4.",
-    }),
+    ...disks
+      .filter((each) => each.agent.startsWith('ocf:') && !isPromotable(each))
+      .map((resource) =>
+        finding(
+          'never-promoted',
+          configuration.cib?.isPartial === true || has9 ? 'warning' : 'serious',
+          (resource.parents.at(-1) ?? resource).at,
+          {
+            message: `${resource.id} is ${isCloned(resource) ? 'a plain clone' : 'not a promotable clone'}.`,
+            consequence: 'Pacemaker never makes DRBD primary, so nothing that waits for it starts.',
+            remedy:
+              'Make it a clone with promotable=true and notify=true; older versions call this ms or master.',
+          },
+        ),
+      ),
+    ...(has9 ? [] : unpromoted).map((each) =>
+      finding(
+        'never-promoted',
+        (has84 || managerOf(configuration) === 'heartbeat') && configuration.cib?.isPartial !== true
+          ? 'serious'
+          : 'warning',
+        each.at,
+        {
+          message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
+          consequence: 'Only DRBD 9 promotes itself. With DRBD 8.4, the start fails.',
+          remedy:
+            'Let the cluster manager promote DRBD, or add /proc/drbd to these files if it shows version 9.',
+        },
+      ),
+    ),
   ];
 };
+
+export const withoutNotify: Rule = (configuration) =>
+  resourcesOf(configuration, 'drbd')
+    .filter((each) => each.agent === 'ocf:linbit:drbd' && isPromotable(each))
+    .filter(
+      (each) =>
+        !isOn(metaOf(configuration, each, 'notify')?.value) &&
+        !isOn(valueOf(each.params, 'ignore_missing_notifications')),
+    )
+    .map((each) =>
+      finding(
+        'without-notify',
+        configuration.cib?.isPartial === true ? 'warning' : 'serious',
+        (each.parents.at(-1) ?? each).at,
+        {
+          message: `The clone of ${each.id} does not have notify=true.`,
+          consequence: 'The agent of DRBD refuses to start.',
+          remedy: 'Add the meta attribute notify=true to the clone.',
+        },
+      ),
+    );
+
+export const runsTwice: Rule = (configuration) =>
+  resourcesOf(configuration, 'address', 'filesystem')
+    .filter((each) => isCloned(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')
+    .filter((each) =>
+      kindOf(each) === 'filesystem'
+        ? /^(?:ext\d|xfs|btrfs)$/.test(valueOf(each.params, 'fstype') ?? '') &&
+          !/(?:^|,)(?:ro|bind)(?:,|$)/.test(valueOf(each.params, 'options') ?? '')
+        : each.type.startsWith('IPaddr') &&
+          // CLUSTERIP shares an address on purpose, and so do the real servers of LVS.
+          !isOn(metaOf(configuration, each, 'globally-unique')?.value) &&
+          valueOf(each.params, 'nic') !== 'lo',
+    )
+    .map((each) =>
+      finding('runs-twice', 'serious', (each.parents.at(-1) ?? each).at, {
+        message: `${each.id} is cloned, so it runs on every server.`,
+        consequence:
+          kindOf(each) === 'address'
+            ? 'Clients reach whichever server answers first, also one without the service.'
+            : 'Two mounts of one disk destroy its file system.',
+        remedy: 'Put it into the group of the service instead.',
+      }),
+    );

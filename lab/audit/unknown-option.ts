@@ -10,6 +10,7 @@ import {
   operationAttributes,
   otherProperties,
 } from './known-options.ts';
+import { isMadeUp } from '../own-cluster/input/placeholders.ts';
 
 /** Other versions have other options, and people may add their own, so a name counts only if it is close to a known one. */
 export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
@@ -62,7 +63,7 @@ function misspelt(
   reader: string,
 ): Finding[] {
   return options.flatMap(({ name, at }) => {
-    if (known.length === 0 || known.includes(name)) return [];
+    if (known.length === 0 || known.includes(name) || isMadeUp(name)) return [];
     const meant = closest(name.toLowerCase(), known);
     if (distance(name.toLowerCase(), meant) > (name.length < 5 ? 1 : 2)) return [];
     return finding('unknown-option', 'warning', at, {

@@ -4,17 +4,21 @@ import type { Drbd } from './formats/drbd.ts';
 import type { ResourceLine } from './formats/heartbeat.ts';
 import type { Export } from './formats/nfs.ts';
 import type { Collected } from './input/collect.ts';
-import type { Line, Option, Place, Source } from './source.ts';
+import type { Line, Option, Place, Source, UnreadableError } from './source.ts';
 import type { Keepalived } from './formats/keepalived.ts';
 
 /** A user's cluster, as far as the files describe it. Every value knows its file and line. */
 export interface Cluster {
   /** One for each server that has files of its own. */
   configurations: [Configuration, ...Configuration[]];
-  /** A format with placeholders is not read. */
+  /** In the sources, made-up values stand for them. */
   placeholders: Line[];
-  /** Configuration that was left out, with the reason. */
+  /** Files, lines and commands that were left out because they cannot be read. */
+  unread: UnreadableError[];
+  /** What was left out and cannot change the result, with the reason. */
   skipped: Line[];
+  /** What was left out although it may. */
+  unchecked: Line[];
   others: Collected['others'];
 }
 

@@ -3,6 +3,8 @@ import { propertyOf } from './formats/cib-pairs.ts';
 import { sectionsOf } from './formats/corosync.ts';
 import { resourcesOf } from './resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
+import { isMadeUp } from './input/placeholders.ts';
+import { attribute, descendantsOf } from './tools/element.ts';
 
 /** How a cluster uses SBD. */
 export interface Sbd {
@@ -63,4 +65,45 @@ export function quorumDeviceOf({
       syncMs: Number(valueOf(device.options, 'sync_timeout') ?? 30_000),
     }
   );
+}
+
+/** Devices that are for tests, or that cannot switch off a server that hangs. */
+export function isMakeshift(type: string): boolean {
+  return /^(?:null|suicide|(?:external\/|fence_)?ssh|fence_dummy|fence_kdump|external\/kdumpcheck)$/.test(
+    type,
+  );
+}
+
+/** Returns the devices that Pacemaker can use against a node, as far as their parameters and bans show. */
+export function devicesAgainst(
+  configuration: Configuration,
+  node: string,
+  others: readonly string[],
+): Resource[] {
+  const bans = descendantsOf(configuration.cib?.configuration, 'rsc_location').filter(
+    (each) => attribute(each, 'score') === '-INFINITY',
+  );
+  return resourcesOf(configuration, 'fence').filter(({ id, type, params, meta }) => {
+    const lists = [
+      ['pcmk_host_list', 'pcmk_host_map'],
+      ['hostlist', 'hostname'],
+    ].map((names) =>
+      names.flatMap(
+        (name) =>
+          valueOf(params, name)
+            ?.toLowerCase()
+            .match(/(?<=^|[\s,;])[^\s,;:=]+/g) ?? [],
+      ),
+    );
+    // Only the plugins of cluster-glue have the second pair.
+    const named = lists.slice(0, type.startsWith('fence_') ? 1 : 2).find(({ length }) => length > 0);
+    const isListed =
+      (valueOf(params, 'pcmk_host_check') ?? 'static-list') !== 'static-list' ||
+      (named?.some((each) => each === node.toLowerCase() || isMadeUp(each)) ?? true);
+    const isBanned = (other: string): boolean =>
+      bans.some((each) => attribute(each, 'rsc') === id && attribute(each, 'node') === other);
+    return (
+      isListed && !isMakeshift(type) && valueOf(meta, 'target-role') !== 'Stopped' && !others.every(isBanned)
+    );
+  });
 }

@@ -3,25 +3,58 @@ import type { Configuration } from './cluster.ts';
 import { sectionsOf } from './formats/corosync.ts';
 import { wordsOf } from './formats/heartbeat.ts';
 import { optionOf, type Place } from './source.ts';
+import { isMadeUp } from './input/placeholders.ts';
 
 export interface NamedNode {
   name: string;
+  /** As far as this file has them. */
+  addresses: readonly string[];
   at: Place;
 }
 
 /** Returns the nodes according to each file that lists them. DRBD comes first, because it needs the exact host names. */
 export function nodeLists({ drbd, haCf, corosync, cib }: Configuration): NamedNode[][] {
-  const members = sectionsOf(corosync, 'nodelist.node').flatMap(
-    ({ options }) => optionOf(options, 'name') ?? [],
-  );
   return [
-    ...(drbd?.resources ?? []).map(({ hosts }) => hosts),
-    wordsOf(haCf, 'node').map(({ value, at }) => ({ name: value, at })),
+    ...(drbd?.resources ?? []).map(({ hosts }) =>
+      hosts.map(({ name, address, at }) => ({ name, addresses: [address], at })),
+    ),
+    wordsOf(haCf, 'node').map(({ value, at }) => ({ name: value, addresses: [], at })),
     cib?.nodes ?? [],
-    members.map(({ value, at }) => ({ name: value, at })),
+    corosyncNodes(corosync),
   ]
     .map((nodes) => nodes.filter(({ name }) => name !== '' && isIP(name) === 0))
-    .filter((nodes) => nodes.length > 0);
+    .filter((nodes) => nodes.length > 0 && !nodes.some(({ name }) => isMadeUp(name)));
+}
+
+/** Returns the nodes as the cluster manager calls them; none if its files do not say. */
+export function membersNamed({ haCf, corosync, cib }: Configuration): NamedNode[] {
+  const ofCorosync = corosyncNodes(corosync);
+  const ofPacemaker = (cib?.nodes ?? []).map((node) => ({
+    ...node,
+    addresses: [...node.addresses, ...(ofCorosync.find(({ name }) => name === node.name)?.addresses ?? [])],
+  }));
+  const ofHeartbeat = wordsOf(haCf, 'node').map(({ value, at }) => ({ name: value, addresses: [], at }));
+  const lists = [ofPacemaker, ofCorosync, ofHeartbeat].map((nodes) =>
+    nodes.filter(({ name }) => name !== '' && isIP(name) === 0),
+  );
+  return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
+}
+
+export function corosyncNodes(corosync: Configuration['corosync']): NamedNode[] {
+  return sectionsOf(corosync, 'nodelist.node').flatMap(({ options }) => {
+    const name = optionOf(options, 'name');
+    const addresses = options.filter((each) => /^ring\d_addr$/.test(each.name)).map(({ value }) => value);
+    return name === undefined ? [] : { name: name.value, addresses, at: name.at };
+  });
+}
+
+/** The name of a node in the cluster need not be its host name. */
+export function isSameMachine(one: NamedNode, other: NamedNode): boolean {
+  return (
+    isSameNode(one.name, other.name) ||
+    one.addresses.some((each) => other.addresses.includes(each) || isSameNode(each, other.name)) ||
+    other.addresses.some((each) => isSameNode(each, one.name))
+  );
 }
 
 /** Without domain and capitals. */

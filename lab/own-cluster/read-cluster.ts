@@ -1,144 +1,169 @@
-import { basename } from 'node:path/posix';
-import { UsageError } from '../util/errors.ts';
+import { bestFirst, byServer, hasOddName, isScript, ofPacemaker, stepsAmong } from './choose-sources.ts';
 import type { Cluster, Configuration } from './cluster.ts';
 import { olderNames } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
 import { readCorosync } from './formats/corosync.ts';
 import { plainCrmsh } from './formats/crmsh.ts';
-import { readDrbd } from './formats/drbd.ts';
+import { readDrbd, type Drbd } from './formats/drbd.ts';
 import { readHaCf, readHaresources } from './formats/heartbeat.ts';
 import { readExports, readNfsConf } from './formats/nfs.ts';
-import { notReadOf, readPcsScript } from './formats/pcs.ts';
+import { readPcsScript } from './formats/pcs.ts';
 import type { Collected } from './input/collect.ts';
-import { kindByPath, type Kind } from './input/file-kinds.ts';
-import { placeholdersIn } from './input/placeholders.ts';
-import { isSameNode, nodeLists, type NamedNode } from './nodes.ts';
-import { unreadable, valueOf, type Line, type Source } from './source.ts';
+import type { Kind } from './input/file-kinds.ts';
+import { withoutPlaceholders } from './input/placeholders.ts';
+import { ensureOneCluster } from './one-cluster.ts';
+import { UnreadableError, nameOf, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
 import { isOlderThan } from './versions.ts';
 import { readKeepalived } from './formats/keepalived.ts';
 import { readSbd } from './formats/sbd.ts';
 
-/** The best source of Pacemaker's configuration comes first. */
-const ofPacemaker: readonly Kind[] = ['cib', 'crmsh', 'pcs'];
-const oneHint = 'give the files of one cluster: in one folder, or in one folder for each server';
+const changesCluster =
+  /(?<![\w-])(?:pcs |crm (?:-\S+ )*(?:configure|resource|node)|cibadmin .*-(?:[CMRDP]|-create|-modify|-replace|-delete)|crm_(?:attribute|resource) )/;
 
-/** @throws UsageError if a file cannot be read, or the files do not describe one cluster */
-export async function readCluster({ sources: given, others }: Collected, tools: Tools): Promise<Cluster> {
+type Report = Pick<Cluster, 'unread' | 'skipped' | 'unchecked'>;
+
+/**
+ * Reads all that can be read. The rest is in `unread`.
+ * @throws UsageError if nothing can be read, or the files do not describe one cluster
+ */
+export async function readCluster(
+  { sources: given, others, unchecked, unread }: Collected,
+  tools: Tools,
+): Promise<Cluster> {
   const plain = given.map((source) =>
-    source.kind === 'crmsh' ? plainCrmsh(source) : { source, skipped: [] },
+    source.kind === 'crmsh' ? plainCrmsh(source) : { source, foreign: [] },
   );
-  const sources = plain.map(({ source }) => source);
+  const filled = plain.map(({ source }) => withoutPlaceholders(source));
+  const sources = filled.map(({ source }) => source);
   const scripts = sources.filter(({ kind }) => kind === 'pcs').map(readPcsScript);
-  const placeholders = [
-    ...sources.flatMap(placeholdersIn),
-    ...scripts.flatMap((script) => script.placeholders),
-  ];
-  const unfinished = sources
-    .filter(({ file }) => placeholders.some(({ at }) => at.file === file))
-    .map(({ kind }) => kind);
-  const skipped = [...scripts.flatMap(notReadOf), ...plain.flatMap((each) => each.skipped)];
-  const folders = byServer(sources.filter(({ kind }) => !unfinished.includes(kind)));
-  const once = remembering(tools);
+  const placeholders = [...filled, ...scripts].flatMap((each) => each.placeholders);
+  const foreign = [...plain, ...scripts].map((script) => script.foreign);
+  const report = {
+    unread: [...unread],
+    unchecked: [
+      ...unchecked,
+      ...foreign
+        .flat()
+        .filter(({ text }) => changesCluster.test(text))
+        .map(({ at }) => ({ text: 'This command can change the cluster, and is neither run nor read', at })),
+    ],
+    skipped: foreign
+      .flatMap((lines) => lines.slice(0, 1))
+      .map(({ at }) => ({
+        text: "The part of this script that is not for pcs or 'crm configure' is not read",
+        at,
+      })),
+  };
   const [first, ...further] = await Promise.all(
-    folders.map(([folder, own]) => readConfiguration(folder, own, once, skipped)),
+    byServer(sources).map(([folder, own]) => readConfiguration(folder, own, tools, report)),
   );
   if (first === undefined) throw new TypeError('no folder');
-  ensureOneCluster([first, ...further]);
-  return { configurations: [first, ...further], placeholders, skipped, others };
+  const { haCf, haresources, corosync, keepalived, cib, drbd } = first;
+  if (
+    report.unread[0] !== undefined &&
+    placeholders.length === 0 &&
+    [haCf, haresources, corosync, keepalived, cib, drbd?.resources[0], drbd?.common[0]].every(
+      (each) => each === undefined,
+    )
+  )
+    throw report.unread[0];
+  for (const each of [first, ...further].flatMap((own) => own.cib ?? []))
+    each.isPartial ||= [
+      ...report.unchecked,
+      ...placeholders.filter((one) => !isPlainValue(one, sources)),
+    ].some(({ at }) => sources.some(({ file, kind }) => file === at.file && kind === each.source.kind));
+  ensureOneCluster([first, ...further], placeholders.length > 0);
+  return { configurations: [first, ...further], placeholders, others, ...report };
 }
 
-/** Both servers mostly have the same files. */
-function remembering(tools: Tools): Tools {
-  const answers = new Map<string, Promise<unknown>>();
-  return (program, request) => {
-    const key = JSON.stringify(request);
-    const answer = answers.get(key) ?? tools(program, request);
-    answers.set(key, answer);
-    return answer;
-  };
-}
-
-function folderOf({ file }: Source): string {
-  return `/${file}`
-    .replace(/\/(?:(?:etc|var|usr|proc|tmp|root|sos_commands|corosync|[\w.]+\.d)\/.*|[^/]*)$/, '')
-    .slice(1);
-}
-
-/** Folders belong to servers if they have the same formats. What a server lacks, it takes from the other folders. */
-function byServer(sources: readonly Source[]): [string, Source[]][] {
-  const formatOf = ({ kind }: Source): Kind => (ofPacemaker.includes(kind) ? 'cib' : kind);
-  const repeated = sources.filter((one) =>
-    sources.some((other) => formatOf(other) === formatOf(one) && folderOf(other) !== folderOf(one)),
+/** Tells whether the line of a placeholder has no other one than an address or an account, which the scheduler does not look at. */
+function isPlainValue({ at }: Line, sources: readonly Source[]): boolean {
+  const line =
+    sources.find(({ file, path }) => file === at.file && path === undefined)?.text.split('\n')[at.line - 1] ??
+    '';
+  return (
+    !/unknown-\d|\$[\w{(]/.test(
+      line.replace(/\b(?:ip|ipaddr|cidr_netmask|nic|login|username|clientspec)=\S+/g, ''),
+    ) && /\b(?:ip|ipaddr|cidr_netmask|nic|login|username|clientspec)=/.test(line)
   );
-  const all = [
-    ...new Set(repeated.filter(({ kind }) => kind !== 'versions' && kind !== 'copied').map(folderOf)),
-  ];
-  const folders = all.filter(
-    (folder) => folder !== '' && !all.some((other) => other.startsWith(`${folder}/`)),
-  );
-  if (folders.length < 2) return [['', [...sources]]];
-  if (folders.length > 5)
-    throw new UsageError(
-      `found the files of ${folders.length} servers or clusters: ${folders.join(', ')}`,
-      oneHint,
-    );
-  return folders.map((folder) => {
-    const own = sources.filter((source) => folderOf(source) === folder);
-    const isLacking = (source: Source): boolean =>
-      !own.some((each) =>
-        folders.includes(folderOf(source))
-          ? formatOf(each) === formatOf(source)
-          : basename(each.file) === basename(source.file),
-      );
-    return [folder, [...own, ...sources.filter(isLacking)]];
-  });
 }
 
 async function readConfiguration(
   folder: string,
   given: Source[],
   tools: Tools,
-  skipped: Line[],
+  report: Report,
 ): Promise<Configuration> {
+  const { skipped, unread } = report;
   const unused = new Set<Source>();
   const all = (kind: Kind): Source[] => given.filter((source) => source.kind === kind && !unused.has(source));
-  const best = (among: Source[]): Source | undefined => {
-    const hasOddName = ({ file }: Source): number => Number(kindByPath(file) === undefined);
-    const [chosen, ...rest] = among.toSorted((a, b) => hasOddName(a) - hasOddName(b));
-    for (const each of rest) {
-      if (each.kind === chosen?.kind && each.text !== chosen.text && hasOddName(chosen) === 1)
-        throw new UsageError(
-          `${chosen.file} and ${each.file} have the same format, and neither has its usual name`,
-          'keep one of them, or join them if they belong to one cluster',
-        );
-      unused.add(each);
-      if (each.text !== chosen?.text)
-        skipped.push({
-          text: `${chosen?.file ?? ''} is read instead of this file`,
-          at: { file: each.file, line: 1 },
-        });
+  /** Returns the files that are read, and reports the others. */
+  const only = (chosen: Source[], among: readonly Source[]): Source[] => {
+    const [first] = chosen;
+    for (const source of among.filter((each) => !chosen.includes(each))) {
+      unused.add(source);
+      if (first === undefined || chosen.some(({ text }) => text === source.text)) continue;
+      const isOpen =
+        (source.kind === first.kind && hasOddName(first)) || (isScript(source) && isScript(first));
+      // Nothing says which of the two is in use.
+      (isOpen ? report.unchecked : skipped).push({
+        text: `${first.file} is read instead of this file`,
+        at: { file: source.file, line: 1 },
+      });
     }
     return chosen;
   };
-  const [haCf, haresources, corosync, keepalived] = (
-    ['ha.cf', 'haresources', 'corosync', 'keepalived'] as const
-  ).map((kind) => best(all(kind)));
-  const pacemaker = best(ofPacemaker.flatMap(all));
-  for (const name of new Set(all('drbd').map(({ file }) => basename(file))))
-    best(all('drbd').filter(({ file }) => basename(file) === name));
+  const best = (among: Source[]): Source | undefined => only(bestFirst(among).slice(0, 1), among)[0];
+  const attempt = async <T>(read: () => T | Promise<T>): Promise<T | undefined> => {
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof UnreadableError)) throw error;
+      unread.push(error);
+      return undefined;
+    }
+  };
+  const one = <T>(kind: Kind, read: (source: Source) => T): Promise<T | undefined> => {
+    const source = best(all(kind));
+    return attempt(() => source && read(source));
+  };
+  const [pacemaker, ...later] = only(stepsAmong(ofPacemaker.flatMap(all)), ofPacemaker.flatMap(all));
+  for (const name of new Set(all('drbd').map(nameOf)))
+    best(all('drbd').filter((each) => nameOf(each) === name));
+  /** Without a file that drbdadm refuses, the others may be fine. */
+  const readReplication = async (): Promise<Drbd | undefined> => {
+    const sources = all('drbd').toSorted((a, b) => Number(hasOddName(a)) - Number(hasOddName(b)));
+    if (sources.length === 0) return undefined;
+    try {
+      return await readDrbd(sources, tools, unread);
+    } catch (error) {
+      if (!(error instanceof UnreadableError)) throw error;
+      const bad = sources.findLast(({ file }) => file === error.at.file) ?? sources[0];
+      const named = sources.find((each) => !hasOddName(each));
+      if (bad === undefined) throw error;
+      unused.add(bad);
+      if (named !== undefined && hasOddName(bad))
+        skipped.push({
+          text: 'This file quotes DRBD, but is none of its files',
+          at: { file: bad.file, line: 1 },
+        });
+      else unread.push(error);
+      return await readReplication();
+    }
+  };
   const plain = {
-    haCf: haCf && readHaCf(haCf),
-    haresources: haresources && readHaresources(haresources),
-    corosync: corosync && readCorosync(corosync),
+    haCf: await one('ha.cf', readHaCf),
+    haresources: await one('haresources', readHaresources),
+    corosync: await one('corosync', readCorosync),
     sbd: all('sbd').flatMap(readSbd),
-    keepalived: keepalived && readKeepalived(keepalived, all('copied')),
-    exports: all('exports').flatMap(readExports),
-    nfsConf: readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped),
+    keepalived: await one('keepalived', (source) => readKeepalived(source, all('copied'))),
+    exports: (await attempt(() => all('exports').flatMap(readExports))) ?? [],
+    nfsConf: (await attempt(() => readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped))) ?? [],
   };
   const [cib, drbd] = await Promise.all([
-    pacemaker && readCib(pacemaker, tools),
-    all('drbd').length > 0 ? readDrbd(all('drbd'), tools) : undefined,
+    attempt(() => pacemaker && readCib([pacemaker, ...later], tools, report)),
+    readReplication(),
   ]);
   const configuration = { folder, sources: given.filter((each) => !unused.has(each)), ...plain, cib, drbd };
   if (cib !== undefined && isOlderThan(configuration, 'Pacemaker', '3.0.2')) {
@@ -147,42 +172,4 @@ async function readConfiguration(
     cib.properties = cib.properties.filter(({ name }) => !olderNames.has(name));
   }
   return configuration;
-}
-
-function ensureOneCluster(configurations: readonly Configuration[]): void {
-  const lists = configurations.flatMap(nodeLists);
-  for (const { name, at } of lists.flat())
-    if (!/^[A-Za-z0-9][\w.-]{0,63}$/.test(name))
-      throw unreadable(
-        at,
-        `Linux does not allow the host name '${name}'`,
-        'use up to 64 letters, digits, dots and hyphens, as uname -n prints them',
-      );
-  const clusters: NamedNode[][] = [];
-  for (const list of lists)
-    if (!clusters.flat().some((known) => list.some(({ name }) => isSameNode(name, known.name))))
-      clusters.push(list);
-  const found = clusters.map(
-    (nodes) => `${nodes.map(({ name }) => name).join(' and ')} (${nodes[0]?.at.file ?? ''})`,
-  );
-  if (clusters.length > 1)
-    throw new UsageError(
-      `these are the files of ${clusters.length} different clusters: ${found.join('; ')}`,
-      oneHint,
-    );
-  const names = new Set(
-    configurations.flatMap(({ corosync }) => valueOf(corosync?.options, 'totem.cluster_name') ?? []),
-  );
-  const most = Math.max(2, ...lists.map((nodes) => nodes.length));
-  if (names.size > 1 || configurations.length > most)
-    throw new UsageError(
-      `these folders have the files of different clusters: ${configurations.map(({ folder }) => folder).join(', ')}`,
-      oneHint,
-    );
-  const [only, other] = lists
-    .flat()
-    .filter((node, n, nodes) => nodes.findIndex(({ name }) => name === node.name) === n);
-  const joinsByItself = configurations.some(({ haCf }) => (valueOf(haCf, 'autojoin') ?? 'none') !== 'none');
-  if (only !== undefined && other === undefined && !joinsByItself)
-    throw unreadable(only.at, `a node is missing: found only ${only.name}`, 'name both servers');
 }

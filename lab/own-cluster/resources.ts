@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { Configuration, Resource } from './cluster.ts';
 import { startsPacemaker, type ResourceLine } from './formats/heartbeat.ts';
 import type { Export } from './formats/nfs.ts';
-import { valueOf } from './source.ts';
+import { isOn, optionOf, secondsOf, valueOf, type Option } from './source.ts';
 
 /** What a resource does, by the name of its agent, script or unit. */
 const kinds = {
@@ -24,6 +24,19 @@ const kinds = {
 };
 export type ResourceKind = keyof typeof kinds | 'fence' | 'other';
 
+/** What clients talk to. */
+export const serviceKinds: readonly ResourceKind[] = [
+  'nfs',
+  'export',
+  'samba',
+  'apache',
+  'nginx',
+  'mariadb',
+  'postgresql',
+  'target',
+  'lun',
+];
+
 export function kindOf({ agent, type }: Resource): ResourceKind {
   if (agent.startsWith('stonith:')) return 'fence';
   const found = Object.entries(kinds).find(([, pattern]) => pattern.test(type.replace(/\.service$/, '')));
@@ -43,7 +56,7 @@ export function managerOf({
 }
 
 /** Returns what heartbeat or keepalived start together. */
-function linesOf(configuration: Configuration): ResourceLine[] {
+export function resourceLinesOf(configuration: Configuration): ResourceLine[] {
   const manager = managerOf(configuration);
   return (
     (manager === 'heartbeat'
@@ -56,15 +69,64 @@ function linesOf(configuration: Configuration): ResourceLine[] {
 
 /** Returns the resources of these kinds, or all. */
 export function resourcesOf(configuration: Configuration, ...wanted: ResourceKind[]): Resource[] {
-  const all = configuration.cib?.resources ?? linesOf(configuration).flatMap(({ resources }) => resources);
+  const all =
+    configuration.cib?.resources ?? resourceLinesOf(configuration).flatMap(({ resources }) => resources);
   return all.filter((resource) => wanted.length === 0 || wanted.includes(kindOf(resource)));
+}
+
+/** How the resources of a configuration depend on each other. It is made once, so that a large one stays quick. */
+interface Links {
+  members: Map<string, Resource[]>;
+  /** What starts directly before each. */
+  before: Map<Resource, Resource[]>;
+  /** What is directly tied to each. */
+  beside: Map<Resource, Resource[]>;
+  together: Map<Resource, Resource[]>;
+}
+
+const known = new WeakMap<Configuration, Links>();
+
+function linksOf(configuration: Configuration): Links {
+  const made = known.get(configuration);
+  if (made !== undefined) return made;
+  const links: Links = { members: new Map(), before: new Map(), beside: new Map(), together: new Map() };
+  known.set(configuration, links);
+  const { members, before, beside } = links;
+  const add = <K>(map: Map<K, Resource[]>, key: K, value: Resource | undefined): void => {
+    if (!map.has(key)) map.set(key, []);
+    if (value !== undefined) map.get(key)?.push(value);
+  };
+  const tie = (one: Resource, other: Resource | undefined): void => {
+    if (other === undefined || isCloned(one) || isCloned(other)) return;
+    add(beside, one, other);
+    add(beside, other, one);
+  };
+  const all = resourcesOf(configuration);
+  for (const resource of all)
+    for (const { id } of [resource, ...resource.parents]) add(members, id, resource);
+  const groups = new Set(
+    all.flatMap(({ parents }) => parents.flatMap(({ id, kind }) => (kind === 'group' ? id : []))),
+  );
+  for (const group of [
+    ...[...groups].map((id) => members.get(id) ?? []),
+    ...resourceLinesOf(configuration).map(({ resources }) => resources),
+  ])
+    for (const [n, resource] of group.entries()) {
+      add(before, resource, group[n - 1]);
+      tie(resource, group[n - 1]);
+    }
+  for (const { kind, leader, follower } of configuration.cib?.constraints ?? []) {
+    const [leaders = [], [first] = []] = [members.get(leader), members.get(follower)];
+    if (first === undefined) continue;
+    if (kind === 'order') add(before, first, leaders.at(-1));
+    else tie(first, leaders[0]);
+  }
+  return links;
 }
 
 /** Returns the primitives that an id of a constraint stands for. */
 export function membersOf(configuration: Configuration, id: string): Resource[] {
-  return resourcesOf(configuration).filter((resource) =>
-    [resource, ...resource.parents].some((each) => each.id === id),
-  );
+  return linksOf(configuration).members.get(id) ?? [];
 }
 
 /** Tells whether it runs on every server. */
@@ -72,56 +134,30 @@ export function isCloned({ parents }: Resource): boolean {
   return parents.some(({ kind }) => kind === 'clone');
 }
 
-/** Returns its group or its line of haresources, in order. */
-function groupOf(configuration: Configuration, resource: Resource): Resource[] {
-  const group = resource.parents.find(({ kind }) => kind === 'group');
-  if (group !== undefined) return membersOf(configuration, group.id);
-  return (
-    linesOf(configuration).find(({ resources }) => resources.includes(resource))?.resources ?? [resource]
-  );
-}
-
-function linked(
-  configuration: Configuration,
-  resource: Resource,
-  kind: string,
-  side: 'leader' | 'follower',
-): Resource[] {
-  return (configuration.cib?.constraints ?? [])
-    .filter(
-      (each) =>
-        each.kind === kind &&
-        membersOf(configuration, side === 'leader' ? each.follower : each.leader).includes(resource),
-    )
-    .flatMap((each) => membersOf(configuration, each[side]));
-}
-
-function reachable(start: Resource, next: (resource: Resource) => Resource[]): Resource[] {
-  const found = new Set(next(start));
-  for (const each of found) for (const further of next(each)) found.add(further);
+function reachable(start: Resource, next: ReadonlyMap<Resource, Resource[]>): Resource[] {
+  const found = new Set(next.get(start));
+  for (const each of found) for (const further of next.get(each) ?? []) found.add(further);
   return [...found];
 }
 
 /** Returns all that has to run before it starts. */
 export function startedBefore(configuration: Configuration, resource: Resource): Resource[] {
-  return reachable(resource, (each) => {
-    const group = groupOf(configuration, each);
-    return [...group.slice(0, group.indexOf(each)), ...linked(configuration, each, 'order', 'leader')];
-  });
+  return reachable(resource, linksOf(configuration).before);
 }
 
 /** Returns the resource and all that moves with it, in the order of their start. */
 export function movingWith(configuration: Configuration, resource: Resource): Resource[] {
-  const together = reachable(resource, (each) =>
-    [
-      ...groupOf(configuration, each),
-      ...linked(configuration, each, 'colocation', 'leader'),
-      ...linked(configuration, each, 'colocation', 'follower'),
-    ].filter((other) => !isCloned(other)),
-  );
-  return together.sort(
-    (a, b) => startedBefore(configuration, a).length - startedBefore(configuration, b).length,
-  );
+  const { beside, together } = linksOf(configuration);
+  if (!together.has(resource)) {
+    const tied = new Set([resource, ...reachable(resource, beside)]);
+    const sorted = resourcesOf(configuration)
+      .filter((each) => tied.has(each))
+      .map((each) => ({ each, rank: startedBefore(configuration, each).length }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ each }) => each);
+    for (const each of sorted) together.set(each, sorted);
+  }
+  return together.get(resource) ?? [resource];
 }
 
 /** Returns the exports of /etc/exports and of the agent exportfs. */
@@ -138,6 +174,33 @@ export function exportsOf(configuration: Configuration): Export[] {
     );
   });
   return [...ofAgents, ...configuration.exports];
+}
+
+/** Returns the interval of each monitor in seconds, with its role. */
+export function monitorsOf({ operations }: Resource): { seconds: number; role: string }[] {
+  return operations
+    .filter((each) => valueOf(each, 'name') === 'monitor' && isOn(valueOf(each, 'enabled') ?? 'true'))
+    .map((each) => ({
+      seconds: secondsOf(valueOf(each, 'interval') ?? '0'),
+      role: valueOf(each, 'role') ?? '',
+    }))
+    .filter(({ seconds }) => seconds !== 0);
+}
+
+/** Returns a meta attribute: its own, that of its group or clone, or the default. */
+export function metaOf({ cib }: Configuration, resource: Resource, name: string): Option | undefined {
+  return optionOf(
+    [
+      ...(cib?.defaults ?? []),
+      ...resource.parents.toReversed().flatMap(({ meta }) => meta),
+      ...resource.meta,
+    ],
+    name,
+  );
+}
+
+export function isPromotable({ parents }: Resource): boolean {
+  return parents.some(({ kind }) => kind === 'promotable');
 }
 
 export function isBelow(path: string, folder: string | undefined): boolean {

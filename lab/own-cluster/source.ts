@@ -5,6 +5,8 @@ import type { Kind } from './input/file-kinds.ts';
 export interface Source {
   /** Below the folder or archive that was given. */
   file: string;
+  /** Where a script writes this text. `file` is then the script, and all its other lines are empty. */
+  path?: string;
   kind: Kind;
   text: string;
 }
@@ -25,6 +27,11 @@ export interface Option {
 export interface Line {
   text: string;
   at: Place;
+}
+
+/** Returns its own name, which is not that of a script that writes it. */
+export function nameOf({ file, path = file }: Source): string {
+  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 export function linesOf({ file, text }: Pick<Source, 'file' | 'text'>): Line[] {
@@ -76,6 +83,18 @@ export function placeText({ file, line }: Place): string {
   return `${file}:${line}`;
 }
 
-export function unreadable(at: Place, cause: string, hint: string): UsageError {
-  return new UsageError(`${placeText(at)}: ${cause}`, hint);
+/** A file has something that its program would refuse, or that `lab` cannot read. */
+export class UnreadableError extends UsageError {
+  readonly at: Place;
+  readonly reason: string;
+
+  constructor(at: Place, reason: string, hint: string) {
+    super(`${placeText(at)}: ${reason}`, hint);
+    this.at = at;
+    this.reason = reason;
+  }
+}
+
+export function unreadable(at: Place, cause: string, hint: string): UnreadableError {
+  return new UnreadableError(at, cause, hint);
 }

@@ -83,7 +83,7 @@ export function qemuProvider(options: QemuOptions): Provider {
  * @returns the state folders of the labs that were ended
  */
 export async function endEverything(): Promise<string[]> {
-  for (const kind of ['images', 'bases', 'boxes', 'plugins'])
+  for (const kind of ['images', 'bases', 'boxes', 'plugins', 'tools'])
     await removeKilledBuilds(join(cacheDirectory(), kind));
   const root = runtimeRoot();
   if (!isOurs(root)) return [];

@@ -27,13 +27,19 @@ export interface Design extends Layout {
 }
 
 /** With one of these findings, the cluster itself does not start. */
-const fatal = ['placeholder', 'unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
+const fatal = ['unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
 
 /** @throws NoTwinError with what is missing or not supported */
 export function designOf(given: Cluster, options: TwinOptions, standIn: Input['standIn']): Design {
-  const obstacle = audit(given).find(({ id, severity }) => severity === 'serious' && fatal.includes(id));
+  const obstacle = audit(given).find(
+    ({ id, severity }) => id === 'placeholder' || (severity === 'serious' && fatal.includes(id)),
+  );
   if (obstacle !== undefined)
     throw new NoTwinError(obstacle, obstacle.message.replace(/\.$/, ''), obstacle.remedy);
+  const [unread] = given.unread;
+  if (unread !== undefined) throw new NoTwinError(unread.at, unread.reason, unread.hint ?? '');
+  for (const { text, at } of given.unchecked)
+    standIn(at, `${text}, so the twin may differ from your cluster.`);
   const cluster = withGiven(given, options, standIn);
   const [configuration] = cluster.configurations;
   const { cib, haresources, keepalived, sources } = configuration;

@@ -31,7 +31,8 @@ export function withGiven(cluster: Cluster, options: TwinOptions, standIn: Input
       own.sources.push(source);
       own.exports = readExports(source).map((each) => ({ ...each, at: data.at }));
     }
-    return own;
+    // A new object, because what is known about its resources is kept for each.
+    return { ...own };
   };
   if (options.address === undefined && options.export === undefined) return cluster;
   const [first, ...further] = cluster.configurations;

@@ -71,11 +71,11 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
       .flatMap((source) => {
         const path =
           /\/(?:etc|usr)\/.*/.exec(`/${source.file}`)?.[0] ?? `/etc/ha.d/resource.d/${basename(source.file)}`;
-        if (path.startsWith('/usr/local/') || own.some((each) => isScriptOf(each, source)))
+        if (/^\/usr\/local\/|\.service\.d\//.test(path) || own.some((each) => isScriptOf(each, source)))
           return [
             run([node], `Create ${dirname(path)}`, [`mkdir -p ${shellQuote(dirname(path))}`]),
             file([node], path, source.text, {
-              mode: path.endsWith('.service') ? 0o644 : 0o755,
+              mode: path.includes('.service') ? 0o644 : 0o755,
               secret: true,
             }),
           ];

@@ -31,7 +31,7 @@ function around(line: string, { name, value }: Option): Pick<SettingLine, 'befor
 export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
   const lines = source.text.split('\n');
   for (const { written, text } of changedTunables(configuration, settings))
-    for (const option of written.filter(({ at }) => at.file === source.file)) {
+    for (const option of written.filter(({ at }) => at.file === source.file && lines[at.line - 1] !== '')) {
       const parts = around(lines[option.at.line - 1] ?? '', option);
       if (parts === undefined)
         throw new TypeError(`${option.name} is not in line ${option.at.line} of ${source.file}`);

@@ -1,36 +1,83 @@
-import { severities, type Finding } from '../../lab/audit/finding.ts';
+import { catalogue, type FindingId } from '../../lab/audit/catalogue.ts';
+import { isGap, severities, type Finding } from '../../lab/audit/finding.ts';
 import { counted } from '../../lab/util/counted.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { hanging } from '../shared/terminal-text.ts';
+import type { Row } from '../../lab/audit/summary.ts';
 
-/** @param given the cluster, as the user typed it */
-export function auditText(findings: readonly Finding[], given: string, width: number): string {
-  const standIns = findings.filter(({ id }) => id === 'stand-in');
-  const others = findings.filter(({ id }) => id !== 'stand-in');
-  const counts = severities.map((name) =>
-    counted(
-      others.filter(({ severity }) => severity === name).length,
-      name === 'serious' ? 'serious finding' : name,
-    ),
-  );
-  const stack = shellQuote(given.includes('/') ? given : `./${given}`);
+export interface AuditReport {
+  understood: readonly Row[];
+  consequences: readonly Row[];
+  findings: readonly Finding[];
+  /** Runs a scenario on the twin; undefined if there is none. */
+  firstRun: string | undefined;
+}
+
+export function auditText(
+  { understood, consequences, findings, firstRun }: AuditReport,
+  width: number,
+): string {
+  const block = (title: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : [title, ...lines, ''];
+  const table = (rows: readonly Row[]): string[] => {
+    const widest = Math.max(...rows.map(([label]) => label.length));
+    return rows.flatMap(([label, text]) => hanging(`  ${label.padEnd(widest)}  `, text, width));
+  };
+  const list = (some: readonly Finding[], text: (each: Finding) => string): string[] =>
+    some.flatMap((each) => hanging('  - ', `${text(each)} (${each.file}:${each.line})`, width));
+  const open = findings.filter(({ id, accepted }) => id !== 'stand-in' && accepted === undefined);
+  const [gaps, problems] = [open.filter(isGap), open.filter((each) => !isGap(each))];
+  const counts = severities
+    .map((name) =>
+      counted(
+        problems.filter(({ severity }) => severity === name).length,
+        name === 'serious' ? 'serious finding' : name,
+      ),
+    )
+    .join(', ');
   return [
-    ...others.flatMap(({ id, severity, file, line, message, consequence, remedy }) => [
+    ...block('Understood', table(understood)),
+    ...block("If this fails, says Pacemaker's scheduler", table(consequences)),
+    ...problems.flatMap(({ id, severity, file, line, message, consequence, remedy, command }) => [
       `${file}:${line}: ${severity}: ${id}`,
       ...hanging('  ', `${message} ${consequence}`, width),
       ...hanging('  hint: ', remedy, width),
+      ...(command === undefined ? [] : [`  see it: ${command}`]),
       '',
     ]),
-    ...(standIns.length === 0
-      ? []
-      : [
-          'Stand-ins of the twin',
-          ...standIns.flatMap(({ file, line, message }) =>
-            hanging('  - ', `${message} (${file}:${line})`, width),
-          ),
-          '',
-        ]),
-    counts.join(', '),
-    ...(standIns.length === 0 ? [] : [`To measure a failover: lab scenario hard-halt --stack ${stack}`]),
+    ...block(
+      'Accepted in lab.yaml',
+      list(
+        findings.filter(({ accepted }) => accepted !== undefined),
+        ({ id, accepted }) => `${id}: ${accepted ?? ''}`,
+      ),
+    ),
+    ...block(
+      'Stand-ins of the twin',
+      list(
+        findings.filter(({ id }) => id === 'stand-in'),
+        ({ message }) => message,
+      ),
+    ),
+    ...block('Not checked', [
+      ...list(gaps, ({ message }) => message),
+      ...[...new Set(gaps.map(({ remedy }) => remedy))].flatMap((remedy) =>
+        hanging('  hint: ', remedy, width),
+      ),
+    ]),
+    gaps.length === 0
+      ? counts
+      : `Incomplete: ${counted(gaps.length, 'part')} could not be checked. In the rest: ${counts}`,
+    ...(firstRun === undefined ? [] : [`To measure a failover: ${firstRun}`]),
+  ].join('\n');
+}
+
+/** What `lab explain <id>` prints. */
+export function ruleText(id: FindingId, width: number): string {
+  const { finds, scenario, source } = catalogue[id];
+  return [
+    ...hanging(`${id}: `, finds, width),
+    ...(source === undefined ? [] : hanging('  source:  ', source, width)),
+    ...(scenario === undefined ? [] : [`  see it:  lab scenario ${scenario} --stack ./my-cluster`]),
+    `  accept:  in lab.yaml, accept: [{ id: ${id}, reason: ... }]`,
   ].join('\n');
 }

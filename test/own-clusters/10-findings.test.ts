@@ -10,13 +10,13 @@ import {
   inNewerSpelling,
   problemsOf,
   published,
+  sound,
   type Files,
 } from './files.ts';
 
 after(removeWorkFolder);
 
-const heartbeat = filesOf('heartbeat-mariadb');
-const pacemaker = filesOf('pacemaker-postgres');
+const { heartbeat, pacemaker } = sound;
 const corosync = { 'corosync.conf': pacemaker['corosync.conf'] ?? '' };
 const drbd = { 'orders.res': pacemaker['orders.res'] ?? '' };
 const crm = (from: string | RegExp, to: string, files = pacemaker) => edited(files, 'crm.txt', from, to);
@@ -25,7 +25,7 @@ const nfs = crm(
   'server share address',
   crm(
     /primitive database.*/,
-    'primitive server nfsserver params nfs_shared_infodir=/srv/orders/nfs\nprimitive share exportfs params directory=/srv/orders clientspec=* options=rw fsid=1',
+    'primitive server nfsserver params nfs_shared_infodir=/srv/orders/nfs op monitor interval=9\nprimitive share exportfs params directory=/srv/orders clientspec=* options=rw fsid=1',
   ),
 );
 const twoPrimaries = edited(
@@ -95,7 +95,11 @@ const good: Record<string, Files> = {
   },
   'two primaries with OCFS2': edited(twoPrimaries, 'haresources', 'ext3', 'ocfs2'),
   'DRBD 9 with its handlers': edited(drbd9, 'orders.res', /peer\.sh/g, 'peer.9.sh'),
-  'the spelling of DRBD 9 and Pacemaker 3.0.2': inNewerSpelling(),
+  'the spelling of DRBD 9 and Pacemaker 3.0.2': crm(
+    'pgport=5433',
+    '$& op monitor interval=20',
+    inNewerSpelling(),
+  ),
   'a quorum device': edited(
     corosync,
     'corosync.conf',
@@ -164,7 +168,7 @@ const bad: [Files, ...string[]][] = [
   [
     crm(
       /$/,
-      'property no_quorum-policy=stop\nprimitive ip IPaddr2 params ip=10.0.2.9 \\\n cidr_netmsk=24 \\\n meta resource-stickines=1 \\\n op monitor interval=5 timout=9\n',
+      'property no_quorum-policy=stop\nprimitive ip IPaddr2 params ip=10.0.2.9 \\\n cidr_netmsk=24 \\\n meta resource-stickines=1 \\\n op monitor interval=5 timout=9\nmodgroup service add ip\n',
     ),
     ...[18, 21, 22, 20].map((line) => `unknown-option crm.txt:${line}`),
   ],
@@ -220,10 +224,17 @@ describe('lab audit', () => {
     it(`agrees with the errata of ${stack.name}`, async () => {
       const text = JSON.stringify(stack.errata);
       const expected = Object.entries(errata).flatMap(([id, pattern]) => (pattern.test(text) ? id : []));
-      expect((await problemsOf(stack.name)).map((each) => each.split(' ')[0])).to.deep.equal(expected);
+      const serious = (await findingsOf(stack.name)).filter(({ severity }) => severity === 'serious');
+      expect(serious.map(({ id }) => id)).to.deep.equal(expected);
     });
 
-  it('finds no problem in pacemaker-centos7 with the recommended settings', async () => {
-    expect(await problemsOf('pacemaker-centos7', '--set', 'recommended=on')).to.deep.equal([]);
+  it('finds no problem in pacemaker-nfs', async () => {
+    expect(await problemsOf('pacemaker-nfs')).to.deep.equal([]);
+  });
+
+  it('finds only the monitor of its article in pacemaker-centos7 with the recommended settings', async () => {
+    expect(await problemsOf('pacemaker-centos7', '--set', 'recommended=on')).to.deep.equal([
+      'unwatched root/lab-cib.xml:19',
+    ]);
   });
 });

@@ -2,9 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
 import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
-import { toolsOf } from '../../lab/own-cluster/tools/sandbox.ts';
-import { twinSystem } from '../../lab/platforms/twin-system.ts';
-import { ensureImage } from '../../lab/providers/qemu/image.ts';
+import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
+import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import { silent } from '../../lab/util/progress.ts';
 import { answersOf, examples, folderOf } from '../fakes/recorded-tools.ts';
 
@@ -12,7 +11,7 @@ describe('the answers that unit tests use instead of the tools', () => {
   for (const name of examples)
     it(`are those of the real tools for ${name}`, async () => {
       const signal = new AbortController().signal;
-      const tools = await toolsOf(await ensureImage(twinSystem, silent, signal), silent, signal);
+      const tools = toolsIn(await ensureTools(silent, signal), signal);
       const answers: Record<string, unknown> = {};
       await readCluster(
         await collect(folderOf(name)),

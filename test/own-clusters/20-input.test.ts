@@ -6,7 +6,12 @@ import { workFolder } from '../e2e/rig.ts';
 import { below, edited, filesOf, findingsOf, folderWith, problemsOf, typed } from './files.ts';
 
 const cluster = filesOf('heartbeat-nfs');
-const problems = ['no-fencing ha.cf:8', 'state-stays-behind haresources:1'];
+const problems = [
+  'no-fencing ha.cf:8',
+  'one-link ha.cf:5',
+  'stale-takeover drbd.d/home.res:1',
+  'state-stays-behind haresources:1',
+];
 const oldCib = `<cib validate-with="pacemaker-1.0" epoch="1" num_updates="0" admin_epoch="0"><configuration>
 <crm_config><cluster_property_set id="options">
 <nvpair id="a" name="cluster-infrastructure" value="openais"/>
@@ -46,7 +51,9 @@ describe('the files of a cluster', () => {
     symlinkSync('/srv/home/nfs', join(root, 'var/lib/nfs'));
     for (const name of ['north', 'south'])
       await execa('tar', ['-czf', join(folder, `${name}.tgz`), '-C', root, '.']);
-    expect(await problemsOf(folder)).to.deep.equal(['no-fencing north.tgz/etc/ha.cf:8']);
+    expect(await problemsOf(folder)).to.deep.equal(
+      problems.slice(0, 3).map((each) => each.replace(' ', ' north.tgz/etc/')),
+    );
   });
 
   it('may be a crm report with a CIB of Pacemaker 1.0', async () => {
@@ -58,7 +65,7 @@ describe('the files of a cluster', () => {
     };
     expect(
       await problemsOf(folderWith({ ...below('report/north', node), ...below('report/south', node) })),
-    ).to.deep.equal(['no-fencing report/north/cib.xml:4']);
+    ).to.deep.equal(['no-fencing report/north/cib.xml:4', 'unwatched report/north/cib.xml:7']);
   });
 
   it('may be a sosreport, whose versions are compared with the twin', async () => {
@@ -83,6 +90,8 @@ describe('the files of a cluster', () => {
     const findings = await findingsOf(folderWith({ 'setup.sh': script }));
     expect(findings.map(({ id, line }) => `${id} ${line}`)).to.deep.equal([
       'no-fencing 5',
+      'not-checked 1',
+      'not-checked 2',
       'not-read 1',
       'no-twin 1',
     ]);
@@ -100,19 +109,20 @@ describe('the files of a cluster', () => {
       { 'a/ha.cf': 'node a b', 'b/ha.cf': 'node c d', 'c/ha.cf': 'node e f' },
       /3 different clusters: a and b/,
     ],
-    [{ 'a.cf': 'deadtime 5\nnode a b', 'b.cf': 'deadtime 5\nnode c d' }, /a.cf and b.cf/],
     [{ 'drbd.conf': 'include "a.res";', 'a.res': '\ninclude "drbd.conf";' }, /a.res:2: include loop/],
     [{ 'drbd.conf': 'include "a.res";' }, /drbd.conf:1: the included file a.res is missing/],
     [{ 'ha.cf': 'node one' }, /a node is missing: found only one/],
     [{ 'ha.cf': 'node one t/wo' }, /does not allow the host name 't\/wo'/],
     [edited(cluster, 'ha.cf', 'ens18', 'a-name-of-16-chr'), /ha.cf:5: .*does not allow the name/],
     [{ 'ha.cf': 'deadtime soon' }, /ha.cf:1: 'soon' is no time/],
-    [edited(cluster, 'drbd.d/home.res', 'meta-disk', 'metadisk'), /home.res:4: drbdadm.*metadisk/],
+    [
+      { 'home.res': cluster['drbd.d/home.res']?.replace('meta-disk', 'metadisk') ?? '' },
+      /home.res:4: drbdadm.*metadisk/,
+    ],
     [{ 'corosync.conf': '\ntotem {\n' }, /corosync.conf:2: the section totem does not end/],
     [{ 'cib.xml': oldCib.replace('</nodes>', '</node>') }, /cib.xml:6: .*mismatched tag/],
-    [{ 'crm.txt': 'primitive a Dummy\ncolocation wrong a\n' }, /crm.txt:2: crmsh/],
+    [{ 'cib.txt': '\ncolocation wrong a\n' }, /cib.txt:2: crmsh/],
     [{ 'pcs.sh': '\npcs constraint order a then b' }, /pcs.sh:2: pcs.*does not exist/],
-    [{ ...cluster, exports: '/srv a(rw' }, /exports:1: .*brackets/],
     [{ ...cluster, 'lab.yaml': 'twin: { debs: . }' }, /scripts would run on this host/],
   ];
   for (const [files, message] of refused)

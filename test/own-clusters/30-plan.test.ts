@@ -109,7 +109,8 @@ describe('the plan of a twin', () => {
   });
 
   it('defines the volume that a path below /dev/drbd/by-res names, without the files of DRBD', async () => {
-    const files = { ...onDevice('/dev/drbd/by-res/orders/2'), 'orders.res': '' };
+    const files = onDevice('/dev/drbd/by-res/orders/2');
+    delete files['orders.res'];
     expect((await planOf(files))('db-1', '/etc/drbd.conf')).to.match(/resource orders \{\s+volume 2 \{/);
   });
 
@@ -193,6 +194,12 @@ describe('the plan of a twin', () => {
       /the script \/opt\/alarm.sh is missing/,
     ],
     [edited(filesOf('quorum-device'), 'corosync.conf', /.*host:.*/, ''), /the quorum device has no host/],
+    [edited(nfs, 'drbd.d/home.res', 'meta-disk', 'metadisk'), /home.res:4: .*drbdadm/],
+    [edited(nfs, 'ha.cf', /initdead \d+/, 'initdead 5'), /does not start if initdead is below deadtime/],
+    [
+      edited(filesOf('quorum-device'), 'crm.txt', /$/, 'property stonith-watchdog-timeout=10\n'),
+      /SBD does not start if qdevice.sync_timeout/,
+    ],
     [edited(nfs, 'exports', 'rw', 'ro'), /writable export/],
     [
       edited(nfs, 'drbd.d/home.res', 'device', 'options { quorum majority; } device'),

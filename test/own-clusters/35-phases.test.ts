@@ -1,9 +1,8 @@
 import { expect } from 'chai';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
 import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
-import { toolsOf } from '../../lab/own-cluster/tools/sandbox.ts';
-import { twinSystem } from '../../lab/platforms/twin-system.ts';
-import { ensureImage } from '../../lab/providers/qemu/image.ts';
+import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
+import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { silent } from '../../lab/util/progress.ts';
 import { twinOf } from '../../provisioners/twin/stack.ts';
@@ -11,7 +10,7 @@ import { edited, folderWith, waitingForLease, type Files } from './files.ts';
 
 async function firstPhasesOf(files: Files, set: Settings = {}) {
   const signal = new AbortController().signal;
-  const tools = await toolsOf(await ensureImage(twinSystem, silent, signal), silent, signal);
+  const tools = toolsIn(await ensureTools(silent, signal), signal);
   const path = folderWith(files);
   const twin = twinOf(await readCluster(await collect(path), tools), { name: 'twin', path, options: {} });
   const defaults = Object.fromEntries(twin.settings.map((each) => [each.name, each.defaults.current]));

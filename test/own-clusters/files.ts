@@ -111,15 +111,30 @@ export const typed = (...words: string[]) => runLab(workFolder, words, process.e
 /** Also checks the exit code. */
 export async function findingsOf(path: string, ...more: string[]): Promise<Finding[]> {
   const { code, stdout, stderr } = await typed('audit', path, '--json', ...more);
-  expect(code, stderr).to.be.oneOf([0, 1]);
+  expect(code, stderr).to.be.oneOf([0, 1, 2]);
   const findings = JSON.parse(stdout) as Finding[];
-  expect(code).to.equal(findings.some(({ severity }) => severity === 'serious') ? 1 : 0);
+  const open = findings.filter(({ accepted }) => accepted === undefined);
+  const isOpen = open.some(({ id }) => ['not-checked', 'placeholder'].includes(id));
+  expect(code).to.equal(open.some(({ severity }) => severity === 'serious') ? 1 : isOpen ? 2 : 0);
   return findings;
 }
 
-/** Without notes. */
+/** Without notes, and without the parts that the files lack. */
 export async function problemsOf(path: string, ...more: string[]): Promise<string[]> {
   return (await findingsOf(path, ...more))
-    .filter(({ severity }) => severity !== 'note')
+    .filter(({ id, severity }) => severity !== 'note' && id !== 'not-checked')
     .map(({ id, file, line }) => `${id} ${file}:${line}`);
 }
+
+/** Returns all but the notes, with a ! after the id of a serious finding. */
+export async function verdictsOf(files: Record<string, string | Buffer>): Promise<string[]> {
+  return (await findingsOf(folderWith(files))).flatMap(({ id, severity, file, line }) =>
+    severity === 'note' ? [] : `${id}${severity === 'serious' ? '!' : ''} ${file}:${line}`,
+  );
+}
+
+/** Clusters in which the audit finds no problem. */
+export const sound = {
+  heartbeat: filesOf('heartbeat-mariadb'),
+  pacemaker: edited(filesOf('pacemaker-postgres'), 'crm.txt', 'pgport=5433', '$& op monitor interval=20'),
+};

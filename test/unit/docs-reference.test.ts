@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
+import { catalogue } from '../../lab/audit/catalogue.ts';
 import { labJsonSchema } from '../../lab/cli/labs/config.ts';
 import { scenarios } from '../../lab/cli/registry.ts';
 import { verbs } from '../../lab/cli/verbs.ts';
@@ -60,6 +61,17 @@ async function reference(cwd: string): Promise<string> {
     table(
       ['scenario', 'what happens'],
       ...scenarios.map(({ name, title }) => [`\`${name}\``, escaped(title)]),
+    ),
+    '## Findings',
+    'What `lab audit` reports. The scenario shows the consequence in a twin.',
+    table(
+      ['id', 'what was found', 'scenario', 'source'],
+      ...Object.entries(catalogue).map(([id, { finds, scenario = '', source = '' }]) => [
+        `\`${id}\``,
+        escaped(finds),
+        scenario,
+        escaped(source),
+      ]),
     ),
     '## Phases',
     'The parts of a stall, and of a wait for a lock. Records have the name, reports the label.',

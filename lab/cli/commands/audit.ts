@@ -1,9 +1,9 @@
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
 import { NoTwinError } from '../../../provisioners/twin/input.ts';
 import { auditText } from '../../../reports/audit/text.ts';
 import { audit } from '../../audit/audit.ts';
-import { finding, type Finding } from '../../audit/finding.ts';
+import { finding, isGap, type Finding } from '../../audit/finding.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { UsageError, exitCode } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
@@ -15,51 +15,115 @@ import type { Program } from '../program.ts';
 import { stacks } from '../registry.ts';
 import { filesOfStack } from '../twins/built-in-files.ts';
 import { twinFrom } from '../twins/load-twin.ts';
-import { openCluster } from '../twins/open-cluster.ts';
+import { openCluster, type OpenedCluster } from '../twins/open-cluster.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
+import { Option } from '@commander-js/extra-typings';
+import { annotationsOf, sarifOf, type Locate } from '../../../reports/audit/for-ci.ts';
+import { consequences, understood } from '../../audit/summary.ts';
+import { withAccepted } from '../../audit/accept.ts';
+import { answersOn } from '../../audit/ask/answers.ts';
+import { catalogue } from '../../audit/catalogue.ts';
+import { asSentence } from '../../util/sentence.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
 
 export function defineAudit(program: Program, context: CliContext): void {
   program
     .command('audit')
     .description(
-      'Find problems in the configuration files of a cluster, without starting a machine. Exit code 1 means a serious finding.',
+      'Find problems in the configuration files of a cluster, without starting a machine. Exit code 1 means a serious finding, and 2 that a part could not be checked.',
     )
     .argument(
       '<path>',
       'a folder, a tar archive, a crm report or a sosreport; or the name of a built-in stack',
     )
     .addOption(setOption)
+    .addOption(
+      new Option('--format <format>', 'github prints annotations of GitHub Actions').choices([
+        'text',
+        'json',
+        'sarif',
+        'github',
+      ] as const),
+    )
     .addHelpText(
       'after',
       examples([
         ['lab audit ./my-cluster', 'files of one or both servers, see docs/own-clusters.md'],
         ['lab audit report.tar.bz2 --json', 'a crm report, for a script'],
+        ['lab audit ./my-cluster --format sarif', 'for code scanning'],
         ['lab audit pacemaker-centos7', 'a built-in stack'],
       ]),
     )
     .action(async (given, _options, command) => {
-      const { json, set = [] } = command.optsWithGlobals();
+      const { json, format = json === true ? 'json' : 'text', set = [] } = command.optsWithGlobals();
       const path = resolve(context.cwd, given);
       const isBuiltIn = !existsSync(path) && stacks.some(({ name }) => name === given);
       if (!isBuiltIn && set.length > 0)
         throw new UsageError('lab audit takes --set only for a built-in stack', 'change a copy of the files');
-      const findings = isBuiltIn
-        ? audit(
-            (await openCluster(filesOfStack(await planRequest(context, { stack: given, set })), context))
-              .cluster,
-          )
-        : await auditFiles(path, context);
-      if (json === true) printJson(context, findings);
-      else print(context, auditText(findings, given, Math.min(context.stdout.columns ?? 110, 110)));
+      const opened = await openCluster(
+        isBuiltIn ? filesOfStack(await planRequest(context, { stack: given, set })) : await collect(path),
+        context,
+      );
+      const { cluster, tools, own, config } = opened;
+      const answers = await Promise.all(cluster.configurations.map((each) => answersOn(each, tools)));
+      const ofTwin = isBuiltIn ? [] : await aboutTwin(opened, path, context);
+      const stack = shellQuote(isBuiltIn || given.includes('/') ? given : `./${given}`);
+      const run = (scenario: string | undefined): string | undefined =>
+        scenario === undefined || ofTwin.some(({ id }) => id === 'no-twin')
+          ? undefined
+          : `lab scenario ${scenario} --stack ${stack}`;
+      const found = audit(cluster, answers).map((each) => {
+        const command = each.severity === 'note' ? undefined : run(catalogue[each.id].scenario);
+        return command === undefined ? each : { ...each, command };
+      });
+      const accepted = [path === context.cwd ? undefined : own, config].flatMap((each) =>
+        (each?.accept ?? []).map((entry, n) => ({
+          ...entry,
+          writtenAt: Number(/\d+/.exec(each?.lineOf(['accept', n]) ?? '')?.[0] ?? 1),
+        })),
+      );
+      const findings = withAccepted([...found, ...ofTwin], accepted);
+      const locate = locator(path, context.cwd);
+      const [first = {}] = answers;
+      if (format === 'json') printJson(context, findings);
+      else if (format === 'sarif') printJson(context, sarifOf(findings, locate));
+      else if (format === 'github') print(context, annotationsOf(findings, locate).join('\n'));
+      else {
+        const report = {
+          understood: understood(cluster.configurations[0], first),
+          consequences: consequences(first, findings),
+          findings,
+          firstRun: run('hard-halt'),
+        };
+        print(context, auditText(report, Math.min(context.stdout.columns ?? 110, 110)));
+      }
+      const open = findings.filter((each) => each.accepted === undefined);
       context.exitWith(
-        findings.some(({ severity }) => severity === 'serious') ? exitCode.fail : exitCode.pass,
+        open.some(({ severity }) => severity === 'serious')
+          ? exitCode.fail
+          : open.some(isGap)
+            ? exitCode.unknown
+            : exitCode.pass,
       );
     });
 }
 
-async function auditFiles(path: string, context: CliContext): Promise<Finding[]> {
-  const opened = await openCluster(await collect(path), context);
-  const findings = audit(opened.cluster);
+/** A file in an archive has no path of its own, so its findings point at the archive. */
+function locator(path: string, cwd: string): Locate {
+  const folder = statSync(path, { throwIfNoEntry: false })?.isFile() === true ? dirname(path) : path;
+  return ({ file, line }) => {
+    if (existsSync(join(folder, file))) return { file: relative(cwd, join(folder, file)), line };
+    return {
+      file: relative(
+        cwd,
+        folder === path ? join(path, /^.*?\.(?:tar[.\w]*|t[gbx]z2?)(?=\/)/.exec(file)?.[0] ?? file) : path,
+      ),
+      line: 1,
+    };
+  };
+}
+
+async function aboutTwin(opened: OpenedCluster, path: string, context: CliContext): Promise<Finding[]> {
   try {
     const twin = await twinFrom(opened, path, context.cwd);
     const words = {
@@ -68,21 +132,14 @@ async function auditFiles(path: string, context: CliContext): Promise<Finding[]>
     };
     const standIns =
       twin.twin?.(resolveSettings({ ...twin, validate: () => [] }, 'current', {})).standIns ?? [];
-    return [
-      ...findings,
-      ...standIns.map((each) => finding('stand-in', 'note', each, { message: each.text, ...words })),
-    ];
+    return standIns.map((each) => finding('stand-in', 'note', each, { message: each.text, ...words }));
   } catch (error) {
     if (!(error instanceof NoTwinError)) throw error;
-    const remedy = (error.hint ?? '')
-      .replace(/^(?!docs)./, (letter) => letter.toUpperCase())
-      .replace(/\.?$/, '.');
     return [
-      ...findings,
       finding('no-twin', 'note', error.at, {
         message: `lab cannot build a twin: ${error.reason}.`,
         consequence: 'No scenario can run on these files.',
-        remedy,
+        remedy: asSentence(error.hint ?? ''),
       }),
     ];
   }

@@ -7,10 +7,12 @@ import { renderExplanation } from '../../../reports/run/explain/text.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { outOption } from '../options.ts';
-import { isLively, printColoured, printJson } from '../output.ts';
+import { isLively, print, printColoured, printJson } from '../output.ts';
 import type { Program } from '../program.ts';
 import { readRunOrLatest } from '../results/records.ts';
 import { judgedAgain } from './report.ts';
+import { ruleText } from '../../../reports/audit/text.ts';
+import { catalogue, isFindingId } from '../../audit/catalogue.ts';
 
 export function defineExplain(program: Program, context: CliContext): void {
   program
@@ -18,7 +20,10 @@ export function defineExplain(program: Program, context: CliContext): void {
     .description(
       'Show where the time of each stall went, which settings affect it, and what else the run recorded.',
     )
-    .argument('[run]', 'id, folder or record.json of a run (default: the latest run)')
+    .argument(
+      '[run]',
+      'id, folder or record.json of a run (default: the latest run); or the id of a finding of lab audit',
+    )
     .option('--evidence', 'show what was observed for each line, and all else that the run recorded')
     .addOption(outOption)
     .addHelpText(
@@ -27,10 +32,16 @@ export function defineExplain(program: Program, context: CliContext): void {
         ['lab explain', 'the latest run'],
         ['lab explain <run>', 'another run (see: lab list runs)'],
         ['lab explain --evidence', 'what was observed, and by whom'],
+        ['lab explain no-fencing', 'a rule of lab audit'],
       ]),
     )
     .action(async (asked, _options, command) => {
       const options = command.optsWithGlobals();
+      if (asked !== undefined && isFindingId(asked)) {
+        if (options.json === true) printJson(context, { id: asked, ...catalogue[asked] });
+        else print(context, ruleText(asked, context.stdout.columns ?? 100));
+        return;
+      }
       const { record } = await readRunOrLatest(context.cwd, resolve(context.cwd, options.out), asked);
       const explanation = explain(judgedAgain(explicable(record)));
       if (options.json === true) printJson(context, explanation);

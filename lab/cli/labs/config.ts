@@ -12,6 +12,7 @@ import { platforms } from '../registry.ts';
 import type { ProviderOptions } from '../registry.ts';
 import { isPath } from '../scenarios/own-file.ts';
 import { TwinOptions } from '../../own-cluster/twin-options.ts';
+import { Acceptance } from '../../audit/accept.ts';
 
 export const configFile = 'lab.yaml';
 
@@ -35,6 +36,12 @@ const Config = z.strictObject({
   boxes: z.record(z.string(), z.unknown()).optional(),
   image: PackageSource.optional().describe("Where Debian's packages and cloud images come from"),
   twin: TwinOptions.optional().describe('For the twin of your own cluster, see docs/own-clusters.md'),
+  accept: z
+    .array(Acceptance)
+    .optional()
+    .describe(
+      'Findings of lab audit that do not count, each with id and reason, and optionally file and line',
+    ),
   virtualTime: VirtualHardware.optional().describe('Hardware of machines in virtual time'),
 });
 
@@ -66,8 +73,11 @@ export function parseConfig(text: string): LabConfig {
   if (!parsed.success)
     throw yamlComplaint(parsed.error.issues[0], lineOf, ([key]) =>
       Object.keys(
-        ({ image: PackageSource, virtualTime: VirtualHardware, twin: TwinOptions }[String(key)] ?? Config)
-          .shape,
+        (
+          { image: PackageSource, virtualTime: VirtualHardware, twin: TwinOptions, accept: Acceptance }[
+            String(key)
+          ] ?? Config
+        ).shape,
       ),
     );
   const { boxes, ...rest } = parsed.data;

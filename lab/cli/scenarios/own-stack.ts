@@ -158,7 +158,8 @@ function defaultsOf({ settings }: Stack, edition: Edition): Record<string, unkno
 
 function defaultPlan(stack: Stack, edition: Edition): Plan {
   const secrets = Object.fromEntries(stack.secretNames.map((name) => [name, `<${name}>`]));
-  return stack.plan(edition, resolveSettings(stack, edition, {}), secrets);
+  // The defaults of a twin are the user's values. If they contradict each other, --set can still correct them.
+  return stack.plan(edition, resolveSettings({ ...stack, validate: () => [] }, edition, {}), secrets);
 }
 
 /** Changes when the file would build other clusters. */

@@ -15,7 +15,11 @@ export function filesOfStack({ stack, edition, settings }: PlanRequest): Collect
       if (link !== undefined) return [{ file: 'var/lib/nfs', kind: 'nfs-state', text: link }];
       if (step.kind !== 'file') return [];
       const kind = kindOf(step.path.slice(1), step.content);
-      return kind === undefined ? [] : [{ file: step.path.slice(1), kind, text: step.content }];
+      // Provisioning removes this constraint once the service runs.
+      const text = step.content.replace(/<rsc_location id="first-place"[^]*?<\/rsc_location>/, (found) =>
+        found.replace(/.+/g, ''),
+      );
+      return kind === undefined ? [] : [{ file: step.path.slice(1), kind, text }];
     });
-  return { sources, others: [] };
+  return { sources, others: [], unchecked: [], unread: [] };
 }

@@ -4,9 +4,8 @@ import { missingRequirements, thisHost } from '../../host/programs.ts';
 import type { Cluster } from '../../own-cluster/cluster.ts';
 import type { Collected } from '../../own-cluster/input/collect.ts';
 import { readCluster } from '../../own-cluster/read-cluster.ts';
-import { toolsOf, type Tools } from '../../own-cluster/tools/sandbox.ts';
-import { twinSystem } from '../../platforms/twin-system.ts';
-import { ensureImage } from '../../providers/qemu/image.ts';
+import { toolsIn, type Tools } from '../../own-cluster/tools/sandbox.ts';
+import { ensureTools } from '../../own-cluster/tools/build.ts';
 import { HostError } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
 import { parseConfig, readConfig, type LabConfig } from '../labs/config.ts';
@@ -18,18 +17,24 @@ export interface OpenedCluster {
   own: LabConfig | undefined;
   /** That of the working folder. */
   config: LabConfig;
+  tools: Tools;
 }
 
-/** Reads a user's cluster. The image with the tools is built only if a file needs them. */
+/** Reads a user's cluster. The tools are fetched only if a file needs them. */
 export async function openCluster(collected: Collected, context: CliContext): Promise<OpenedCluster> {
   const config = await readConfig(context.cwd);
   const text = collected.sources.find(({ kind }) => kind === 'lab.yaml')?.text;
   const own = text === undefined ? undefined : parseConfig(text);
-  let tools: Promise<Tools> | undefined;
-  const cluster = await readCluster(collected, async (...request) =>
-    (await (tools ??= readyTools(context, config)))(...request),
-  );
-  return { cluster, own, config };
+  let ready: Promise<Tools> | undefined;
+  // Both servers mostly have the same files.
+  const answers = new Map<string, Promise<unknown>>();
+  const tools: Tools = (...request) => {
+    const key = JSON.stringify(request);
+    const answer = answers.get(key) ?? (ready ??= readyTools(context, config)).then((ask) => ask(...request));
+    answers.set(key, answer);
+    return answer;
+  };
+  return { cluster: await readCluster(collected, tools), own, config, tools };
 }
 
 async function readyTools(context: CliContext, config: LabConfig): Promise<Tools> {
@@ -44,7 +49,7 @@ async function readyTools(context: CliContext, config: LabConfig): Promise<Tools
     const host = thisHost(env);
     if (missingRequirements(host).length > 0)
       await ensureHostPackages({ host, env, folder: cacheFolder(env), progress, signal });
-    return await toolsOf(await ensureImage(twinSystem, progress, signal, config.image), progress, signal);
+    return toolsIn(await ensureTools(progress, signal, config.image), signal);
   } finally {
     progress.end();
   }

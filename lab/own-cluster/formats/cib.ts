@@ -2,23 +2,30 @@ import { z } from 'zod';
 import type { Resource } from '../cluster.ts';
 import {
   isOn,
-  linesOf,
   unreadable,
   valueOf,
   type Line,
   type Option,
   type Place,
   type Source,
+  type UnreadableError,
 } from '../source.ts';
 import { Element, attribute, childrenOf, descendantsOf } from '../tools/element.ts';
 import type { Tools } from '../tools/sandbox.ts';
 import { pairsOf } from './cib-pairs.ts';
 import { cibPlaces, type CibPlaces } from './cib-places.ts';
 import { readPcsScript } from './pcs.ts';
+import { count } from '../../util/counted.ts';
+import { UsageError } from '../../util/errors.ts';
+import { crmshCommands } from './crmsh.ts';
+import { readPcsConfig } from './pcs-config.ts';
 
 /** The configuration of Pacemaker. */
 export interface Cib {
+  /** The first of its files. */
   source: Source;
+  /** A part of it was not read, or is not certain. Then nothing follows from what it lacks. */
+  isPartial: boolean;
   configuration: Element;
   nodes: { name: string; addresses: string[]; at: Place }[];
   properties: Option[];
@@ -46,6 +53,8 @@ export interface Constraint {
   kind: 'colocation' | 'order';
   leader: string;
   follower: string;
+  /** It is only for one role of the follower. */
+  hasRole?: boolean;
   at: Place;
 }
 
@@ -53,70 +62,93 @@ const Answer = z.union([
   z.object({ error: z.string(), line: z.number().optional() }),
   z.object({
     configuration: Element,
+    refused: z.array(z.object({ error: z.string(), number: z.number() })),
     verified: z.string(),
     agents: z.record(z.string(), z.array(z.string()).nullable()),
     properties: z.array(z.string()),
   }),
 ]);
 
-/** Reads XML with cibadmin, text with crmsh, and a script with pcs. */
-export async function readCib(source: Source, tools: Tools): Promise<Cib> {
-  const { kind } = source;
-  const script = kind === 'pcs' ? readPcsScript(source) : undefined;
-  const text = source.text.replace(/^\s*<\?xml[^>]*>/, '');
-  const answer = Answer.parse(await tools('read-cib.py', { kind, text, commands: script?.commands }));
-  if ('error' in answer) {
-    const said = answer.error.trim().split('\n');
+/** With more, pcs and the scheduler would need minutes. */
+const mostResources = 250;
+
+/**
+ * Reads XML with cibadmin, text with crmsh, and scripts with pcs. Several files are of one kind, and are read as one.
+ * @param report gets the commands that were left out
+ */
+export async function readCib(
+  [source, ...further]: readonly [Source, ...Source[]],
+  tools: Tools,
+  report: { unread: UnreadableError[]; unchecked: Line[] },
+): Promise<Cib> {
+  const sources = [source, ...further];
+  const places = cibPlaces(sources);
+  const scripts = source.kind === 'pcs' ? sources.map(readPcsScript) : [];
+  const output = source.kind === 'pcs-config' ? readPcsConfig(source) : undefined;
+  const kind = output === undefined ? source.kind : 'cib';
+  const text = output?.xml ?? sources.map((each) => each.text.replace(/^\s*<\?xml[^>]*>/, '')).join('\n');
+  const size = text.match(/<primitive\b|^\s*primitive\s|\b(?:resource|stonith) create\b/gm)?.length ?? 0;
+  if (size > mostResources)
+    throw new UsageError(
+      `${source.file} has ${count(size)} resources; the limit is ${mostResources}`,
+      'audit a copy with a part of them',
+    );
+  const commands = kind === 'crmsh' ? crmshCommands(sources) : scripts.flatMap((script) => script.commands);
+  const request = { kind, text: kind === 'cib' ? text : '', commands: commands.map(({ words }) => words) };
+  const answer = Answer.parse(await tools('read-cib.py', request));
+  const refusal = (error: string, at?: Place): UnreadableError => {
+    const said = error.trim().split('\n');
     const cause =
-      said.find((line) => /syntax/i.test(line)) ??
-      said.findLast((line) => /error/i.test(line)) ??
-      said[0] ??
-      '';
-    const at =
-      answer.line === undefined ? placeNamedIn(cause, source) : { file: source.file, line: answer.line };
-    throw unreadable(
-      at,
+      said.find((line) => /syntax/i.test(line)) ?? said.find((line) => /^error/i.test(line)) ?? said[0] ?? '';
+    return unreadable(
+      at ?? places.ofMessage(cause),
       `${kind === 'cib' ? 'Pacemaker' : kind} cannot read this: ${cause}`,
       "correct it, or use the output of 'cibadmin --query'",
     );
-  }
+  };
+  if ('error' in answer)
+    throw refusal(
+      answer.error,
+      answer.line === undefined || output !== undefined
+        ? undefined
+        : { file: source.file, line: answer.line },
+    );
+  const refused = answer.refused.map(({ error, number }) => refusal(error, commands[number]?.at));
+  if (refused[0] !== undefined && refused.length === commands.length) throw refused[0];
+  const skipped = [
+    ...(output?.skipped ?? []),
+    ...scripts.flatMap((script) =>
+      script.skipped.map(({ text: command, at }) => ({ text: `'${command}' is neither run nor read`, at })),
+    ),
+  ];
+  report.unread.push(...refused);
+  report.unchecked.push(...skipped);
   const { configuration } = answer;
-  const places = cibPlaces(source);
   const section = (tag: string): Element | undefined => childrenOf(configuration, tag)[0];
   const nodes = childrenOf(section('nodes'), 'node')
     .filter((node) => !['ping', 'remote'].includes(attribute(node, 'type')))
     .map(({ attributes: { uname = '' } }) => ({ name: uname, addresses: [], at: places.ofId(uname) }));
   return {
     source,
+    isPartial: refused.length + skipped.length > 0,
     configuration,
-    nodes: script?.nodes ?? nodes,
+    nodes: scripts.findLast((script) => script.nodes.length > 0)?.nodes ?? nodes,
     properties: pairsOf(section('crm_config'), 'cluster_property_set', places),
     defaults: pairsOf(section('rsc_defaults'), 'meta_attributes', places),
     operationDefaults: pairsOf(section('op_defaults'), 'meta_attributes', places),
     resources: resourcesIn(section('resources'), [], childrenOf(section('resources'), 'template'), places),
     constraints: childrenOf(section('constraints'), 'rsc_colocation', 'rsc_order').flatMap((each) =>
-      constraintsOf(each, places),
+      constraintsOf(each, childrenOf(section('tags'), 'tag'), places),
     ),
     errors: [...new Set([...answer.verified.matchAll(/\berror ?: +(.*)/g)].map(([, cause = '']) => cause))]
       // The finding no-fencing says that.
       .filter((cause) => !cause.includes('STONITH'))
       // The first violation of the schema causes the others.
       .slice(0, answer.verified.includes('schema validation') ? 1 : undefined)
-      .map((cause) => ({ text: cause, at: placeNamedIn(cause, source) })),
+      .map((cause) => ({ text: cause, at: places.ofMessage(cause) })),
     knownParams: answer.agents,
     knownProperties: answer.properties,
   };
-}
-
-/** Returns the line that has the most words of a message. */
-function placeNamedIn(message: string, source: Source): Place {
-  const wordsOf = (text: string): string[] => [...new Set(text.match(/[\w.-]+/g))];
-  const said = new Set(wordsOf(message));
-  const scored = linesOf(source).map(({ text, at }) => ({
-    at,
-    score: wordsOf(text).filter((word) => said.has(word)).length,
-  }));
-  return scored.reduce((best, each) => (each.score > best.score ? each : best)).at;
 }
 
 function resourcesIn(
@@ -154,7 +186,7 @@ function resourcesIn(
 }
 
 /** Leaves out constraints that keep resources apart. */
-function constraintsOf(constraint: Element, places: CibPlaces): Constraint[] {
+function constraintsOf(constraint: Element, tags: readonly Element[], places: CibPlaces): Constraint[] {
   if (attribute(constraint, 'score').startsWith('-')) return [];
   const kind = constraint.tag === 'rsc_order' ? 'order' : 'colocation';
   const sets = childrenOf(constraint, 'resource_set');
@@ -169,9 +201,22 @@ function constraintsOf(constraint: Element, places: CibPlaces): Constraint[] {
           return attribute(set, 'sequential') === 'false' ? [ids] : ids.map((id) => [id]);
         });
   const at = places.ofId(attribute(constraint, 'id'), kind, ...chain.flat());
+  const untagged = (id: string): string[] => {
+    const tag = tags.find((each) => attribute(each, 'id') === id);
+    return tag === undefined ? [id] : tag.children.map((each) => attribute(each, 'id'));
+  };
   return chain.flatMap((leaders, n) =>
-    leaders.flatMap((leader) =>
-      (chain[n + 1] ?? []).map((follower) => ({ kind, leader, follower, at }) as const),
+    leaders.flatMap(untagged).flatMap((leader) =>
+      (chain[n + 1] ?? []).flatMap(untagged).map(
+        (follower) =>
+          ({
+            kind,
+            leader,
+            follower,
+            hasRole: sets.length > 0 || attribute(constraint, 'rsc-role') !== '',
+            at,
+          }) as const,
+      ),
     ),
   );
 }

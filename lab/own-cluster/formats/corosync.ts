@@ -9,7 +9,7 @@ export interface Corosync {
   stray: Line[];
 }
 
-interface Section {
+export interface Section {
   path: string;
   options: Option[];
   at: Place;
@@ -21,7 +21,7 @@ export function readCorosync(source: Source): Corosync {
   const open: Section[] = [];
   const pathOf = (name: string): string => [open.at(-1)?.path ?? [], name].flat().join('.');
   for (const { text, at } of statementsOf(source)) {
-    const begins = /^([\w-]+)\s*\{$/.exec(text)?.[1];
+    const begins = /^([\w-]+)[\s:]*\{$/.exec(text)?.[1];
     const [, name, value = ''] = /^([\w.-]+)\s*:\s*(.*)$/.exec(text) ?? [];
     if (begins !== undefined) {
       const section = { path: pathOf(begins), options: [], at };

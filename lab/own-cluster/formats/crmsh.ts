@@ -1,4 +1,5 @@
-import { statementsOf, type Line, type Source } from '../source.ts';
+import { prompt } from '../input/terminal-session.ts';
+import { statementsOf, type Line, type Place, type Source } from '../source.ts';
 import { expandInCommand, expandInText } from './shell-variables.ts';
 
 const program = String.raw`(?:sudo )?crm(?: -[\w-]+)*`;
@@ -6,17 +7,20 @@ const program = String.raw`(?:sudo )?crm(?: -[\w-]+)*`;
 const before = String.raw`(?:(?:${program} )?configure\b|crm\([^)]*\)configure#)`;
 
 const prefix = new RegExp(String.raw`^[ \t]*${before}[ \t]*`);
-const shellCommand = new RegExp(String.raw`^${program} configure\s+primitive`);
+const shellCommand = new RegExp(String.raw`^${program} configure\s+\w`);
 const hereDocument = new RegExp(String.raw`^${program}(?: configure)?\s*<<-?\s*['"\\]?(\w+)`);
+const definition =
+  /^(?:node|primitive|rsc_template|tag|fencing_topology|group|clone|ms|coll?ocation|order|location|property|rsc_defaults|op_defaults)\s+[\w$]/;
 const quotedDelimiter = /<<-?\s*['"\\]/;
 const assignment = /^(?:export )?(\w+)=(["']?)([^$`"'\s]*)\2$/;
+const session = new RegExp(`${prompt}.*`);
 const onlyInteractive = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 
 /**
  * Turns commands for a shell, or for crm -f, into the text that crm configure show prints. Every line keeps its number.
  * @returns also the commands of other programs, which are left out
  */
-export function plainCrmsh(source: Source): { source: Source; skipped: Line[] } {
+export function plainCrmsh(source: Source): { source: Source; foreign: Line[] } {
   const statements = statementsOf(source);
   const isScript = statements.some(({ text }) => shellCommand.test(text) || hereDocument.test(text));
   const { frame, foreign } = isScript ? notForCrmsh(statements) : { frame: [], foreign: [] };
@@ -33,15 +37,25 @@ export function plainCrmsh(source: Source): { source: Source; skipped: Line[] } 
       opener = hereDocument.test(statement.text) ? statement : undefined;
       return '';
     }
-    const plain = line.replace(prefix, '').replace(onlyInteractive, '').trimEnd();
+    const plain = line.replace(prefix, '').replace(onlyInteractive, '').replace(session, '').trimEnd();
     return isScript ? afterShell(plain, opener, variables) : plain;
   });
-  return {
-    source: { ...source, text: lines.join('\n') },
-    skipped: foreign
-      .slice(0, 1)
-      .map(({ at }) => ({ text: "The part of this script that is not for 'crm configure' is not read", at })),
-  };
+  return { source: { ...source, text: lines.join('\n') }, foreign };
+}
+
+/** Returns the statements of plain texts, each as one word. */
+export function crmshCommands(sources: readonly Source[]): { words: string[]; at: Place }[] {
+  // crmsh has words such as #uname, so only a whole line is a comment.
+  const uncommented = (line: string): string => (/^\s*#(?!uname|kind|id\b)/.test(line) ? '' : line);
+  const statements: Line[] = [];
+  for (const statement of sources.flatMap((source) => statementsOf(source, uncommented))) {
+    const last = statements.at(-1);
+    // Mail programs and web pages break long lines.
+    if (last !== undefined && /^(?:[\w$-]+=|(?:params|meta|op)\s)/.test(statement.text))
+      last.text += ` ${statement.text}`;
+    else statements.push(statement);
+  }
+  return statements.map(({ text, at }) => ({ words: [text], at }));
 }
 
 /** Returns a line of a script as crmsh receives it. `opener` is the line that began its here-document, if it is in one. */
@@ -62,7 +76,8 @@ function notForCrmsh(statements: readonly Line[]): { frame: Line[]; foreign: Lin
     if (opened !== undefined || text === delimiter) {
       frame.push(statement);
       delimiter = opened;
-    } else if (delimiter === undefined && !prefix.test(text)) foreign.push(statement);
+    } else if (delimiter === undefined && !prefix.test(text) && !definition.test(text))
+      foreign.push(statement);
   }
   return { frame, foreign };
 }

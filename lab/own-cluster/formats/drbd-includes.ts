@@ -1,5 +1,13 @@
 import { basename, dirname, resolve } from 'node:path/posix';
-import { linesOf, uncommented, unreadable, type Line, type Source } from '../source.ts';
+import {
+  linesOf,
+  nameOf,
+  uncommented,
+  unreadable,
+  type Line,
+  type Source,
+  type UnreadableError,
+} from '../source.ts';
 
 export const drbdConf = '/etc/drbd.conf';
 
@@ -12,9 +20,10 @@ export interface DrbdFiles {
 
 /**
  * Follows the includes of drbd.conf. Without that file, all others count as included.
- * @throws UsageError for a loop, or a file that is missing
+ * @param unread gets the includes whose file is missing
+ * @throws UsageError for a loop
  */
-export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
+export function joinDrbdFiles(sources: readonly Source[], unread: UnreadableError[] = []): DrbdFiles {
   const files = new Map<string, Source>();
   const follow = (source: Source, path: string, chain: readonly Source[]): Line[] => {
     if ([...files.values()].includes(source)) return [];
@@ -28,7 +37,7 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
           if (n % 2 === 0) return [{ text: part, at }];
           const included = matching(part, sources);
           if (included.length === 0 && !/[*?]/.test(part))
-            throw unreadable(at, `the included file ${part} is missing`, 'copy it from the server');
+            unread.push(unreadable(at, `the included file ${part} is missing`, 'copy it from the server'));
           return included.flatMap((next) => {
             if (through.includes(next))
               throw unreadable(
@@ -36,19 +45,19 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
                 `include loop: ${[...through, next].map(({ file }) => file).join(' -> ')}`,
                 'remove one of these includes',
               );
-            return follow(next, resolve(dirname(path), dirname(part), basename(next.file)), through);
+            return follow(next, resolve(dirname(path), dirname(part), nameOf(next)), through);
           });
         }),
     );
   };
-  const root = sources.find(({ file }) => basename(file).toLowerCase() === 'drbd.conf');
+  const root = sources.find((each) => nameOf(each).toLowerCase() === 'drbd.conf');
   const rank = ({ text }: Source): number =>
     /^\s*global\b/m.test(text) ? 0 : /^\s*common\b/m.test(text) ? 1 : 2;
   const lines =
     root === undefined
       ? sources
           .toSorted((a, b) => rank(a) - rank(b))
-          .flatMap((each) => follow(each, `/etc/drbd.d/${basename(each.file)}`, []))
+          .flatMap((each) => follow(each, `/etc/drbd.d/${nameOf(each)}`, []))
       : follow(root, drbdConf, []);
   return { lines, files };
 }
@@ -58,8 +67,10 @@ function matching(pattern: string, sources: readonly Source[]): Source[] {
   const name = basename(pattern).replace(/[^\w-]/g, (each) =>
     each === '*' ? '.*' : each === '?' ? '.' : `\\${each}`,
   );
-  const inFolder = sources.filter(({ file }) => basename(dirname(file)) === basename(dirname(pattern)));
+  const inFolder = sources.filter(
+    ({ file, path = file }) => basename(dirname(path)) === basename(dirname(pattern)),
+  );
   const named = (those: readonly Source[]): Source[] =>
-    those.filter(({ file }) => new RegExp(`^${name}$`).test(basename(file)));
+    those.filter((each) => new RegExp(`^${name}$`).test(nameOf(each)));
   return named(inFolder).length > 0 ? named(inFolder) : named(sources);
 }

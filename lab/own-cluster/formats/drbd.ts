@@ -7,6 +7,7 @@ import {
   type Option,
   type Place,
   type Source,
+  type UnreadableError,
 } from '../source.ts';
 import { Element, attribute, childrenOf, descendantsOf } from '../tools/element.ts';
 import type { Tools } from '../tools/sandbox.ts';
@@ -52,8 +53,12 @@ const olderNames = new Map([
 ]);
 
 /** Reads the configuration of DRBD with drbdadm. Its output has no line numbers, so each value is looked up in the text. */
-export async function readDrbd(sources: readonly Source[], tools: Tools): Promise<Drbd> {
-  const { lines, files } = joinDrbdFiles(sources);
+export async function readDrbd(
+  sources: readonly Source[],
+  tools: Tools,
+  unread: UnreadableError[],
+): Promise<Drbd> {
+  const { lines, files } = joinDrbdFiles(sources, unread);
   const start = { file: sources[0]?.file ?? '', line: 1 };
   const answer = await askDrbdadm(lines, tools);
   const is84 = answer['8.4'].config !== undefined;

@@ -1,16 +1,17 @@
 import { statementsOf, unreadable, type Line, type Place, type Source } from '../source.ts';
 import { expandInCommand } from './shell-variables.ts';
+import { madeUpValue } from '../input/placeholders.ts';
 
 /** A shell script with commands of pcs. It is never run; only the arguments of pcs are taken from it. */
 export interface PcsScript {
   /** Those that change the CIB, as pcs 0.11 spells them. */
-  commands: { words: string[]; line: number }[];
+  commands: { words: string[]; at: Place }[];
   /** From `pcs cluster setup`. */
   nodes: { name: string; addresses: string[]; at: Place }[];
-  /** Other commands of pcs, and options of Corosync. */
+  /** Other commands of pcs, and options of Corosync. They may change what the cluster does. */
   skipped: Line[];
   /** Commands of other programs. */
-  foreign: Place[];
+  foreign: Line[];
   /** Variables that the script does not set. */
   placeholders: Line[];
 }
@@ -18,7 +19,9 @@ export interface PcsScript {
 const changesCib =
   /^(?:(?:resource|stonith) (?:create|update|meta|clone|promotable|master|group|defaults|op|level|delete|enable|disable)|constraint (?:order|colocation|location)|property (?:set|unset)|node attribute) \S/;
 const changesNothing =
-  /^(?:cluster (?:auth|cib|cib-push|start|enable|status|verify)|host auth|status|config|\w+ (?:show|list|config|status|cleanup|describe))\b|^\w+$/;
+  /^(?:cluster (?:auth|cib|cib-push|start|enable|status|verify|sync|destroy|stop)|host auth|status|config|\w+ (?:show|list|config|status|cleanup|refresh|describe|restart|agents|providers|standards))\b|^\w+$/;
+
+const unset = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+)/g;
 
 export function readPcsScript(source: Source): PcsScript {
   const script: PcsScript = { commands: [], nodes: [], skipped: [], foreign: [], placeholders: [] };
@@ -29,41 +32,50 @@ export function readPcsScript(source: Source): PcsScript {
     for (const statement of text.match(/(?:"[^"]*"|'[^']*'|[^;&|])+/g) ?? []) {
       const expanded = expandInCommand(statement, variables);
       const [program = '', ...all] = (
-        expanded.replace(/^\s*(?:sudo|export)\s|\s\d?>\s*\S*\s*$/g, '').match(/(?:"[^"]*"|'[^']*'|\S)+/g) ??
-        []
+        expanded
+          .replace(/^\s*(?:(?:sudo|export|then|do|else)\s+)+|\s\d?>\s*\S*\s*$/g, '')
+          .match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []
       ).map((word) => word.replace(/"([^"]*)"|'([^']*)'|\\(.)/g, '$1$2$3'));
       const [, name, value = ''] = /^(\w+)=([^$`]*)$/.exec(program) ?? [];
-      const words = all.filter(
+      const given = all.filter(
         (word, n) => word !== '-f' && all[n - 1] !== '-f' && !/^--(?:wait|force)/.test(word),
       );
+      const words = given.map((word) =>
+        word.replace(unset, (found, offset: number) => madeUpValue(found, word.slice(0, offset))),
+      );
       const command = words.join(' ');
-      const unknown = /\$[\w{(]\S*/.exec(command)?.[0];
+      const isForPcs = /(?:^|\/)pcs$/.test(program);
+      const [unknown] = given.join(' ').match(unset) ?? [];
+      if (isForPcs && unknown !== undefined && !changesNothing.test(command))
+        script.placeholders.push({ text: unknown, at });
       if (name !== undefined) variables.set(name, value);
-      else if (program !== 'pcs') script.foreign.push(at);
+      else if (!isForPcs) script.foreign.push({ text: statement.trim(), at });
       else if (changesNothing.test(command)) continue;
-      else if (unknown !== undefined) script.placeholders.push({ text: unknown, at });
       else if (command.startsWith('cluster setup')) readSetup(words.slice(2), at, script);
-      else if (changesCib.test(command)) script.commands.push({ words: forToday(words), line: at.line });
+      else if (changesCib.test(command)) script.commands.push({ words: forToday(words), at });
       else script.skipped.push({ text: `pcs ${words.slice(0, 2).join(' ')}`, at });
     }
   return script;
 }
 
-/** Says what is not read: each command of pcs, and all other programs at once. */
-export function notReadOf({ skipped, foreign }: PcsScript): Line[] {
-  return [
-    ...foreign
-      .slice(0, 1)
-      .map((at) => ({ text: 'The part of this script that is not for pcs is not read', at })),
-    ...skipped.map(({ text, at }) => ({ text: `'${text}' is neither run nor read`, at })),
-  ];
-}
-
 function forToday(words: string[]): string[] {
   const [noun = '', verb = '', clone = '', resource = '', ...rest] = words;
-  if (verb === 'master') return [noun, 'promotable', resource, clone, ...rest];
+  if (verb === 'master')
+    return /^[\w.-]+$/.test(resource)
+      ? [noun, 'promotable', resource, clone, ...rest]
+      : [noun, 'promotable', clone, `${clone}-master`, ...words.slice(3)];
+  // pcs 0.9 needed no 'with'.
+  if (verb === 'colocation' && clone === 'add' && !words.includes('with'))
+    return [noun, verb, clone, resource, 'with', ...rest];
   const renamed = words.flatMap((word) =>
-    word === '--master' ? ['promotable', `${clone}-master`] : word === '--clone' ? ['clone'] : [word],
+    // Older releases took an empty value.
+    verb === 'create' && /^\w+=$/.test(word)
+      ? []
+      : word === '--master'
+        ? ['promotable', `${clone}-master`]
+        : word === '--clone'
+          ? ['clone']
+          : [word],
   );
   // Unknown agents and options are for the audit to report.
   return ['create', 'update', 'set'].includes(verb) ? [...renamed, '--force'] : renamed;
@@ -71,6 +83,7 @@ function forToday(words: string[]): string[] {
 
 function readSetup(all: string[], at: Place, script: PcsScript): void {
   const plain = all.filter((word) => !/^--(?:start|enable|local)$/.test(word));
+  script.nodes = [];
   const name = plain.indexOf('--name');
   const words = name < 0 ? plain.slice(1) : plain.toSpliced(name, 2);
   const end = words.findIndex((word) => /^(?:--|(?:transport|totem|quorum)$)/.test(word));

@@ -2,15 +2,31 @@ import { posix } from 'node:path';
 import { encodingOf } from '../../util/config-file.ts';
 import { count, listed } from '../../util/counted.ts';
 import { UsageError } from '../../util/errors.ts';
-import type { Source } from '../source.ts';
+import { unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
 import { entriesOf } from './entries.ts';
-import { isCandidate, kindByPath, kindOf, ofReport, otherContent, type Kind } from './file-kinds.ts';
+import {
+  isCandidate,
+  isNeverRead,
+  kindByPath,
+  kindOf,
+  ofReactor,
+  ofReport,
+  otherContent,
+  type Kind,
+} from './file-kinds.ts';
+import { typedIn } from './terminal-session.ts';
 import { withoutSecrets } from './secrets.ts';
+import { filledIn, isTaskFile, scriptOfTasks, variablesOf, type Variables } from './ansible.ts';
+import { partsOf, type Part } from './here-documents.ts';
 
 export interface Collected {
   sources: Source[];
   /** Files that are no configuration of a cluster, with what they are where that is known. */
   others: { file: string; content: string }[];
+  /** What matters, and cannot be checked from these files. */
+  unchecked: Line[];
+  /** Files with the name of a configuration, but without its text. */
+  unread: UnreadableError[];
 }
 
 const limits = { files: 200_000, fileMib: 8, totalMib: 256 };
@@ -24,7 +40,10 @@ const ofCluster: readonly Kind[] = [
   'cib',
   'crmsh',
   'pcs',
+  'pcs-config',
 ];
+
+const targetOf = (file: string, link: string): string => posix.join(posix.dirname(file), link);
 
 export const collectHint = "'lab collect <host>...' copies the files from the servers";
 
@@ -37,31 +56,56 @@ export async function collect(path: string): Promise<Collected> {
   const isReport = [...texts.keys()].some((file) => ofReport.test(file));
   const called = new Set(
     [...texts].flatMap(([file, text = '']) =>
-      kindByPath(file) === 'keepalived' ? (text.match(/(?<=\/)[\w.-]+(?![\w./-])/g) ?? []) : [],
+      kindOf(file, text) === 'keepalived' ? (text.match(/(?<=\/)[\w.-]+(?![\w./-])/g) ?? []) : [],
     ),
   );
-  const collected: Collected = { sources: [], others: [] };
+  const variables = variablesOf(texts);
+  const collected: Collected = { sources: [], others: [], unchecked: [], unread: [] };
+  const linked = new Set(
+    [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
+  );
   for (const [file, own] of texts) {
+    if (linked.has(file) && kindByPath(file) === undefined) continue;
     const link = links.get(file);
-    const text = link === undefined ? own : texts.get(posix.join(posix.dirname(file), link));
+    const text = link === undefined ? own : texts.get(targetOf(file, link));
+    const at = { file, line: 1 };
     const named = kindByPath(file);
     const isText = text !== undefined && !text.includes('\0');
-    if (named !== undefined && ofCluster.includes(named) && !isText && !isReport)
-      throw new UsageError(
-        `${file} is ${link === undefined ? 'not a text file' : `a link to ${link}, which is not among the files`}`,
-        'copy the file itself from the server',
-      );
-    const found = isText && (named !== undefined || !isReport) ? kindOf(file, text) : undefined;
-    const kind = found ?? (isText && called.has(posix.basename(file)) ? 'copied' : undefined);
+    if (named !== undefined && ofCluster.includes(named) && (isText ? text.trim() === '' : true)) {
+      const what = isText
+        ? 'empty'
+        : link === undefined
+          ? 'not a text file'
+          : `a link to ${link}, which is not among the files`;
+      if (!isReport)
+        collected.unread.push(
+          unreadable(at, `${posix.basename(file)} is ${what}`, 'copy the file itself from the server'),
+        );
+      continue;
+    }
+    const sources =
+      isText && (named !== undefined || !isReport) ? sourcesIn(file, text, variables, called) : [];
+    const content = otherContent(file, text);
     if (link !== undefined && /(?:^|\/)var\/lib\/nfs$/.test(file))
       collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
-    else if (kind === undefined || text === undefined)
-      collected.others.push({ file, content: otherContent(file, text) });
-    else collected.sources.push({ file, kind, text: ofCluster.includes(kind) ? withoutSecrets(text) : text });
+    else if (content === ofReactor)
+      collected.unchecked.push({
+        text: 'drbd-reactor manages a service, and lab does not check its files',
+        at,
+      });
+    else if (sources.length === 0) collected.others.push({ file, content });
+    else collected.sources.push(...sources);
+    if (isText && sources.length > 0 && isTaskFile(file, text))
+      collected.unchecked.push({
+        text: 'These are tasks of Ansible. Their conditions, loops and modules were not evaluated',
+        at,
+      });
   }
   if (collected.sources.some(({ kind, text }) => ofCluster.includes(kind) && text.trim() !== ''))
     return collected;
+  if (collected.unread[0] !== undefined) throw collected.unread[0];
   const found = [
+    ...collected.unchecked.map(({ at }) => `${at.file} (${ofReactor})`),
     ...othersInWords(collected),
     ...collected.sources.map(({ file, text }) => (text.trim() === '' ? `${file} (empty)` : file)),
   ];
@@ -71,6 +115,37 @@ export async function collect(path: string): Promise<Collected> {
       `found: ${found.length === 0 ? 'nothing; it is empty' : listed(found, 8)}`,
     collectHint,
   );
+}
+
+/** Returns what a file is, or what it writes. @param called the names of the scripts that keepalived calls */
+function sourcesIn(
+  file: string,
+  written: string,
+  variables: Variables,
+  called: ReadonlySet<string>,
+): Source[] {
+  const isTasks = isTaskFile(file, written);
+  const text =
+    isTasks || file.endsWith('.j2')
+      ? filledIn(isTasks ? scriptOfTasks(written, variables) : written, variables)
+      : written;
+  if (called.has(posix.basename(file)) && kindByPath(file) === undefined)
+    return [{ file, kind: 'copied', text: withoutSecrets(text) }];
+  if (isNeverRead(file)) return [];
+  const parts = kindOf(file, '') === 'copied' ? [{ text }] : partsOf(text);
+  return parts.flatMap((whole: Part) => {
+    const isSession = whole.path === undefined && kindOf(file, whole.text) === undefined;
+    const part = isSession ? { text: typedIn(whole.text) } : whole;
+    const kind =
+      parts.length > 1 && part.text.trim() === '' ? undefined : kindOf(part.path ?? file, part.text);
+    if (kind === undefined || (kind === 'copied' && part.path !== undefined)) return [];
+    return {
+      file,
+      kind,
+      ...part,
+      ...([...ofCluster, 'copied'].includes(kind) && { text: withoutSecrets(part.text) }),
+    };
+  });
 }
 
 export function othersInWords({ others }: Pick<Collected, 'others'>): string[] {
@@ -101,6 +176,9 @@ async function readTexts(
     texts.set(file, content === undefined ? undefined : decoded(content));
     if (link !== undefined) links.set(file, link);
   }
+  // Where links are not possible, Git and unzip write their target into a file.
+  for (const [file, text = ''] of texts)
+    if (/^\S*\/\S+$/.test(text) && texts.has(targetOf(file, text))) links.set(file, text);
   return { texts, links };
 }
 

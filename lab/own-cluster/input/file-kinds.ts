@@ -11,6 +11,7 @@ export type Kind =
   | 'cib'
   | 'crmsh'
   | 'pcs'
+  | 'pcs-config'
   | 'exports'
   | 'nfs.conf'
   | 'nfs-variables'
@@ -41,12 +42,13 @@ const byPath: readonly (readonly [RegExp, Kind])[] = [
 
 /** Own agents, handlers and units, and the targets of tgt. */
 const copied =
-  /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt|keepalived))\/|\/etc\/systemd\/system\/[^/]+\.service$/;
+  /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt|keepalived))\/|\/etc\/systemd\/system\/(?:[^/]+\.service|nfs-server\.service\.d\/[^/]+\.conf)$/;
 
 const byContent: readonly (readonly [RegExp, Kind])[] = [
   [/<crm_config[\s/>]/, 'cib'],
+  [/^ *Resource: \S+ \(class=/m, 'pcs-config'],
   [
-    /^[ \t]*(?:sudo )?pcs[ \t].*\b(?:(?:resource|stonith) create|constraint|property set|cluster setup)\b/m,
+    /^[ \t]*(?:sudo )?(?:\/usr\/sbin\/)?pcs[ \t].*\b(?:(?:resource|stonith) (?:create|update|defaults|meta|group)|constraint|property set|cluster setup)\b/m,
     'pcs',
   ],
   [
@@ -58,7 +60,7 @@ const byContent: readonly (readonly [RegExp, Kind])[] = [
   [/^[ \t]*totem[ \t]*\{/m, 'corosync'],
   [/^[ \t]*(?:common|resource[ \t]+\S+?)\s*\{|\busage-count\s+\w+\s*;/m, 'drbd'],
   [/^[ \t]*(?:deadtime|auto_failback|initdead|bcast|ucast)[ \t]+\S/im, 'ha.cf'],
-  [/^[\w.-]+[ \t].*\b(?:drbddisk|IPaddr2?|Filesystem)::/m, 'haresources'],
+  [/^(?:[\w.-]+|\{\{.*?\}\})[ \t].*\b(?:drbddisk|IPaddr2?|Filesystem)::/m, 'haresources'],
 ];
 
 /** Keys, notes, logs, backups, and the scripts of heartbeat's own package. */
@@ -68,8 +70,10 @@ const neverOpened =
 /** What a sosreport or a crm report has. Such a report holds thousands of files, of which only those with known names count. */
 export const ofReport = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
 
+export const isNeverRead = (file: string): boolean => neverOpened.test(`/${file.toLowerCase()}`);
+
 export function kindByPath(file: string): Kind | undefined {
-  const path = `/${file.toLowerCase()}`;
+  const path = `/${file.toLowerCase().replace(/\.(?:j2|erb|tm?pl|template)$/, '')}`;
   return neverOpened.test(path) ? undefined : byPath.find(([pattern]) => pattern.test(path))?.[1];
 }
 
@@ -78,6 +82,9 @@ export function isCandidate(file: string): boolean {
   const path = `/${file.toLowerCase()}`;
   return (
     kindByPath(file) !== undefined ||
+    // The list of packages of a sosreport is a link to one of these.
+    /\/sos_commands\/(?:rpm|dpkg)\//.test(path) ||
+    /\.md$|\/readme[^/]*$/.test(path) ||
     !(neverOpened.test(path) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
   );
 }
@@ -87,6 +94,7 @@ export function kindOf(file: string, text: string): Kind | undefined {
   // People save the output of crm configure show as cib.xml.
   if (named === 'cib' && !text.trimStart().startsWith('<')) return 'crmsh';
   if (named !== undefined) return named;
+  if (isNeverRead(file)) return undefined;
   if (copied.test(`/${file}`)) return 'copied';
   return byContent.find(([pattern]) => pattern.test(text))?.[1];
 }
@@ -98,7 +106,12 @@ export function otherContent(file: string, text: string | undefined): string {
   if (text === undefined) return '';
   if (text.includes('\0')) return 'a binary file';
   if (/^apiVersion:/m.test(text) && /^kind:/m.test(text)) return 'a Kubernetes manifest';
-  return /^Cluster Name:/m.test(text)
-    ? "the output of 'pcs config'; lab needs that of 'pcs cluster cib'"
+  if (/^\s*\[\[promoter\]\]/m.test(text)) return ofReactor;
+  return /^[\s$#>]*(?:\[.*\][#$] )?(?:sudo )?(?:pcs (?:resource|stonith|constraint|property)|crm configure|drbdadm) /m.test(
+    text,
+  )
+    ? 'notes with commands, which were not checked'
     : '';
 }
+
+export const ofReactor = 'a promoter of drbd-reactor';

@@ -1,23 +1,75 @@
 import { linesOf, uncommented, type Line, type Source } from '../source.ts';
 
 const everywhere =
-  /\{\{[^}]*\}\}|\{%|<%[^%]*%>|\b(?=[\d.]*[xy])(?:(?:\d{1,3}|[xy]{1,3})\.){3}(?:\d{1,3}|[xy]{1,3})\b|\b(?:change_?me|replace_?me|your[_-]\w+)\b/i;
+  /\{\{[^}]*\}\}|\{%.*?%\}|<%[^%]*%>|%[A-Z]\w{2,}%|@[A-Z][A-Z\d_]{2,}@|\b(?=[\d.]*[xy])(?:(?:\d{1,3}|[xy]{1,3})\.){3}(?:\d{1,3}|[xy]{1,3})\b|\b(?:change_?me|replace_?me|your[_-]\w+)\b/i;
 const inBrackets = /<[A-Za-z][\w .-]{0,60}>/;
 /** crmsh has words such as $id=. */
 const variable = /\$\{[^}]*\}|\$[A-Za-z_][\w-]*(?![\w=-])/;
+const mostInLine = 50;
 
-/** Returns what a template or a guide left for its user to fill in. */
-export function placeholdersIn(source: Source): Line[] {
+/** Tells whether a name stands for a placeholder. */
+export function isMadeUp(name: string): boolean {
+  return /unknown-\d|^198\.18\.255\./.test(name);
+}
+
+/** Returns a value that fits where a placeholder stands, so that the rest of its file can be read. Equal ones get equal values. */
+export function madeUpValue(placeholder: string, before: string): string {
+  const n =
+    1 +
+    (Array.from(placeholder.replace(/\s/g, '')).reduce(
+      (sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 65_521,
+      0,
+    ) %
+      250);
+  if (/^(?:\{%|<%(?!=))/.test(placeholder)) return '';
+  if (/\d:$|\b(?:port\w*|token|consensus)\W+$/.test(before)) return String(7000 + n);
+  if (
+    /(?:\/dev\/drbd|\/|\b(?:\w*netmask|minor|node-?id|\w*time(?:out)?|\w*dead|keepalive|\w*votes|priority|fsid)\W+)$/.test(
+      before,
+    ) &&
+    !/\w\/(?<!\d\/)$/.test(before)
+  )
+    return String(1 + (n % 30));
+  if (
+    /\b(?:\w*addr(?:ess)?|ip|ipv4|ucast \S+|ping|IPaddr2?)\W+$/.test(before) ||
+    /^[\dxy.]+$/i.test(placeholder)
+  )
+    return `198.18.255.${n}`;
+  if (/\bdevice\W+$/.test(before)) return `/dev/drbd${n}`;
+  if (/\bprotocol\W+$/.test(before)) return 'C';
+  if (/\bmeta-disk\W+$/.test(before)) return 'internal';
+  return /\b(?:disk|directory)\W+$/.test(before) ? `/dev/unknown-${n}` : `unknown-${n}`;
+}
+
+/** Replaces what a template or a guide left for its user to fill in, and returns that too. */
+export function withoutPlaceholders(source: Source): { source: Source; placeholders: Line[] } {
   const { kind } = source;
-  if (!['ha.cf', 'haresources', 'corosync', 'drbd', 'cib', 'crmsh', 'pcs', 'exports'].includes(kind))
-    return [];
-  return linesOf(source).flatMap(({ text, at }) => {
+  const placeholders: Line[] = [];
+  if (
+    !['ha.cf', 'haresources', 'corosync', 'drbd', 'cib', 'crmsh', 'pcs', 'exports', 'keepalived'].includes(
+      kind,
+    )
+  )
+    return { source, placeholders };
+  const find = (text: string): string | undefined => {
     const said = uncommented(text);
-    // A quoted text with a space is a command, which may use variables. Scripts of pcs set their own.
+    // A quoted text with a space is a command, which may use variables. Scripts of pcs set their own, and so does keepalived.
     const plain =
       kind === 'cib' ? '' : said.replace(/"[^"]*"/g, (quoted) => (quoted.includes(' ') ? '' : quoted));
-    const found =
-      everywhere.exec(said) ?? inBrackets.exec(plain) ?? (kind === 'pcs' ? null : variable.exec(plain));
-    return found === null ? [] : [{ text: found[0], at }];
+    return (everywhere.exec(said) ??
+      inBrackets.exec(plain) ??
+      (kind === 'pcs' || kind === 'keepalived' ? null : variable.exec(plain)))?.[0];
+  };
+  const lines = linesOf(source).map(({ text: written, at }) => {
+    // In a script, only the commands of pcs count.
+    if (kind === 'pcs' && !/\bpcs\b|^\s*\w+=|^\s/.test(written)) return written;
+    let text = written;
+    for (let found = find(text), n = 0; found !== undefined && n < mostInLine; found = find(text), n++) {
+      const before = text.slice(0, text.indexOf(found));
+      if (n === 0) placeholders.push({ text: found, at });
+      text = before + madeUpValue(found, before) + text.slice(before.length + found.length);
+    }
+    return text;
   });
+  return { source: { ...source, text: lines.join('\n') }, placeholders };
 }

@@ -18,7 +18,7 @@ done
 for file in etc/ha.d/ha.cf etc/ha.d/haresources etc/corosync/corosync.conf var/lib/pacemaker/cib/cib.xml \
   etc/drbd.conf etc/drbd.d/*.res etc/drbd.d/*.conf etc/exports etc/exports.d/*.exports etc/nfs.conf etc/nfs.conf.d/*.conf \
   etc/sysconfig/nfs etc/tgt/targets.conf etc/tgt/conf.d/*.conf etc/hosts etc/sysconfig/sbd etc/default/sbd \
-  etc/keepalived/keepalived.conf etc/keepalived/*.sh; do
+  etc/keepalived/keepalived.conf etc/keepalived/*.sh etc/systemd/system/nfs-server.service.d/*.conf; do
   if ! [ -f "$file" ]; then
     continue
   elif ! [ -r "$file" ]; then

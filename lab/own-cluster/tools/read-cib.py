@@ -5,6 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 cib = '/tmp/cib.xml'
 os.environ['CIB_file'] = cib
+# Commands that were left out, by their number.
+refused = []
 
 
 def from_xml():
@@ -19,7 +21,7 @@ def from_xml():
         answer({'error': 'it has no element <configuration>'})
     # The schema of a newer Pacemaker is unknown here; most configurations use nothing of it.
     schema = root.get('validate-with', '')
-    whole = ElementTree.fromstring(run('cibadmin', '--empty').stdout)
+    whole = ElementTree.fromstring(empty)
     if os.path.exists(f'/usr/share/pacemaker/{schema}.rng'):
         whole.set('validate-with', schema)
     whole[0] = configuration
@@ -28,37 +30,42 @@ def from_xml():
 
 
 def from_crmsh():
-    # A file may have each set of options only once. As commands, further ones add to it.
-    sets = re.compile(r'^[ \t]*(property|rsc_defaults|op_defaults)[ \t](?:.*\\\n)*.*', re.MULTILINE)
-    seen, commands = set(), []
+    statements = [words[0] for words in request['commands']]
+    # Definitions are loaded at once, because they may refer to later ones. A file may have each set of options only once. As commands,
+    # further ones add to it.
+    definition = re.compile(r'(node|primitive|group|clone|ms|master|bundle|location|coll?ocation|order|rsc_template|rsc_ticket|tag|alert|'
+                            r'role|user|acl_target|acl_group|xml|(fencing_topology|property|rsc_defaults|op_defaults))\s')
+    seen, loaded, later = set(), [], []
+    for number, statement in enumerate(statements):
+        found = definition.match(statement)
+        (loaded if found and found[2] not in seen else later).append(number)
+        if found and found[2]:
+            seen.add(found[2])
 
-    def only_first(found):
-        if found[1] not in seen:
-            seen.add(found[1])
-            return found[0]
-        commands.append(found[0].replace('\\\n', ' '))
-        return ''
-
-    write('/tmp/configuration', sets.sub(only_first, request['text']))
     # Without a commit, whose checks need a cluster.
-    write('/tmp/script', '\n'.join(['configure', 'load update /tmp/configuration', *commands, 'save xml /tmp/saved.xml', 'refresh\n']))
-    end = run('crm', '--force', '--display=plain', '--file', '/tmp/script')
-    if end.returncode != 0 or not os.path.exists('/tmp/saved.xml'):
-        answer({'error': end.stdout + end.stderr})
+    def configure(commands):
+        write('/tmp/script', '\n'.join(['configure', *commands, 'save xml /tmp/saved.xml', 'refresh\n']))
+        end = run('crm', '--force', '--display=plain', '--file', '/tmp/script', CRM_CONFIG_FILE='/tmp/crm.conf')
+        return end.returncode == 0, re.sub(r'\x1b\[\d*m', '', end.stderr)
+
+    write('/tmp/crm.conf', '[core]\nignore_missing_metadata = yes\n')
+    write('/tmp/configuration', ''.join(statements[each] + '\n' for each in loaded))
+    succeeded, said = configure(['load update /tmp/configuration' if loaded else 'show', *(statements[each] for each in later)])
+    if not succeeded:
+        # One by one, crmsh goes on after an error. It names no line, so a command that does not exist follows each.
+        _, said = configure(line for statement in statements for line in (statement, 'lab-next'))
+        for number, part in enumerate(re.split(r'ERROR: \S*lab-next.*', said)[:len(statements)]):
+            refused.extend({'number': number, 'error': error} for error in re.findall(r'ERROR: (.*)', part)[:1])
+    if not os.path.exists('/tmp/saved.xml'):
+        answer({'error': said})
     os.replace('/tmp/saved.xml', cib)
-    # The text names no schema. If it only fits that of Pacemaker 1.1, it is upgraded.
-    if 'schema validation' in run('crm_verify', '-V', '--xml-file', cib).stderr:
-        old = ElementTree.parse(cib)
-        old.getroot().set('validate-with', 'pacemaker-2.10')
-        old.write('/tmp/old.xml')
-        if run('cibadmin', '--upgrade', '--force', CIB_file='/tmp/old.xml').returncode == 0:
-            os.replace('/tmp/old.xml', cib)
 
 
 def from_pcs():
     # Loading pcs takes longer than a command, so it is loaded once.
     from pcs import app
-    for command in request['commands']:
+
+    def error_of(words, file=cib):
         child = os.fork()
         if child == 0:
             output = os.open('/tmp/output', os.O_WRONLY | os.O_CREAT | os.O_TRUNC)
@@ -66,13 +73,35 @@ def from_pcs():
             os.dup2(output, 2)
             status = 0
             try:
-                app.main(['-f', cib, *command['words']])
+                app.main(['-f', file, *words])
             except SystemExit as end:
                 status = 1 if end.code else 0
             sys.stdout.flush()
             os._exit(status)
-        if os.waitpid(child, 0)[1] != 0:
-            answer({'error': open('/tmp/output').read(), 'line': command['line']})
+        return open('/tmp/output').read() if os.waitpid(child, 0)[1] != 0 else None
+
+    # Each command takes longer as the CIB grows. So a new resource is made in an empty one, and then moved.
+    def create(words):
+        whole = ElementTree.parse(cib)
+        known = {each.get('id'): each for each in whole.iter()}
+        if words[:2] != ['resource', 'create'] or {'--before', '--after', 'bundle'} & set(words) or known.keys() & words[2:3]:
+            return error_of(words)
+        write('/tmp/new.xml', empty)
+        error = error_of(words, '/tmp/new.xml')
+        for new in ElementTree.parse('/tmp/new.xml').find('configuration/resources'):
+            if new.get('id') in known:
+                known[new.get('id')].extend(new.findall('primitive'))
+            else:
+                whole.find('configuration/resources').append(new)
+        whole.write(cib)
+        return error
+
+    # The names of several scripts need not tell their order, so a command may need one that comes later.
+    numbers = range(len(request['commands']))
+    for _ in range(2):
+        errors = [(number, create(request['commands'][number])) for number in numbers]
+        refused[:] = [{'number': number, 'error': error} for number, error in errors if error is not None]
+        numbers = [each['number'] for each in refused]
 
 
 def parameters(program, action):
@@ -87,8 +116,16 @@ def agent_parameters(agent):
     return parameters(os.path.join('/usr/lib/ocf/resource.d', *agent.split(':')[1:]), 'meta-data')
 
 
-write(cib, run('cibadmin', '--empty').stdout)
+empty = run('cibadmin', '--empty').stdout
+write(cib, empty)
 {'cib': from_xml, 'crmsh': from_crmsh, 'pcs': from_pcs}[request['kind']]()
+# A text names no schema. If it only fits that of Pacemaker 1.1, it is upgraded.
+if 'validate-with' not in request['text'] and 'schema validation' in run('crm_verify', '-V', '--xml-file', cib).stderr:
+    old = ElementTree.parse(cib)
+    old.getroot().set('validate-with', 'pacemaker-2.10')
+    old.write('/tmp/old.xml')
+    if run('cibadmin', '--upgrade', '--force', CIB_file='/tmp/old.xml').returncode == 0:
+        os.replace('/tmp/old.xml', cib)
 configuration = ElementTree.parse(cib).find('configuration')
 agents = {f"ocf:{each.get('provider')}:{each.get('type')}" for each in configuration.iter() if each.get('class') == 'ocf'}
 with ThreadPoolExecutor(4) as pool:
@@ -96,4 +133,5 @@ with ThreadPoolExecutor(4) as pool:
     known = dict(zip(agents, pool.map(agent_parameters, agents)))
     properties = [name for daemon in ('schedulerd', 'controld', 'based')
                   for name in parameters(f'/usr/lib/pacemaker/pacemaker-{daemon}', 'metadata')]
-answer({'configuration': tree(configuration), 'verified': verified.result().stderr, 'agents': known, 'properties': properties})
+answer({'configuration': tree(configuration), 'refused': refused,
+        'verified': verified.result().stderr, 'agents': known, 'properties': properties})

@@ -2,20 +2,16 @@ import { createHash, randomBytes } from 'node:crypto';
 import { access, mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { thisHost } from '../../host/programs.ts';
 import { generateKeyPair } from '../../machines/ssh.ts';
 import type { PackageSource } from '../../platforms/package-source.ts';
 import type { Platform } from '../../platforms/platform.ts';
 import { cachedBuild } from '../../util/cached-build.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import { runProgram } from '../../util/run-program.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { bootFiles, guestFiles, guestSetup, leftOut, rootLabel } from './image-content.ts';
-import { buildErrors, buildHint } from './build-hint.ts';
-import { buildPhase } from './build-phase.ts';
-import { namespaceRefusal, ownNamespace } from './namespaces.ts';
-import { packageArchive, publicSources, withoutSecrets } from './package-archive.ts';
+import { hostSettings, mmdebstrap } from './mmdebstrap.ts';
+import { publicSources } from './package-archive.ts';
 import { cacheDirectory, makePrivate } from './paths.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { ownPackageHooks } from './own-packages.ts';
@@ -24,9 +20,6 @@ import { ownPackageHooks } from './own-packages.ts';
 const builderVersion = 2;
 const diskMib = 3072;
 
-/** Where apt finds the settings of this host while the image is built; they do not stay in the image. */
-const aptSettings = '/etc/apt/apt.conf.d/98lab-build';
-const aptLogins = '/etc/apt/auth.conf.d/lab-build.conf';
 /** Where mmdebstrap writes the options of dpkg. */
 const dpkgSettings = '/etc/dpkg/dpkg.cfg.d/99mmdebstrap';
 
@@ -136,76 +129,30 @@ async function build(
   const tree = join(work, 'tree');
   await mkdir(tree);
   const q = shellQuote;
-  const archive = await packageArchive(source, image.suite, thisHost(process.env));
-  const apt = join(work, 'apt');
-  await mkdir(apt);
-  const sources = join(apt, 'lab.list');
-  if (archive.sources !== undefined) await writeFile(sources, asLines(archive.sources));
-  await writeFile(join(apt, 'settings'), asLines(archive.configuration), { mode: 0o600 });
-  await writeFile(join(apt, 'logins'), asLines(archive.logins), { mode: 0o600 });
-  const publicList = join(apt, 'public.list');
-  await writeFile(publicList, asLines(publicSources(image.suite)));
-  const args = [
+  const publicList = join(work, 'public.list');
+  await writeFile(publicList, `${publicSources(image.suite).join('\n')}\n`);
+  const options = [
     '--variant=minbase',
-    '--aptopt=APT::Install-Recommends "false"',
     `--include=${image.packages.join(',')}`,
     ...leftOut.map((path) => `--dpkgopt=path-exclude=${path}`),
     '--dpkgopt=path-include=/usr/share/doc/*/copyright',
     `--setup-hook=mkdir -p "$1/etc/initramfs-tools/conf.d" && printf 'MODULES=list\\nCOMPRESS=gzip\\n' > "$1/etc/initramfs-tools/conf.d/lab" && cp ${q(modules)} "$1/etc/initramfs-tools/modules"`,
-    // Files, because the settings may hold passwords, which arguments would show to every user of this host.
-    `--setup-hook=mkdir -p "$1/etc/apt/auth.conf.d" && cp ${q(join(apt, 'settings'))} "$1"${aptSettings} && cp ${q(join(apt, 'logins'))} "$1"${aptLogins}`,
     ...(await ownPackageHooks(image.own, work)),
     ...(image.disabledUnits ?? []).map(
       (unit) => `--customize-hook=chroot "$1" systemctl disable ${q(unit)} || :`,
     ),
-    `--customize-hook=rm "$1"${aptSettings} "$1"${aptLogins} "$1"${dpkgSettings} && rm -f "$1"/etc/apt/sources.list.d/* && cp ${q(publicList)} "$1/etc/apt/sources.list"`,
+    `--customize-hook=rm ${[...hostSettings, dpkgSettings].map((path) => `"$1"${path}`).join(' ')} && rm -f "$1"/etc/apt/sources.list.d/* && cp ${q(publicList)} "$1/etc/apt/sources.list"`,
     `--customize-hook=cp -r --preserve=mode ${q(overlay)}/. "$1/" && cp ${q(setup)} "$1/setup.sh" && chroot "$1" /bin/sh /setup.sh && rm "$1/setup.sh"`,
     `--customize-hook=mv "$1"${bootFiles.kernel} ${q(join(out, 'vmlinuz'))} && mv "$1"${bootFiles.initrd} ${q(join(out, 'initrd'))}`,
     // A bind mount shows the tree without /proc, /sys and /dev, which are mounted in it now. GRUB 2.06 may refuse a file
     // system with a checksum seed of its own, which newer releases of mke2fs make.
     `--customize-hook=rm -rf "$1"/var/lib/apt/lists/* "$1"/var/cache/apt/*.bin "$1"/var/cache/apt/archives/*.deb && mount --bind "$1" ${q(tree)} && mke2fs -q -t ext4 -L ${rootLabel} -O ^metadata_csum_seed -E nodiscard -d ${q(tree)} ${q(join(out, 'disk.raw'))} ${diskMib}M && umount ${q(tree)}`,
-    '--format=null',
-    image.suite,
-    '/dev/null',
-    ...(archive.sources === undefined ? [] : [sources]),
   ];
-  await runBuilder(args, join(out, 'build.log'), progress, signal);
+  await mmdebstrap(
+    { suite: image.suite, source, work, options, log: join(out, 'build.log') },
+    progress,
+    signal,
+  );
   const keys: z.infer<typeof ImageJson> = { privateKey: key.privateKey, hostKey: host.publicKey };
   await writeFile(join(out, 'image.json'), JSON.stringify(keys), { mode: 0o600 });
-}
-
-function asLines(lines: readonly string[]): string {
-  return lines.map((line) => `${line}\n`).join('');
-}
-
-async function runBuilder(
-  args: readonly string[],
-  log: string,
-  progress: Progress,
-  signal: AbortSignal,
-): Promise<void> {
-  const root = process.getuid?.() === 0;
-  const path = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
-  const [program, ...words] = [...ownNamespace(root), 'mmdebstrap'];
-  const end = await runProgram(program, [...words, '--mode=root', ...args], {
-    // The ram disk of boxes is made once, at the end, and not for each package that changes it.
-    env: { PATH: path, INITRD: 'No' },
-    timeoutMs: 30 * 60_000,
-    endWith: 'TERM',
-    graceMs: 20_000,
-    signal,
-    onLine: (line) => {
-      const phase = buildPhase(line);
-      if (phase !== undefined) progress.note(phase);
-    },
-  });
-  const output = withoutSecrets(end.output);
-  if (!end.succeeded) {
-    const refusal = await namespaceRefusal({ path, root });
-    throw new HostError(
-      `mmdebstrap could not build the image: it ${end.how}\n${refusal?.why ?? buildErrors(output)}`,
-      refusal?.remedy ?? buildHint(output),
-    );
-  }
-  await writeFile(log, output);
 }

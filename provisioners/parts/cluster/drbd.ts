@@ -17,7 +17,7 @@ export type DrbdFencing = (typeof fencingPolicies)[number];
 /** Scripts of drbd-utils that forbid the peer to be promoted by a constraint of Pacemaker, and allow it again. */
 export const pacemakerHandlers = {
   'fence-peer': '/usr/lib/drbd/crm-fence-peer.sh',
-  'after-resync-target': '/usr/lib/drbd/crm-unfence-peer.sh',
+  'unfence-peer': '/usr/lib/drbd/crm-unfence-peer.sh',
 } as const;
 
 export interface DrbdResource {

@@ -19,7 +19,12 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
     title: 'heartbeat',
     preferred,
     // heartbeat only warns of the other rules.
-    validate: (settings) => brokenTimes({ ...settings, warntime: 0, initdead: Infinity }),
+    validate: (settings) => [
+      ...brokenTimes({ ...settings, warntime: 0, initdead: Infinity }),
+      ...(numberSetting(settings, 'initdead') < numberSetting(settings, 'deadtime')
+        ? ['heartbeat does not start if initdead is below deadtime']
+        : []),
+    ],
     section: (settings, secrets, serves) => ({
       title: 'heartbeat',
       steps: [

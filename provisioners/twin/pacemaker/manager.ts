@@ -20,7 +20,7 @@ import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { preferenceOf, stickinessOf } from './preference.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { hasVoteCommand, supportHealth } from './health.ts';
-import { sbdSteps, sbdTargets } from './sbd.ts';
+import { refusedBySbd, sbdSteps, sbdTargets } from './sbd.ts';
 
 const cibFile = '/root/lab-cib.xml';
 
@@ -43,7 +43,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   return {
     title: 'Pacemaker',
     preferred,
-    validate: () => [],
+    validate: (settings) => refusedBySbd(layout, settings),
     section: (settings, secrets, serves) => ({
       title: 'Pacemaker',
       steps: [

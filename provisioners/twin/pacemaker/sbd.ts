@@ -53,6 +53,20 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
   ];
 }
 
+/** Without a disk, SBD does not trust a quorum device that may be slower than the watchdog, and never finishes its start. */
+export function refusedBySbd({ configuration }: Layout, settings: Settings): string[] {
+  if (sbdOf(configuration)?.disks.length !== 0 || !('qdevice.sync_timeout' in settings)) return [];
+  const [syncMs, watchdog] = [
+    numberSetting(settings, 'qdevice.sync_timeout'),
+    numberSetting(settings, 'sbd.watchdogTimeout'),
+  ];
+  return syncMs > 1000 * watchdog
+    ? [
+        `SBD does not start if qdevice.sync_timeout (${syncMs} ms) is longer than sbd.watchdogTimeout (${watchdog} s)`,
+      ]
+    : [];
+}
+
 export function sbdTargets(layout: Layout, settings: Settings): Pick<Anatomy, 'sbd'> {
   if (sbdOf(layout.configuration) === undefined) return {};
   const names = sbdDisks(layout).map(({ name }) => name);

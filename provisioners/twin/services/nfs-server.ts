@@ -1,6 +1,5 @@
-import { basename } from 'node:path/posix';
 import { exportsOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { optionOf } from '../../../lab/own-cluster/source.ts';
+import { nameOf, optionOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
@@ -37,7 +36,7 @@ export function prepareNfs(
           .map((source) =>
             file(
               [server.node],
-              pathOf(source.kind, basename(source.file).toLowerCase()),
+              pathOf(source.kind, nameOf(source).toLowerCase()),
               `${tunedText(source, server.configuration, settings).trimEnd()}\n`,
             ),
           ),
@@ -61,7 +60,7 @@ export function prepareNfs(
       run(nodes, 'Prepare NFS', [
         ...folders,
         // It would keep a file of /var/lib/nfs open.
-        ...(system.release === 12 ? [] : ['systemctl mask --no-reload fsidd.service']),
+        ...(system.release === 12 ? [] : ['systemctl disable fsidd.service']),
         ...state.map((folder) => `mv /var/lib/nfs /var/lib/nfs.new; ln -s ${folder} /var/lib/nfs`),
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
       ]),

@@ -23,7 +23,7 @@ describe('the audit, with recorded answers of the tools', () => {
       'heartbeat-mariadb',
       /^node left right/m,
       'node left rigth',
-      ['unknown-node in haresources', 'unknown-node in drbd.conf'],
+      ['no-fencing in ha.cf', 'unknown-node in haresources', 'unknown-node in drbd.conf'],
     ],
     ['pacemaker-postgres', /two_node: 1/, 'two_node: 0', ['votes in corosync.conf']],
   ];

@@ -72,7 +72,7 @@ describe('the plan of pacemaker-centos7', () => {
       const text = fileOf(planOf(edition, strict, pacemakerCentos7), path);
       expect(text).to.match(/disk \{[^}]*fencing resource-and-stonith;[^}]*\}/);
       expect(text).to.match(
-        /handlers \{\s+fence-peer "\/usr\/lib\/drbd\/crm-fence-peer.sh";\s+after-resync-target "\/usr\/lib\/drbd\/crm-unfence-peer.sh";\s+\}/,
+        /handlers \{\s+fence-peer "\/usr\/lib\/drbd\/crm-fence-peer.sh";\s+unfence-peer "\/usr\/lib\/drbd\/crm-unfence-peer.sh";\s+\}/,
       );
       expect(fileOf(planOf(edition, { fencing: 'host' }, pacemakerCentos7), path)).not.to.contain('fencing');
     }

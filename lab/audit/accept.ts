@@ -1,0 +1,41 @@
+import { z } from 'zod';
+import { oneOf, strictShape } from '../util/strict-schema.ts';
+import { catalogue, type FindingId } from './catalogue.ts';
+import { finding, type Finding } from './finding.ts';
+
+/** An entry of `accept` in lab.yaml. */
+export const Acceptance = strictShape({
+  id: oneOf(Object.keys(catalogue) as [FindingId, ...FindingId[]]),
+  file: z.string().optional(),
+  line: z.int().positive().optional(),
+  reason: z.string().trim().min(1, 'say why it is acceptable'),
+});
+export type Acceptance = z.infer<typeof Acceptance>;
+
+export function withAccepted(
+  findings: readonly Finding[],
+  entries: readonly (Acceptance & { writtenAt: number })[],
+): Finding[] {
+  const fits = ({ id, file, line }: Acceptance, each: Finding): boolean =>
+    each.id === id && (file ?? each.file) === each.file && (line ?? each.line) === each.line;
+  return [
+    ...findings.map((each) => {
+      const accepted = entries.find((entry) => fits(entry, each))?.reason;
+      return accepted === undefined ? each : { ...each, accepted };
+    }),
+    ...entries
+      .filter((entry) => !findings.some((each) => fits(entry, each)))
+      .map(({ id, writtenAt }) =>
+        finding(
+          'unused-accept',
+          'note',
+          { file: 'lab.yaml', line: writtenAt },
+          {
+            message: `This entry for ${id} fits no finding.`,
+            consequence: 'It may hide a later one.',
+            remedy: 'Remove it.',
+          },
+        ),
+      ),
+  ];
+}

@@ -1,0 +1,192 @@
+export interface Entry {
+  finds: string;
+  /** Shows the consequence in a twin. */
+  scenario?: string;
+  /** Where the behaviour is documented, or the program that is asked. */
+  source?: string;
+}
+
+const entries = {
+  'no-fencing': {
+    finds: 'fencing is off, or a server has no device that can switch it off',
+    scenario: 'split-brain',
+    source: 'Pacemaker Explained, "Fencing"; ha.cf(5)',
+  },
+  'fence-delay-eats-timeout': {
+    finds: 'a delay of fencing is as long as its timeout',
+    scenario: 'hard-halt',
+    source: 'ClusterLabs/pacemaker, pull request 3082',
+  },
+  'forced-promotion': {
+    finds: 'a script of keepalived promotes DRBD by force',
+    scenario: 'stale-standby',
+    source: 'drbdadm(8), primary --force',
+  },
+  'watchdog-without-sbd': {
+    finds: 'Pacemaker relies on a watchdog, and has found no SBD',
+    source: 'Pacemaker Explained, stonith-watchdog-timeout',
+  },
+  'sbd-without-majority': {
+    finds: 'SBD on two servers, with neither a disk nor a quorum device',
+    scenario: 'hard-halt',
+    source: 'sbd(8)',
+  },
+  'watchdog-before-vote': {
+    finds: 'the watchdog of SBD is quicker than the quorum device',
+    scenario: 'power-cut',
+    source: 'ClusterLabs/sbd, pull request 76',
+  },
+  'unknown-node': {
+    finds: 'the files, or a file and the host name, disagree about the name of a server',
+    source: 'ha.cf(5), node; drbd.conf(5), on',
+  },
+  'ignored-file': {
+    finds: 'haresources next to Pacemaker, or a file that drbd.conf does not include',
+    source: 'ha.cf(5), crm; drbd.conf(5), include',
+  },
+  votes: {
+    finds: 'the votes do not fit the nodes, or the survivor of two has no quorum',
+    scenario: 'hard-halt',
+    source: 'votequorum(5)',
+  },
+  'ignores-quorum': {
+    finds: 'no-quorum-policy=ignore, although the cluster does not need it',
+    scenario: 'degraded-boot',
+    source: 'Pacemaker Explained, no-quorum-policy; votequorum(5), two_node',
+  },
+  'one-link': {
+    finds: 'the servers hear each other over one link only',
+    scenario: 'cluster-link-cut',
+    source: 'corosync.conf(5), ringX_addr; ha.cf(5), bcast',
+  },
+  'two-primaries': {
+    finds: 'DRBD allows them, under a file system that only one machine may mount',
+    source: 'drbd.conf(5), allow-two-primaries',
+  },
+  'stale-takeover': {
+    finds: 'DRBD has neither a fencing policy nor quorum',
+    scenario: 'stale-standby',
+    source: 'drbd.conf(5), fencing',
+  },
+  'handler-never-called': {
+    finds: 'fence-peer without a fencing policy',
+    scenario: 'stale-standby',
+    source: 'drbd.conf(5), fencing',
+  },
+  'policy-without-handler': {
+    finds: 'a fencing policy without fence-peer',
+    scenario: 'hard-halt',
+    source: 'drbd.conf(5), fencing',
+  },
+  'handler-of-other-version': {
+    finds: 'a script for DRBD 8.4 with DRBD 9, or the reverse',
+    source: 'crm-fence-peer.sh and crm-fence-peer.9.sh of drbd-utils',
+  },
+  'racy-unfencing': {
+    finds: 'after-resync-target lifts the fence, instead of unfence-peer',
+    source: 'Linux, commit 26a96110abf7',
+  },
+  'quorum-of-two': {
+    finds: 'DRBD needs a majority, and has only two replicas',
+    source: 'drbd.conf(5) of DRBD 9, quorum',
+  },
+  'discards-writes': {
+    finds: 'DRBD ends a split brain by itself, and discards the writes to one side',
+    scenario: 'split-brain',
+    source: 'drbd.conf(5), after-sb-0pri',
+  },
+  'boots-alone': {
+    finds: 'DRBD stops waiting for its peer at boot, and heartbeat then promotes it',
+    scenario: 'degraded-boot',
+    source: 'drbd.conf(5), wfc-timeout',
+  },
+  'needs-drbd-9': {
+    finds: 'an option that the DRBD of the Linux kernel does not have',
+    source: 'drbdadm of 8.4 and 9',
+  },
+  'never-promoted': { finds: 'nothing makes DRBD primary', source: "the DRBD User's Guide, on Pacemaker" },
+  'without-notify': {
+    finds: 'the clone of DRBD lacks notify=true',
+    scenario: 'hard-halt',
+    source: 'the agent ocf:linbit:drbd',
+  },
+  'runs-twice': {
+    finds: 'an address, or a file system for one machine, is cloned',
+    scenario: 'hard-halt',
+    source: 'the agents IPaddr2 and Filesystem',
+  },
+  'not-tied-to-data': {
+    finds: 'a resource can start where its data is not, or before it',
+    scenario: 'hard-halt',
+    source: 'crm_simulate(8)',
+  },
+  'address-elsewhere': {
+    finds: 'an address can run on another server than the service',
+    scenario: 'hard-halt',
+    source: 'crm_simulate(8)',
+  },
+  'no-takeover': {
+    finds: 'a resource never starts, or does not move when its server fails',
+    scenario: 'hard-halt',
+    source: 'crm_simulate(8)',
+  },
+  'storage-follows-service': {
+    finds: 'DRBD is placed by the service, instead of the other way round',
+    scenario: 'hard-halt',
+    source: 'crm_simulate(8)',
+  },
+  'fails-back': {
+    finds: 'the service moves back by itself when a server returns',
+    scenario: 'hard-halt',
+    source: 'crm_simulate(8); ha.cf(5), auto_failback',
+  },
+  'not-restarted': { finds: 'a service that fails stays down', source: 'crm_simulate(8)' },
+  unwatched: {
+    finds: 'nothing monitors a service, or the promoted role of DRBD',
+    source: 'Pacemaker Explained, "Monitoring Promotable Clone Resources"',
+  },
+  'waits-for-lease': {
+    finds: 'an export waits for the NFSv4 lease when it stops',
+    scenario: 'planned-switchover',
+    source: 'the agent exportfs',
+  },
+  'state-stays-behind': {
+    finds: 'the NFS state is on a local disk',
+    scenario: 'hard-halt',
+    source: 'nfsdcld(8); the agent nfsserver',
+  },
+  'server-scope': {
+    finds: 'the NFS state moves, but NFSv4.1 clients see another server and lose locks',
+    scenario: 'hard-halt',
+    source: 'RFC 8881, section 2.10.4',
+  },
+  'address-before-export': {
+    finds: 'clients can reach the server before the export is there',
+    scenario: 'planned-switchover',
+    source: 'the agents exportfs and portblock',
+  },
+  'unknown-option': {
+    finds: 'a name that is one or two letters away from a known option',
+    source: 'the metadata of the agents and daemons, and their manuals',
+  },
+  rejected: {
+    finds: 'an error that crm_verify or Corosync reports',
+    source: 'crm_verify(8); corosync(8), -t',
+  },
+  'servers-differ': { finds: 'a line that only one server has' },
+  'not-checked': { finds: 'a part that matters is missing, empty or unreadable; the exit code is 2' },
+  placeholder: { finds: 'a value that was never filled in; the exit code is 2' },
+  'not-read': { finds: 'files and commands that lab did not use' },
+  'unused-accept': { finds: 'an entry of accept in lab.yaml that fits no finding' },
+  'stand-in': { finds: 'what the twin replaces' },
+  'no-twin': { finds: 'why there can be no twin' },
+} satisfies Record<string, Entry>;
+
+export type FindingId = keyof typeof entries;
+
+/** Every kind of finding. `lab explain <id>`, SARIF and the reference show them. */
+export const catalogue: Readonly<Record<FindingId, Entry>> = entries;
+
+export function isFindingId(text: string): text is FindingId {
+  return Object.hasOwn(catalogue, text);
+}

@@ -1,0 +1,100 @@
+import type { Configuration, Resource } from '../own-cluster/cluster.ts';
+import { isCloned, isPromotable, kindOf, movingWith, serviceKinds } from '../own-cluster/resources.ts';
+import { listed } from '../util/counted.ts';
+import type { Answers } from './ask/answers.ts';
+import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
+import { finding, type Finding, type Rule } from './finding.ts';
+import { needsOf } from './needs.ts';
+
+/** Returns the ways in which the manager may start the whole cluster. */
+export function startsOf(configuration: Configuration, { rehearsals }: Answers): Activation[][] {
+  return configuration.cib === undefined
+    ? [activationsIn(configuration, startOfLines(configuration))]
+    : [...(rehearsals?.each ?? []).map(({ start }) => start), ...(rehearsals?.mixed ?? [])];
+}
+
+/** What follows from the absence of a constraint is only certain if all of them were read and simulated. */
+export function certainly({ cib }: Configuration, { rehearsals }: Answers): Finding['severity'] {
+  return cib?.isPartial === true || rehearsals?.doubt !== undefined ? 'warning' : 'serious';
+}
+
+export const wholeOf = ({ id, parents }: Resource): string => parents.at(-1)?.id ?? id;
+
+export const notTiedToData: Rule = (configuration, answers) => {
+  const needs = needsOf(configuration);
+  const faults = startsOf(configuration, answers).flatMap((start) =>
+    start.flatMap(({ resource, node, waitsFor }) =>
+      (needs.get(resource) ?? []).flatMap(({ anyOf, isSure }) => {
+        const here = anyOf.filter((data) =>
+          start.some((each) => each.resource === data && each.node === node),
+        );
+        return here.some((data) => waitsFor.has(data))
+          ? []
+          : { resource, node, anyOf, isSure, isApart: here.length === 0 };
+      }),
+    ),
+  );
+  // One finding for each group, about its worst fault.
+  const worst = new Map(
+    faults
+      .toReversed()
+      .sort((a, b) => Number(a.isSure) - Number(b.isSure) || Number(a.isApart) - Number(b.isApart))
+      .map((each) => [wholeOf(each.resource), each]),
+  );
+  return [...worst.values()].flatMap(({ resource, node, anyOf, isSure, isApart }) => {
+    const [data] = anyOf;
+    // The finding never-promoted says why.
+    if (
+      data === undefined ||
+      (kindOf(data) === 'drbd' && data.agent.startsWith('ocf:') && !isPromotable(data))
+    )
+      return [];
+    const [names, state] = [
+      listed(anyOf.map(({ id }) => id)),
+      kindOf(data) === 'drbd' ? 'promoted' : 'started',
+    ];
+    const leader = isPromotable(data) ? `the promoted role of ${wholeOf(data)}` : data.id;
+    return finding('not-tied-to-data', isSure ? certainly(configuration, answers) : 'warning', resource.at, {
+      message: isApart
+        ? `${resource.id} can start on ${node} while ${names} is not ${state} there.`
+        : `${resource.id} does not wait until ${names} is ${state}.`,
+      consequence: `${isSure ? 'Its' : 'If its data is there, its'} start can fail${kindOf(data) === 'filesystem' ? ', or it writes to the local disk instead' : ', and the service stays down'}.`,
+      remedy:
+        configuration.cib === undefined
+          ? `Start it after ${data.id}, in the same line or script.`
+          : `Colocate it with ${leader} with the score INFINITY, and order it after the ${isPromotable(data) ? 'promotion' : 'start'} of that.`,
+    });
+  });
+};
+
+export const addressElsewhere: Rule = (configuration, answers) => {
+  const serves = ({ resource }: Activation): boolean =>
+    !isCloned(resource) &&
+    (isPromotable(resource) || ['filesystem', 'other', ...serviceKinds].includes(kindOf(resource)));
+  const found = startsOf(configuration, answers).flatMap((start) => {
+    const services = start.filter(serves);
+    const addresses = start.filter(({ resource }) => kindOf(resource) === 'address' && !isCloned(resource));
+    const runs = new Set(start.map(({ resource }) => resource));
+    // If a part of its service does not start at all, the finding no-takeover says so.
+    const stray = addresses.filter(
+      ({ resource, node }) =>
+        services.every((each) => each.node !== node) &&
+        movingWith(configuration, resource).every((each) => runs.has(each)),
+    );
+    const service =
+      services.findLast(({ resource }) => serviceKinds.includes(kindOf(resource))) ?? services.at(-1);
+    if (service === undefined) return [];
+    const isSure =
+      stray.length === addresses.length && services.some(({ resource }) => kindOf(resource) !== 'other');
+    return stray.map(({ resource, node }) =>
+      finding('address-elsewhere', isSure ? certainly(configuration, answers) : 'warning', resource.at, {
+        message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,
+        consequence: 'Clients of this address then reach a server without the service.',
+        remedy: 'Put it into the group of the service, or colocate it with that with the score INFINITY.',
+      }),
+    );
+  });
+  return found
+    .filter((each, n) => found.findIndex(({ line, file }) => line === each.line && file === each.file) === n)
+    .slice(0, 5);
+};

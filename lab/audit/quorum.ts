@@ -1,0 +1,150 @@
+import type { Configuration } from '../own-cluster/cluster.ts';
+import { propertyOf } from '../own-cluster/formats/cib-pairs.ts';
+import { sectionsOf } from '../own-cluster/formats/corosync.ts';
+import { nodeLists } from '../own-cluster/nodes.ts';
+import { managerOf } from '../own-cluster/resources.ts';
+import { isOn, optionOf, valueOf } from '../own-cluster/source.ts';
+import { finding, type Finding, type Rule } from './finding.ts';
+
+/** Undefined without the quorum section of Corosync 2 or 3. */
+export function votesOf(configuration: Configuration) {
+  const { corosync } = configuration;
+  const [quorum] = sectionsOf(corosync, 'quorum');
+  if (quorum === undefined) return undefined;
+  const listed = sectionsOf(corosync, 'nodelist.node');
+  const on = (name: string) => [optionOf(quorum.options, name)].find((each) => isOn(each?.value));
+  const expected = optionOf(quorum.options, 'expected_votes');
+  const [device] = sectionsOf(corosync, 'quorum.device');
+  const nodes = listed.length || (nodeLists(configuration).at(-1)?.length ?? Number(expected?.value));
+  const extra = listed.reduce(
+    (sum, { options }) => sum + Number(valueOf(options, 'quorum_votes') ?? 1) - 1,
+    0,
+  );
+  const total = nodes + extra + (device === undefined ? 0 : Number(valueOf(device.options, 'votes') ?? 1));
+  const heavy = listed.find(
+    ({ options }) => 2 * Number(valueOf(options, 'quorum_votes') ?? 1) >= total && total > 2,
+  );
+  return {
+    quorum,
+    total,
+    expected,
+    device,
+    heavy,
+    twoNode: on('two_node'),
+    tieBreaker: on('auto_tie_breaker'),
+  };
+}
+
+export const votes: Rule = (configuration) => {
+  const found: Finding[] = [];
+  const counted = votesOf(configuration);
+  if (counted === undefined || Number.isNaN(counted.total)) return found;
+  const { quorum, total, expected, device, heavy, twoNode, tieBreaker } = counted;
+  const ignores = valueOf(configuration.cib?.properties, 'no-quorum-policy') === 'ignore';
+  const stops = ignores ? 'warning' : 'serious';
+  if (expected !== undefined && Number(expected.value) !== total)
+    found.push(
+      // pcs cluster setup writes its own corosync.conf.
+      finding(
+        'votes',
+        configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0
+          ? 'warning'
+          : 'serious',
+        expected.at,
+        {
+          message: `expected_votes is ${expected.value}, but there are ${total} votes.`,
+          consequence:
+            'Quorum may be calculated for another cluster: a minority can get it, or a majority can lack it.',
+          remedy: 'List all nodes in nodelist, and remove expected_votes.',
+        },
+      ),
+    );
+  if (twoNode !== undefined && total > 2)
+    found.push(
+      finding('votes', device === undefined ? 'warning' : 'serious', twoNode.at, {
+        message: `two_node is on, but there are ${total} votes.`,
+        consequence:
+          device === undefined
+            ? 'Corosync switches two_node off.'
+            : 'Corosync does not start again with both two_node and a quorum device.',
+        remedy: 'Remove two_node.',
+      }),
+    );
+  if (heavy !== undefined && twoNode === undefined)
+    found.push(
+      finding('votes', stops, heavy.at, {
+        message: `This node has at least half of the ${total} votes.`,
+        consequence: 'When it fails, the others have no quorum.',
+        remedy: 'Give each node one vote.',
+      }),
+    );
+  if (total === 2 && (twoNode === undefined || tieBreaker !== undefined))
+    found.push(
+      finding('votes', stops, (tieBreaker ?? optionOf(quorum.options, 'two_node') ?? expected ?? quorum).at, {
+        message: `The cluster has two votes, and ${tieBreaker === undefined ? 'two_node is off' : 'auto_tie_breaker prefers one node'}.`,
+        consequence: ignores
+          ? 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service, even with old data.'
+          : `When ${tieBreaker === undefined ? 'one server' : 'that node'} fails, the other loses quorum and stops the service.`,
+        remedy: `${tieBreaker === undefined ? 'Set' : 'Replace it with'} two_node: 1 in quorum, or add a quorum device.`,
+      }),
+    );
+  return found;
+};
+
+/** Two nodes with heartbeat or Corosync 1 have no other way, and with two_node off the finding votes says it. */
+export const ignoresQuorum: Rule = (configuration) => {
+  const policy = optionOf(configuration.cib?.properties, 'no-quorum-policy');
+  const counted = votesOf(configuration);
+  const total = counted?.total ?? Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
+  if (policy?.value !== 'ignore' || (total <= 2 && counted?.twoNode === undefined)) return [];
+  return [
+    finding('ignores-quorum', 'warning', policy.at, {
+      message: `Pacemaker ignores quorum, although ${total > 2 ? `there are ${total} votes` : 'two_node lets one server keep it'}.`,
+      consequence: 'A server that is cut off, or boots alone, fences the others and starts the service.',
+      remedy: 'Remove no-quorum-policy=ignore.',
+    }),
+  ];
+};
+
+/** Returns how many ways the heartbeats take; undefined if the files do not say. */
+export function linksOf({ haCf, corosync }: Configuration): number | undefined {
+  const paths = (haCf ?? []).flatMap(({ name, value }) =>
+    /^(?:bcast|serial|udp)$/.test(name)
+      ? value.split(' ')
+      : /^[mu]cast6?$/.test(name)
+        ? value.split(' ').slice(0, 1)
+        : [],
+  );
+  const rings = (corosync?.options ?? [])
+    .filter(({ name }) => /\.ring\d_addr$/.test(name))
+    .map(({ name }) => name);
+  return (
+    Math.max(new Set(paths).size, new Set(rings).size, sectionsOf(corosync, 'totem.interface').length) ||
+    undefined
+  );
+}
+
+export const oneLink: Rule = (configuration) => {
+  const { haCf, corosync, cib } = configuration;
+  const link = optionOf(
+    [...(haCf ?? []), ...(corosync?.options ?? [])].toReversed(),
+    'bcast',
+    'ucast',
+    'mcast',
+    'serial',
+    'nodelist.node.ring0_addr',
+    'totem.interface.bindnetaddr',
+  );
+  if (link === undefined || linksOf(configuration) !== 1 || /^(?:bond|team)/.test(link.value)) return [];
+  const fences =
+    managerOf(configuration) === 'heartbeat'
+      ? optionOf(haCf, 'stonith', 'stonith_host') !== undefined
+      : isOn(propertyOf(cib?.properties ?? [], 'fencing-enabled')?.value ?? 'true');
+  return [
+    finding('one-link', fences ? 'note' : 'warning', link.at, {
+      message: 'The servers hear each other over one link only.',
+      consequence: `Unless it is a bond, one cable or switch that fails ${fences ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
+      remedy: `Add ${corosync === undefined ? 'a second ucast or bcast' : 'ring1_addr'} on another network.`,
+    }),
+  ];
+};

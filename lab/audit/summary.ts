@@ -1,0 +1,194 @@
+import type { Answers } from './ask/answers.ts';
+import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
+import { unfenceable } from './fencing.ts';
+import type { Finding } from './finding.ts';
+import { linksOf, votesOf } from './quorum.ts';
+import { quorumOf } from './replication.ts';
+import { outcomeOf } from './takeover.ts';
+import type { Configuration, Resource } from '../own-cluster/cluster.ts';
+import { sbdOf } from '../own-cluster/fencing.ts';
+import { propertyOf } from '../own-cluster/formats/cib-pairs.ts';
+import { membersNamed, nodeLists } from '../own-cluster/nodes.ts';
+import { isCloned, kindOf, managerOf, movingWith, resourcesOf } from '../own-cluster/resources.ts';
+import { valueOf } from '../own-cluster/source.ts';
+import { counted, listed } from '../util/counted.ts';
+
+/** A label and its text. */
+export type Row = readonly [string, string];
+
+const unknown = 'unknown';
+const idsOf = (resources: readonly Resource[]): string =>
+  listed(
+    resources.map(({ id }) => id),
+    6,
+  );
+
+/** Returns what was understood of a cluster, for its owner to check. */
+export function understood(configuration: Configuration, { rehearsals }: Answers): Row[] {
+  const manager = managerOf(configuration);
+  const nodes =
+    [membersNamed(configuration), ...nodeLists(configuration)].find(({ length }) => length > 0) ?? [];
+  const links = linksOf(configuration);
+  const starts = [
+    activationsIn(configuration, startOfLines(configuration)),
+    ...(rehearsals?.each ?? []).map(({ start }) => start),
+  ];
+  const [start = []] = starts.toSorted((a, b) => b.length - a.length);
+  const rows: Row[] = [
+    [
+      'nodes',
+      `${nodes.map(({ name }) => name).join(', ') || unknown}; ${manager === undefined ? 'no cluster manager' : manager.replace('pace', 'Pace')}${links === undefined ? '' : `, ${counted(links, 'link')}`}`,
+    ],
+    ['quorum', quorumText(configuration)],
+    ['fencing', fencingText(configuration)],
+    ...replicationTexts(configuration).map((text): Row => ['replication', text]),
+    ...serviceTexts(configuration, start).map((text): Row => ['service', text]),
+  ];
+  // Such names stand for placeholders.
+  return rows.map(([label, text]) => [label, text.replace(/unknown-\d+|198\.18\.255\.\d+/g, '?')]);
+}
+
+function quorumText(configuration: Configuration): string {
+  const votes = votesOf(configuration);
+  const policy = valueOf(configuration.cib?.properties, 'no-quorum-policy');
+  const manager = managerOf(configuration);
+  if (manager === 'heartbeat' || manager === 'keepalived') return 'none';
+  const ofPcs = configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0;
+  const unsaid =
+    configuration.corosync === undefined
+      ? ofPcs
+        ? 'as pcs cluster setup makes it'
+        : unknown
+      : 'no section in corosync.conf';
+  return [
+    votes === undefined ? unsaid : Number.isNaN(votes.total) ? unknown : counted(votes.total, 'vote'),
+    votes?.device && 'one from a quorum device',
+    votes?.twoNode && 'two_node',
+    votes?.tieBreaker && 'auto_tie_breaker',
+    policy && `no-quorum-policy=${policy}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function fencingText(configuration: Configuration): string {
+  const { cib, haCf } = configuration;
+  const enabled = propertyOf(cib?.properties ?? [], 'fencing-enabled');
+  if (/^(?:off|no?|false|0)$/i.test(enabled?.value ?? '')) return 'off';
+  const sbd = sbdOf(configuration);
+  const devices = [
+    ...resourcesOf(configuration, 'fence').map(({ id, type }) => `${id} (${type})`),
+    ...(sbd === undefined
+      ? []
+      : [sbd.disks.length > 0 ? `SBD with ${counted(sbd.disks.length, 'disk')}` : 'SBD without a disk']),
+    ...new Set(
+      (haCf ?? []).flatMap(({ name, value }) =>
+        name.startsWith('stonith') ? (value.split(' ')[Number(name !== 'stonith')] ?? []) : [],
+      ),
+    ),
+  ];
+  const lacking = unfenceable(configuration);
+  if (devices.length === 0)
+    return cib === undefined && haCf === undefined && managerOf(configuration) !== 'keepalived'
+      ? unknown
+      : 'no device';
+  return `${listed(devices, 5)}${lacking.length === 0 ? '' : `; none for ${lacking.join(' and ')}`}`;
+}
+
+function replicationTexts(configuration: Configuration): string[] {
+  const texts = (configuration.drbd?.resources ?? []).map(({ name, hosts, options }) => {
+    const quorum = quorumOf(options);
+    return [
+      `DRBD ${name} on ${hosts.map((host) => `${host.name || host.address}${host.volumes.every(({ disk }) => disk === 'none') ? ' (no disk)' : ''}`).join(', ')}`,
+      `protocol ${valueOf(options, 'protocol') ?? 'C'}`,
+      `fencing ${valueOf(options, 'fencing') ?? 'dont-care'}`,
+      ...(quorum === undefined ? [] : [`quorum ${quorum.value}`]),
+    ].join('; ');
+  });
+  const mentions = resourcesOf(configuration).some(
+    (each) => kindOf(each) === 'drbd' || each.params.some(({ value }) => value.startsWith('/dev/drbd')),
+  );
+  return texts.length > 0 ? atMost(texts) : [mentions ? 'DRBD, without its files' : 'none in these files'];
+}
+
+/** Each line has what moves together, in the order of its start. */
+function serviceTexts(configuration: Configuration, start: readonly Activation[]): string[] {
+  const rank = new Map(start.map(({ resource }, n) => [resource, n]));
+  const clones = resourcesOf(configuration).filter((each) => isCloned(each) && kindOf(each) !== 'fence');
+  const groups = new Set(
+    resourcesOf(configuration)
+      .filter((each) => kindOf(each) !== 'fence')
+      .map((each) => (isCloned(each) ? clones : movingWith(configuration, each))),
+  );
+  const name = ({ id, type }: Resource): string => (id.includes(type) ? id : `${id} (${type})`);
+  const texts = [...groups].map(
+    (group) =>
+      (group === clones ? 'on every node: ' : '') +
+      listed(group.toSorted((a, b) => (rank.get(a) ?? rank.size) - (rank.get(b) ?? rank.size)).map(name), 12),
+  );
+  return texts.length > 0 ? atMost(texts) : [unknown];
+}
+
+function atMost(texts: readonly string[]): string[] {
+  return texts.length <= 8 ? [...texts] : [...texts.slice(0, 7), `and ${texts.length - 7} more`];
+}
+
+/** Returns what Pacemaker's scheduler would do after each failure. It takes for granted that quorum, fencing and the agents work. */
+export function consequences({ rehearsals }: Answers, findings: readonly Finding[]): Row[] {
+  const obstacles = [
+    'votes',
+    'sbd-without-majority',
+    'watchdog-without-sbd',
+    'watchdog-before-vote',
+    'fence-delay-eats-timeout',
+    'quorum-of-two',
+    'policy-without-handler',
+    'without-notify',
+    'no-fencing',
+    'not-tied-to-data',
+    'rejected',
+  ];
+  const doubts = [
+    ...new Set(
+      findings
+        .filter(({ id, severity }) => severity === 'serious' && obstacles.includes(id))
+        .map(({ id }) => id),
+    ),
+  ];
+  const rows = [
+    ...(rehearsals?.each ?? []).map((each): Row => {
+      const { moved, down, back } = outcomeOf(each);
+      const targets = [...new Set(moved.map(({ node }) => node))];
+      const parts = [
+        each.isFenced ? 'it is fenced' : 'it is not fenced',
+        ...targets.map(
+          (node) =>
+            `${node} takes over ${idsOf(moved.filter((one) => one.node === node).map(({ resource }) => resource))}`,
+        ),
+        ...(down.length > 0 ? [`no node takes over ${idsOf(down)}`] : []),
+        ...(moved.length + down.length === 0 ? ['it ran no service'] : []),
+        ...(moved.length === 0
+          ? []
+          : [
+              back.length > 0
+                ? `it takes ${idsOf(back)} back when it returns`
+                : 'nothing moves when it returns',
+            ]),
+      ];
+      return [each.node, parts.join('; ')];
+    }),
+    ...(rehearsals?.failures ?? [])
+      .slice(0, 8)
+      .map(({ resource, from, to }): Row => [
+        resource.id,
+        to === undefined
+          ? 'it stays down'
+          : to === from
+            ? 'it is restarted on the same node'
+            : 'it moves to another node',
+      ]),
+  ];
+  return rows.length === 0 || doubts.length === 0
+    ? rows
+    : [...rows, ['but', `the scheduler does not know all that is found below; see ${doubts.join(', ')}`]];
+}

@@ -1,0 +1,66 @@
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { PackageSource } from '../../platforms/package-source.ts';
+import { mmdebstrap } from '../../providers/qemu/mmdebstrap.ts';
+import { cacheDirectory, makePrivate } from '../../providers/qemu/paths.ts';
+import { cachedBuild } from '../../util/cached-build.ts';
+import type { Progress } from '../../util/progress.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
+
+const suite = 'bookworm';
+
+/** The packages are only unpacked. Installing them would take three times as long. */
+const options = [
+  '--variant=extract',
+  '--include=pacemaker,pacemaker-cli-utils,corosync,crmsh,pcs,python3-packaging,drbd-utils,resource-agents',
+  '--include=bash,dash,coreutils,util-linux,grep,sed,mawk,findutils,hostname,debianutils,libc-bin',
+  // Python cannot keep what it compiles in the sandbox, which is read-only.
+  '--extract-hook=chroot "$1" env -i HOME=/tmp USER=root PATH=/usr/bin /usr/bin/python3 -c "import crmsh.main, crmsh.ui_root, pcs.app, concurrent.futures.thread"',
+];
+/** etc/apt has the logins of this host. */
+const kept =
+  '--exclude=etc/apt --exclude=usr/share/doc --exclude=usr/share/man --exclude=usr/share/locale bin sbin lib lib64 usr etc';
+
+/** Returns the folder with drbdadm, Corosync and the tools of Pacemaker. It is built the first time. */
+export async function ensureTools(
+  progress: Progress,
+  signal: AbortSignal,
+  source: PackageSource = {},
+): Promise<string> {
+  const folder = join(cacheDirectory(), 'tools');
+  const id = createHash('sha256')
+    .update(JSON.stringify([suite, options, kept]))
+    .digest('hex')
+    .slice(0, 16);
+  const root = join(folder, id);
+  await makePrivate(folder);
+  return await cachedBuild(
+    {
+      folder,
+      id,
+      target: id,
+      verb: 'building',
+      what: 'the tools of the audit',
+      title: 'fetch drbdadm, Corosync and the tools of Pacemaker',
+      waitMs: 600_000,
+      find: () => Promise.resolve(existsSync(join(root, 'usr/sbin/crm_verify')) ? root : undefined),
+      build: async ({ work, out }, inner) => {
+        const copy = `--extract-hook=tar -c -C "$1" ${kept} | tar -x --no-same-owner --no-same-permissions -C ${shellQuote(out)}`;
+        await mmdebstrap(
+          { suite, source, work, options: [...options, copy], log: join(out, 'build.log') },
+          inner,
+          signal,
+        );
+        // crmsh gives its log to hacluster, and the sandbox of an ordinary user has only one user.
+        await writeFile(join(out, 'etc/passwd'), 'root:x:0:0::/tmp:/bin/sh\nhacluster:x:0:0::/tmp:/bin/sh\n');
+        await writeFile(join(out, 'etc/group'), 'root:x:0:\nhaclient:x:0:\n');
+        await writeFile(join(out, 'usr/bin/awk'), '#!/bin/sh\nexec mawk "$@"\n', { mode: 0o755 });
+        for (const name of ['dev', 'run', 'tmp', 'var']) await mkdir(join(out, name));
+      },
+    },
+    progress,
+    signal,
+  );
+}

@@ -1,0 +1,77 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { thisHost } from '../../host/programs.ts';
+import type { PackageSource } from '../../platforms/package-source.ts';
+import { HostError } from '../../util/errors.ts';
+import type { Progress } from '../../util/progress.ts';
+import { runProgram } from '../../util/run-program.ts';
+import { shellQuote as q } from '../../util/shell-quote.ts';
+import { buildErrors, buildHint } from './build-hint.ts';
+import { buildPhase } from './build-phase.ts';
+import { namespaceRefusal, ownNamespace } from './namespaces.ts';
+import { packageArchive, withoutSecrets } from './package-archive.ts';
+
+/** Where apt finds the settings of this host during a build. The hooks have to remove them. */
+export const hostSettings = [
+  '/etc/apt/apt.conf.d/98lab-build',
+  '/etc/apt/auth.conf.d/lab-build.conf',
+] as const;
+
+export interface Bootstrap {
+  suite: string;
+  source: PackageSource;
+  /** A folder for temporary files. */
+  work: string;
+  /** With hooks that take the result out of the tree, which is then deleted. */
+  options: readonly string[];
+  log: string;
+}
+
+/** Builds a tree of Debian's packages, from the archive that this host uses. */
+export async function mmdebstrap(
+  { suite, source, work, options, log }: Bootstrap,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<void> {
+  const archive = await packageArchive(source, suite, thisHost(process.env));
+  const apt = join(work, 'apt');
+  await mkdir(apt);
+  const written = async (name: string, lines: readonly string[], mode = 0o600): Promise<string> => {
+    await writeFile(join(apt, name), lines.map((line) => `${line}\n`).join(''), { mode });
+    return join(apt, name);
+  };
+  const args = [
+    '--aptopt=APT::Install-Recommends "false"',
+    // Files, because the settings may hold passwords, which arguments would show to every user of this host.
+    `--setup-hook=mkdir -p "$1/etc/apt/auth.conf.d" && cp ${q(await written('settings', archive.configuration))} "$1"${hostSettings[0]} && cp ${q(await written('logins', archive.logins))} "$1"${hostSettings[1]}`,
+    ...options,
+    '--format=null',
+    suite,
+    '/dev/null',
+    ...(archive.sources === undefined ? [] : [await written('lab.list', archive.sources, 0o644)]),
+  ];
+  const root = process.getuid?.() === 0;
+  const path = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
+  const [program, ...words] = [...ownNamespace(root), 'mmdebstrap'];
+  const end = await runProgram(program, [...words, '--mode=root', ...args], {
+    // The ram disk of boxes is made once, at the end, and not for each package that changes it.
+    env: { PATH: path, INITRD: 'No' },
+    timeoutMs: 30 * 60_000,
+    endWith: 'TERM',
+    graceMs: 20_000,
+    signal,
+    onLine: (line) => {
+      const phase = buildPhase(line);
+      if (phase !== undefined) progress.note(phase);
+    },
+  });
+  const output = withoutSecrets(end.output);
+  if (!end.succeeded) {
+    const refusal = await namespaceRefusal({ path, root });
+    throw new HostError(
+      `mmdebstrap could not build the image: it ${end.how}\n${refusal?.why ?? buildErrors(output)}`,
+      refusal?.remedy ?? buildHint(output),
+    );
+  }
+  await writeFile(log, output);
+}

@@ -1,0 +1,54 @@
+import { catalogue } from '../../lab/audit/catalogue.ts';
+import type { Finding } from '../../lab/audit/finding.ts';
+
+type Place = Pick<Finding, 'file' | 'line'>;
+
+/** Returns where a place is in the user's repository. */
+export type Locate = (at: Place) => Place;
+
+const textOf = ({ message, consequence, remedy }: Finding): string => `${message} ${consequence} ${remedy}`;
+
+/** SARIF 2.1.0. Stand-ins are left out here and below, because they are no fault of the files. */
+export function sarifOf(all: readonly Finding[], locate: Locate): unknown {
+  const findings = all.filter(({ id }) => id !== 'stand-in');
+  const rules = [...new Set(findings.map(({ id }) => id))].map((id) => ({
+    id,
+    shortDescription: { text: catalogue[id].finds },
+    help: { text: `lab explain ${id}` },
+  }));
+  const results = findings.map((each) => {
+    const { file, line } = locate(each);
+    return {
+      ruleId: each.id,
+      level: each.severity === 'serious' ? 'error' : each.severity,
+      message: { text: textOf(each) },
+      locations: [
+        {
+          physicalLocation: {
+            artifactLocation: { uri: file.split('/').map(encodeURIComponent).join('/') },
+            region: { startLine: line },
+          },
+        },
+      ],
+      ...(each.accepted !== undefined && {
+        suppressions: [{ kind: 'external', justification: each.accepted }],
+      }),
+    };
+  });
+  return {
+    $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
+    version: '2.1.0',
+    runs: [{ tool: { driver: { name: 'lab audit', rules } }, results }],
+  };
+}
+
+/** Workflow commands of GitHub Actions. */
+export function annotationsOf(findings: readonly Finding[], locate: Locate): string[] {
+  const levels = { serious: 'error', warning: 'warning', note: 'notice' };
+  return findings
+    .filter(({ id, accepted }) => id !== 'stand-in' && accepted === undefined)
+    .map((each) => {
+      const { file, line } = locate(each);
+      return `::${levels[each.severity]} file=${file.replace(/[%\r\n:,]/g, encodeURIComponent)},line=${line},title=${each.id}::${textOf(each).replace(/[%\r\n]/g, encodeURIComponent)}`;
+    });
+}

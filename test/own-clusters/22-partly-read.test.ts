@@ -1,0 +1,107 @@
+import { expect } from 'chai';
+import { edited, folderWith, sound, typed, verdictsOf, type Files } from './files.ts';
+
+const { heartbeat, pacemaker } = sound;
+const { 'crm.txt': crm = '', 'orders.res': res = '', 'corosync.conf': corosync = '' } = pacemaker;
+const beside = { 'orders.res': res, 'corosync.conf': corosync };
+const off = 'pcs property set stonith-enabled=false';
+const address = 'pcs resource create address IPaddr2 ip=10.0.2.20';
+const web = 'pcs resource create web apache op monitor interval=9';
+const tie = 'pcs constraint colocation add address web';
+
+const cases: Record<string, [Files, ...string[]]> = {
+  'an empty ha.cf': [{ ...heartbeat, 'ha.cf': '' }, 'not-checked ha.cf:1', 'not-checked haresources:1'],
+  'a NUL byte in the text of crmsh': [{ ...pacemaker, 'crm.txt': `\0${crm}` }, 'not-checked corosync.conf:1'],
+  'a bad line in exports': [{ ...heartbeat, exports: '/srv a(rw' }, 'not-checked exports:1'],
+  'two files of one kind, without the usual name': [
+    {
+      haresources: heartbeat['haresources'] ?? '',
+      'drbd.conf': heartbeat['drbd.conf'] ?? '',
+      'a.cf': heartbeat['ha.cf'] ?? '',
+      'b.cf': 'deadtime 9\nnode left right',
+    },
+    'not-checked b.cf:1',
+  ],
+  'no file of DRBD': [{ 'crm.txt': crm, 'corosync.conf': corosync }, 'not-checked crm.txt:1'],
+  'drbd-reactor': [{ ...pacemaker, 'web.toml': '[[promoter]]\n' }, 'not-checked web.toml:1'],
+  'a bad line, and a fault after it': [
+    { ...pacemaker, 'crm.txt': `${crm}colocation wrong\nproperty stonith-enabled=false\n` },
+    'no-fencing! crm.txt:19',
+    'not-checked crm.txt:18',
+  ],
+  'a bad file, and a fault in another one': [
+    edited(edited(pacemaker, 'orders.res', 'meta-disk', 'metadisk'), 'corosync.conf', 'two_node: 1', ''),
+    'votes! corosync.conf:23',
+    'not-checked orders.res:4',
+    'not-checked crm.txt:1',
+  ],
+  'notes that quote DRBD': [{ ...pacemaker, 'notes.txt': 'resource orders {\n is slow' }],
+  'an old copy': [{ ...pacemaker, 'backup/corosync.conf': corosync.replace('two_node: 1', '') }],
+  'a script that writes a file': [
+    {
+      'crm.txt': crm,
+      'corosync.conf': corosync,
+      'setup.sh': `set -e\ncat >/etc/drbd.d/a.res <<EOF\n${res.replace('net {', '$& allow-two-primaries;')}EOF\n`,
+    },
+    'two-primaries! setup.sh:8',
+  ],
+  'modgroup, and a line that a mail program broke': [
+    {
+      ...beside,
+      'crm.txt': `${crm.replace('database address', 'database').replace(' fstype', '\nfstype')}modgroup service add address\n`,
+    },
+  ],
+  'scripts in several folders, of which the first needs the last': [
+    { 'corosync.conf': corosync, 'a/ties.sh': tie, 'b/make.sh': `${address}\n${web}\n${off}` },
+    'no-fencing! b/make.sh:3',
+  ],
+  'two attempts at one script': [
+    { 'corosync.conf': corosync, 'first.sh': address, 'second.sh': [address, web, tie, off].join('\n') },
+    'no-fencing! second.sh:4',
+    'not-checked first.sh:1',
+  ],
+  'a copy of a terminal': [
+    {
+      'corosync.conf': corosync,
+      'session.txt': `[root@a ~]# ${address}\nAssumed agent name\n[root@a ~]# ${off}\n`,
+    },
+    'no-fencing! session.txt:3',
+  ],
+  'an Ansible role with a loop': [
+    {
+      'corosync.conf': corosync,
+      'defaults/main.yml': 'properties: [{ name: stonith-enabled, value: false }]',
+      'tasks/main.yml': `- command: ${address}\n- command: pcs property set {{ item.name }}={{ item.value }}\n  loop: '{{ properties }}'\n`,
+    },
+    'no-fencing! tasks/main.yml:2',
+    'not-checked tasks/main.yml:1',
+  ],
+  'the output of pcs config': [
+    {
+      'corosync.conf': corosync,
+      'ticket.txt':
+        'Resources:\n Resource: address (class=ocf provider=heartbeat type=IPaddr2)\n  Attributes: ip=10.0.2.20\nCluster Properties:\n cluster-infrastructure: cman\n stonith-enabled: false\n',
+    },
+    'no-fencing! ticket.txt:6',
+  ],
+  'a link that was saved as a file': [
+    {
+      ...edited(pacemaker, 'crm.txt', /$/, 'property stonith-timeout=20 priority-fencing-delay=30\n'),
+      'installed-rpms': 'lists/rpm',
+      'lists/rpm': 'pacemaker-2.1.6-1.el9',
+    },
+  ],
+};
+
+describe('the audit of files as people have them', () => {
+  for (const [name, [files, ...expected]] of Object.entries(cases))
+    it(`finds ${expected.join(', ') || 'nothing'} in: ${name}`, async () => {
+      expect(await verdictsOf(files)).to.deep.equal(expected);
+    });
+
+  it('refuses 2,000 resources at once, with the limit', async () => {
+    const many = Array.from({ length: 2000 }, (_, n) => `primitive r${n} Dummy\n`).join('');
+    const { code, stderr } = await typed('audit', folderWith({ 'crm.txt': many }));
+    expect([code, stderr.includes('the limit is 250')], stderr).to.deep.equal([64, true]);
+  });
+});
