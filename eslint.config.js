@@ -69,6 +69,8 @@ export const mayImport = {
     'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/state lab/store lab/util lab/writers',
   'lab/workers':
     'lab/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts lab/util',
+  'lab/hunt':
+    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/state lab/util',
   'lab/store': 'lab/results lab/util',
   'lab/judgement': 'lab/results lab/store lab/util',
   'lab/nightly':

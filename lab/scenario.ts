@@ -1,7 +1,7 @@
 import type { Anatomy, Order } from './stack/fault-targets.ts';
 import type { Check } from './check.ts';
 import type { Fault } from './fault.ts';
-import type { Capability } from './provider.ts';
+import type { Capability, Lab } from './provider.ts';
 import type { Edition } from './plans/plan.ts';
 import type { EventKind } from './results/event-kinds.ts';
 import type { ClusterState } from './state/cluster-state.ts';
@@ -30,6 +30,8 @@ export interface Stage {
   readonly patience: Patience;
   /** Networks, daemons, disks and commands of the cluster. @throws UsageError if the stack does not define them */
   readonly anatomy: () => Anatomy;
+  /** The machines and their networks. */
+  readonly topology: Lab['topology'];
   /** NICs of a node on a network; a bond is represented by its first one. @throws UsageError if there is none */
   readonly nicsOf: (node: string, network: string) => string[];
   /** Time until the cluster declares a silent server dead. */
@@ -82,6 +84,10 @@ export interface Stage {
     awaited: AwaitedEvent | AwaitedState,
     options?: { timeoutMs?: number; afterMs?: number },
   ) => Promise<ClusterState>;
+  /** Returns the state of the cluster, as its events show it. */
+  readonly state: () => ClusterState;
+  /** Waits until the cluster has come to rest, in whatever state, or for as long as a takeover may last. */
+  readonly rest: () => Promise<void>;
   /** Restarts the writer of a client that has rebooted; it continues in the same file. */
   readonly writerReturns: (client: string) => Promise<void>;
   /** Waits while the clients write. */

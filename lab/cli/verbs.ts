@@ -61,6 +61,11 @@ export const verbGroups: readonly { title: string; verbs: readonly Verb[] }[] = 
         load: async () => (await import('./commands/scenario.ts')).defineScenario,
       },
       {
+        name: 'hunt',
+        summary: 'search for faults that lose data or the service',
+        load: async () => (await import('./commands/hunt.ts')).defineHunt,
+      },
+      {
         name: 'replay',
         summary: 'repeat a run in virtual time, to the end or to a moment',
         load: async () => (await import('./commands/replay.ts')).defineReplay,

@@ -65,6 +65,7 @@ export function openStage(parts: StageParts): OpenStage {
     },
     isAlone: () => log.running() <= 1,
   };
+  const { watch } = waiting;
   const { until, forget } = stageUntil(journal, waiting, log, patience.failbackMs);
   const acting =
     <A extends unknown[], R>(act: (...args: A) => R) =>
@@ -96,7 +97,7 @@ export function openStage(parts: StageParts): OpenStage {
     },
   });
   const peerOf = (node: string): string => {
-    const peer = [...serversThat(waiting.watch.state, isActive), ...servers].find((each) => each !== node);
+    const peer = [...serversThat(watch.state, isActive), ...servers].find((each) => each !== node);
     if (peer === undefined) throw new UsageError(`${node} has no peer`);
     return peer;
   };
@@ -135,6 +136,7 @@ export function openStage(parts: StageParts): OpenStage {
     ...ofWriters,
     ...ofCluster,
     settings,
+    topology: lab.topology,
     patience,
     failsBack: stack.failsBack(settings),
     detectionMs: stack.detectionMs(settings),
@@ -144,6 +146,13 @@ export function openStage(parts: StageParts): OpenStage {
     heal: acting(heal),
     order: acting(ofCluster.order),
     until,
+    state: () => structuredClone(watch.state),
+    rest: () =>
+      log.step('wait for the cluster to come to rest', async () => {
+        const deadlineMs = watch.nowMs() + patience.takeoverMs;
+        const endMs = (): number => Math.min(deadlineMs, watch.restMs(deadlineMs));
+        while (watch.nowMs() < endMs()) await watch.next(endMs(), signal);
+      }),
     window,
   };
   return { stage, result, waiting, healAll, noteEnded };

@@ -7,6 +7,7 @@ const known = Object.keys({
   settings: true,
   patience: true,
   anatomy: true,
+  topology: true,
   nicsOf: true,
   detectionMs: true,
   failsBack: true,
@@ -27,6 +28,8 @@ const known = Object.keys({
   order: true,
   see: true,
   until: true,
+  state: true,
+  rest: true,
   observe: true,
   writerReturns: true,
 } satisfies Record<keyof Stage, true>);

@@ -10,6 +10,7 @@ import { flatSteps, type DrawnProgress } from '../terminal/progress.ts';
 export interface WorkersViewOptions {
   stream: OutputStream;
   style: 'live' | 'plain';
+  /** Infinity if their number is not known. */
   runs: number;
   jobs: number;
   nowMs?: () => number;
@@ -23,7 +24,9 @@ export function progressOfRuns(
   usual: DrawnProgress,
 ): DrawnProgress {
   if (size.jobs === 1 || options.quiet === true) return { ...usual, end: () => undefined };
-  usual.note(`${size.runs} runs, ${size.jobs} at a time`);
+  usual.note(
+    size.runs === Infinity ? `${size.jobs} runs at a time` : `${size.runs} runs, ${size.jobs} at a time`,
+  );
   const style = isLively(context.stderr, context.env, options) ? 'live' : 'plain';
   return workersView({ stream: context.stderr, style, ...size });
 }
@@ -44,6 +47,7 @@ export function workersView({
   const tookMs: number[] = [];
   const rows = new Set<Row>();
   const tally = (): string => {
+    if (runs === Infinity) return `${tookMs.length} done`;
     const done = `${tookMs.length} of ${runs} runs done`;
     if (tookMs.length === 0 || tookMs.length === runs) return done;
     const eachMs = median(tookMs);

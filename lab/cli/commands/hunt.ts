@@ -1,0 +1,218 @@
+import { randomInt } from 'node:crypto';
+import { dirname, relative, resolve } from 'node:path';
+import { huntText } from '../../../reports/hunt/text.ts';
+import { grouped } from '../../hunt/findings.ts';
+import { actionsFor } from '../../hunt/search.ts';
+import { parseShard } from '../../nightly/shard.ts';
+import { huntVerdict, type Hunt } from '../../results/hunt.ts';
+import { down } from '../../run/run.ts';
+import type { LabSpec } from '../../run/spec.ts';
+import { faultTargetsOf } from '../../stack/fault-targets.ts';
+import { named } from '../../util/did-you-mean.ts';
+import { durationSeconds } from '../../util/duration.ts';
+import { UsageError, exitCode } from '../../util/errors.ts';
+import type { CliContext } from '../context.ts';
+import { examples } from '../help.ts';
+import { latestHuntFolder, newHuntFolder, readHunt, saveHunt, writeReports } from '../hunts/hunt-folder.ts';
+import { runHunt } from '../hunts/run-hunt.ts';
+import { isRunning, readyHost } from '../labs/ready-host.ts';
+import { labRequest } from '../labs/request.ts';
+import {
+  countOf,
+  jobsOption,
+  maxStallOption,
+  oneStack,
+  outOption,
+  sameStackOption,
+  setOption,
+  stackArgument,
+} from '../options.ts';
+import { print, printJson, tell } from '../output.ts';
+import type { GlobalOptions, Program } from '../program.ts';
+import { progressOf } from '../terminal/progress.ts';
+import { jobsOf, openWorkers } from '../workers/jobs.ts';
+import { progressOfRuns } from '../workers/view.ts';
+
+/** With up to so many jobs, a seed gives the same hunt. */
+const usualLag = 4;
+const advice = 'recommended=on';
+
+export function defineHunt(program: Program, context: CliContext): void {
+  program
+    .command('hunt')
+    .description(
+      'Search for sequences of faults that lose data or the service. Each finding comes as a few steps, a scenario file and a run that repeats exactly.',
+    )
+    .addArgument(stackArgument)
+    .addOption(sameStackOption)
+    .addOption(setOption)
+    .option('--for <time>', 'search this long, e.g. 4h; shrinking the findings takes longer (default: 1h)')
+    .option('--tries <n>', 'search with this many tries')
+    .option('--faults <names>', 'use only these, separated by commas')
+    .option('--seed <n>', 'the same seed and number of tries give the same hunt')
+    .option('--no-remedy', `do not try the findings with ${advice}`)
+    .option('--shard <i/n>', 'search only part i of n, e.g. 1/3')
+    .option('--resume [folder]', 'continue a hunt (default: the latest)')
+    .option('--merge <folders...>', 'make one report of the shards of a hunt')
+    .addOption(jobsOption)
+    .addOption(maxStallOption)
+    .addOption(outOption)
+    .addHelpText(
+      'after',
+      examples([
+        ['lab hunt ./my-cluster --for 4h', 'search your own cluster'],
+        ['lab hunt heartbeat-sarge --faults port-cut,power-off --tries 8', 'a short hunt'],
+        ['lab hunt --resume --for 8h', 'continue the latest hunt, up to 8 hours in all'],
+      ]),
+    )
+    .action(async (word, _options, command) => {
+      const options = command.optsWithGlobals();
+      const results = resolve(context.cwd, options.out);
+      if (options.merge !== undefined) {
+        const hunt = merged(
+          await Promise.all(options.merge.map((each) => readHunt(resolve(context.cwd, each)))),
+        );
+        await finish(context, options, await newHuntFolder(results, hunt), hunt);
+        return;
+      }
+      if (options.time === 'real' || (options.provider ?? 'qemu') !== 'qemu')
+        throw new UsageError(
+          'a hunt needs provider qemu and virtual time, so that its findings repeat',
+          'leave out --provider and --time',
+        );
+      const limit = {
+        ...(options.tries !== undefined && { tries: countOf('--tries', options.tries, 1, 100_000) }),
+        ...(options.for !== undefined && { seconds: durationSeconds(options.for, '--for') }),
+      };
+      const isLimited = Object.keys(limit).length > 0;
+      const resumed =
+        options.resume === true
+          ? await latestHuntFolder(results)
+          : options.resume && resolve(context.cwd, options.resume);
+      const known = resumed === undefined ? undefined : await readHunt(resumed);
+      const asked = known ?? {
+        stack: oneStack(word, options.stack),
+        set: options.set ?? [],
+        maxStall: options.maxStall,
+        name: options.name,
+      };
+      const specOf = async (set: string[], name = asked.name): Promise<LabSpec> => {
+        const how = {
+          ...options,
+          provider: 'qemu',
+          time: 'virtual' as const,
+          maxStall: asked.maxStall,
+          ...(name !== undefined && { name }),
+        };
+        return (await labRequest(context, how, { stack: asked.stack, set })).spec;
+      };
+      const spec = await specOf(asked.set);
+      const jobs = await jobsOf(context, options, spec, known?.lag ?? limit.tries ?? Infinity);
+      const hunt: Hunt = known ?? {
+        schema: 1,
+        stack: spec.ownStack?.file ?? spec.stack.name,
+        name: spec.name,
+        set: asked.set,
+        maxStall: asked.maxStall,
+        seed: options.seed === undefined ? randomInt(2 ** 32) : countOf('--seed', options.seed, 0),
+        actions: chosenActions(spec, options.faults),
+        lag: Math.max(usualLag, jobs),
+        shard: parseShard(options.shard ?? '1/1'),
+        limit: { seconds: 3600 },
+        seconds: 0,
+        isComplete: false,
+        tries: [],
+        findings: [],
+        runs: {},
+      };
+      if (isLimited) hunt.limit = limit;
+      const hasAdvice =
+        options.remedy && spec.stack.recommended !== undefined && spec.settings['recommended'] !== true;
+      const advised = hasAdvice
+        ? await specOf([...hunt.set, advice], `${spec.name.slice(0, 23)}-advised`)
+        : undefined;
+      const folder = resumed ?? (await newHuntFolder(results, hunt));
+      await saveHunt(folder, hunt);
+      if (options.quiet !== true)
+        tell(
+          context,
+          `hunting on ${spec.stack.name} with seed ${hunt.seed}, in virtual time so that findings repeat`,
+        );
+      const progress = progressOf(context, options);
+      await readyHost(context, spec, progress);
+      const isTemporary = !(await isRunning(spec));
+      const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
+      const [pool, spare] = [
+        await openWorkers(spec.home, { keepsClusters: true }),
+        await openWorkers(spec.home, { keepsClusters: false }),
+      ];
+      try {
+        await runHunt(hunt, {
+          folder,
+          jobs,
+          cluster: { spec: { ...spec, isTemporary }, pool },
+          advised: advised && { spec: advised, pool: spare, setting: advice },
+          progress: view,
+          signal: context.signal,
+        });
+      } finally {
+        view.end();
+        progress.end();
+        await Promise.all([pool.close(), spare.close(), isTemporary && down(spec, { purge: false })]);
+        await finish(context, options, folder, hunt);
+      }
+    });
+}
+
+function chosenActions({ stack, edition, settings }: LabSpec, names: string | undefined): string[] {
+  const all = actionsFor(faultTargetsOf(stack, edition, settings));
+  const known = all.map((name) => ({ name }));
+  return names === undefined
+    ? all
+    : [
+        ...new Set([
+          ...names.split(',').map((each) => named('fault of this hunt', each.trim(), known).name),
+          'heal',
+        ]),
+      ];
+}
+
+/** @throws UsageError unless they are all shards of one hunt */
+function merged(shards: readonly Hunt[]): Hunt {
+  const [first] = shards;
+  const about = ({ name, set, seed, shard }: Hunt): string =>
+    `${[name, ...set].join(' ')}, seed ${seed}, ${shard.of} shards`;
+  const kinds = [...new Set(shards.map(about))];
+  if (
+    first === undefined ||
+    kinds.length > 1 ||
+    new Set(shards.map(({ shard }) => shard.index)).size < shards.length
+  )
+    throw new UsageError(
+      `these are not different shards of one hunt: ${kinds.join('; ')}`,
+      'give each shard the same stack, settings and --seed',
+    );
+  return {
+    ...first,
+    shard: { index: 1, of: 1 },
+    seconds: Math.max(...shards.map(({ seconds }) => seconds)),
+    isComplete: shards.length === first.shard.of && shards.every(({ isComplete }) => isComplete),
+    tries: shards.flatMap(({ tries }) => tries),
+    findings: grouped(shards.flatMap(({ findings }) => findings)),
+    runs: Object.fromEntries(shards.flatMap(({ runs }) => Object.entries(runs))),
+  };
+}
+
+async function finish(
+  context: CliContext,
+  options: GlobalOptions,
+  folder: string,
+  hunt: Hunt,
+): Promise<void> {
+  await writeReports(folder, hunt);
+  const paths = { folder: relative(context.cwd, folder), results: relative(context.cwd, dirname(folder)) };
+  if (options.json === true)
+    printJson(context, { ...hunt, runs: undefined, verdict: huntVerdict(hunt), folder });
+  else print(context, huntText(hunt, paths, Math.min(context.stdout.columns ?? 110, 110)));
+  context.exitWith(exitCode[huntVerdict(hunt)]);
+}

@@ -1,0 +1,160 @@
+import { createHash } from 'node:crypto';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { headlineOf } from '../../../reports/hunt/words.ts';
+import { findingsIn, grouped, shrunk } from '../../hunt/findings.ts';
+import { outcomeOf } from '../../hunt/outcome.ts';
+import { search } from '../../hunt/search.ts';
+import { stepInWords, type Step } from '../../results/hunt-steps.ts';
+import { findingName, type Hunt, type Outcome, type Try } from '../../results/hunt.ts';
+import { cannotComeUp } from '../../run/run-once.ts';
+import type { LabSpec } from '../../run/spec.ts';
+import { RigError } from '../../util/errors.ts';
+import type { Progress } from '../../util/progress.ts';
+import type { Pool } from '../../workers/pool.ts';
+import { writePage } from '../results/print-run.ts';
+import { loadScenario } from '../scenarios/own-scenario.ts';
+import { stepsFileText } from '../scenarios/steps-file.ts';
+import { saveHunt, writeFindings } from './hunt-folder.ts';
+
+export interface HuntRig {
+  folder: string;
+  jobs: number;
+  cluster: { spec: LabSpec; pool: Pool };
+  /** The same cluster with a setting that should prevent findings. */
+  advised: { spec: LabSpec; pool: Pool; setting: string } | undefined;
+  progress: Progress;
+  signal: AbortSignal;
+}
+
+/** Searches, and then shrinks and confirms each finding. `hunt` has all that is known so far, also if this throws. */
+export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
+  const { folder, advised } = rig;
+  const slots = slotsFor(rig.jobs);
+  const run = runner(hunt, rig, slots);
+  const [beganMs, before] = [performance.now(), hunt.seconds];
+  const tries: (Try | undefined)[] = [];
+  let number = 0;
+  hunt.isComplete = false;
+  try {
+    await search(
+      hunt,
+      {
+        run: async (steps) => {
+          const outcome = await run(`try ${++number}`, steps);
+          hunt.seconds = before + Math.round((performance.now() - beganMs) / 1000);
+          return outcome;
+        },
+        goesOn: async (steps, next) => {
+          await slots.untilFree();
+          const hasTime = before + (performance.now() - beganMs) / 1000 < (hunt.limit.seconds ?? Infinity);
+          return next <= (hunt.limit.tries ?? Infinity) && (hasTime || keyOf('', steps) in hunt.runs);
+        },
+      },
+      tries,
+    );
+  } finally {
+    hunt.tries = tries.filter((each) => each !== undefined);
+    hunt.findings = findingsIn(hunt.tries);
+  }
+  hunt.findings = grouped(
+    await all(hunt.findings.map((each, n) => shrunk(each, (steps) => run(`shrink finding ${n + 1}`, steps)))),
+  );
+  await writeFindings(folder, hunt);
+  await all(
+    hunt.findings.flatMap((finding, n) => [
+      run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(({ run: id, digest }) => {
+        finding.replay = { run: id, isIdentical: digest === hunt.runs[keyOf('', finding.steps)]?.digest };
+      }),
+      advised &&
+        run(`finding ${n + 1} with ${advised.setting}`, finding.steps, 'advised').then(
+          ({ harm = null, doubt, isMissed }) => {
+            const why = isMissed ? 'the moment of a step never came' : doubt;
+            finding.remedy = { setting: advised.setting, harm, ...(why !== undefined && { doubt: why }) };
+          },
+        ),
+    ]),
+  );
+  hunt.isComplete = true;
+}
+
+/** Throws only once all have ended, so that their results are kept. */
+async function all<T>(work: readonly (Promise<T> | undefined)[]): Promise<T[]> {
+  const begun = work.filter((each) => each !== undefined);
+  await Promise.allSettled(begun);
+  return await Promise.all(begun);
+}
+
+const keyOf = (variant: string, steps: readonly Step[]): string =>
+  createHash('sha256')
+    .update(
+      JSON.stringify([variant, steps.map((step) => [step.after, step.wait, step.do, step.on, step.with])]),
+    )
+    .digest('hex')
+    .slice(0, 12);
+
+/** Returns a function that runs steps, unless that was done before. The variant is `advised`, or the name of a finding. */
+function runner(
+  hunt: Hunt,
+  { folder, cluster, advised, progress, signal }: HuntRig,
+  slots: Slots,
+): (title: string, steps: Step[], variant?: string) => Promise<Outcome> {
+  const begun = new Map<string, Promise<Outcome>>();
+  let saving = Promise.resolve();
+  const measure = async (title: string, steps: Step[], variant: string): Promise<Outcome> => {
+    signal.throwIfAborted();
+    const { spec, pool } = (variant === 'advised' ? advised : undefined) ?? cluster;
+    const own = join(folder, 'runs', keyOf(variant, steps));
+    // The run of a finding goes to the results, where lab replay and lab explain look for it.
+    const isFinding = variant.startsWith('finding');
+    const file = isFinding ? join(folder, `${variant}.yaml`) : join(own, 'try.yaml');
+    if (!isFinding) {
+      await mkdir(own, { recursive: true });
+      await writeFile(file, stepsFileText(steps));
+    }
+    const outcome = await progress.step(`${title}: ${steps.map(stepInWords).join('; ')}`, async (inner) => {
+      const options = { outDirectory: isFinding ? dirname(folder) : own, progress: inner, signal };
+      const { record, directory } = await pool.run(spec, await loadScenario(file), options);
+      if (cannotComeUp(record) && variant !== 'advised')
+        throw new RigError(record.broken ?? '', `its logs are in ${directory}`);
+      const found = outcomeOf(record, steps);
+      if (isFinding || found.harm !== undefined || found.doubt !== undefined)
+        await writePage(record, directory);
+      else await rm(own, { recursive: true });
+      if (found.harm !== undefined) inner.note(headlineOf(found.harm));
+      return found;
+    });
+    hunt.runs[keyOf(variant, steps)] = outcome;
+    await (saving = saving.then(() => saveHunt(folder, hunt)));
+    return outcome;
+  };
+  return (title, steps, variant = '') => {
+    const key = keyOf(variant, steps);
+    const known = hunt.runs[key];
+    if (known !== undefined) return Promise.resolve(known);
+    const outcome = begun.get(key) ?? slots.use(() => measure(title, steps, variant));
+    begun.set(key, outcome);
+    return outcome;
+  };
+}
+
+interface Slots {
+  untilFree(): Promise<void>;
+  use<T>(work: () => Promise<T>): Promise<T>;
+}
+
+function slotsFor(jobs: number): Slots {
+  const running = new Set<Promise<unknown>>();
+  const oneEnds = (): Promise<unknown> => Promise.race(running).catch(() => undefined);
+  return {
+    untilFree: async () => {
+      while (running.size >= jobs) await oneEnds();
+    },
+    use: async (work) => {
+      while (running.size >= jobs) await oneEnds();
+      const begun = work().finally(() => running.delete(begun));
+      running.add(begun);
+      return await begun;
+    },
+  };
+}

@@ -1,0 +1,49 @@
+import { basename } from 'node:path';
+import { Document, isSeq, type YAMLMap } from 'yaml';
+import { z } from 'zod';
+import { namedFaults } from '../../faults/parts/catalogue.ts';
+import { ofOperator, scenarioOf } from '../../hunt/scenario.ts';
+import { Step, stepInWords } from '../../results/hunt-steps.ts';
+import type { Scenario } from '../../scenario.ts';
+import { readConfigFile } from '../../util/config-file.ts';
+import { didYouMean } from '../../util/did-you-mean.ts';
+import { UsageError, inQuotes } from '../../util/errors.ts';
+import { strictShape } from '../../util/strict-schema.ts';
+import { readYaml, yamlComplaint } from '../../util/yaml.ts';
+
+const StepsFile = strictShape({ title: z.string().min(1).optional(), steps: z.array(Step).min(1).max(50) });
+
+/** Reads a scenario that is written as steps in YAML. It has the name of its file. @throws UsageError with the line of a mistake */
+export async function readStepsFile(file: string): Promise<Scenario> {
+  const { value, lineOf } = readYaml((await readConfigFile(file, file)) ?? '', file);
+  const parsed = StepsFile.safeParse(value);
+  if (!parsed.success)
+    throw yamlComplaint(parsed.error.issues[0], lineOf, (path) =>
+      Object.keys((path.length === 0 ? StepsFile : Step).shape),
+    );
+  const known = [...ofOperator, ...namedFaults.map(({ name }) => name)];
+  for (const [n, { do: action }] of parsed.data.steps.entries())
+    if (!known.includes(action))
+      throw new UsageError(
+        `${lineOf(['steps', n, 'do'])}: unknown action ${inQuotes(action)}`,
+        didYouMean(action, known),
+      );
+  const name = basename(file)
+    .replace(/\.ya?ml$/, '')
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-');
+  return scenarioOf({ name, ...parsed.data });
+}
+
+/** Returns the text of such a file, with each step in one line. */
+export function stepsFileText(steps: readonly Step[], title?: string): string {
+  const document = new Document(
+    { ...(title !== undefined && { title }), steps },
+    { aliasDuplicateObjects: false },
+  );
+  const list = document.get('steps');
+  for (const [n, step] of steps.entries())
+    if (isSeq<YAMLMap>(list))
+      Object.assign(list.items[n] ?? {}, { flow: true, comment: ` ${stepInWords(step)}` });
+  return document.toString({ lineWidth: 0 });
+}

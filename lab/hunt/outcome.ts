@@ -1,0 +1,197 @@
+import { digestOf } from '../results/digest.ts';
+import { roles, type Role, type Step } from '../results/hunt-steps.ts';
+import { harms, type Harm, type Moment, type Outcome } from '../results/hunt.ts';
+import type { RunRecord } from '../results/record.ts';
+import {
+  isBehind,
+  isCurrent,
+  isPrimary,
+  serversInWords,
+  serversThat,
+  stateInWords,
+  type ClusterState,
+} from '../state/cluster-state.ts';
+import { historyOf, type StateChange } from '../state/history.ts';
+import { faultsWindow, stepsEndedMs } from './checks.ts';
+
+const checkOf: Record<Harm['kind'], string> = {
+  'lost-writes': 'no-acknowledged-write-lost',
+  'two-active': 'never-two-active',
+  'replicas-differ': 'replicas-identical',
+  'kernel-crash': 'no-kernel-crash',
+  'failed-writes': 'no-failed-operation',
+  'lost-lock': 'locks-kept',
+  'no-service': 'served-when-owed',
+  'long-stall': 'stall-when-owed',
+  'needs-operator': 'redundancy-restored',
+};
+
+/** A step comes this long after or before an event. */
+const nearSeconds = 0.05;
+/** Clients write this long to a cluster at rest, so that a replica that is cut off lacks something. */
+const aheadSeconds = 5;
+
+/** Returns what a hunt needs to know of a run. */
+export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
+  const history = historyOf(record);
+  const isMissed = record.broken === null && stepsEndedMs(record) === undefined;
+  const harm = record.broken === null && !isMissed ? harmOf(record, history, steps) : undefined;
+  const open = record.checks.find(({ verdict }) => verdict === 'unknown');
+  const doubt =
+    record.broken ??
+    (harm === undefined && !isMissed && open !== undefined ? `${open.name}: ${open.message}` : undefined);
+  const zeroMs = record.windows[0]?.startMs ?? 0;
+  const lines = history
+    .filter(({ event }) => event.atMs >= zeroMs)
+    .flatMap(({ event, before, state }) => {
+      const texts = [
+        ...(event.kind === 'fault-injected' || event.kind === 'fault-lifted' ? [event.text] : []),
+        ...(serversInWords(before) === serversInWords(state) ? [] : [serversInWords(state)]),
+      ];
+      return texts.map((text) => ({ seconds: Math.round((event.atMs - zeroMs) / 100) / 10, text }));
+    });
+  return {
+    run: record.id,
+    digest: digestOf(record),
+    ...(harm && { harm }),
+    ...(doubt !== undefined && { doubt }),
+    isMissed,
+    moments: harm === undefined ? momentsOf(record, history) : [],
+    timeline: harm === undefined ? [] : lines.slice(0, 60),
+  };
+}
+
+function harmOf(
+  record: RunRecord,
+  history: readonly StateChange[],
+  steps: readonly Step[],
+): Harm | undefined {
+  const failure = (kind: Harm['kind']): string | undefined =>
+    record.checks.find(({ name, verdict }) => name === checkOf[kind] && verdict === 'fail')?.message;
+  const wasAlwaysOwed = history.every(
+    ({ state, event }) => serversThat(state, (server) => isCurrent(server, event.atMs)).length > 0,
+  );
+  const counts = (kind: Harm['kind']): boolean =>
+    kind === 'replicas-differ'
+      ? failure('needs-operator') === undefined
+      : wasAlwaysOwed || (kind !== 'failed-writes' && kind !== 'lost-lock');
+  const kind = harms.find((each) => failure(each) !== undefined && counts(each));
+  if (kind === undefined) return undefined;
+  const cause =
+    failure('two-active') === undefined ? causeOf(record, history, kind) : 'both servers were active';
+  // Without a known cause, only tries with the same actions are taken for the same finding.
+  return {
+    kind,
+    cause: cause ?? `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
+    message: (kind === 'lost-writes' ? lossOf(record) : undefined) ?? failure(kind) ?? '',
+  };
+}
+
+function lossOf({ clients }: RunRecord): string | undefined {
+  const losses = clients.flatMap(({ name, lost, damaged }) => {
+    const count = (lost ?? 0) + (damaged ?? 0);
+    return count === 0 ? [] : `${count} of ${name}`;
+  });
+  return losses.length === 0 ? undefined : `missing or damaged writes: ${losses.join(', ')}`;
+}
+
+function causeOf(
+  { events }: RunRecord,
+  history: readonly StateChange[],
+  kind: Harm['kind'],
+): string | undefined {
+  const causes = history.flatMap(({ event: { kind: what, node = '', atMs }, before, state }) => {
+    const server = before.servers[node];
+    if (
+      what === 'promoted' &&
+      server !== undefined &&
+      isBehind(server, atMs) &&
+      serversThat(
+        before,
+        (other) =>
+          other !== server &&
+          Object.values(other.replicas).some(({ connection }) => connection === 'Connected'),
+      ).length === 0
+    ) {
+      const hasBooted = history.some(
+        (each) => each.event.atMs < atMs && each.state.servers[node]?.power === 'booting',
+      );
+      if (kind === 'lost-writes')
+        return hasBooted
+          ? 'a server booted alone and served its old data'
+          : 'a standby with old data took over';
+    }
+    if (kind !== 'no-service' && kind !== 'needs-operator') return [];
+    if (what === 'fence-failed') return 'fencing failed';
+    if (what === 'resource-failed') return 'a resource failed';
+    if (what === 'quorum-lost' && serversThat(state, isPrimary).length === 0)
+      return 'the remaining server had no quorum';
+    return [];
+  });
+  const isSplit =
+    kind === 'needs-operator' && events.some(({ text }) => /Split-Brain detected but unresolved/.test(text));
+  return isSplit ? 'the replicas refuse each other after a split brain' : causes[0];
+}
+
+/** Returns the moments just before and after each change of state that followed the last step, and one after all of them. */
+function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[] {
+  const [fromMs, window] = [stepsEndedMs(record), record.windows.find(({ name }) => name === faultsWindow)];
+  const changes = history.filter(({ event }) => event.atMs <= (window?.endMs ?? 0));
+  const last = changes.at(-1)?.state;
+  const active = history.flatMap(({ state }) => serversThat(state, isPrimary))[0];
+  if (fromMs === undefined || last === undefined || active === undefined) return [];
+  const names = { active, standby: Object.keys(last.servers).find((name) => name !== active) ?? '' };
+  const moment = (state: ClusterState, when: Moment['when'], isAtRest = false, remark = ''): Moment => {
+    const those = (test: (server: ClusterState['servers'][string]) => boolean): Role[] =>
+      roles.filter((role) =>
+        [state.servers[names[role]]].some((server) => server !== undefined && test(server)),
+      );
+    return {
+      when,
+      state: wordsFor(state) + remark,
+      isAtRest,
+      down: those(({ power }) => power !== 'up'),
+      behind: those((server) => !isCurrent(server, Infinity)),
+    };
+  };
+  const wordsFor = ({ servers }: ClusterState): string =>
+    roles
+      .flatMap((role) => servers[names[role]] ?? [])
+      .map(
+        (server) =>
+          `${stateInWords(server)}${server.power !== 'up' && isBehind(server, Infinity) ? ', old data' : ''}${server.fencing === null ? '' : ', being fenced'}${server.lostQuorum ? ', no quorum' : ''}`,
+      )
+      .join(' | ');
+  const later = changes.filter(
+    ({ event, before, state }) => event.atMs > fromMs && wordsFor(before) !== wordsFor(state),
+  );
+  const stepMs = Math.max(
+    0,
+    ...record.events
+      .filter(({ kind, atMs }) => /^(?:fault-injected|fault-lifted|order)$/.test(kind) && atMs <= fromMs)
+      .map(({ atMs }) => atMs),
+  );
+  const seconds = (atMs: number, plus: number): number =>
+    Math.max(0, Math.round(atMs - fromMs + 1000 * plus) / 1000);
+  return [
+    moment(last, { wait: Math.ceil(seconds(later.at(-1)?.event.atMs ?? fromMs, aheadSeconds)) }, true),
+    ...later.flatMap(({ event, before, state }) => {
+      const isFirst =
+        record.events.find(({ kind, atMs }) => kind === event.kind && atMs >= stepMs)?.atMs === event.atMs;
+      return [
+        moment(
+          state,
+          event.kind !== 'log' && isFirst
+            ? { after: event.kind, wait: nearSeconds }
+            : { wait: seconds(event.atMs, nearSeconds) },
+        ),
+        moment(
+          before,
+          { wait: seconds(event.atMs, -nearSeconds) },
+          false,
+          `, just before ${event.kind === 'log' ? wordsFor(state) : event.kind}`,
+        ),
+      ];
+    }),
+  ];
+}

@@ -1,0 +1,158 @@
+import { faultsProven } from '../checks/faults-proven.ts';
+import { neverTwoActive } from '../checks/never-two-active.ts';
+import { redundancyRestored } from '../checks/redundancy-restored.ts';
+import { replicasIdentical } from '../checks/replicas-identical.ts';
+import type { Fault } from '../fault.ts';
+import { faultNamed, type FaultSite } from '../faults/parts/catalogue.ts';
+import { defaultTtlMs } from '../faults/parts/bounds.ts';
+import { reset } from '../faults/reset.ts';
+import type { EventKind } from '../results/event-kinds.ts';
+import { stepInWords, type Role, type Step } from '../results/hunt-steps.ts';
+import type { Scenario, Stage } from '../scenario.ts';
+import { withoutFaultTargets } from '../stack/fault-targets.ts';
+import { stateInWords } from '../state/cluster-state.ts';
+import { NotRecoveredError, messageOf } from '../util/errors.ts';
+import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
+
+/** The actions that are no fault. */
+export const ofOperator = ['heal', 'move', 'reattach'];
+
+/** Their server does not run until they are healed. */
+const takeDown = ['power-off', 'halt', 'freeze'];
+/** Their server boots by itself. It is only watched again once they count as healed. */
+const endAlone = ['reset', 'reboot'];
+
+type Servers = Record<Role, string>;
+
+/** Returns the scenario that takes these steps, waits until the cluster does nothing more, and repairs everything. */
+export function scenarioOf({
+  name,
+  title,
+  steps,
+}: {
+  name: string;
+  title?: string | undefined;
+  steps: readonly Step[];
+}): Scenario {
+  return {
+    name,
+    title: title ?? steps.map(stepInWords).join('; '),
+    question: 'Is data lost, or the service away although a server could provide it?',
+    needs: ['power', 'pause', 'network-rules'],
+    unsuited: ({ stack, edition, settings }) => {
+      const anatomy = stack.anatomy(edition, settings);
+      if (anatomy === undefined) return withoutFaultTargets(stack, edition);
+      const topology = stack.topology(edition, settings);
+      const [active = '', standby = ''] = topology.nodes.flatMap((node) =>
+        node.role === 'server' ? node.name : [],
+      );
+      const servers = { active, standby };
+      try {
+        for (const step of steps.filter((each) => !ofOperator.includes(each.do)))
+          for (const node of targetsOf(step, servers)) faultOf(step, servers, { node, topology, anatomy });
+      } catch (error) {
+        return messageOf(error);
+      }
+      return undefined;
+    },
+    run: (stage) => perform(stage, steps),
+    checks: [
+      stepsTaken,
+      ...(steps.every((each) => ofOperator.includes(each.do)) ? [] : [faultsProven]),
+      neverTwoActive,
+      servedWhenOwed,
+      stallWhenOwed,
+      replicasIdentical,
+      redundancyRestored,
+    ],
+  };
+}
+
+const targetsOf = ({ on }: Step, servers: Servers): string[] =>
+  on === 'both' ? Object.values(servers) : [servers[on]];
+
+function faultOf(step: Step, servers: Servers, site: FaultSite): Fault {
+  const options = Object.entries(step.with ?? {}).map(
+    ([name, value]) =>
+      [name, value === 'active' || value === 'standby' ? servers[value] : String(value)] as const,
+  );
+  return faultNamed(step.do).make(Object.fromEntries(options), site, { ttlMs: 4 * defaultTtlMs });
+}
+
+async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
+  const anatomy = stage.anatomy();
+  const active = await stage.active();
+  const servers = { active, standby: stage.peerOf(active) };
+  let open: { fault: Fault; node: string }[] = [];
+  const moved = new Set<string>();
+
+  /** Servers boot together, so that none of them starts alone unless a step says so. */
+  const heal = async (nodes: readonly string[]): Promise<void> => {
+    const own = open.filter(({ node }) => nodes.includes(node));
+    open = open.filter((each) => !own.includes(each));
+    const first = own.filter(({ fault }) => takeDown.includes(fault.name));
+    await Promise.all(first.map(({ fault, node }) => stage.heal(fault, node)));
+    // A server can also halt itself, or be fenced for good.
+    const states = stage.state().servers;
+    for (const node of nodes.filter((each) => states[each]?.power === 'down')) await restart(reset(), node);
+    if (nodes.some((each) => states[each]?.power === 'booting'))
+      await stage.until({
+        what: 'the servers to run',
+        state: (state) => nodes.every((each) => state.servers[each]?.power === 'up'),
+      });
+    for (const { fault, node } of own.filter((each) => !first.includes(each))) await stage.heal(fault, node);
+  };
+  const restart = async (fault: Fault, node: string): Promise<void> => {
+    await stage.inject(fault, node);
+    await stage.heal(fault, node);
+  };
+  const act = async (step: Step, node: string): Promise<void> => {
+    if (step.do === 'reattach') await stage.order(anatomy.replication.reattach(node));
+    else if (step.do === 'move') {
+      moved.add(node);
+      await stage.order(anatomy.moves.standby(node));
+    } else {
+      const fault = faultOf(step, servers, { node, topology: stage.topology, anatomy });
+      if (endAlone.includes(step.do)) await restart(fault, node);
+      else {
+        open.push({ fault, node });
+        await stage.inject(fault, node);
+      }
+    }
+  };
+
+  await stage.baseline(2000);
+  const outage = {
+    from: active,
+    cause: 'none',
+    outageMs: stage.patience.takeoverMs,
+    eachOutageMs: 0,
+  } as const;
+  await stage.window({ name: faultsWindow, title: 'the steps', ...outage }, async () => {
+    for (const step of steps) {
+      const afterMs = 1000 * (step.wait ?? 0);
+      if (step.after !== undefined) await stage.until({ event: step.after as EventKind }, { afterMs });
+      else if (afterMs > 0) await stage.observe(afterMs);
+      const nodes = targetsOf(step, servers);
+      await (step.do === 'heal' ? heal(nodes) : Promise.all(nodes.map((node) => act(step, node))));
+    }
+    // Healing at once would hide a cluster that never gets on by itself.
+    await stage.rest();
+    await stage.clientsWrite().catch(unlessBroken);
+  });
+  await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
+    await heal(stage.servers);
+    for (const [node, server] of Object.entries(stage.state().servers))
+      if (stateInWords(server).endsWith('no disk')) await stage.order(anatomy.replication.reattach(node));
+    const { forget } = anatomy.moves;
+    if (forget !== undefined) for (const node of moved) await stage.order(forget(node));
+    await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + anatomy.bootAlone.waitMs });
+    await stage.redundant();
+    await stage.settled();
+    await stage.caughtUp();
+  });
+}
+
+function unlessBroken(error: unknown): void {
+  if (!(error instanceof NotRecoveredError)) throw error;
+}

@@ -1,0 +1,53 @@
+import { z } from 'zod';
+import { oneOf, strictShape } from '../util/strict-schema.ts';
+
+/** The server that is active when a try begins, and its peer. They keep these names when the service moves. */
+export const roles = ['active', 'standby'] as const;
+export type Role = (typeof roles)[number];
+
+/** One step of a try: a moment, an action and a target. */
+export const Step = strictShape({
+  /** An event that comes after the previous step began. */
+  after: z
+    .string()
+    .regex(/^[a-z-]+$/, 'expected the kind of an event, such as promoted')
+    .optional(),
+  /** Seconds from that event, or else from the end of the previous step. */
+  wait: z.number().min(0).max(3600).optional(),
+  /** A fault, or `heal`, `move` or `reattach`. */
+  do: z.string(),
+  on: oneOf([...roles, 'both']),
+  /** Options of the fault. A role stands for its server. */
+  with: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
+});
+export type Step = z.infer<typeof Step>;
+
+const targets = { active: 'the first server', standby: 'the second server', both: 'both servers' };
+
+const actions: Record<string, (target: string, one: boolean) => string> = {
+  'power-off': (target, one) => `${target} ${one ? 'loses' : 'lose'} power`,
+  partition: (target) => `${target} is cut off from its peer`,
+  'port-cut': (target) => `replication is cut on ${target}`,
+  'link-cut': (target) => `the cable of ${target} is pulled`,
+  'disk-error': (target) => `the disk of ${target} fails`,
+  'disk-stall': (target) => `the disk of ${target} hangs`,
+  freeze: (target) => `${target} freezes`,
+  reset: (target) => `${target} is reset`,
+  reboot: (target) => `an operator reboots ${target}`,
+  'stop-service': (target) => `the cluster manager of ${target} is stopped`,
+  'fence-device': (target) => `the fence device that ${target} uses fails`,
+  heal: (target) => `${target} is repaired and switched on`,
+  move: (target) => `an operator moves the service away from ${target}`,
+  reattach: (target) => `an operator attaches the disk of ${target} again`,
+};
+
+export function stepInWords({ after, wait = 0, do: action, on, with: options = {} }: Step): string {
+  const time = wait < 1 ? `${Math.round(1000 * wait)} ms` : `${wait} s`;
+  const moment =
+    after === undefined ? (wait === 0 ? '' : `${time} later, `) : `${time} after the event ${after}, `;
+  const given = Object.entries(options).map(([name, value]) => `${name}=${value}`);
+  const isUsual = given.every((each) => action === 'partition' && /^peer=(?:active|standby)$/.test(each));
+  const words =
+    isUsual && Object.hasOwn(actions, action) ? actions[action]?.(targets[on], on !== 'both') : undefined;
+  return moment + (words ?? [action, ...given, 'on', targets[on]].join(' '));
+}

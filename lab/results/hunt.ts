@@ -1,0 +1,110 @@
+import { z } from 'zod';
+import { Step, roles } from './hunt-steps.ts';
+
+/** The worst comes first. */
+export const harms = [
+  'lost-writes',
+  'two-active',
+  'replicas-differ',
+  'kernel-crash',
+  'failed-writes',
+  'lost-lock',
+  'no-service',
+  'long-stall',
+  'needs-operator',
+] as const;
+
+const Harm = z.object({
+  kind: z.enum(harms),
+  /** The first thing that went wrong, in words. Findings are grouped by it. */
+  cause: z.string(),
+  /** What the check says. */
+  message: z.string(),
+});
+export type Harm = z.infer<typeof Harm>;
+
+/** A moment after the last step of a try, at which another step could follow. */
+const Moment = z.object({
+  when: Step.pick({ after: true, wait: true }),
+  /** Of both servers, in a few words. */
+  state: z.string(),
+  /** The cluster does nothing more. */
+  isAtRest: z.boolean(),
+  /** Those that do not run. */
+  down: z.array(z.enum(roles)),
+  /** Those that lack an acknowledged write. */
+  behind: z.array(z.enum(roles)),
+});
+export type Moment = z.infer<typeof Moment>;
+
+/** What a hunt keeps of a run. */
+export const Outcome = z.object({
+  run: z.string(),
+  digest: z.string(),
+  harm: Harm.optional(),
+  /** Why the run says nothing about the cluster. */
+  doubt: z.string().optional(),
+  /** The moment of a step never came. */
+  isMissed: z.boolean(),
+  moments: z.array(Moment),
+  /** The changes of state. */
+  timeline: z.array(z.object({ seconds: z.number(), text: z.string() })),
+});
+export type Outcome = z.infer<typeof Outcome>;
+
+/** `state` is that in which its last step was meant to come. */
+const Try = z.object({ steps: z.array(Step), state: z.string(), outcome: Outcome });
+export type Try = z.infer<typeof Try>;
+
+const Finding = z.object({
+  harm: Harm,
+  steps: z.array(Step),
+  /** How many tries of the search had it. */
+  seen: z.number(),
+  /** The number of the first of them, from 1. */
+  firstTry: z.number(),
+  timeline: Outcome.shape.timeline,
+  /** For each step with a moment: how many seconds later it still had the harm, and how many later it did not. */
+  windows: z.array(z.object({ step: z.number(), holds: z.number(), fails: z.number().nullable() })),
+  /** A further run of these steps. Absent if the hunt was interrupted before. */
+  replay: z.object({ run: z.string(), isIdentical: z.boolean() }).optional(),
+  /** The same steps with the settings that should prevent it. `harm` is null if they do. */
+  remedy: z.object({ setting: z.string(), harm: Harm.nullable(), doubt: z.string().optional() }).optional(),
+});
+export type Finding = z.infer<typeof Finding>;
+
+/** hunt.json. */
+export const Hunt = z.object({
+  schema: z.literal(1),
+  /** Its name, or the path of your own. */
+  stack: z.string(),
+  name: z.string(),
+  set: z.array(z.string()),
+  maxStall: z.string().optional(),
+  seed: z.number(),
+  /** The actions that it may use. */
+  actions: z.array(z.string()),
+  /** A try is chosen without the results of so many before it, less one, because they may still run. */
+  lag: z.number(),
+  shard: z.object({ index: z.number(), of: z.number() }),
+  limit: z.object({ tries: z.number().optional(), seconds: z.number().optional() }),
+  /** How long it has searched. */
+  seconds: z.number(),
+  isComplete: z.boolean(),
+  tries: z.array(Try),
+  findings: z.array(Finding),
+  /** Every finished run, by a hash of its steps. A hunt that resumes does not repeat them. */
+  runs: z.record(z.string(), Outcome),
+});
+export type Hunt = z.infer<typeof Hunt>;
+
+export const causeKey = ({ kind, cause }: Harm): string => `${kind}: ${cause}`;
+
+export const findingName = (number: number): string => `finding-${number}`;
+
+export function huntVerdict({ findings, tries, isComplete }: Hunt): 'pass' | 'fail' | 'unknown' {
+  if (findings.length > 0) return 'fail';
+  return isComplete && tries.length > 0 && tries.every(({ outcome }) => outcome.doubt === undefined)
+    ? 'pass'
+    : 'unknown';
+}

@@ -1,0 +1,85 @@
+import type { Finding, Harm, Hunt } from '../../lab/results/hunt.ts';
+import { counted } from '../../lab/util/counted.ts';
+import { spoken } from '../../lab/util/duration.ts';
+
+const labels: Record<Harm['kind'], string> = {
+  'lost-writes': 'Acknowledged writes are lost',
+  'two-active': 'Two servers are active',
+  'replicas-differ': 'The replicas differ',
+  'kernel-crash': 'A kernel crashes',
+  'failed-writes': 'Writes fail',
+  'lost-lock': 'A file lock is lost',
+  'no-service': 'Nothing takes over',
+  'long-stall': 'Clients wait too long',
+  'needs-operator': 'The cluster needs an operator',
+};
+
+export function headlineOf({ kind, cause }: Harm): string {
+  return kind === 'two-active'
+    ? labels[kind]
+    : `${labels[kind]}${cause.startsWith('after ') ? '' : ':'} ${cause}`;
+}
+
+export function summaryOf({ tries, findings, seconds, isComplete }: Hunt): string {
+  const states = new Set(
+    tries.flatMap(({ state, outcome }) =>
+      [state, ...outcome.moments.map((each) => each.state)].map((each) =>
+        each.replace(/, just before.*/, ''),
+      ),
+    ),
+  );
+  return `${counted(tries.length, 'try', 'tries')} in ${spoken(seconds)} reached ${counted(states.size, 'state')} of the cluster. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}`;
+}
+
+/** Returns the sentences that follow the steps of a finding. */
+export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: Finding): string[] {
+  return [
+    `Found: ${harm.message}.`,
+    `Seen in ${counted(seen, 'try', 'tries')}, first in try ${firstTry}.`,
+    ...windows.map(({ step, holds, fails }) =>
+      holds === 0
+        ? `It does not happen if step ${step} comes ${fails ?? 0} s later.`
+        : `Step ${step} may also come ${holds} s later${fails === null ? '' : `, but not ${fails} s`}.`,
+    ),
+    replay === undefined
+      ? 'It has not been shrunk and replayed yet.'
+      : replay.isIdentical
+        ? 'A second run was identical.'
+        : 'A second run was NOT identical, which is a fault of lab.',
+    ...(remedy === undefined
+      ? []
+      : [
+          `With ${remedy.setting}, ${remedy.harm !== null ? `these steps still do harm. ${headlineOf(remedy.harm)}` : remedy.doubt === undefined ? 'these steps do no harm' : `the run could not be judged: ${remedy.doubt}`}.`,
+        ]),
+  ];
+}
+
+const situations: readonly [string, RegExp][] = [
+  ['during a takeover', /primary/],
+  ['during a resync', /resyncing/],
+  ['during fencing', /being fenced/],
+  ['while a server boots or joins', /booting|joining/],
+  ['while a replica has old data', /old data|no disk/],
+  ['while both servers are down', /down.*down/],
+];
+
+/** Returns what the search has not done, so that "no finding" is not taken for more than it is. */
+export function gapsOf({ tries, actions }: Hunt): string[] {
+  const taken = tries.filter(({ outcome }) => !outcome.isMissed && outcome.doubt === undefined);
+  const unused = actions.filter(
+    (action) => !taken.some(({ steps }) => steps.some((step) => step.do === action)),
+  );
+  const unseen = situations
+    .filter(([, pattern]) => !taken.some(({ state }) => pattern.test(state)))
+    .map(([words]) => words);
+  return [
+    ...(unused.length === 0 ? [] : [`Never tried: ${unused.join(', ')}.`]),
+    ...(unseen.length === 0 ? [] : [`No step came ${unseen.join('; nor ')}.`]),
+    'A hunt cannot see races between several processors of a server, or writes that a disk loses from its cache.',
+  ];
+}
+
+/** Returns the tries that say nothing about the cluster. */
+export function doubtsOf({ tries }: Hunt): string[] {
+  return tries.flatMap(({ outcome: { doubt } }, n) => (doubt === undefined ? [] : `try ${n + 1}: ${doubt}`));
+}

@@ -1,0 +1,123 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { readStepsFile, stepsFileText } from '../../../lab/cli/scenarios/steps-file.ts';
+import { findingsIn } from '../../../lab/hunt/findings.ts';
+import type { Step } from '../../../lab/results/hunt-steps.ts';
+import type { Hunt } from '../../../lab/results/hunt.ts';
+import { fakeStage } from '../../fakes/stage.ts';
+import { inFolder, runLab } from '../cli/run-lab.ts';
+import { simulated } from './simulated-cluster.ts';
+
+const steps: Step[] = [
+  { do: 'port-cut', on: 'standby' },
+  { wait: 5, do: 'power-off', on: 'active' },
+];
+
+describe('a scenario in YAML', () => {
+  it('takes its steps, lets the cluster come to rest, and switches servers on before it heals the rest', () =>
+    inFolder(async (cwd) => {
+      writeFileSync(join(cwd, 'stale.yaml'), stepsFileText(steps));
+      const scenario = await readStepsFile(join(cwd, 'stale.yaml'));
+      expect(scenario).to.include({
+        name: 'stale',
+        title: 'replication is cut on the second server; 5 s later, the first server loses power',
+      });
+      const { stage, calls } = fakeStage();
+      await scenario.run(stage);
+      expect(calls.filter((each) => /^(?:inject|observe|rest|heal)/.test(each))).to.deep.equal([
+        'inject port-cut nfs01',
+        'observe 5000',
+        'inject power-off nfs02',
+        'rest',
+        'heal power-off nfs02',
+        'heal port-cut nfs01',
+      ]);
+    }));
+
+  for (const [step, message] of [
+    ['{ do: power-of, on: active }', /line 2: unknown action 'power-of'[^]*power-off/],
+    ['{ do: halt, on: nfs01 }', /line 2: .*active/],
+    ['{ do: halt, on: active, wiat: 1 }', /line 2: unknown key[^]*wait/],
+    ['{ do: delay, on: active, with: { ms: soon } }', /delay: .*must be a number/],
+  ] as const)
+    it(`is refused with ${step}`, () =>
+      inFolder(async (cwd) => {
+        writeFileSync(join(cwd, 'a.yaml'), `steps:\n  - ${step}\n`);
+        const { code, stderr } = await runLab(cwd, [
+          'scenario',
+          'a.yaml',
+          '--check',
+          '--stack',
+          'heartbeat-sarge',
+        ]);
+        expect(stderr).to.match(message);
+        expect(code).to.equal(64);
+      }));
+});
+
+describe('lab hunt --merge', () => {
+  async function merge(cwd: string, ...shards: Partial<Hunt>[]) {
+    const folders = shards.map((changes, n) => {
+      const tries = changes.tries ?? [
+        { steps: steps.slice(0, 1), state: 'active | standby', outcome: simulated([]) },
+      ];
+      const hunt = {
+        schema: 1,
+        stack: 'a',
+        name: 'a',
+        set: [],
+        seed: 1,
+        actions: ['port-cut', 'freeze'],
+        lag: 4,
+        shard: { index: n + 1, of: 2 },
+        limit: {},
+        seconds: 60,
+        isComplete: true,
+        runs: {},
+      };
+      mkdirSync(join(cwd, `${n}`));
+      writeFileSync(
+        join(cwd, `${n}`, 'hunt.json'),
+        JSON.stringify({ ...hunt, tries, findings: findingsIn(tries), ...changes }),
+      );
+      return `${n}`;
+    });
+    return await runLab(cwd, ['hunt', '--merge', ...folders]);
+  }
+
+  it('reports a cause once, with its file, a page and JUnit', () =>
+    inFolder(async (cwd) => {
+      const tries = [{ steps, state: 'active | standby, old data', outcome: simulated(steps) }];
+      const { code, stdout } = await merge(cwd, { tries }, { tries });
+      expect(stdout)
+        .to.include('1. Acknowledged writes are lost: a standby with old data took over')
+        .and.include('Seen in 2 tries');
+      const read = (name: string) =>
+        readFileSync(join(cwd, /Report: (.*)\//.exec(stdout)?.[1] ?? '', name), 'utf8');
+      expect(read('finding-1.yaml')).to.include('{ wait: 5, do: power-off, on: active }');
+      expect(read('report.html')).to.include('<li>5 s later, the first server loses power</li>');
+      expect(read('junit.xml')).to.include('<failure type="lost-writes"');
+      expect(code).to.equal(1);
+    }));
+
+  it('passes without a finding, and says what was never tried', () =>
+    inFolder(async (cwd) => {
+      const { code, stdout } = await merge(cwd, {}, {});
+      expect(stdout)
+        .to.include('No finding.')
+        .and.include('Never tried: freeze. No step came during a takeover');
+      expect(code).to.equal(0);
+    }));
+
+  const broken = [{ steps, state: '', outcome: { ...simulated([]), doubt: 'no room' } }];
+  for (const [what, shards, expected] of [
+    ['a shard is missing', [{}], 2],
+    ['a try could not be judged', [{}, { tries: broken }], 2],
+    ['the seeds differ', [{}, { seed: 2 }], 64],
+  ] as const)
+    it(`exits with ${expected} if ${what}`, () =>
+      inFolder(async (cwd) => {
+        expect((await merge(cwd, ...shards)).code).to.equal(expected);
+      }));
+});

@@ -1,0 +1,111 @@
+import { expect } from 'chai';
+import { judge } from '../../../lab/check.ts';
+import { servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../lab/hunt/checks.ts';
+import { outcomeOf } from '../../../lab/hunt/outcome.ts';
+import type { RunRecord } from '../../../lab/results/record.ts';
+import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import { drbd, event, healthy } from '../../fakes/cluster-events.ts';
+import { smallRecord } from '../../fixtures/runs.ts';
+
+const rests = {
+  ...event(12, '', 'step', undefined, 'wait for the cluster to come to rest'),
+  source: 'lab',
+} as const;
+const crash = [event(10, 'nfs01', 'fault-injected', 'power-off'), rests];
+const cut = [event(2, 'nfs02', 'fault-injected', 'port-cut'), drbd(3, 'nfs01', 'connection:Connecting')];
+const takeover = [
+  drbd(19, 'nfs02', 'connection:Connecting'),
+  drbd(20, 'nfs02', 'role:Primary'),
+  event(21, 'nfs02', 'serving'),
+];
+
+/** A try whose steps and rest last 60 s. @param failed checks that fail beside those of the hunt */
+function recordOf(
+  events: TimelineEvent[],
+  ackSeconds: number[],
+  { failed = [] as string[], limit = NaN } = {},
+): RunRecord {
+  const base = smallRecord();
+  const endMs = ackSeconds.map((seconds) => 1000 * seconds);
+  const terms = Number.isNaN(limit) ? [] : [{ name: 'max-stall', seconds: limit, from: '' }];
+  const stalls = [{ client: 'sv01', seconds: 12, startMs: 10_000, endMs: 22_000, open: false }];
+  const record = {
+    ...base,
+    faults: [],
+    events: [...healthy, drbd(0, 'nfs01', 'connection:Connected'), ...events],
+    clients: base.clients.map((client) => ({
+      ...client,
+      lost: 3,
+      samples: { ...client.samples, endMs, error: endMs.map(() => null) },
+    })),
+    windows: base.windows.slice(0, 1).map((each) => ({
+      ...each,
+      name: 'faults',
+      startMs: 1000,
+      endMs: 60_000,
+      stalls,
+      budget: { seconds: limit, terms },
+    })),
+  };
+  const others = failed.map((name) => ({ name, verdict: 'fail', message: name }) as const);
+  return { ...record, checks: [...judge(record, [stepsTaken, servedWhenOwed, stallWhenOwed]), ...others] };
+}
+
+const outcome = (...given: Parameters<typeof recordOf>) =>
+  outcomeOf(recordOf(...given), [{ do: 'power-off', on: 'active' }]);
+
+describe('the outcome of a try', () => {
+  it('has no harm after a takeover, but moments around each change and after all of them', () => {
+    const { harm, doubt, moments } = outcome([...crash, ...takeover], [9, 22, 59]);
+    expect([harm, doubt]).to.deep.equal([undefined, undefined]);
+    expect(moments.slice(0, 3).map(({ when, state }) => [when, state])).to.deep.equal([
+      [{ wait: 14 }, 'down, old data | active'],
+      [{ after: 'promoted', wait: 0.05 }, 'down, old data | primary'],
+      [{ wait: 7.95 }, 'down | standby, just before promoted'],
+    ]);
+    expect(moments[0]).to.deep.include({ isAtRest: true, down: ['active'], behind: ['active'] });
+  });
+
+  it('is a harm if a server with every write does not take over, with the cause', () => {
+    expect(
+      outcome(
+        [...crash, event(15, 'nfs02', 'peer-dead', 'nfs01'), event(30, 'nfs02', 'fence-failed', 'nfs01')],
+        [9],
+      ).harm,
+    ).to.include({ kind: 'no-service', cause: 'fencing failed' });
+    expect(outcome(crash, [9]).harm).to.include({ kind: 'no-service', cause: 'after power-off' });
+  });
+
+  it('is none if the only server that runs has old data, even if writes fail meanwhile', () => {
+    expect(outcome([...cut, ...crash], [9], { failed: ['no-failed-operation'] }).harm).to.equal(undefined);
+    expect(outcome([...crash, ...takeover], [59], { failed: ['no-failed-operation'] }).harm).to.include({
+      kind: 'failed-writes',
+    });
+  });
+
+  it('names the worst harm, and how the writes were lost', () => {
+    const failed = ['redundancy-restored', 'no-acknowledged-write-lost'];
+    expect(outcome([...cut, ...crash, ...takeover], [59], { failed }).harm).to.deep.equal({
+      kind: 'lost-writes',
+      cause: 'a standby with old data took over',
+      message: 'missing or damaged writes: 3 of sv01',
+    });
+    expect(outcome([rests], [59], { failed: [...failed, 'never-two-active'] }).harm?.cause).to.equal(
+      'both servers were active',
+    );
+  });
+
+  it("counts a stall only against the user's limit", () => {
+    const kindWith = (limit: number) => outcome([...crash, ...takeover], [59], { limit }).harm?.kind;
+    expect([NaN, 13, 11].map(kindWith)).to.deep.equal([undefined, undefined, 'long-stall']);
+  });
+
+  it('tells a moment that never came from a run that broke', () => {
+    expect(outcome([], [59]))
+      .to.include({ isMissed: true })
+      .and.not.have.property('doubt');
+    expect(outcomeOf({ ...recordOf(crash, [9]), broken: 'no room' }, []))
+      .to.include({ doubt: 'no room' })
+      .and.not.have.property('harm');
+  });
+});
