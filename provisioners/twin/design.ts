@@ -4,7 +4,7 @@ import type { Cluster } from '../../lab/own-cluster/cluster.ts';
 import { collectHint } from '../../lab/own-cluster/input/collect.ts';
 import { secretStandIn } from '../../lab/own-cluster/input/secrets.ts';
 import { managerOf } from '../../lab/own-cluster/resources.ts';
-import { linesOf } from '../../lab/own-cluster/source.ts';
+import { linesOf, valueOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { versionsOf } from '../../lab/own-cluster/versions.ts';
 import { withGiven } from './given.ts';
@@ -54,7 +54,9 @@ export function designOf(given: Cluster, options: TwinOptions, standIn: Input['s
       `the resources are missing (haresources, keepalived.conf, or the configuration of Pacemaker); found ${sources.map(({ file }) => file).join(', ')}`,
       collectHint,
     );
-  const input = { configuration, options, system: systems[options.system ?? 'debian-12'], start, standIn };
+  const isNewer = parseInt(valueOf(versionsOf(configuration), 'Pacemaker') ?? '') >= 3;
+  const system = systems[options.system ?? (isNewer ? 'debian-13' : 'debian-12')];
+  const input = { configuration, options, system, start, standIn };
   reportSystem(input);
   const layout = layoutOf(cluster, input);
   const used = usedServices(layout);

@@ -97,6 +97,14 @@ describe('the plan of a twin', () => {
     expect(await valuesIn({ 'packages.txt': 'pacemaker-2.1.7-5.el9' })).to.deep.equal(['true']);
   });
 
+  it('is for Debian 13 if the files show Pacemaker 3', async () => {
+    const hasCorrection = async (version: string) =>
+      (
+        await typed('plan', folderWith({ ...pacemaker, 'packages.txt': `pacemaker-${version}-1` }))
+      ).stdout.includes('in_ccm=false');
+    expect([await hasCorrection('2.1.9'), await hasCorrection('3.0.1')]).to.deep.equal([false, true]);
+  });
+
   it("has the default token of the user's Corosync", async () => {
     const files = edited(pacemaker, 'corosync.conf', /.*token.*/, '');
     const tokenOf = async (release: string) =>

@@ -53,6 +53,14 @@ describe('a twin', () => {
     expect(JSON.stringify(record.twin?.standIns)).to.include('for DRBD 9');
   });
 
+  it('on Debian 13 survives a crash', async () => {
+    const { stallSeconds } = await passes(
+      'hard-halt',
+      folderWith({ ...filesOf('quorum-device'), 'packages.txt': 'pacemaker-3.0.0-2' }),
+    );
+    expect(stallSeconds).to.be.below(60);
+  });
+
   it('with heartbeat and tgt survives a power cut', async () => {
     const { clients } = await passes('power-cut', folderWith(heartbeatWithTgt()));
     for (const { acknowledged, readBacks } of clients)
