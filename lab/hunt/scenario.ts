@@ -11,7 +11,7 @@ import { stepInWords, type Role, type Step } from '../results/hunt-steps.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { withoutFaultTargets } from '../stack/fault-targets.ts';
 import { stateInWords } from '../state/cluster-state.ts';
-import { NotRecoveredError, messageOf } from '../util/errors.ts';
+import { CommandError, NotRecoveredError, TimeoutError, messageOf } from '../util/errors.ts';
 import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
 
 /** The actions that are no fault. */
@@ -143,7 +143,8 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
     await heal(stage.servers);
     for (const [node, server] of Object.entries(stage.state().servers))
-      if (stateInWords(server).endsWith('no disk')) await stage.order(anatomy.replication.reattach(node));
+      if (stateInWords(server).endsWith('no disk'))
+        await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
     const { forget } = anatomy.moves;
     if (forget !== undefined) for (const node of moved) await stage.order(forget(node));
     await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + anatomy.bootAlone.waitMs });
@@ -151,6 +152,13 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     await stage.settled();
     await stage.caughtUp();
   });
+}
+
+/** A command of the repair that hangs or fails says something about the cluster, not about the lab. */
+function asFinding(error: unknown): never {
+  throw error instanceof TimeoutError || error instanceof CommandError
+    ? new NotRecoveredError(error.message)
+    : error;
 }
 
 function unlessBroken(error: unknown): void {

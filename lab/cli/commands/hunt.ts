@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { huntText } from '../../../reports/hunt/text.ts';
 import { grouped } from '../../hunt/findings.ts';
 import { actionsFor } from '../../hunt/search.ts';
@@ -11,6 +11,7 @@ import { faultTargetsOf } from '../../stack/fault-targets.ts';
 import { named } from '../../util/did-you-mean.ts';
 import { durationSeconds } from '../../util/duration.ts';
 import { UsageError, exitCode } from '../../util/errors.ts';
+import { holdLock } from '../../util/file-lock.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { latestHuntFolder, newHuntFolder, readHunt, saveHunt, writeReports } from '../hunts/hunt-folder.ts';
@@ -132,7 +133,6 @@ export function defineHunt(program: Program, context: CliContext): void {
         ? await specOf([...hunt.set, advice], `${spec.name.slice(0, 23)}-advised`)
         : undefined;
       const folder = resumed ?? (await newHuntFolder(results, hunt));
-      await saveHunt(folder, hunt);
       if (options.quiet !== true)
         tell(
           context,
@@ -140,6 +140,8 @@ export function defineHunt(program: Program, context: CliContext): void {
         );
       const progress = progressOf(context, options);
       await readyHost(context, spec, progress);
+      const lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
+      await saveHunt(folder, hunt);
       const isTemporary = !(await isRunning(spec));
       const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
       const [pool, spare] = [
@@ -158,8 +160,14 @@ export function defineHunt(program: Program, context: CliContext): void {
       } finally {
         view.end();
         progress.end();
-        await Promise.all([pool.close(), spare.close(), isTemporary && down(spec, { purge: false })]);
-        await finish(context, options, folder, hunt);
+        await finish(context, options, folder, hunt).finally(() =>
+          Promise.all([
+            lock.release(),
+            pool.close(),
+            spare.close(),
+            isTemporary && down(spec, { purge: false }),
+          ]),
+        );
       }
     });
 }

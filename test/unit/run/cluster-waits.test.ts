@@ -137,6 +137,16 @@ describe('a wait for the cluster', () => {
       expect((await run([...healthy, ...events], onSecond)).seconds).to.equal(seconds);
     });
 
+  it('takes a whole cluster for one at rest sooner than one with a fault', async () => {
+    const rest = (stage: Stage) => stage.rest();
+    const stack = { patience: () => ({ takeoverMs: 600_000, redundancyMs: 1, failbackMs: 1 }) };
+    const started = [...healthy, event(1, 'nfs02', 'manager-started')];
+    expect((await run(started, rest, { stack })).seconds).to.equal(16);
+    expect(
+      (await run([...started, event(1, 'nfs01', 'fault-injected', 'port-cut')], rest, { stack })).seconds,
+    ).to.equal(91);
+  });
+
   it('gives up on a server that resets itself again and again, but counts anew after a heal', async () => {
     const resets = [10, 20, 30, 40].map((seconds) => event(seconds, 'nfs02', 'reset-itself', 'nfs02'));
     const { value, seconds } = await run([...healthy, ...resets], onSecond);
