@@ -128,7 +128,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     outageMs: stage.patience.takeoverMs,
     eachOutageMs: 0,
   } as const;
-  await stage.window({ name: faultsWindow, title: 'the steps', ...outage }, async () => {
+  await stage.window({ name: faultsWindow, title: 'the steps are taken', ...outage }, async () => {
     for (const step of steps) {
       const afterMs = 1000 * (step.wait ?? 0);
       if (step.after !== undefined) await stage.until({ event: step.after as EventKind }, { afterMs });
