@@ -12,7 +12,7 @@ import {
   type ClusterState,
 } from '../state/cluster-state.ts';
 import { historyOf, type StateChange } from '../state/history.ts';
-import { faultsWindow, stepsEndedMs } from './checks.ts';
+import { faultsWindow, servedWhenOwed, stepsEndedMs, stepsTaken } from './checks.ts';
 
 const checkOf: Record<Harm['kind'], string> = {
   'lost-writes': 'no-acknowledged-write-lost',
@@ -35,11 +35,8 @@ const aheadSeconds = 5;
 export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const history = historyOf(record);
   const isMissed = record.broken === null && stepsEndedMs(record) === undefined;
-  const harm = record.broken === null && !isMissed ? harmOf(record, history, steps) : undefined;
-  const open = record.checks.find(({ verdict }) => verdict === 'unknown');
-  const doubt =
-    record.broken ??
-    (harm === undefined && !isMissed && open !== undefined ? `${open.name}: ${open.message}` : undefined);
+  const harm = record.broken === null ? harmOf(record, history, steps) : undefined;
+  const doubt = record.broken ?? (harm === undefined ? doubtOf(record, isMissed) : undefined);
   const zeroMs = record.windows[0]?.startMs ?? 0;
   const lines = history
     .filter(({ event }) => event.atMs >= zeroMs)
@@ -61,6 +58,17 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   };
 }
 
+/** Returns why a run without a harm does not show that there is none. */
+function doubtOf({ checks, events }: RunRecord, isMissed: boolean): string | undefined {
+  const open = checks.find(({ name, verdict }) =>
+    verdict === 'fail'
+      ? !Object.values(checkOf).includes(name)
+      : verdict === 'unknown' && !(isMissed && [stepsTaken.name, servedWhenOwed.name].includes(name)),
+  );
+  if (open !== undefined) return `${open.name}: ${open.message}`;
+  return isMissed ? undefined : events.find(({ kind }) => kind === 'not-recovered')?.text;
+}
+
 function harmOf(
   record: RunRecord,
   history: readonly StateChange[],
@@ -75,7 +83,11 @@ function harmOf(
     kind === 'replicas-differ'
       ? failure('needs-operator') === undefined
       : wasAlwaysOwed || (kind !== 'failed-writes' && kind !== 'lost-lock');
-  const kind = harms.find((each) => failure(each) !== undefined && counts(each));
+  // Without all its steps, a try ends before the repair, so its cluster need not be healthy.
+  const isRepaired = stepsEndedMs(record) !== undefined;
+  const kind = harms.find(
+    (each) => failure(each) !== undefined && counts(each) && (isRepaired || each !== 'needs-operator'),
+  );
   if (kind === undefined) return undefined;
   const cause =
     failure('two-active') === undefined ? causeOf(record, history, kind) : 'both servers were active';

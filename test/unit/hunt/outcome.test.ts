@@ -100,6 +100,18 @@ describe('the outcome of a try', () => {
     expect([NaN, 13, 11].map(kindWith)).to.deep.equal([undefined, undefined, 'long-stall']);
   });
 
+  it('has lost writes also if the moment of a later step never came', () => {
+    expect(outcome([], [59], { failed: ['no-acknowledged-write-lost'] }).harm).to.include({
+      kind: 'lost-writes',
+    });
+  });
+
+  it('is in doubt after any other failed check, and if the clients stayed blocked after the repair', () => {
+    const blocked = event(70, '', 'not-recovered', undefined, 'no write');
+    expect(outcome([rests], [59], { failed: ['faults-proven'] }).doubt).to.include('faults-proven');
+    expect(outcome([rests, blocked], [59]).doubt).to.equal('no write');
+  });
+
   it('tells a moment that never came from a run that broke', () => {
     expect(outcome([], [59]))
       .to.include({ isMissed: true })
