@@ -91,7 +91,7 @@ const entries = {
     source: 'drbd.conf(5) of DRBD 9, quorum',
   },
   'discards-writes': {
-    finds: 'DRBD ends a split brain by itself, and discards the writes to one side',
+    finds: 'DRBD resolves a split brain automatically, and discards the writes to one side',
     scenario: 'split-brain',
     source: 'drbd.conf(5), after-sb-0pri',
   },
@@ -136,7 +136,7 @@ const entries = {
     source: 'crm_simulate(8)',
   },
   'fails-back': {
-    finds: 'the service moves back by itself when a server returns',
+    finds: 'the service moves back automatically when a server returns',
     scenario: 'hard-halt',
     source: 'crm_simulate(8); ha.cf(5), auto_failback',
   },

@@ -19,7 +19,7 @@ export const ofOperator = ['heal', 'move', 'reattach'];
 
 /** Their server does not run until they are healed. */
 const takeDown = ['power-off', 'halt', 'freeze'];
-/** Their server boots by itself. It is only watched again once they count as healed. */
+/** Their server boots without help. It is only watched again once they count as healed. */
 const endAlone = ['reset', 'reboot'];
 
 type Servers = Record<Role, string>;
@@ -136,7 +136,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
       const nodes = targetsOf(step, servers);
       await (step.do === 'heal' ? heal(nodes) : Promise.all(nodes.map((node) => act(step, node))));
     }
-    // Healing at once would hide a cluster that never gets on by itself.
+    // Healing at once would hide a cluster that cannot recover without help.
     await stage.rest();
     await stage.clientsWrite().catch(unlessBroken);
   });

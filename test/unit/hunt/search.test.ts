@@ -50,7 +50,7 @@ describe('the search of a hunt, on a simulated cluster', () => {
     expect(new Set(usual).size).to.equal(30);
   });
 
-  it('ends by itself on a safe cluster, with no finding and only the faults that were asked for', async () => {
+  it('runs out of tries on a safe cluster, with no finding and only the faults that were asked for', async () => {
     const tries = await hunt(1000, { actions: ['power-off', 'heal'] }, (steps) =>
       Promise.resolve(simulated(steps, { isSafe: true })),
     );

@@ -147,7 +147,7 @@ describe('a wait for the cluster', () => {
     ).to.equal(91);
   });
 
-  it('gives up on a server that resets itself again and again, but counts anew after a heal', async () => {
+  it('gives up on a server that keeps resetting itself, but starts counting again after a heal', async () => {
     const resets = [10, 20, 30, 40].map((seconds) => event(seconds, 'nfs02', 'reset-itself', 'nfs02'));
     const { value, seconds } = await run([...healthy, ...resets], onSecond);
     expect(value).to.have.property('message').that.includes('because nfs02 has reset itself 3 times');
