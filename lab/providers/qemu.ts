@@ -24,7 +24,7 @@ import { machineSpec, outgoingFile } from './qemu/place.ts';
 import type { LabPlace, Machines } from './qemu/place.ts';
 import { endRuntime, prepareRuntime } from './qemu/runtime.ts';
 import { removeKilledBuilds } from '../util/cached-build.ts';
-import { createOverlay, startMachine } from './qemu/machine.ts';
+import { continueLoaded, createOverlay, startMachine } from './qemu/machine.ts';
 import {
   cacheDirectory,
   isOurs,
@@ -275,7 +275,7 @@ async function cloneFromBase(
             incoming: base.memory,
             outgoing: outgoingFile(place, node.name),
           });
-          await qmp.command('cont');
+          await continueLoaded(qmp);
           await giveIdentity(place, node.name, hostKeys.get(node.name)?.privateKey ?? '', inner);
           await onRunning(node.name, qmp);
         }),

@@ -6,10 +6,16 @@ import { othersThan, serverNames } from './server-state.ts';
 
 const method = 'DRBD online verify (crc32c of every block)';
 const verifyTries = 20;
+const timeoutMs = 660_000;
+
+const nameOf = ({ resource, number }: Volume): string =>
+  number === undefined ? resource : `${resource}/${number}`;
+const isRedundant = ({ minor }: Volume): string =>
+  `grep -q '^ *${minor}: cs:Connected .* ds:UpToDate/UpToDate ' /proc/drbd`;
 
 /**
- * Has DRBD hash every block on both sides, at a higher rate than that of a resync. Replicas that are not connected and up to date are
- * left alone: a verify would count what a missing disk lacks, and `drbdadm adjust` would attach or connect it.
+ * Compares every block of the replicas. Equal checksums settle it. Others may come from a write in between, so then DRBD decides,
+ * which takes several times as long.
  */
 export async function compareReplicas(
   lab: Reachable,
@@ -17,11 +23,48 @@ export async function compareReplicas(
   volume: Volume,
   signal: AbortSignal,
 ): Promise<ReadBackResult['replicas']> {
-  const { resource, number, minor, lacksVerifyAlg } = volume;
-  const name = number === undefined ? resource : `${resource}/${number}`;
+  const command = [
+    `set -e; ${isRedundant(volume)}`,
+    `read -r sectors </sys/block/drbd${volume.minor}/size; echo "size $((512 * sectors))"`,
+    `dd if="$(drbdadm sh-ll-dev ${nameOf(volume)})" bs=1M count=$((512 * sectors)) iflag=direct,count_bytes status=none | cksum`,
+    'cat /proc/drbd',
+  ].join('\n');
+  const ends = await Promise.allSettled(
+    serverNames(lab, volume).map(
+      async (node) => (await lab.machine(node).exec(command, { timeoutMs, signal })).stdout,
+    ),
+  );
+  const printed = ends.map((end) => (end.status === 'fulfilled' ? end.value : ''));
+  return haveOneChecksum(printed, volume.minor)
+    ? { method: 'a checksum of each whole disk', identical: true, found: '0 KiB out of sync' }
+    : await verify(lab, server, volume, signal);
+}
+
+/** Tells whether all replicas were read to their end, are equal, and are still in sync. */
+export function haveOneChecksum(printed: readonly string[], minor: number): boolean {
+  const sums = printed.map((text) => {
+    const state = parseProcDrbd(text, minor);
+    const isInSync = state?.outOfSyncKib === 0 && drbdProblems(state, '', '').length === 0;
+    return isInSync ? /^size ([1-9]\d*)\n\d+ \1\n/.exec(text)?.[0] : undefined;
+  });
+  return sums.length > 1 && sums.every((sum) => sum !== undefined && sum === sums[0]);
+}
+
+/**
+ * Has DRBD hash every block on both sides, at a higher rate than that of a resync. Replicas that are not connected and up to date are
+ * left alone: a verify would count what a missing disk lacks, and `drbdadm adjust` would attach or connect it.
+ */
+async function verify(
+  lab: Reachable,
+  server: string,
+  volume: Volume,
+  signal: AbortSignal,
+): Promise<ReadBackResult['replicas']> {
+  const { resource, minor, lacksVerifyAlg } = volume;
+  const name = nameOf(volume);
   const command = [
     'set -e',
-    `redundant() { grep -q '^ *${minor}: cs:Connected .* ds:UpToDate/UpToDate ' /proc/drbd; }`,
+    `redundant() { ${isRedundant(volume)}; }`,
     'state=$(cat /proc/drbd); redundant || { echo "$state"; echo skipped; exit; }',
     `trap 'drbdadm adjust ${resource}' EXIT`,
     ...(lacksVerifyAlg === true ? [`drbdadm net-options --verify-alg=crc32c ${resource} || :`] : []),
@@ -35,7 +78,7 @@ export async function compareReplicas(
     'cat /proc/drbd',
   ].join('\n');
   try {
-    const { stdout } = await lab.machine(server).exec(command, { timeoutMs: 660_000, signal });
+    const { stdout } = await lab.machine(server).exec(command, { timeoutMs, signal });
     return judgeVerify(stdout, minor, [server, othersThan(server, serverNames(lab, volume)).join(', ')]);
   } catch (error) {
     if (signal.aborted) throw error;

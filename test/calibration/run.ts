@@ -7,7 +7,7 @@ import { lab, processesLeft, removeWorkFolder } from '../e2e/rig.ts';
 
 after(() => {
   expect(processesLeft()).to.deep.equal([]);
-  if (process.env['LAB_TEST_KEEP'] === undefined) removeWorkFolder();
+  removeWorkFolder();
 });
 
 export interface Cluster {

@@ -5,7 +5,7 @@ import { healLab } from '../../lab/faults/parts/heal-lab.ts';
 import { failureOf } from '../fakes/failure.ts';
 import type { FaultCase } from './fault-case.ts';
 import { isSettled } from './looks.ts';
-import { begin, contextOf, end, injectAndDie, lab, restoreLab, untilBroken } from './rig.ts';
+import { contextOf, injectAndDie, lab, restoreLab, untilBroken } from './rig.ts';
 
 const files = readdirSync(new URL('faults/', import.meta.url)).sort();
 const all = await Promise.all(
@@ -22,9 +22,6 @@ const shortTtlMs = 6000;
 const showsWithinMs = 60_000;
 
 describe('faults, on a real lab', () => {
-  before(begin);
-  after(end);
-
   for (const { file, cases } of all)
     cases.forEach(({ what, node, make, broken, ttlMs = shortTtlMs, unsettles = false, endsAlone }, index) => {
       describe(`${file.replace(/\.ts$/, '')}: ${what}`, () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { onReplica } from '../../provisioners/model/replicas.ts';
-import { begin, end, lab } from './rig.ts';
+import { lab, restoreLab } from './rig.ts';
 
 const signal = new AbortController().signal;
 const node = 'nfs02';
@@ -24,14 +24,13 @@ const dieWriting = [
 
 describe('a replica whose server died, on a real lab', () => {
   before(async () => {
-    await begin();
+    await restoreLab();
     const here = await lab();
     await here.machine(node).exec(dieWriting, { timeoutMs: 60_000, signal });
   });
   after(async () => {
     const here = await lab();
     await here.machine(node).exec(`rm -rf ${folder}`, { timeoutMs: 30_000, signal });
-    await end();
   });
 
   const look = async (copyMount: string): Promise<string> =>

@@ -50,9 +50,9 @@ export function letGo(): void {
   open = undefined;
 }
 
-export async function begin(): Promise<void> {
+before(async () => {
   (await up(spec, progress, never)).lab.close();
-}
+});
 
 /** Brings the lab back as the next command after a fault would. @returns how that was done */
 export async function restoreLab(): Promise<string> {
@@ -63,11 +63,11 @@ export async function restoreLab(): Promise<string> {
   return outcome.how;
 }
 
-export async function end(): Promise<void> {
+after(async () => {
   letGo();
   await down({ provider: spec.provider, home, name: spec.name }, { purge: given === undefined });
   if (given === undefined) rmSync(folder, { recursive: true, force: true });
-}
+});
 
 export async function contextOf(node: string): Promise<FaultContext> {
   const here = await lab();

@@ -102,5 +102,5 @@ export function machinePid(node: string): number {
 }
 
 export function removeWorkFolder(): void {
-  rmSync(workFolder, { recursive: true, force: true });
+  if (process.env['LAB_TEST_KEEP'] === undefined) rmSync(workFolder, { recursive: true, force: true });
 }

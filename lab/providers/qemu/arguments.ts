@@ -125,11 +125,16 @@ const virtualKernelArguments = [
   ...['tsc=reliable', 'nowatchdog'],
   // The others shorten the boot. Timers need no busy waits to be measured and tested: the counter runs at 1 GHz.
   ...['tsc_early_khz=1000000', 'no_timer_check'],
+  // The HPET states its rate. That of the APIC's timer is measured in a loop of `pause`, and QEMU leaves the guest at each one.
+  'noapictimer',
+  'initcall_blacklist=hpet_late_init,hpet_init,init_acpi_pm_clocksource',
   // QEMU's ACPI tables compute the interrupt of each device in 80 million instructions.
   'acpi=noirq',
   'initcall_blacklist=init_blk_tracer,trace_eval_init,tracer_init_tracefs,slab_sysfs_init,blake2s_mod_init',
   // Sandboxes of services, and loop devices that nobody has asked for.
   ...['lsm=capability', 'SYSTEMD_SECCOMP=0', 'loop.max_loop=0'],
+  // Statistics and hardening that cost a tenth of each start of a program.
+  ...['psi=0', 'cgroup.memory=nokmem,nosocket', 'randomize_kstack_offset=off', 'hardened_usercopy=off'],
 ];
 
 /** The command line of one machine. Pure; every path is its own argument and commas in it are doubled (QEMU's escaping). */

@@ -14,7 +14,7 @@ import { together } from '../../util/concurrent.ts';
 import { hasVirtualTime } from '../../util/lab-clock.ts';
 import { waitFor } from '../../util/wait.ts';
 import { acceleratorName } from './arguments.ts';
-import { createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
+import { continueLoaded, createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
 import { commandSockets, machineSockets, nodeFiles } from './paths.ts';
 import { machineSpec, noSuchNode, outgoingFile } from './place.ts';
 import type { LabPlace } from './place.ts';
@@ -277,6 +277,6 @@ export async function resumeFrom(
       return [node, qmp] as const;
     }),
   );
-  await Promise.all(started.map(([, qmp]) => qmp.command('cont')));
+  await Promise.all(started.map(([, qmp]) => continueLoaded(qmp)));
   await Promise.all(started.map(([node, qmp]) => onRunning(node, qmp)));
 }

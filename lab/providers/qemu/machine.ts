@@ -61,6 +61,11 @@ async function loaded(qmp: Qmp, name: string): Promise<void> {
   if (!alive) throw new RigError(`${name}: QEMU ended while loading the saved state`);
 }
 
+/** Lets a machine run whose state was loaded. QEMU first opens its disks again, which waits while the host writes out a snapshot. */
+export async function continueLoaded(qmp: Qmp): Promise<void> {
+  await qmp.command('cont', {}, 120_000);
+}
+
 const Migration = z.looseObject({ status: z.string().optional(), 'error-desc': z.string().optional() });
 
 /** Writes memory and device state of a stopped machine to the file given at its start. The process can only be ended afterwards. */

@@ -12,7 +12,7 @@ import { runProgram } from '../../util/run-program.ts';
 export const oldestQemu = '7.2';
 
 /** Raise it when the command line of machines changes so that older saved states no longer load. */
-export const savedStateVersion = 6;
+export const savedStateVersion = 7;
 
 /** RHEL and its rebuilds have QEMU only under this name. */
 export const redHatQemu = '/usr/libexec/qemu-kvm';

@@ -7,7 +7,7 @@ import { problemsOf } from '../../../lab/results/health.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { layout, topology } from '../../../provisioners/heartbeat-sarge/layout.ts';
-import { judgeVerify } from '../../../provisioners/model/compare-replicas.ts';
+import { haveOneChecksum, judgeVerify } from '../../../provisioners/model/compare-replicas.ts';
 import { parseEncoded, storedOn } from '../../../provisioners/model/replicas.ts';
 import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { fakeLab } from '../../fakes/lab.ts';
@@ -437,6 +437,21 @@ describe('reading back', () => {
   });
 
   const verify = (printed: string) => judgeVerify(printed, 0, ['nfs01', 'nfs02']);
+
+  it('spares the verify only if both replicas were read whole, have one checksum, and are in sync', () => {
+    const read = (sum: string, state = {}) => `size 4096\n${sum}\n${procDrbd('Primary/Secondary', state)}`;
+    const whole = read('7 4096');
+    expect(haveOneChecksum([whole, whole], 0)).to.equal(true);
+    for (const printed of [
+      [whole, read('8 4096')],
+      [read('7 0'), read('7 0')],
+      [whole, read('7 4096', { oos: 4 })],
+      [whole, read('7 4096', { disks: 'UpToDate/Diskless' })],
+      [whole, ''],
+      [whole],
+    ])
+      expect(haveOneChecksum(printed, 0), printed.join()).to.equal(false);
+  });
 
   it('calls replicas identical only when a finished verify found nothing', () => {
     expect(verify(procDrbd('Primary/Secondary'))).to.include({ identical: true });

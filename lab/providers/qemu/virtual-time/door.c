@@ -31,6 +31,7 @@ static int (*libc_timedwait)(pthread_cond_t *, pthread_mutex_t *, const struct t
 static int (*libc_signal)(pthread_cond_t *);
 static long (*libc_syscall)(long, ...);
 static bool wraps;
+static pthread_t main_thread; /* stays the same when QEMU forks to become a daemon */
 
 static void *of_libc(const char *name)
 {
@@ -41,6 +42,7 @@ static void *of_libc(const char *name)
 
 __attribute__((constructor)) static void find_libc(void)
 {
+    main_thread = pthread_self();
     libc_ppoll = dlsym(RTLD_NEXT, "ppoll");
     libc_wait = of_libc("pthread_cond_wait");
     libc_timedwait = of_libc("pthread_cond_timedwait");
@@ -63,7 +65,7 @@ static uint8_t acted;
 static void note(enum wrapper wrapper) { __atomic_or_fetch(&acted, wrapper, __ATOMIC_RELAXED); }
 uint8_t wrappers_that_acted(void) { return __atomic_load_n(&acted, __ATOMIC_RELAXED); }
 
-static bool is_main_thread(void) { return getpid() == gettid(); }
+static bool is_main_thread(void) { return pthread_equal(pthread_self(), main_thread); }
 static bool is_guest_thread(void) { return guest_thread_known && pthread_equal(pthread_self(), guest_thread); }
 
 /* Rings at once when a disk has served a guest that has not halted. */
@@ -170,7 +172,7 @@ WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *timeo
     while (!is_open && !has_own_timer_due()) {
         struct timespec soon;
         clock_gettime(CLOCK_MONOTONIC, &soon); /* somebody may set the other one back */
-        soon.tv_nsec += 5 * 1000 * 1000;
+        soon.tv_nsec += 40 * 1000 * 1000; /* such timers are rare, and each look costs a switch of threads */
         if (soon.tv_nsec >= 1000 * 1000 * 1000) {
             soon.tv_sec++;
             soon.tv_nsec -= 1000 * 1000 * 1000;
