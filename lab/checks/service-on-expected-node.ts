@@ -9,7 +9,12 @@ export const serviceOnExpectedNode: Check = {
     if (record.final === null) return { verdict: 'unknown', message: 'the final state was not read' };
     const { active, expectedActive } = record.final;
     if (active.length === 1 && active[0] === expectedActive)
-      return { verdict: 'pass', message: `the service is on ${expectedActive}, as expected` };
+      return (
+        untestedTakeover(record) ?? {
+          verdict: 'pass',
+          message: `the service is on ${expectedActive}, as expected`,
+        }
+      );
     const where = active.length === 0 ? 'is not running' : `is on ${active.join(' and ')}`;
     const missed = active.includes(expectedActive) ? undefined : missedTakeover(expectedActive, record);
     return {
@@ -21,6 +26,29 @@ export const serviceOnExpectedNode: Check = {
     };
   },
 };
+
+/**
+ * Fencing restarts a server within seconds. If it then serves again, nothing shows that another one could. After a second kind of
+ * fault, or one that keeps the power off, waiting for it may be right.
+ */
+function untestedTakeover({ faults, tenures, events }: RunRecord): Judgement | undefined {
+  const [first, ...more] = faults.filter(({ name }) => name !== 'fence-device');
+  if (first === undefined || first.name === 'power-off') return undefined;
+  const { name, node } = first;
+  const isFenced = events.some(
+    ({ kind, subject }) => (kind === 'fenced' || kind === 'reset-itself') && subject === node,
+  );
+  if (!isFenced || more.some((each) => each.name !== name || each.node !== node)) return undefined;
+  const addresses = tenures.filter(({ of }) => of === 'address');
+  const neverMoved = addresses.some(({ subject }) =>
+    addresses.every((each) => each.subject !== subject || each.node === node),
+  );
+  if (!neverMoved) return undefined;
+  return {
+    verdict: 'unknown',
+    message: `no other server took over: ${node} was fenced, and served again; the scenario power-cut shows what happens if it stays down`,
+  };
+}
 
 /** Returns a sentence if the server never had the service address. It may have been primary for a moment. */
 function missedTakeover(server: string, record: RunRecord): string | undefined {

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { explainStall } from '../../../lab/analysis/explain-stall.ts';
 import { withCurrentPhases } from '../../../lab/analysis/older-records.ts';
 import { markersOf } from '../../../lab/analysis/window-markers.ts';
+import { serviceOnExpectedNode } from '../../../lab/checks/service-on-expected-node.ts';
 import { stackNamed } from '../../../lab/cli/registry.ts';
 import { parseRecord, type Phase, type RunRecord } from '../../../lab/results/record.ts';
 import type { Takeover } from '../../../lab/stack.ts';
@@ -114,5 +115,28 @@ describe('a stall with several faults', () => {
     expect(verdictSentence(record)).to.match(
       /^Fencing of ash timed out twice\. elm fenced ash, which was healthy\. /,
     );
+  });
+});
+
+describe('a halted server that is fenced, and has the service in the end', () => {
+  const record = recordOf('banned-standby');
+  const verdictOf = (changes: Partial<RunRecord>) =>
+    serviceOnExpectedNode.judge({ ...record, ...changes }).verdict;
+
+  it('does not pass if no other server had it meanwhile', () => {
+    expect(verdictOf({})).to.equal('unknown');
+  });
+
+  it('passes after a takeover, or if a second fault kept the other one from it', () => {
+    const takeover = {
+      of: 'address',
+      node: 'app2',
+      subject: '192.0.2.100',
+      fromMs: 25_000,
+      toMs: 32_000,
+    } as const;
+    expect(verdictOf({ tenures: [...record.tenures, takeover] })).to.equal('pass');
+    const faults = record.faults.flatMap((each) => [{ ...each, name: 'port-cut', node: 'app2' }, each]);
+    expect(verdictOf({ faults })).to.equal('pass');
   });
 });
