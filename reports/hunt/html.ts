@@ -1,25 +1,15 @@
 import { stepInWords } from '../../lab/results/hunt-steps.ts';
 import { findingName, type Finding, type Hunt, type Try } from '../../lab/results/hunt.ts';
 import { table } from '../run/html/facts.ts';
-import { style } from '../shared/html-style.ts';
-import { h, htmlText, raw, type Html } from '../shared/html.ts';
+import { pageHead } from '../shared/html-head.ts';
+import { h, htmlText, type Html } from '../shared/html.ts';
 import { detailsOf, gapsOf, headlineOf, summaryOf } from './words.ts';
-
-const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
 /** Renders a hunt as a self-contained page. */
 export function huntHtml(hunt: Hunt): string {
   const rows = hunt.tries.map((each, n) => [n + 1, each.steps.map(stepInWords).join('; '), resultOf(each)]);
-  return htmlText(h`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<title>Hunt on ${hunt.name}</title>
-<style>${raw(style)} td { white-space: normal }</style>
-</head>
+  const head = pageHead(`Hunt on ${hunt.name}`, { ownStyle: ' td { white-space: normal }' });
+  return htmlText(h`${head}
 <body>
 <header class="top"><p class="what"><b>hunt</b> on <b>${hunt.name}</b></p>
 <h1>${summaryOf(hunt)}</h1>

@@ -3,10 +3,10 @@ import type { Night } from '../../lab/results/night.ts';
 import type { NightReport } from '../../lab/results/night-report.ts';
 import { count, counted } from '../../lab/util/counted.ts';
 import { spoken } from '../../lab/util/duration.ts';
-import { h, htmlText, raw } from '../shared/html.ts';
+import { h, htmlText } from '../shared/html.ts';
 import type { Html } from '../shared/html.ts';
 import { unbroken, wallTime } from '../run/html/head.ts';
-import { style } from '../shared/html-style.ts';
+import { pageHead } from '../shared/html-head.ts';
 import { noticeSection, regressionSection } from './page/findings.ts';
 import { matrixSection } from './page/matrix.ts';
 import { cellSection, factSection, gapSection } from './page/rest.ts';
@@ -15,23 +15,12 @@ import { nightView } from './view.ts';
 import type { NightView } from './view.ts';
 import { nightWords } from './words.ts';
 
-/** Forbids scripts, so that text from a guest can never run as one. */
-const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
-
 /** Renders a night as a self-contained page that links to the pages of its runs. */
 export function renderNightHtml(report: NightReport): string {
   const view = nightView(report);
   const { night, judgement } = report;
-  return htmlText(h`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<title>${nightWords[judgement.verdict].word}: ${night.id}</title>
-<style>${raw(style)}${raw(nightStyle)}</style>
-</head>
+  const head = pageHead(`${nightWords[judgement.verdict].word}: ${night.id}`, { ownStyle: nightStyle });
+  return htmlText(h`${head}
 <body>
 <a class="skip" href="#matrix">Skip to the matrix</a>
 ${header(view)}

@@ -9,13 +9,11 @@ import { table } from '../run/html/facts.ts';
 import { unbroken, verdictBadge } from '../run/html/head.ts';
 import { shownVerdict, sum } from '../run/verdict.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../shared/figures.ts';
-import { style } from '../shared/html-style.ts';
-import { h, htmlText, raw } from '../shared/html.ts';
+import { pageHead } from '../shared/html-head.ts';
+import { h, htmlText } from '../shared/html.ts';
 import type { Content, Html } from '../shared/html.ts';
 import { reasonsOf, runsSentence, worstVerdict, type ListedRun } from './listed-run.ts';
 import { trialSentence } from '../run/trial-sentence.ts';
-
-const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
 const runsStyle = `
 @media (min-width:46rem){.stalls td:last-child{width:55%}}
@@ -26,16 +24,8 @@ const runsStyle = `
 /** Renders the runs of one command as a self-contained page that links to the page of each run. */
 export function renderRunsHtml(runs: readonly ListedRun[]): string {
   const verdict = worstVerdict(runs);
-  return htmlText(h`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<title>${verdict}: ${counted(runs.length, 'run')}</title>
-<style>${raw(style)}${raw(runsStyle)}</style>
-</head>
+  const head = pageHead(`${verdict}: ${counted(runs.length, 'run')}`, { ownStyle: runsStyle });
+  return htmlText(h`${head}
 <body>
 <header class="top ${verdict}"><p class="what">${verdictBadge(verdict)} ${[...new Set(runs.map(({ record }) => record.stack))].join(', ')}</p>
 <h1>${unbroken(runsSentence(runs))}</h1></header>

@@ -4,28 +4,20 @@ import { isUnexpected } from '../run/explain/prediction.ts';
 import { sweepTitle } from './sweep.ts';
 import type { Sweep, SweptCell } from './sweep.ts';
 import { cellText } from './text.ts';
-import { h, htmlText, raw } from '../shared/html.ts';
+import { h, htmlText } from '../shared/html.ts';
 import type { Content, Html } from '../shared/html.ts';
 import { table } from '../run/html/facts.ts';
-import { style } from '../shared/html-style.ts';
+import { pageHead } from '../shared/html-head.ts';
 import { chartLegend, sweepCharts } from './chart.ts';
-
-const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
 /** Renders a sweep as a self-contained page that links to the pages of its runs. */
 export function renderSweepHtml(sweep: Sweep): string {
   const runs = sweep.cells.flatMap((cell) => cell.runs);
   const unknown = runs.filter((run) => run.verdict === 'unknown').length;
-  return htmlText(h`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<title>${sweep.scenario} on ${sweep.stack}: ${sweepTitle(sweep)}</title>
-<style>${raw(style)}${raw(sweepStyle)}</style>
-</head>
+  const head = pageHead(`${sweep.scenario} on ${sweep.stack}: ${sweepTitle(sweep)}`, {
+    ownStyle: sweepStyle,
+  });
+  return htmlText(h`${head}
 <body>
 <header class="top"><p class="what"><b>${sweep.scenario}</b> on <b>${sweep.stack}</b></p>
 <h1>${sweepTitle(sweep)}</h1>
