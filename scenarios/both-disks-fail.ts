@@ -50,7 +50,7 @@ export const bothDisksFail: Scenario = {
         await writersRecover(stage);
       },
     );
-    if (moves.forget !== undefined) await stage.order(moves.forget(standby));
+    if (moves.forget !== undefined) await stage.order(moves.forget(server));
     await stage.settled();
   },
 

@@ -2,7 +2,7 @@ import { partition } from '../lab/faults/partition.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
-import { loseReplica, networkReturns } from './parts/recovery.ts';
+import { loseReplica, networkReturns, othersThan, withoutStandbyMs } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const plug = powerOff();
@@ -18,20 +18,25 @@ export const cutWhileBooting: Scenario = {
     const { networks, replication, bootAlone, clusterService } = stage.anatomy();
     const server = await stage.active();
     const standby = stage.peerOf(server);
+    const side = stage.servers.length > 2 ? standby : server;
     const cut = partition({
       networks: [...new Set([...networks.heartbeat, networks.replication])],
-      peer: standby,
+      peer: othersThan(stage, side),
     });
-    const joined =
-      clusterService === 'heartbeat'
-        ? {
-            command: 'for node in $(cl_status listnodes -n); do cl_status nodestatus "$node"; done',
-            prints: /^(?:up|active)\n(?:up|active)/,
-          }
-        : { command: 'corosync-quorumtool -s', prints: /Nodes: +2/ };
+    const joined = {
+      heartbeat: {
+        command: 'for node in $(cl_status listnodes -n); do cl_status nodestatus "$node"; done',
+        prints: /^(?:up|active)\n(?:up|active)/,
+      },
+      // VRRP has no members, so DRBD has to show it.
+      keepalived: { command: replication.stateCommand, prints: /ro:Secondary\/Primary/ },
+    }[clusterService] ?? {
+      command: 'corosync-quorumtool -s',
+      prints: new RegExp(`Nodes: +${stage.servers.length}`),
+    };
     await stage.baseline(3000);
     await loseReplica(stage, plug, standby, { name: 'loss', title: `${standby} has no power` });
-    const outageMs = Math.max(replication.silenceMs, stage.detectionMs);
+    const outageMs = withoutStandbyMs(stage, standby);
     await stage.window(
       {
         name: 'cut',
@@ -46,16 +51,16 @@ export const cutWhileBooting: Scenario = {
       async () => {
         await stage.heal(plug, standby);
         await stage.see(
-          { node: standby, what: 'both servers as members', ...joined },
+          { node: standby, what: 'all servers as members', ...joined },
           { timeoutMs: stage.patience.redundancyMs },
         );
         await stage.observe(1000);
-        await stage.inject(cut, server);
+        await stage.inject(cut, side);
         await stage.observe(2 * stage.detectionMs + bootAlone.waitMs);
         await stage.clientsWrite();
       },
     );
-    await networkReturns(stage, cut, server);
+    await networkReturns(stage, cut, server, side);
   },
 
   checks: usualChecks,

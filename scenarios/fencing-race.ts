@@ -2,7 +2,7 @@ import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { activeServerSurvives } from '../lab/checks/active-server-survives.ts';
 import { serverCount, unsuitedWhere } from './parts/anatomy-needed.ts';
-import { networkReturns } from './parts/recovery.ts';
+import { networkReturns, withoutStandbyMs } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const fencingRace: Scenario = {
@@ -18,7 +18,7 @@ export const fencingRace: Scenario = {
   }),
 
   async run(stage) {
-    const { networks, replication, fenceLevels } = stage.anatomy();
+    const { networks } = stage.anatomy();
     const server = await stage.active();
     const standby = stage.peerOf(server);
     const cut = partition({
@@ -32,9 +32,7 @@ export const fencingRace: Scenario = {
         title: `${server} and ${standby} cannot hear each other`,
         from: server,
         cause: 'none',
-        // Writes wait until DRBD has given up the standby, and until that is fenced.
-        outageMs:
-          Math.max(replication.silenceMs, stage.detectionMs) + (fenceLevels?.(standby)[0]?.waitMs ?? 0),
+        outageMs: withoutStandbyMs(stage, standby),
         outageEnds: 'replication-lost',
       },
       async () => {

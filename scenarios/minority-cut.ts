@@ -17,7 +17,7 @@ export const minorityCut: Scenario = {
   ),
 
   async run(stage) {
-    const { networks, quorumDevice = [] } = stage.anatomy();
+    const { networks, sharedDisk, quorumDevice = [] } = stage.anatomy();
     const victim = await stage.active();
     await stage.baseline(3000);
     const cut = partition({
@@ -42,7 +42,7 @@ export const minorityCut: Scenario = {
       async () => {
         await stage.inject(cut, victim);
         await stage.until({ event: 'peer-dead', subject: victim });
-        await stage.until({ event: 'promoted' });
+        await stage.until({ event: sharedDisk === undefined ? 'promoted' : 'address-added' });
         await stage.clientsWrite();
       },
     );

@@ -6,9 +6,15 @@ import { corosyncConf } from '../parts/pacemaker/corosync.ts';
 import { fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
 import { mendAgent } from '../parts/pacemaker/nfsserver-agent.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
-import { idleCommand, loadConfigurationStep, membersStep } from '../parts/pacemaker/pacemaker-steps.ts';
+import {
+  fencePeerStep,
+  idleCommand,
+  loadConfigurationStep,
+  membersStep,
+} from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { systemOf } from '../parts/guest/system.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
 import { clusterConfiguration, firstPlace } from './resources.ts';
@@ -66,6 +72,7 @@ function corosync(settings: Settings): PlanSection {
       file(servers, '/etc/default/pacemaker', 'PCMK_logfacility=local0\n'),
       start,
       membersStep(servers),
+      ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
     ],
   };
 }

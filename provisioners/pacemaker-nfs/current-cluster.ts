@@ -3,10 +3,16 @@ import { numberSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { addressOn, serversOf } from '../../lab/machines/topology.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { systemOf } from '../parts/guest/system.ts';
 import { corosyncConf } from '../parts/pacemaker/corosync.ts';
 import { fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
-import { idleCommand, loadConfigurationStep, membersStep } from '../parts/pacemaker/pacemaker-steps.ts';
+import {
+  fencePeerStep,
+  idleCommand,
+  loadConfigurationStep,
+  membersStep,
+} from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import { layout, machines } from './layout.ts';
 import { clusterConfiguration, firstPlace } from './resources.ts';
@@ -50,6 +56,7 @@ function corosync(settings: Settings): PlanSection {
         'systemctl start pacemaker.service',
       ]),
       membersStep(servers),
+      ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
     ],
   };
 }

@@ -3,6 +3,7 @@ import type { PlanStep } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
+import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import type { Layout } from './layout.ts';
 import { withDefault } from './tunables.ts';
@@ -36,17 +37,12 @@ export function correctionSteps(
   if (managerOf(configuration) === 'heartbeat')
     standIn(start, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${undo}`);
   return [
-    // Since 2.1.7, Pacemaker notes times where the handler of drbd-utils 9.22 expects words.
     ...(system.release === 12 ? [] : withType('drbd')).map(({ at }) => {
       standIn(
         at,
         `crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced. ${undo}`,
       );
-      const words =
-        'case $in_ccm in 0) in_ccm=false;; [1-9]*) in_ccm=true;; esac; case $crmd in 0) crmd=offline;; [1-9]*) crmd=online;; esac';
-      return run(nodes, 'Let the handler read the states of Pacemaker 3', [
-        `sed -i '/# if it is not enabled, no point in waiting for it/i ${words}' /usr/lib/drbd/crm-fence-peer.sh`,
-      ]);
+      return fencePeerStep(nodes);
     }),
     ...withType('portblock').flatMap(({ at }) => {
       standIn(at, `portblock is corrected, so that it finds its own rule. ${undo}`);

@@ -29,11 +29,11 @@ export async function serverReturns(
 }
 
 /** Heals a cut between the servers, and measures the stall until one of them keeps the service. */
-export async function networkReturns(stage: Stage, cut: Fault, server: string): Promise<void> {
+export async function networkReturns(stage: Stage, cut: Fault, server: string, on = server): Promise<void> {
   await stage.window(
     { name: 'return', title: 'the network works again', from: server, cause: 'none' },
     async () => {
-      await stage.heal(cut, server);
+      await stage.heal(cut, on);
       await stage.redundant();
       await stage.settled();
       await writersRecover(stage);
@@ -46,6 +46,12 @@ interface Titled {
   title: string;
 }
 
+/** Returns how long writes can wait for a lost standby: until DRBD has given it up, and until it is fenced. */
+export function withoutStandbyMs(stage: Stage, standby: string): number {
+  const { replication, fenceLevels } = stage.anatomy();
+  return Math.max(replication.silenceMs, stage.detectionMs) + (fenceLevels?.(standby)[0]?.waitMs ?? 0);
+}
+
 /** Breaks the standby or its replication, and measures the stall until replication continues without it. */
 export async function loseReplica(
   stage: Stage,
@@ -53,7 +59,10 @@ export async function loseReplica(
   standby: string,
   titled: Titled,
 ): Promise<void> {
-  const outageMs = stage.anatomy().replication.silenceMs;
+  const { replication, fenceLevels, sharedDisk } = stage.anatomy();
+  const waitsForFencing =
+    fault.needs.includes('power') && fenceLevels !== undefined && sharedDisk === undefined;
+  const outageMs = waitsForFencing ? withoutStandbyMs(stage, standby) : replication.silenceMs;
   const from = stage.peerOf(standby);
   await stage.window(
     { ...titled, from, cause: 'none', outageMs, outageEnds: 'replication-lost' },

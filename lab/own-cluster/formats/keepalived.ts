@@ -55,7 +55,7 @@ export function readKeepalived(source: Source, copied: readonly Source[]): Keepa
       return { node: '', at, options, resources: [...addresses, ...resourcesIn(commands)] };
     });
   const scripts = optionsOf(blocks.flatMap(({ children }) => children)).filter(({ name }) =>
-    /^(?:notify\w*|script)$/.test(name),
+    /^(?:notify\w*|(?:startup_|shutdown_)?script)$/.test(name),
   );
   return { source, instances, scripts: scripts.flatMap(scriptOf) };
 }

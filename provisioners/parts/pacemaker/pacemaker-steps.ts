@@ -32,3 +32,19 @@ export const idleCommand =
 
 /** Fails with Pacemaker's reasons if a resource could not start. That bans it from the node, although the cluster looks healthy. */
 export const noFailedStartCommand = `if ${statusCommand} | grep -q '<failure .* task="start"'; then crm_mon -1r >&2; exit 1; fi`;
+
+/** Corrects the handler of DRBD on Debian 13. */
+export function fencePeerStep(servers: readonly string[]): RunStep {
+  const words =
+    'case $in_ccm in 0) in_ccm=false;; [1-9]*) in_ccm=true;; esac; case $crmd in 0) crmd=offline;; [1-9]*) crmd=online;; esac';
+  return run(
+    servers,
+    'Let the handler read the states of Pacemaker 3',
+    [
+      `sed -i '/# if it is not enabled, no point in waiting for it/i ${words}' /usr/lib/drbd/crm-fence-peer.sh`,
+    ],
+    {
+      why: 'Since 2.1.7, Pacemaker notes times where drbd-utils 9.22 expects words. The handler would wait 90 s for a fenced peer.',
+    },
+  );
+}

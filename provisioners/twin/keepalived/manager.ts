@@ -3,6 +3,7 @@ import { optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
 import type { MonitorEvent, Settings } from '../../../lab/stack.ts';
+import type { Order } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { order } from '../../model/fault-targets.ts';
@@ -52,6 +53,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
   const preemptSeconds = Number(valueOf(options, 'preempt_delay') ?? 0);
   const [start, stop] = ['systemctl start keepalived', 'systemctl stop keepalived'];
   const peerOf = (node: string): string => layout.nodes.find((each) => each !== node) ?? node;
+  const revive = (node: string): Order => order(node, `${node} is a part of the cluster again`, start);
   return {
     packages: ['keepalived'],
     logs: [clusterLog],
@@ -72,7 +74,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     },
     targets: {
       clusterService: 'keepalived',
-      revive: (node) => order(node, `${node} is a part of the cluster again`, start),
+      revive,
       daemons: [{ process: 'keepalived', service: 'keepalived' }],
       fences: false,
       bootAlone: { waitMs: 1000 * most, from: `advert_int=${interval}` },
@@ -81,8 +83,9 @@ function modelOf(layout: Layout, settings: Settings): Manager {
         standby: (node) => order(node, `${node} leaves the service to ${peerOf(node)}`, stop),
         takeover: (to, node) => ({
           ...order(node, `${node} leaves the service to ${to}`, `${stop}; sleep ${2 * most}; ${start}`),
-          before: order(to, `${to} is a part of the cluster again`, start),
+          before: revive(to),
         }),
+        forget: revive,
       },
     },
     detectionMs: 1000 * most,

@@ -1,0 +1,47 @@
+import { expect } from 'chai';
+import { scenarioNamed } from '../../../lab/cli/registry.ts';
+import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import { fakeAnatomy, fakeStage } from '../../fakes/stage.ts';
+
+async function callsOf(scenario: string, anatomy: Partial<Anatomy>, servers = ['nfs01', 'nfs02']) {
+  const { stage, calls } = fakeStage({ servers, anatomy: () => ({ ...fakeAnatomy, ...anatomy }) });
+  await scenarioNamed(scenario).run({
+    ...stage,
+    until: (awaited) => {
+      calls.push(`until ${'event' in awaited ? awaited.event : awaited.what}`);
+      return stage.until(awaited);
+    },
+  });
+  return calls.join('\n');
+}
+
+describe('scenarios on clusters that are no pair with DRBD and quick fencing', () => {
+  it('wait for all three members, and cut the booting one off', async () => {
+    expect(await callsOf('cut-while-booting', { clusterService: 'pacemaker' }, ['nfs01', 'nfs02', 'third']))
+      .to.include('see nfs01 /Nodes: +3/')
+      .and.match(/inject partition nfs01[^]*heal partition nfs01/);
+  });
+
+  it('do not ask Corosync under keepalived', async () => {
+    expect(await callsOf('cut-while-booting', { clusterService: 'keepalived' })).to.include(
+      'see nfs01 /ro:Secondary',
+    );
+  });
+
+  it('wait for no promotion of a shared disk', async () => {
+    expect(await callsOf('minority-cut', { sharedDisk: 'storage' }))
+      .to.include('until address-added')
+      .and.not.include('promoted');
+  });
+
+  it('allow for slow fencing only if the standby is lost', async () => {
+    const slow = { fenceLevels: () => [{ devices: [], waitMs: 30_000 }] };
+    expect(await callsOf('standby-loss', slow)).to.include('outageMs=40500');
+    expect(await callsOf('replication-cut', slow)).to.include('outageMs=10500');
+  });
+
+  it('undo a move on the server that gave up the service', async () => {
+    const moves = { ...fakeAnatomy.moves, forget: fakeAnatomy.revive };
+    expect(await callsOf('both-disks-fail', { moves })).to.include('order nfs02 revive');
+  });
+});
