@@ -2,36 +2,33 @@ import { basename } from 'node:path/posix';
 import type { Cluster } from '../own-cluster/cluster.ts';
 import type { Answers } from './ask/answers.ts';
 import { missingParts, unreadParts } from './coverage.ts';
-import { fenceDelayEatsTimeout, noFencing } from './fencing.ts';
+import { earlyAcknowledgement, notReplicated } from './durability.ts';
+import { fenceDelayEatsTimeout, fenceRace, noFencing, sameController, skipsFencing } from './fencing.ts';
 import { notRead, serversDiffer } from './files.ts';
 import { severities, type Finding, type Rule } from './finding.ts';
-import { keepalivedPromotes } from './keepalived.ts';
+import { keepalivedPromotes, stopKeepsDisk } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
-import { addressElsewhere, notTiedToData } from './placement.ts';
-import { ignoresQuorum, oneLink, votes } from './quorum.ts';
+import { addressElsewhere, notTiedToData, unknownNeeds } from './placement.ts';
+import { clientsUnwatched, ignoresQuorum, oneLink, votes } from './quorum.ts';
 import { rejectedByCorosync, rejectedByPacemaker } from './rejected.ts';
 import { handlerOfOtherVersion, needsDrbd9, protection, riskyOptions } from './replication.ts';
 import { sbdWithoutMajority, watchdogBeforeVote, watchdogWithoutSbd } from './sbd.ts';
-import { neverPromoted, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
+import { neverPromoted, promotedTwice, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
 import { failsBack, noTakeover, notRestarted, unwatched } from './takeover.ts';
 import { unknownOption } from './unknown-option.ts';
 
 const rules: readonly Rule[] = [
-  ...[
-    noFencing,
-    fenceDelayEatsTimeout,
-    keepalivedPromotes,
-    watchdogWithoutSbd,
-    sbdWithoutMajority,
-    watchdogBeforeVote,
-  ],
-  ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink],
-  ...[twoPrimaries, protection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
+  ...[noFencing, sameController, skipsFencing, fenceDelayEatsTimeout, fenceRace],
+  ...[keepalivedPromotes, stopKeepsDisk],
+  ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogBeforeVote],
+  ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientsUnwatched],
+  ...[twoPrimaries, promotedTwice, protection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
+  ...[earlyAcknowledgement, notReplicated],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, unwatched],
   ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
-  ...[unknownOption, rejectedByPacemaker, rejectedByCorosync, missingParts],
+  ...[unknownOption, rejectedByPacemaker, rejectedByCorosync, missingParts, unknownNeeds],
 ];
 
 /**

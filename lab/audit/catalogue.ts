@@ -17,10 +17,19 @@ const entries = {
     scenario: 'hard-halt',
     source: 'ClusterLabs/pacemaker, pull request 3082',
   },
+  'fence-race': {
+    finds: 'two servers can fence each other at the same moment',
+    source: 'pacemaker-fenced(7), pcmk_delay_base',
+  },
   'forced-promotion': {
     finds: 'a script of keepalived promotes DRBD by force',
     scenario: 'stale-standby',
     source: 'drbdadm(8), primary --force',
+  },
+  'stop-keeps-disk': {
+    finds: 'keepalived can stop without demoting DRBD',
+    scenario: 'planned-switchover',
+    source: 'keepalived.conf(5), shutdown_script; systemd.kill(5)',
   },
   'watchdog-without-sbd': {
     finds: 'Pacemaker relies on a watchdog, and has found no SBD',
@@ -59,9 +68,31 @@ const entries = {
     scenario: 'cluster-link-cut',
     source: 'corosync.conf(5), ringX_addr; ha.cf(5), bcast',
   },
+  'clients-unwatched': {
+    finds: 'a server keeps the service when its link to the clients fails',
+    scenario: 'service-cable-cut',
+    source: 'the agents ping and ethmonitor; ha.cf(5), ping',
+  },
   'two-primaries': {
-    finds: 'DRBD allows them, under a file system that only one machine may mount',
+    finds: 'DRBD allows them under a file system for one machine, or only Pacemaker expects them',
     source: 'drbd.conf(5), allow-two-primaries',
+  },
+  'async-export': {
+    finds: 'NFS acknowledges writes before they reach the disk',
+    scenario: 'power-cut',
+    source: 'exports(5), async',
+  },
+  'async-replication': {
+    finds: 'DRBD acknowledges writes before they reach the disk of its peer',
+    source: 'drbd.conf(5), protocol',
+  },
+  'no-flushes': {
+    finds: 'DRBD does not flush the cache of its disk',
+    source: 'drbd.conf(5), disk-flushes',
+  },
+  'not-replicated': {
+    finds: 'data is below DRBD or outside the mounts of the cluster, or DRBD runs on one server only',
+    source: 'drbd.conf(5), disk; Pacemaker Explained, clone-max',
   },
   'stale-takeover': {
     finds: 'DRBD has neither a fencing policy nor quorum',
@@ -112,7 +143,6 @@ const entries = {
   },
   'runs-twice': {
     finds: 'an address, or a file system for one machine, is cloned',
-    scenario: 'hard-halt',
     source: 'the agents IPaddr2 and Filesystem',
   },
   'not-tied-to-data': {
@@ -122,17 +152,16 @@ const entries = {
   },
   'address-elsewhere': {
     finds: 'an address can run on another server than the service',
-    scenario: 'hard-halt',
     source: 'crm_simulate(8)',
   },
   'no-takeover': {
     finds: 'a resource never starts, or does not move when its server fails',
-    scenario: 'hard-halt',
+    scenario: 'power-cut',
     source: 'crm_simulate(8)',
   },
   'storage-follows-service': {
     finds: 'DRBD is placed by the service, instead of the other way round',
-    scenario: 'hard-halt',
+    scenario: 'planned-switchover',
     source: 'crm_simulate(8)',
   },
   'fails-back': {

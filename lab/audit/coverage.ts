@@ -1,7 +1,7 @@
 import type { Cluster, Configuration } from '../own-cluster/cluster.ts';
 import { startsPacemaker, wordsOf } from '../own-cluster/formats/heartbeat.ts';
 import { collectHint } from '../own-cluster/input/collect.ts';
-import { kindOf, managerOf, resourcesOf } from '../own-cluster/resources.ts';
+import { exportsOf, kindOf, managerOf, resourcesOf } from '../own-cluster/resources.ts';
 import { valueOf, type Line } from '../own-cluster/source.ts';
 import { listed } from '../util/counted.ts';
 import { asSentence } from '../util/sentence.ts';
@@ -68,6 +68,7 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
       ? []
       : (drbd?.resources ?? []);
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
+  const [nfs] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
   const lines: (Line | false)[] = [
     manager === undefined && { text: `Nothing says what the cluster runs: ${ofManager} is missing`, at },
     manager !== undefined &&
@@ -88,6 +89,10 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
     unused !== undefined && {
       text: `Nothing in these files promotes or uses the DRBD resource ${unused.name}`,
       at: unused.at,
+    },
+    nfs !== undefined && {
+      text: `Nothing says what ${nfs.id} exports: /etc/exports is missing or empty`,
+      at: nfs.at,
     },
     rehearsals?.doubt !== undefined && {
       text: `The scheduler's answers are not certain: ${rehearsals.doubt}`,

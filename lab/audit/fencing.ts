@@ -1,10 +1,16 @@
 import type { Configuration } from '../own-cluster/cluster.ts';
-import { devicesAgainst, isMakeshift, watchdogWaitOf } from '../own-cluster/fencing.ts';
+import {
+  devicesAgainst,
+  isMakeshift,
+  quorumDeviceOf,
+  sbdOf,
+  watchdogWaitOf,
+} from '../own-cluster/fencing.ts';
 import { propertyOf } from '../own-cluster/formats/cib-pairs.ts';
 import { startsPacemaker, wordsOf } from '../own-cluster/formats/heartbeat.ts';
 import { isMadeUp } from '../own-cluster/input/placeholders.ts';
 import { membersNamed } from '../own-cluster/nodes.ts';
-import { resourcesOf } from '../own-cluster/resources.ts';
+import { metaOf, resourcesOf } from '../own-cluster/resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Place } from '../own-cluster/source.ts';
 import { isOlderThan, versionsOf } from '../own-cluster/versions.ts';
 import { finding, type Finding, type Rule } from './finding.ts';
@@ -84,12 +90,82 @@ export const noFencing: Rule = (configuration, { rehearsals }) => {
       );
 };
 
+function fences({ cib }: Configuration): boolean {
+  return cib !== undefined && isOn(propertyOf(cib.properties, 'fencing-enabled')?.value ?? 'true');
+}
+
+/** A management controller switches only its own server. Only a warning, because people replace addresses before they share files. */
+export const sameController: Rule = (configuration) => {
+  const nodes = fences(configuration) ? membersNamed(configuration).map(({ name }) => name) : [];
+  const owners = new Map<string, string>();
+  return nodes.flatMap((node) =>
+    devicesAgainst(
+      configuration,
+      node,
+      nodes.filter((each) => each !== node),
+    )
+      .filter(({ type }) => /^(?:fence_(?:ipmilan(?:plus)?|ilo\d?|idrac|imm)|external\/ipmi)$/.test(type))
+      .flatMap(({ params }) => {
+        const address = optionOf(params, 'ip', 'ipaddr');
+        const aim = valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname');
+        if (address === undefined || aim === undefined || [address.value, aim].some(isMadeUp)) return [];
+        const controller = [address.value, valueOf(params, 'ipport'), valueOf(params, 'target')].join();
+        const owner = owners.get(controller) ?? node;
+        owners.set(controller, owner);
+        if (owner === node) return [];
+        return finding('no-fencing', 'warning', address.at, {
+          message: `${owner} and ${node} are both fenced through the controller at ${address.value}.`,
+          consequence:
+            'It belongs to one of them. When the other one fails, the wrong server is switched off.',
+          remedy: 'Give each device the address of its own server.',
+        });
+      }),
+  );
+};
+
+export const skipsFencing: Rule = (configuration) =>
+  [
+    ...(configuration.cib?.properties ?? []).filter(
+      ({ name, value }) => name === 'startup-fencing' && !isOn(value),
+    ),
+    ...resourcesOf(configuration, 'drbd', 'volumes', 'filesystem', 'lun')
+      .flatMap((each) => metaOf(configuration, each, 'requires') ?? [])
+      .filter(({ value }) => value === 'quorum' || value === 'nothing'),
+  ]
+    .filter(() => fences(configuration))
+    .map(({ name, value, at }) =>
+      finding('no-fencing', 'warning', at, {
+        message: `With ${name}=${value}, Pacemaker can use the data before a missing server is fenced.`,
+        consequence: 'If that server still runs, both write.',
+        remedy: `Remove ${name}.`,
+      }),
+    );
+
+export const fenceRace: Rule = (configuration) => {
+  const [devices, { cib }] = [resourcesOf(configuration, 'fence'), configuration];
+  const [, second] = devices.filter(({ type }) => !isMakeshift(type));
+  const bothAct = isOn(valueOf(configuration.corosync?.options, 'quorum.two_node'));
+  const hasDelay = [...devices.flatMap(({ params }) => params), ...(cib?.properties ?? [])].some(
+    ({ name, value }) =>
+      /^(?:delay|pcmk_delay_\w+|priority-fencing-delay)$/.test(name) && /[1-9]/.test(value),
+  );
+  if (second === undefined || !bothAct || hasDelay || !fences(configuration) || quorumDeviceOf(configuration))
+    return [];
+  return [
+    finding('fence-race', 'warning', second.at, {
+      message: 'Each server fences the other without a delay.',
+      consequence: 'When they lose each other, both can be switched off at once.',
+      remedy: 'Set pcmk_delay_base on one device, or priority-fencing-delay.',
+    }),
+  ];
+};
+
 export const fenceDelayEatsTimeout: Rule = (configuration) => {
   const properties = configuration.cib?.properties ?? [];
-  if (!isOn(propertyOf(properties, 'fencing-enabled')?.value ?? 'true')) return [];
+  if (!fences(configuration)) return [];
   const isKnown = valueOf(versionsOf(configuration), 'Pacemaker') !== undefined;
   const isFixed = (release: string): boolean => isKnown && !isOlderThan(configuration, 'Pacemaker', release);
-  return resourcesOf(configuration, 'fence').flatMap(({ params }) => {
+  return resourcesOf(configuration, 'fence').flatMap(({ type, params }) => {
     const timeout =
       optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout') ??
       propertyOf(properties, 'fencing-timeout');
@@ -97,6 +173,7 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
     // Pacemaker waits a fifth longer for the whole operation than for the agent.
     const delays = [
       { option: optionOf(params, 'delay'), most: seconds, before: '' },
+      { option: type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined, most: seconds, before: '' },
       {
         option: isFixed('2.1.6') ? undefined : optionOf(properties, 'priority-fencing-delay'),
         most: 1.2 * seconds,
@@ -107,7 +184,7 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
       option !== undefined && secondsOf(option.value) >= most
         ? finding('fence-delay-eats-timeout', 'serious', option.at, {
             message: `${option.name}=${option.value} counts towards the fencing timeout of ${seconds} s${before}.`,
-            consequence: 'Fencing times out before it begins, and nothing takes over.',
+            consequence: 'Fencing times out before it is done, and nothing takes over.',
             remedy: `Make ${timeout?.name ?? 'stonith-timeout'} longer than the delay and the device together.`,
           })
         : [],

@@ -12,7 +12,7 @@ export function notRead(cluster: Cluster): Finding[] {
     (each) =>
       finding('not-read', 'note', each.at, {
         message: `${each.text}.`,
-        consequence: 'It is neither checked nor part of the twin.',
+        consequence: 'What is not read is neither checked nor part of the twin.',
         remedy: 'If it matters, see docs/own-clusters.md for the files that lab reads.',
       }),
   );

@@ -14,6 +14,8 @@ export interface Finding extends Place {
   remedy: string;
   /** Shows the consequence in the twin. */
   command?: string;
+  /** The twin leaves out the cause, so it would pass. This is not printed. */
+  isLostInTwin?: boolean;
   /** The reason that lab.yaml gives. Such a finding does not count for the exit code. */
   accepted?: string;
 }
@@ -24,7 +26,7 @@ export function finding(
   id: FindingId,
   severity: Finding['severity'],
   { file, line }: Place,
-  words: Pick<Finding, 'message' | 'consequence' | 'remedy'>,
+  words: Pick<Finding, 'message' | 'consequence' | 'remedy' | 'isLostInTwin'>,
 ): Finding {
   return { id, severity, file, line, ...words };
 }

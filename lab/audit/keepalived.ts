@@ -1,5 +1,5 @@
 import { managerOf, resourcesOf } from '../own-cluster/resources.ts';
-import { valueOf } from '../own-cluster/source.ts';
+import { optionOf, valueOf } from '../own-cluster/source.ts';
 import { finding, type Rule } from './finding.ts';
 
 /** Only warnings, because keepalived cannot fence: whoever chose it has no setting to correct. */
@@ -23,3 +23,22 @@ export const keepalivedPromotes: Rule = (configuration) =>
           ]),
     ],
   );
+
+export const stopKeepsDisk: Rule = (configuration) => {
+  const { keepalived } = configuration;
+  const [disk] = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : [];
+  if (disk === undefined || /^[^#!\n]*\bshutdown_script\s/m.test(keepalived?.source.text ?? '')) return [];
+  return [
+    finding(
+      'stop-keeps-disk',
+      'warning',
+      optionOf(keepalived?.instances[0]?.options, 'notify_stop')?.at ?? disk.at,
+      {
+        message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,
+        consequence:
+          'Unless its unit has KillMode=process, systemd kills a notify script. The other server then gets the address, but not the disk.',
+        remedy: 'Demote it in a shutdown_script of global_defs.',
+      },
+    ),
+  ];
+};

@@ -26,6 +26,11 @@ const usualFolders: Partial<Record<ResourceKind, string[]>> = {
   apache: ['/var/www/html'],
 };
 
+/** Tells whether it provides a disk or a file system whose path its parameters do not show. */
+export function isUnknownStorage({ type }: Resource): boolean {
+  return /^(?:zfs|Raid1|mdraid|crypt|iscsi|rbd|.*\.mount)$/i.test(type);
+}
+
 /** Returns the device that a file system or a LUN is on. */
 export function deviceOf(resource: Resource): string | undefined {
   return ['filesystem', 'lun'].includes(kindOf(resource))

@@ -4,7 +4,7 @@ import { listed } from '../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
 import { finding, type Finding, type Rule } from './finding.ts';
-import { needsOf } from './needs.ts';
+import { isUnknownStorage, needsOf } from './needs.ts';
 
 /** Returns the ways in which the manager may start the whole cluster. */
 export function startsOf(configuration: Configuration, { rehearsals }: Answers): Activation[][] {
@@ -65,6 +65,50 @@ export const notTiedToData: Rule = (configuration, answers) => {
           : `Colocate it with ${leader} with the score INFINITY, and order it after the ${isPromotable(data) ? 'promotion' : 'start'} of that.`,
     });
   });
+};
+
+/** Agents for networks, locks, monitoring and notices, and the part of an iSCSI target that has no disk. */
+const withoutData =
+  /^(?:MailTo|ClusterMon|Dummy|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
+
+/** If nothing shows which data a resource needs, it has to wait for some. Otherwise only its owner can tell. */
+export const unknownNeeds: Rule = (configuration, answers) => {
+  const needs = needsOf(configuration);
+  const all = [...needs.keys()];
+  const used = new Set([...needs.values()].flat().flatMap(({ anyOf }) => anyOf));
+  const mounts = all.filter((each) => kindOf(each) === 'filesystem');
+  const disks = all.filter((each) => ['drbd', 'volumes'].includes(kindOf(each)));
+  const unknown = all.filter(isUnknownStorage);
+  const forServices = [
+    ...mounts,
+    ...(unknown.length > 0 ? unknown : disks.filter((each) => !used.has(each))),
+  ];
+  const mayHaveData = (each: Resource): boolean =>
+    needs.get(each)?.length === 0 &&
+    !isCloned(each) &&
+    !isPromotable(each) &&
+    !withoutData.test(each.type) &&
+    ['other', ...serviceKinds].includes(kindOf(each)) &&
+    // The finding not-replicated has such exports.
+    (kindOf(each) !== 'export' || mounts.length === 0);
+  const loose = startsOf(configuration, answers).flatMap((start) =>
+    start.flatMap(({ resource, node, waitsFor }) => {
+      if (!mayHaveData(resource)) return [];
+      const data = isUnknownStorage(resource) ? disks.filter((each) => kindOf(each) === 'drbd') : forServices;
+      const started = start.filter((each) => data.includes(each.resource));
+      const isTied = started.some((each) => each.node === node && waitsFor.has(each.resource));
+      return isTied || started.length === 0 ? [] : { resource, data };
+    }),
+  );
+  return [...new Map(loose.toReversed().map((each) => [wholeOf(each.resource), each])).values()].map(
+    ({ resource, data }) =>
+      finding('not-checked', 'warning', resource.at, {
+        message: `${resource.id} can start without ${listed(data.map(({ id }) => id))}, and lab does not know where ${resource.type} keeps its data.`,
+        consequence: 'If its data is there, it fails or writes to the local disk.',
+        remedy:
+          'Start it after its data, on the same server. If it has none there, accept this line in lab.yaml.',
+      }),
+  );
 };
 
 export const addressElsewhere: Rule = (configuration, answers) => {

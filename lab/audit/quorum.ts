@@ -2,7 +2,7 @@ import type { Configuration } from '../own-cluster/cluster.ts';
 import { propertyOf } from '../own-cluster/formats/cib-pairs.ts';
 import { sectionsOf } from '../own-cluster/formats/corosync.ts';
 import { nodeLists } from '../own-cluster/nodes.ts';
-import { managerOf } from '../own-cluster/resources.ts';
+import { kindOf, managerOf, resourcesOf } from '../own-cluster/resources.ts';
 import { isOn, optionOf, valueOf } from '../own-cluster/source.ts';
 import { finding, type Finding, type Rule } from './finding.ts';
 
@@ -145,6 +145,22 @@ export const oneLink: Rule = (configuration) => {
       message: 'The servers hear each other over one link only.',
       consequence: `Unless it is a bond, one cable or switch that fails ${fences ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
       remedy: `Add ${corosync === undefined ? 'a second ucast or bcast' : 'ring1_addr'} on another network.`,
+    }),
+  ];
+};
+
+/** Only a note, because the files seldom show whether that link is a bond. */
+export const clientsUnwatched: Rule = (configuration) => {
+  const [address] = resourcesOf(configuration, 'address');
+  const isWatched =
+    optionOf(configuration.haCf, 'ping', 'ping_group') !== undefined ||
+    resourcesOf(configuration).some((each) => kindOf(each) === 'ping' || each.type === 'ethmonitor');
+  if (address === undefined || isWatched || (linksOf(configuration) ?? 0) < 2) return [];
+  return [
+    finding('clients-unwatched', 'note', address.at, {
+      message: 'Nothing checks that the active server can reach its clients.',
+      consequence: 'If that cable fails, the servers still hear each other, and nothing takes over.',
+      remedy: `Use a bond, or ${configuration.cib === undefined ? 'ping and ipfail in ha.cf' : 'ocf:pacemaker:ping with a location rule'}.`,
     }),
   ];
 };

@@ -109,11 +109,14 @@ export const handlerOfOtherVersion: Rule = (configuration) => {
       const [meant, other] = nine === undefined ? ['8.4', '9'] : ['9', '8.4'];
       if (script === undefined || !possible.includes(other)) return [];
       const isSure = possible.length === 1;
-      // Newer releases of drbdadm 9 may accept what only that of 8.4 reads here.
-      const severity = !isSure ? 'note' : installed === undefined && other === '8.4' ? 'warning' : 'serious';
+      // With DRBD 8.4, the script for 9 does set its constraint when replication is cut.
+      const severity = !isSure ? 'note' : other === '8.4' ? 'warning' : 'serious';
       return finding('handler-of-other-version', severity, at, {
         message: `${script} is for DRBD ${meant}, ${isSure ? `but these files are for DRBD ${other}` : 'and these files do not say which version you run'}.`,
-        consequence: `With DRBD ${other}, it can leave a constraint that forbids every takeover, or set none.`,
+        consequence:
+          other === '9'
+            ? 'With DRBD 9, it can leave a constraint that forbids every takeover, or set none.'
+            : 'It expects values that only DRBD 9 passes to its handlers.',
         remedy: `If /proc/drbd shows version ${other}, use ${stem}${nine === undefined ? '.9' : ''}.sh.`,
       });
     });

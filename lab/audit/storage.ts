@@ -115,6 +115,21 @@ export const withoutNotify: Rule = (configuration) =>
       ),
     );
 
+export const promotedTwice: Rule = (configuration) =>
+  resourcesOf(configuration, 'drbd').flatMap((disk) => {
+    const most = metaOf(configuration, disk, 'promoted-max') ?? metaOf(configuration, disk, 'master-max');
+    const own = configuration.drbd?.resources.find(
+      ({ name }) => name === valueOf(disk.params, 'drbd_resource'),
+    );
+    if (most?.value !== '2' || own === undefined || isOn(valueOf(own.options, 'allow-two-primaries')))
+      return [];
+    return finding('two-primaries', 'warning', most.at, {
+      message: `Pacemaker promotes ${disk.id} on two servers, but DRBD allows one primary.`,
+      consequence: 'The second promotion fails while the replicas are connected.',
+      remedy: `Set ${most.name}=1.`,
+    });
+  });
+
 export const runsTwice: Rule = (configuration) =>
   resourcesOf(configuration, 'address', 'filesystem')
     .filter((each) => isCloned(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')

@@ -146,6 +146,7 @@ export function consequences({ rehearsals }: Answers, findings: readonly Finding
     'without-notify',
     'no-fencing',
     'not-tied-to-data',
+    'not-replicated',
     'rejected',
   ];
   const doubts = [

@@ -100,6 +100,7 @@ export const noTakeover: Rule = (configuration, answers) => {
           cause === undefined
             ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
             : `The likely cause is ${cause.text}.`,
+        isLostInTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
       }),
     ];
   });

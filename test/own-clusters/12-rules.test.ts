@@ -1,5 +1,14 @@
 import { expect } from 'chai';
-import { edited, findingsOf, folderWith, sound, verdictsOf, type Files } from './files.ts';
+import {
+  edited,
+  filesOf,
+  findingsOf,
+  folderWith,
+  smallCluster,
+  sound,
+  verdictsOf,
+  type Files,
+} from './files.ts';
 
 const { heartbeat, pacemaker } = sound;
 const crm = (from: string | RegExp, to: string, files = pacemaker) => edited(files, 'crm.txt', from, to);
@@ -9,6 +18,8 @@ const plus = (lines: string, files = pacemaker) => crm(/$/, `${lines}\n`, files)
 const withoutHandlers = res(/ {4}(?:fence-peer|after-resync).*\n/g, '');
 const unconstrained = crm(/^(?:colocation|order).*/gm, '');
 const longDelay = plus('property stonith-timeout=20 priority-fencing-delay=30');
+const exported = (line: string) => ({ ...heartbeat, exports: `${line}\n` });
+const onZfs = crm(/Filesystem.*ext4/, 'ZFS params pool=tank', smallCluster);
 
 /** Each differs from a sound cluster in one way. */
 const cases: Record<string, [Files, ...string[]]> = {
@@ -62,6 +73,10 @@ const cases: Record<string, [Files, ...string[]]> = {
     'stale-takeover orders.res:1',
   ],
   'a policy without a handler': [withoutHandlers, 'policy-without-handler! orders.res:5'],
+  'the handler of DRBD 9 with 8.4': [
+    { ...res('peer.sh', 'peer.9.sh'), 'proc/drbd': 'version: 8.4.11' },
+    'handler-of-other-version orders.res:8',
+  ],
   'quorum with two replicas': [
     res(/disk \{ fencing.*/, 'options { quorum majority; }', withoutHandlers),
     'quorum-of-two! orders.res:5',
@@ -75,6 +90,54 @@ const cases: Record<string, [Files, ...string[]]> = {
     edited(heartbeat, 'drbd.conf', 'protocol C;', '$& startup { wfc-timeout 5; }'),
     'boots-alone drbd.conf:3',
   ],
+  'an export with async': [exported('/var/lib/mysql/dumps *(rw,async)'), 'async-export! exports:1'],
+  'async that is overridden, or only for readers': [exported('/var/lib/mysql -async a(rw,sync) b(ro)')],
+  'an NFS server without its exports': [
+    crm(/primitive share.*\n.*| share(?= address)/g, '', filesOf('quorum-device')),
+    'not-checked crm.txt:8',
+  ],
+  'notify_stop instead of a shutdown script': [
+    edited(filesOf('keepalived'), 'keepalived.conf', /^\}[^]*/m, 'notify_stop /etc/keepalived/stop.sh\n}\n'),
+    'no-fencing start.sh:5',
+    'stop-keeps-disk keepalived.conf:19',
+  ],
+  'protocol A': [edited(heartbeat, 'drbd.conf', 'protocol C', 'protocol A'), 'async-replication drbd.conf:3'],
+  'no flushes, in the old spelling': [
+    edited(heartbeat, 'drbd.conf', 'disk {', '$& no-disk-flushes;'),
+    'no-flushes drbd.conf:5',
+  ],
+  'a mount of the disk below DRBD': [
+    edited(heartbeat, 'haresources', 'drbd0', 'sda7'),
+    'not-replicated! haresources:1',
+  ],
+  'one instance of DRBD': [crm('notify=true', '$& clone-max=1'), 'not-replicated! crm.txt:3'],
+  'a database on the local disk': [crm('/srv/orders/data', '/srv/data'), 'not-replicated crm.txt:6'],
+  'an export of the local disk': [exported('/var/lib *(rw,fsid=0)\n/home *(rw)'), 'not-replicated exports:2'],
+  'two promotions of one primary': [
+    crm('notify=true', '$& promoted-max=2'),
+    'two-primaries crm.txt:3',
+    'fails-back crm.txt:1',
+  ],
+  'two devices with one address': [crm('198.51.100.2', '198.51.100.1'), 'no-fencing crm.txt:15'],
+  'two devices with one address and two ports': [crm('198.51.100.2', '198.51.100.1 ipport=6231')],
+  'data that needs only quorum': [plus('rsc_defaults requires=quorum'), 'no-fencing crm.txt:18'],
+  'no fencing at the start': [plus('property startup-fencing=false'), 'no-fencing crm.txt:18'],
+  'devices without a delay': [crm('delay=4', 'delay=0'), 'fence-race crm.txt:14'],
+  'a timeout below msgwait': [
+    plus('property stonith-timeout=5', filesOf('sbd')),
+    'fence-delay-eats-timeout! sbd.txt:5',
+  ],
+  'ZFS after the promotion': [onZfs],
+  'ZFS without an order': [crm(/^order.*/m, '', onZfs), 'not-checked crm.txt:6'],
+  'an unknown service before ZFS': [
+    crm('files application', 'application files', onZfs),
+    'not-checked crm.txt:8',
+  ],
+  'an unknown service outside its group': [
+    crm('files application', 'files', smallCluster),
+    'not-checked crm.txt:8',
+  ],
+  'a notice outside the group': [plus('primitive mail MailTo params email=root op monitor interval=60')],
   'another host name': [
     { ...heartbeat, 'etc/hostname': 'left.example.com\n' },
     'unknown-node! etc/hostname:1',
@@ -90,6 +153,7 @@ describe('the rules of the audit', () => {
 
   const notes: [string, Files, Files][] = [
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],
+    ['clients-unwatched', heartbeat, edited(heartbeat, 'ha.cf', /$/, 'ping 203.0.113.1\n')],
     ['racy-unfencing', pacemaker, res('after-resync-target', 'unfence-peer')],
     ['unwatched', heartbeat, edited(heartbeat, 'haresources', 'backup', 'mon')],
   ];

@@ -29,6 +29,20 @@ describe('the result of an audit', () => {
     expect((await findingsOf(folder))[0]?.command).to.equal(`lab scenario split-brain --stack ${folder}`);
   });
 
+  it('names no command that the twin would refuse, or pass because it leaves out the cause', async () => {
+    const files = edited(
+      sound.pacemaker,
+      'crm.txt',
+      /$/,
+      'property maintenance-mode=true startup-fencing=false',
+    );
+    const problems = (await findingsOf(folderWith(files))).filter(({ severity }) => severity !== 'note');
+    expect(problems.map(({ id, command }) => [id, command])).to.deep.equal([
+      ['no-takeover', undefined],
+      ['no-fencing', undefined],
+    ]);
+  });
+
   it('is SARIF or annotations, with paths from the working folder', async () => {
     const folder = folderWith(unfenced);
     const path = `${folder.split('/').at(-1) ?? ''}/ha.cf`;

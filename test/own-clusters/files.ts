@@ -138,3 +138,18 @@ export const sound = {
   heartbeat: filesOf('heartbeat-mariadb'),
   pacemaker: edited(filesOf('pacemaker-postgres'), 'crm.txt', 'pgport=5433', '$& op monitor interval=20'),
 };
+
+/** The sound Pacemaker cluster whose twin runs quickest. */
+export const smallCluster: Files = {
+  ...Object.fromEntries(
+    Object.entries(
+      edited(
+        filesOf('sbd'),
+        'crm.txt',
+        /primitive poison.*/,
+        'primitive off stonith:fence_apc params ip=203.0.113.9 pcmk_host_list="app1 app2"',
+      ),
+    ).filter(([file]) => !file.includes('sbd')),
+  ),
+  'lab.yaml': 'settings: { drbd.size: 32 }\n',
+};

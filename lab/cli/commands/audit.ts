@@ -4,6 +4,8 @@ import { NoTwinError } from '../../../provisioners/twin/input.ts';
 import { auditText } from '../../../reports/audit/text.ts';
 import { audit } from '../../audit/audit.ts';
 import { finding, isGap, type Finding } from '../../audit/finding.ts';
+import type { Edition } from '../../plans/plan.ts';
+import type { Settings, Stack } from '../../stack.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { UsageError, exitCode } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
@@ -12,7 +14,7 @@ import { planRequest } from '../labs/request.ts';
 import { setOption } from '../options.ts';
 import { print, printJson } from '../output.ts';
 import type { Program } from '../program.ts';
-import { stacks } from '../registry.ts';
+import { scenarioNamed, stacks } from '../registry.ts';
 import { filesOfStack } from '../twins/built-in-files.ts';
 import { twinFrom } from '../twins/load-twin.ts';
 import { openCluster, type OpenedCluster } from '../twins/open-cluster.ts';
@@ -60,20 +62,28 @@ export function defineAudit(program: Program, context: CliContext): void {
       const isBuiltIn = !existsSync(path) && stacks.some(({ name }) => name === given);
       if (!isBuiltIn && set.length > 0)
         throw new UsageError('lab audit takes --set only for a built-in stack', 'change a copy of the files');
+      const builtIn = isBuiltIn ? await planRequest(context, { stack: given, set }) : undefined;
       const opened = await openCluster(
-        isBuiltIn ? filesOfStack(await planRequest(context, { stack: given, set })) : await collect(path),
+        builtIn === undefined ? await collect(path) : filesOfStack(builtIn),
         context,
       );
       const { cluster, tools, own, config } = opened;
       const answers = await Promise.all(cluster.configurations.map((each) => answersOn(each, tools)));
-      const ofTwin = isBuiltIn ? [] : await aboutTwin(opened, path, context);
-      const stack = shellQuote(isBuiltIn || given.includes('/') ? given : `./${given}`);
+      const { subject, ofTwin } =
+        builtIn === undefined ? await aboutTwin(opened, path, context) : { subject: builtIn, ofTwin: [] };
+      const stack = [
+        isBuiltIn || given.includes('/') ? given : `./${given}`,
+        ...set.flatMap((each) => ['--set', each]),
+      ];
       const run = (scenario: string | undefined): string | undefined =>
-        scenario === undefined || ofTwin.some(({ id }) => id === 'no-twin')
+        scenario === undefined ||
+        subject === undefined ||
+        scenarioNamed(scenario).unsuited?.(subject) !== undefined
           ? undefined
-          : `lab scenario ${scenario} --stack ${stack}`;
-      const found = audit(cluster, answers).map((each) => {
-        const command = each.severity === 'note' ? undefined : run(catalogue[each.id].scenario);
+          : `lab scenario ${scenario} --stack ${stack.map(shellQuote).join(' ')}`;
+      const found = audit(cluster, answers).map(({ isLostInTwin, ...each }) => {
+        const command =
+          each.severity === 'note' || isLostInTwin === true ? undefined : run(catalogue[each.id].scenario);
         return command === undefined ? each : { ...each, command };
       });
       const accepted = [path === context.cwd ? undefined : own, config].flatMap((each) =>
@@ -123,24 +133,30 @@ function locator(path: string, cwd: string): Locate {
   };
 }
 
-async function aboutTwin(opened: OpenedCluster, path: string, context: CliContext): Promise<Finding[]> {
+/** Returns the twin with its stand-ins, or why there is none. */
+async function aboutTwin(
+  opened: OpenedCluster,
+  path: string,
+  context: CliContext,
+): Promise<{ subject?: { stack: Stack; edition: Edition; settings: Settings }; ofTwin: Finding[] }> {
   try {
-    const twin = await twinFrom(opened, path, context.cwd);
-    const words = {
-      consequence: 'The twin may behave differently here.',
-      remedy: 'Keep it in mind when you read its results.',
-    };
-    const standIns =
-      twin.twin?.(resolveSettings({ ...twin, validate: () => [] }, 'current', {})).standIns ?? [];
-    return standIns.map((each) => finding('stand-in', 'note', each, { message: each.text, ...words }));
+    const stack = await twinFrom(opened, path, context.cwd);
+    const settings = resolveSettings({ ...stack, validate: () => [] }, 'current', {});
+    const ofTwin = (stack.twin?.(settings).standIns ?? []).map((each) =>
+      finding('stand-in', 'note', each, {
+        message: each.text,
+        consequence: 'The twin may behave differently here.',
+        remedy: 'Keep it in mind when you read its results.',
+      }),
+    );
+    return { subject: { stack, edition: 'current', settings }, ofTwin };
   } catch (error) {
     if (!(error instanceof NoTwinError)) throw error;
-    return [
-      finding('no-twin', 'note', error.at, {
-        message: `lab cannot build a twin: ${error.reason}.`,
-        consequence: 'No scenario can run on these files.',
-        remedy: asSentence(error.hint ?? ''),
-      }),
-    ];
+    const reason = finding('no-twin', 'note', error.at, {
+      message: `lab cannot build a twin: ${error.reason}.`,
+      consequence: 'No scenario can run on these files.',
+      remedy: asSentence(error.hint ?? ''),
+    });
+    return { ofTwin: [reason] };
   }
 }
