@@ -61,5 +61,12 @@ function moveSeen(
   if (last === to) return cause === 'none' && lost ? { ...expected, cause: 'node-lost' } : expected;
   if (cause === 'node-lost' && open) return expected;
   if (last === undefined) return cause === 'planned' && open ? expected : undefined;
-  return cause === 'node-lost' ? expected : { ...expected, cause: 'planned', from: to, to: from };
+  // The service may have moved earlier in the window, and then have lost its new server.
+  const isLostAgain =
+    events.findLast(({ kind, atMs }) => kind === 'promoted' && atMs < startMs)?.node === to &&
+    events.some(
+      ({ kind, node, atMs }) => kind === 'peer-dead' && node === from && atMs >= startMs && atMs <= endMs,
+    );
+  if (cause === 'node-lost' && !isLostAgain) return expected;
+  return { ...expected, cause: isLostAgain ? 'node-lost' : 'planned', from: to, to: from };
 }
