@@ -1,6 +1,12 @@
 import type { TimelineEvent } from '../results/timeline.ts';
 import type { Waits } from '../stack.ts';
-import { hasFault, initialState, isResyncing, type ClusterState } from '../state/cluster-state.ts';
+import {
+  hasFault,
+  initialState,
+  isResyncing,
+  serversThat,
+  type ClusterState,
+} from '../state/cluster-state.ts';
 import { nextState } from '../state/next-state.ts';
 import { pause } from '../util/wait.ts';
 import type { Journal } from './journal.ts';
@@ -14,6 +20,8 @@ export interface ClusterWatch {
   readonly isComplete: boolean;
   /** A server that resets itself again and again, so that the cluster never comes to rest. */
   readonly looping: string | undefined;
+  /** Returns how often a server has booted in this run. */
+  bootsOf(server: string): number;
   nowMs(): number;
   /** Returns when the cluster will have come to rest if nothing more happens; Infinity if it is at work, or if that is not known. */
   restMs(deadlineMs: number): number;
@@ -34,6 +42,7 @@ export function watchCluster(
   let state = initialState(servers);
   const at = { changedMs: 0, startedMs: -Infinity, failedMs: -Infinity };
   const waiting = new Set<AbortController>();
+  const boots: string[] = [];
   let resets: string[] = [];
   const looping = (): string | undefined =>
     servers.find((server) => resets.filter((each) => each === server).length >= resetsInLoop);
@@ -46,7 +55,9 @@ export function watchCluster(
         : nextState(state, event);
     const nowMs = journal.nowMs();
     if (state !== before || isActivity(event, servers)) at.changedMs = nowMs;
-    if (['manager-started', 'fault-healed', 'order'].includes(event.kind) || hasBooted(before, state))
+    const booted = bootedServers(before, state);
+    boots.push(...booted);
+    if (['manager-started', 'fault-healed', 'order'].includes(event.kind) || booted.length > 0)
       at.startedMs = nowMs;
     if (event.kind === 'resource-failed' || event.kind === 'fence-failed') at.failedMs = nowMs;
     if (event.kind === 'reset-itself') resets.push(event.subject ?? '');
@@ -72,6 +83,7 @@ export function watchCluster(
     get looping() {
       return looping();
     },
+    bootsOf: (server) => boots.filter((each) => each === server).length,
     nowMs: () => journal.nowMs(),
     restMs: (deadlineMs) => {
       if (looping() !== undefined) return at.changedMs;
@@ -101,10 +113,8 @@ function isActivity({ source, kind, node = '' }: TimelineEvent, servers: readonl
   return kind !== 'log' && servers.includes(node) && (source === 'cluster' || kind.startsWith('fence'));
 }
 
-function hasBooted(before: ClusterState, { servers }: ClusterState): boolean {
-  return Object.entries(servers).some(
-    ([name, { power }]) => power === 'up' && before.servers[name]?.power === 'booting',
-  );
+function bootedServers(before: ClusterState, state: ClusterState): string[] {
+  return serversThat(state).filter((name) => before.servers[name]?.power === 'booting');
 }
 
 /** A retry that would come after the deadline does not count. */

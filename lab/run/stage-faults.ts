@@ -23,8 +23,8 @@ export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
   readonly results: FaultResult[];
   /** Heals what is still broken, the last fault first. Errors become notes, so that every fault gets its turn. Safe to call twice. */
   readonly healAll: (options?: { waitUntilHealed?: boolean }) => Promise<void>;
-  /** Counts the faults as healed that a reboot or the cluster has ended. Heals nothing. */
-  readonly noteEnded: () => Promise<void>;
+  /** Counts the faults as healed that a reboot or the cluster has ended, on one node or all. Heals nothing. */
+  readonly noteEnded: (node?: string) => Promise<void>;
 }
 
 export function stageFaults(
@@ -37,6 +37,7 @@ export function stageFaults(
 ): StageFaults {
   const results: FaultResult[] = [];
   const active: ActiveFault[] = [];
+  const ended: ActiveFault[] = [];
 
   const heal = async (entry: ActiveFault): Promise<void> => {
     const { fault, context } = entry;
@@ -60,6 +61,7 @@ export function stageFaults(
     const isOn = (await lab.powerState(context.node)) === 'running';
     if (isOn) await fault.healed(context);
     noteHealed(entry, how);
+    ended.push(entry);
     if (isOn) await witnesses.rejoin(context.node);
   };
 
@@ -108,7 +110,9 @@ export function stageFaults(
       }),
 
     heal: async (fault, node) => {
-      const entry = active.find((each) => each.fault === fault && each.context.node === node);
+      const isThis = (each: ActiveFault): boolean => each.fault === fault && each.context.node === node;
+      const entry = active.find(isThis);
+      if (entry === undefined && ended.some(isThis)) return;
       if (entry === undefined)
         throw new UsageError(
           `${fault.name} is not active on ${node}, so it cannot be healed`,
@@ -117,8 +121,8 @@ export function stageFaults(
       await log.step(`heal ${fault.title} on ${node}`, () => heal(entry));
     },
 
-    noteEnded: async () => {
-      for (const entry of [...active].reverse())
+    noteEnded: async (node) => {
+      for (const entry of active.filter(({ context }) => context.node === (node ?? context.node)).reverse())
         await noteIfEnded(entry).catch((error: unknown) => {
           // On a node that does not answer, the fault still counts as active.
           if (signal.aborted || !(error instanceof LabError)) throw error;

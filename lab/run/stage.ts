@@ -10,13 +10,14 @@ import { round, type Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 import type { Waiting } from './cluster-waits.ts';
 import { watchCluster } from './cluster-watch.ts';
-import { isRedundant, stageCluster } from './stage-cluster.ts';
+import { stageCluster } from './stage-cluster.ts';
 import { stageFaults, type StageFaults } from './stage-faults.ts';
 import { stageLog } from './stage-log.ts';
+import { isActive, serversThat } from '../state/cluster-state.ts';
+import { untilRest } from './stage-rest.ts';
 import { stageUntil } from './stage-until.ts';
 import { stageWriters } from './stage-writers.ts';
 import type { Witnesses } from './witnesses.ts';
-import { isActive, serversThat, type ClusterState } from '../state/cluster-state.ts';
 
 /** A period of the run whose stalls are measured. */
 export type OpenedWindow = WindowRequest & {
@@ -48,16 +49,6 @@ export interface StageParts {
   writers: readonly RunningWriter[];
   progress: Progress;
   signal: AbortSignal;
-}
-
-/** A cluster that is whole again waits for no timer. */
-const wholeForMs = 15_000;
-
-function isWhole(state: ClusterState): boolean {
-  const isIdle = Object.values(state.servers).every(
-    ({ faults, joining, busy }) => faults.length + busy.length === 0 && joining === null,
-  );
-  return isIdle && isRedundant(state) && serversThat(state, isActive).length === 1;
 }
 
 /** Makes the stage on which a scenario runs. */
@@ -158,15 +149,9 @@ export function openStage(parts: StageParts): OpenStage {
     until,
     state: () => structuredClone(watch.state),
     rest: () =>
-      log.step('wait for the cluster to come to rest', async () => {
-        const deadlineMs = watch.nowMs() + patience.takeoverMs;
-        const endMs = (): number =>
-          Math.min(
-            deadlineMs,
-            isWhole(watch.state) ? watch.changedMs + wholeForMs : watch.restMs(deadlineMs),
-          );
-        while (watch.nowMs() < endMs()) await watch.next(endMs(), signal);
-      }),
+      log.step('wait for the cluster to come to rest', () =>
+        untilRest(waiting, patience.takeoverMs, noteEnded),
+      ),
     window,
   };
   return { stage, result, waiting, healAll, noteEnded };

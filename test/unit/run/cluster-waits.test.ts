@@ -55,6 +55,7 @@ async function run(
     lab,
     journal,
     writers: [writer],
+    witnesses: { leave: () => undefined, rejoin: () => Promise.resolve() },
     progress: { ...silent, note: (text: string) => notes.push(text) },
   };
   const { stage } = openStage({ ...parts, signal: new AbortController().signal } as unknown as Parameters<
@@ -145,6 +146,35 @@ describe('a wait for the cluster', () => {
     expect(
       (await run([...started, event(1, 'nfs01', 'fault-injected', 'port-cut')], rest, { stack })).seconds,
     ).to.equal(91);
+  });
+
+  it('counts a fault as healed once a boot has ended it, and does not heal it again', async () => {
+    const nothing = () => Promise.resolve();
+    const fault = {
+      name: 'kill-daemon',
+      title: '',
+      needs: [],
+      inject: nothing,
+      proven: () => Promise.resolve({ proof: [] }),
+      heal: () => Promise.reject(new Error('healed again')),
+      healed: nothing,
+      ended: () => Promise.resolve('it has ended'),
+    };
+    const faultsAtRest = async (stage: Stage) => {
+      await stage.inject(fault, 'nfs02');
+      await stage.rest();
+      const faults = stage.state().servers['nfs02']?.faults;
+      if (faults?.length === 0) await stage.heal(fault, 'nfs02');
+      return faults;
+    };
+    const stack = { patience: () => ({ takeoverMs: 600_000, redundancyMs: 1, failbackMs: 1 }) };
+    const rebooted = [
+      event(5, 'nfs01', 'fenced', 'nfs02'),
+      { ...event(9, 'nfs02', 'address-removed'), source: 'kernel' as const },
+      event(10, 'nfs01', 'peer-active', 'nfs02'),
+    ];
+    expect((await run(healthy, faultsAtRest, { stack })).value).to.deep.equal(['kill-daemon']);
+    expect((await run([...healthy, ...rebooted], faultsAtRest, { stack })).value).to.deep.equal([]);
   });
 
   it('gives up on a server that keeps resetting itself, but starts counting again after a heal', async () => {
