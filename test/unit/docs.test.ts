@@ -81,6 +81,11 @@ async function refusedCommands(markdown: string): Promise<string[]> {
   return refused;
 }
 
+/** Paragraphs that begin like a command or like YAML: a block that has lost its fence. */
+function unfenced(markdown: string): string[] {
+  return markdown.replace(/^```[^]*?^```/gm, '').match(/(?<=\n\n)(?:lab [a-z].*|[a-z]\w*:$)/gm) ?? [];
+}
+
 /** What code calls its files, with the placeholders of the page instead of a lab's names. */
 const writtenFiles = [
   ...Object.values(nodeFiles('/state', '<node>')).slice(1),
@@ -140,6 +145,7 @@ describe('the documentation', () => {
 
     it(`shows commands that lab accepts in ${page}`, async () => {
       expect(await refusedCommands(read(page))).to.deep.equal([]);
+      if (page.endsWith('.md')) expect(unfenced(read(page))).to.deep.equal([]);
     }).timeout(60_000);
   }
 
@@ -166,6 +172,13 @@ describe('the readers of the documentation', () => {
   it('find a link to a file, and leave addresses and anchors alone', () => {
     const text = '[a](gone.md) [b](docs/also-gone.md#part) [c](https://example.org/x.md) [d](#here)';
     expect(linkedFiles(text)).to.deep.equal(['gone.md', 'docs/also-gone.md']);
+  });
+
+  it('find code outside a block', () => {
+    expect(unfenced('# A\n\nlab up\n\nboxes:\n\n```sh\n\nlab down\n```\n')).to.deep.equal([
+      'lab up',
+      'boxes:',
+    ]);
   });
 
   it('find the anchor of a heading', () => {
