@@ -3,19 +3,23 @@ import { neverTwoActive } from '../checks/never-two-active.ts';
 import { redundancyRestored } from '../checks/redundancy-restored.ts';
 import { replicasIdentical } from '../checks/replicas-identical.ts';
 import type { Fault } from '../fault.ts';
-import { faultNamed, type FaultSite } from '../faults/parts/catalogue.ts';
+import { faultNamed, namedFaults, type FaultSite } from '../faults/parts/catalogue.ts';
 import { defaultTtlMs } from '../faults/parts/bounds.ts';
+import { powerOff } from '../faults/power-off.ts';
 import { reset } from '../faults/reset.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 import { stepInWords, type Role, type Step } from '../results/hunt-steps.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { withoutFaultTargets } from '../stack/fault-targets.ts';
-import { stateInWords } from '../state/cluster-state.ts';
+import { serversThat, stateInWords } from '../state/cluster-state.ts';
 import { CommandError, NotRecoveredError, TimeoutError, messageOf } from '../util/errors.ts';
 import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
+import { slowStart } from './slow-start.ts';
 
 /** The actions that are no fault. */
-export const ofOperator = ['heal', 'move', 'reattach'];
+const ofOperator = ['heal', 'move', 'reattach'];
+/** All that a step can do. */
+export const actionNames = [...ofOperator, 'slow-start', ...namedFaults.map(({ name }) => name)];
 
 /** Their server does not run until they are healed. */
 const takeDown = ['power-off', 'halt', 'freeze'];
@@ -72,6 +76,7 @@ const targetsOf = ({ on }: Step, servers: Servers): string[] =>
   on === 'both' ? Object.values(servers) : [servers[on]];
 
 function faultOf(step: Step, servers: Servers, site: FaultSite): Fault {
+  if (step.do === 'slow-start') return slowStart(site.anatomy.clusterService);
   const options = Object.entries(step.with ?? {}).map(
     ([name, value]) =>
       [name, value === 'active' || value === 'standby' ? servers[value] : String(value)] as const,
@@ -94,7 +99,8 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     await Promise.all(first.map(({ fault, node }) => stage.heal(fault, node)));
     // A server can also halt itself, or be fenced for good.
     const states = stage.state().servers;
-    for (const node of nodes.filter((each) => states[each]?.power === 'down')) await restart(reset(), node);
+    for (const node of nodes.filter((each) => states[each]?.power === 'down'))
+      await restart(powerOff(), node);
     if (nodes.some((each) => states[each]?.power === 'booting'))
       await stage.until({
         what: 'the servers to run',
@@ -117,8 +123,23 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
       else {
         open.push({ fault, node });
         await stage.inject(fault, node);
+        if (step.do === 'slow-start') await restart(reset(), node);
       }
     }
+  };
+  /** Lets the servers that run have the service again. @returns false if none was barred */
+  const endMoves = async (): Promise<boolean> => {
+    const { forget } = anatomy.moves;
+    const nodes = serversThat(stage.state()).filter(
+      (node) => moved.has(node) && !open.some((each) => each.node === node),
+    );
+    if (forget === undefined) return false;
+    for (const node of nodes) {
+      await stage.until({ what: `${node} to join`, state: (state) => state.servers[node]?.joining === null });
+      await stage.order(forget(node));
+      moved.delete(node);
+    }
+    return nodes.length > 0;
   };
 
   await stage.baseline(2000);
@@ -138,15 +159,21 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     }
     // Healing at once would hide a cluster that cannot recover without help.
     await stage.rest();
-    await stage.clientsWrite().catch(unlessBroken);
+    await stage
+      .clientsWrite()
+      .catch(async (error: unknown) => {
+        unlessBroken(error);
+        // A server owes nothing while an operator keeps the service away from it.
+        if (await endMoves()) await stage.clientsWrite();
+      })
+      .catch(unlessBroken);
   });
   await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
     await heal(stage.servers);
     for (const [node, server] of Object.entries(stage.state().servers))
       if (stateInWords(server).endsWith('no disk'))
         await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
-    const { forget } = anatomy.moves;
-    if (forget !== undefined) for (const node of moved) await stage.order(forget(node));
+    await endMoves();
     await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + anatomy.bootAlone.waitMs });
     await stage.redundant();
     await stage.settled();

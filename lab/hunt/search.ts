@@ -1,41 +1,7 @@
-import type { Role, Step } from '../results/hunt-steps.ts';
+import type { Step } from '../results/hunt-steps.ts';
 import type { Hunt, Moment, Outcome, Try } from '../results/hunt.ts';
-import type { Anatomy } from '../stack/fault-targets.ts';
 import { drawn } from '../util/seeded-random.ts';
-
-/** What a step can do. Those that tell most about a cluster come first. */
-const actions: readonly Step[] = [
-  { do: 'partition', on: 'active', with: { peer: 'standby' } },
-  { do: 'power-off', on: 'active' },
-  { do: 'port-cut', on: 'standby' },
-  { do: 'disk-error', on: 'active' },
-  { do: 'power-off', on: 'standby' },
-  { do: 'freeze', on: 'active' },
-  { do: 'move', on: 'active' },
-  { do: 'link-cut', on: 'active' },
-  { do: 'power-off', on: 'both' },
-  { do: 'disk-error', on: 'standby' },
-  { do: 'reset', on: 'active' },
-  { do: 'disk-stall', on: 'active' },
-  { do: 'disk-stall', on: 'standby' },
-  { do: 'stop-service', on: 'active' },
-  { do: 'reboot', on: 'active' },
-  { do: 'link-cut', on: 'standby' },
-  { do: 'freeze', on: 'standby' },
-  { do: 'reset', on: 'standby' },
-  { do: 'fence-device', on: 'standby' },
-  { do: 'heal', on: 'active' },
-  { do: 'heal', on: 'standby' },
-];
-
-/** Returns the names of the actions that make sense on a cluster. */
-export function actionsFor({ sharedDisk, fences, sbd }: Anatomy): string[] {
-  const without = [
-    ...(sharedDisk === undefined ? [] : ['port-cut', 'disk-error', 'disk-stall']),
-    ...(fences && sbd === undefined ? [] : ['fence-device']),
-  ];
-  return [...new Set(actions.map((each) => each.do))].filter((name) => !without.includes(name));
-}
+import { actions, fits } from './actions.ts';
 
 const mostSteps = 4;
 /** One try in so many is chosen at random. */
@@ -89,9 +55,13 @@ function nextTry(
   known: readonly (Try | undefined)[],
   planned: readonly Planned[],
 ): Planned | undefined {
-  const pairOf = (state: string, step: Step | undefined): string =>
-    `${state}: ${step?.do ?? ''} ${step?.on ?? ''}`;
-  const tried = new Set(planned.map(({ state, steps }) => pairOf(state, steps.at(-1))));
+  // A cluster that looks healthy may have a hidden fault, such as a broken fence device. The step before then counts, too.
+  const pairOf = (state: string, steps: readonly Step[]): string =>
+    JSON.stringify([
+      state,
+      steps.slice(state === healthy.state ? -2 : -1).map((step) => [step.do, step.on, step.with]),
+    ]);
+  const tried = new Set(planned.map(({ state, steps }) => pairOf(state, steps)));
   const own = actions.filter((each) => allowed.includes(each.do));
   const starts = [
     { steps: [], moments: [healthy] },
@@ -105,37 +75,22 @@ function nextTry(
     moments.flatMap((moment) =>
       own.flatMap((action, n) => {
         const isOthers = steps.length === 0 && n % shard.of !== shard.index - 1;
-        if (isOthers || !fits(action, steps, moment) || tried.has(pairOf(moment.state, action))) return [];
         const all = [...steps, { ...moment.when, ...action }];
-        const luck = drawn(seed, String(planned.length), JSON.stringify(all));
-        const isLucky = isRandom === true || planned.length % randomEvery === randomEvery - 1;
+        if (isOthers || !fits(action, steps, moment) || tried.has(pairOf(moment.state, all))) return [];
+        // The single faults that are left gain with every try, so that long sequences do not crowd them out.
         const score =
           steps.length === 0
-            ? 6 - n / 4
-            : danger(action, moment) + Number(moment.isAtRest) - steps.length / 2 + luck;
-        return { steps: all, state: moment.state, score: isLucky ? luck : score };
+            ? 5.5 - n / 4 + Math.max(0, planned.length - 20) / 3
+            : danger(action, moment) + Number(moment.isAtRest) - steps.length / 2;
+        return { steps: all, state: moment.state, score };
       }),
     ),
   );
-  const best = candidates.reduce(
-    (one, other) => (other.score > (one?.score ?? -Infinity) ? other : one),
-    candidates[0],
-  );
+  const isLucky = isRandom === true || planned.length % randomEvery === randomEvery - 1;
+  const highest = candidates.reduce((most, { score }) => Math.max(most, score), -Infinity);
+  const choices = isLucky ? candidates : candidates.filter(({ score }) => score === highest);
+  const best = choices[Math.floor(choices.length * drawn(seed, String(planned.length)))];
   return best && { steps: best.steps, state: best.state };
-}
-
-function fits(action: Step, before: readonly Step[], { down, state }: Moment): boolean {
-  const targets: Role[] = action.on === 'both' ? ['active', 'standby'] : [action.on];
-  const lastHeal = before.findLastIndex((each) => each.do === 'heal' && each.on === action.on);
-  const open = before.filter(
-    (each, n) =>
-      n > lastHeal &&
-      (each.on === action.on || each.on === 'both') &&
-      !/^(?:heal|move|reset|reboot)$/.test(each.do),
-  );
-  if (action.do === 'heal') return open.length > 0;
-  if (action.do === 'move' && !state.startsWith('active | standby')) return false;
-  return targets.every((role) => !down.includes(role)) && !open.some((each) => each.do === action.do);
 }
 
 /** Where only one server has every write, take that one away, or start the other one without it. */

@@ -14,7 +14,7 @@ export const Step = strictShape({
     .optional(),
   /** Seconds from that event, or else from the end of the previous step. */
   wait: z.number().min(0).max(3600).optional(),
-  /** A fault, or `heal`, `move` or `reattach`. */
+  /** A fault, or `slow-start`, `heal`, `move` or `reattach`. */
   do: z.string(),
   on: oneOf([...roles, 'both']),
   /** Options of the fault. A role stands for its server. */
@@ -36,6 +36,12 @@ const actions: Record<string, (target: string, one: boolean) => string> = {
   reboot: (target) => `an operator reboots ${target}`,
   'stop-service': (target) => `the cluster manager of ${target} is stopped`,
   'fence-device': (target) => `the fence device that ${target} uses fails`,
+  halt: (target) => `${target} is halted`,
+  'kill-daemon': (target) => `the cluster manager of ${target} crashes`,
+  'slow-start': (target) => `${target} is reset, and the start of its cluster manager hangs`,
+  'interface-down': (target) => `the interface of ${target} is taken down`,
+  flap: (target) => `the cable of ${target} comes loose`,
+  'memory-pressure': (target) => `${target} runs out of memory`,
   heal: (target) => `${target} is repaired and switched on`,
   move: (target) => `an operator moves the service away from ${target}`,
   reattach: (target) => `an operator attaches the disk of ${target} again`,

@@ -234,7 +234,7 @@ const table = {
     ends: [],
     notTunable: true,
   },
-  unexplained: { label: 'unexplained time', endsWhen: 'the next event', colour: 8, ends: [] },
+  unexplained: { label: 'unexplained time', endsWhen: 'something is observed again', colour: 8, ends: [] },
 
   // the client finds its way back
   arp: {

@@ -18,7 +18,7 @@ export interface Anatomy {
   clusterService: string;
   /** Has that service run on a node that has dropped out of the cluster; does nothing where it runs. */
   revive: (node: string) => Order;
-  /** Processes whose death is worth a run. */
+  /** Processes whose death is worth a run. The first one sends the heartbeats. */
   daemons: readonly Daemon[];
   /** A lost server is switched off and on before its resources are taken. */
   fences: boolean;

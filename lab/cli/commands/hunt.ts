@@ -2,7 +2,8 @@ import { randomInt } from 'node:crypto';
 import { dirname, join, relative, resolve } from 'node:path';
 import { huntText } from '../../../reports/hunt/text.ts';
 import { grouped } from '../../hunt/findings.ts';
-import { actionsFor } from '../../hunt/search.ts';
+import { actionsFor } from '../../hunt/actions.ts';
+import { remediesFor } from '../../hunt/remedies.ts';
 import { parseShard } from '../../nightly/shard.ts';
 import { huntVerdict, type Hunt } from '../../results/hunt.ts';
 import { down } from '../../run/run.ts';
@@ -36,7 +37,6 @@ import { progressOfRuns } from '../workers/view.ts';
 
 /** With up to so many jobs, a seed gives the same hunt. */
 const usualLag = 4;
-const advice = 'recommended=on';
 
 export function defineHunt(program: Program, context: CliContext): void {
   program
@@ -51,7 +51,11 @@ export function defineHunt(program: Program, context: CliContext): void {
     .option('--tries <n>', 'search with this many tries')
     .option('--faults <names>', 'use only these, separated by commas')
     .option('--seed <n>', 'the same seed and number of tries give the same hunt')
-    .option('--no-remedy', `do not try the findings with ${advice}`)
+    .option(
+      '--remedy <name=value...>',
+      'run the findings again with these settings (default: those known to help)',
+    )
+    .option('--no-remedy', 'do not run the findings with other settings')
     .option('--shard <i/n>', 'search only part i of n, e.g. 1/3')
     .option('--resume [folder]', 'continue a hunt (default: the latest)')
     .option('--merge <folders...>', 'make one report of the shards of a hunt')
@@ -127,11 +131,14 @@ export function defineHunt(program: Program, context: CliContext): void {
         runs: {},
       };
       if (isLimited) hunt.limit = limit;
-      const hasAdvice =
-        options.remedy && spec.stack.recommended !== undefined && spec.settings['recommended'] !== true;
-      const advised = hasAdvice
-        ? await specOf([...hunt.set, advice], `${spec.name.slice(0, 23)}-advised`)
-        : undefined;
+      const advisedSpec = (set: string[]): Promise<LabSpec> => {
+        const nameOf = (each: string): string => each.replace(/=.*/, '');
+        const others = hunt.set.filter((each) => !set.map(nameOf).includes(nameOf(each)));
+        return specOf([...others, ...set], `${spec.name.slice(0, 23)}-advised`);
+      };
+      const { remedy } = options;
+      // A mistake in it must show before the search.
+      if (Array.isArray(remedy)) await advisedSpec(remedy);
       const folder = resumed ?? (await newHuntFolder(results, hunt));
       if (options.quiet !== true)
         tell(
@@ -153,7 +160,12 @@ export function defineHunt(program: Program, context: CliContext): void {
           folder,
           jobs,
           cluster: { spec: { ...spec, isTemporary }, pool },
-          advised: advised && { spec: advised, pool: spare, setting: advice },
+          advise: async (harms) => {
+            const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
+            return set.length === 0
+              ? undefined
+              : { spec: await advisedSpec(set), pool: spare, setting: set.join(' and ') };
+          },
           progress: view,
           signal: context.signal,
         });

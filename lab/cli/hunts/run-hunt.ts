@@ -6,7 +6,7 @@ import { findingsIn, grouped, shrunk } from '../../hunt/findings.ts';
 import { outcomeOf } from '../../hunt/outcome.ts';
 import { search } from '../../hunt/search.ts';
 import { stepInWords, type Step } from '../../results/hunt-steps.ts';
-import { findingName, type Hunt, type Outcome, type Try } from '../../results/hunt.ts';
+import { findingName, type Harm, type Hunt, type Outcome, type Try } from '../../results/hunt.ts';
 import { cannotComeUp } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { RigError } from '../../util/errors.ts';
@@ -17,19 +17,23 @@ import { loadScenario } from '../scenarios/own-scenario.ts';
 import { stepsFileText } from '../scenarios/steps-file.ts';
 import { saveHunt, writeFindings } from './hunt-folder.ts';
 
+interface Cluster {
+  spec: LabSpec;
+  pool: Pool;
+}
+
 export interface HuntRig {
   folder: string;
   jobs: number;
-  cluster: { spec: LabSpec; pool: Pool };
-  /** The same cluster with a setting that should prevent findings. */
-  advised: { spec: LabSpec; pool: Pool; setting: string } | undefined;
+  cluster: Cluster;
+  /** Returns the same cluster with settings that should prevent these harms, if any are known. */
+  advise: (harms: Harm[]) => Promise<(Cluster & { setting: string }) | undefined>;
   progress: Progress;
   signal: AbortSignal;
 }
 
 /** Searches, and then shrinks and confirms each finding. `hunt` has all that is known so far, also if this throws. */
 export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
-  const { folder, advised } = rig;
   const slots = slotsFor(rig.jobs);
   const run = runner(hunt, rig, slots);
   const [beganMs, before] = [performance.now(), hunt.seconds];
@@ -60,19 +64,23 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   hunt.findings = grouped(
     await all(hunt.findings.map((each, n) => shrunk(each, (steps) => run(`shrink finding ${n + 1}`, steps)))),
   );
-  await writeFindings(folder, hunt);
+  await writeFindings(rig.folder, hunt);
+  const advised = await rig.advise(hunt.findings.map(({ harm }) => harm));
   await all(
     hunt.findings.flatMap((finding, n) => [
       run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(({ run: id, digest }) => {
         finding.replay = { run: id, isIdentical: digest === hunt.runs[keyOf('', finding.steps)]?.digest };
       }),
       advised &&
-        run(`finding ${n + 1} with ${advised.setting}`, finding.steps, 'advised').then(
-          ({ harm = null, doubt, isMissed }) => {
-            const why = isMissed ? 'the moment of a step never came' : doubt;
-            finding.remedy = { setting: advised.setting, harm, ...(why !== undefined && { doubt: why }) };
-          },
-        ),
+        run(
+          `finding ${n + 1} with ${advised.setting}`,
+          finding.steps,
+          `with ${advised.setting}`,
+          advised,
+        ).then(({ harm = null, doubt, isMissed }) => {
+          const why = isMissed ? 'the moment of a step never came' : doubt;
+          finding.remedy = { setting: advised.setting, harm, ...(why !== undefined && { doubt: why }) };
+        }),
     ]),
   );
   hunt.isComplete = true;
@@ -93,17 +101,21 @@ const keyOf = (variant: string, steps: readonly Step[]): string =>
     .digest('hex')
     .slice(0, 12);
 
-/** Returns a function that runs steps, unless that was done before. The variant is `advised`, or the name of a finding. */
+/** Returns a function that runs steps, unless that was done before. The variant names other settings, or a finding. */
 function runner(
   hunt: Hunt,
-  { folder, cluster, advised, progress, signal }: HuntRig,
+  { folder, cluster, progress, signal }: HuntRig,
   slots: Slots,
-): (title: string, steps: Step[], variant?: string) => Promise<Outcome> {
+): (title: string, steps: Step[], variant?: string, on?: Cluster) => Promise<Outcome> {
   const begun = new Map<string, Promise<Outcome>>();
   let saving = Promise.resolve();
-  const measure = async (title: string, steps: Step[], variant: string): Promise<Outcome> => {
+  const measure = async (
+    title: string,
+    steps: Step[],
+    variant: string,
+    { spec, pool }: Cluster,
+  ): Promise<Outcome> => {
     signal.throwIfAborted();
-    const { spec, pool } = (variant === 'advised' ? advised : undefined) ?? cluster;
     const own = join(folder, 'runs', keyOf(variant, steps));
     // The run of a finding goes to the results, where lab replay and lab explain look for it.
     const isFinding = variant.startsWith('finding');
@@ -115,7 +127,7 @@ function runner(
     const outcome = await progress.step(`${title}: ${steps.map(stepInWords).join('; ')}`, async (inner) => {
       const options = { outDirectory: isFinding ? dirname(folder) : own, progress: inner, signal };
       const { record, directory } = await pool.run(spec, await loadScenario(file), options);
-      if (cannotComeUp(record) && variant !== 'advised')
+      if (cannotComeUp(record) && spec === cluster.spec)
         throw new RigError(record.broken ?? '', `its logs are in ${directory}`);
       const found = outcomeOf(record, steps);
       if (isFinding || found.harm !== undefined || found.doubt !== undefined)
@@ -128,11 +140,11 @@ function runner(
     await (saving = saving.then(() => saveHunt(folder, hunt)));
     return outcome;
   };
-  return (title, steps, variant = '') => {
+  return (title, steps, variant = '', on = cluster) => {
     const key = keyOf(variant, steps);
     const known = hunt.runs[key];
     if (known !== undefined) return Promise.resolve(known);
-    const outcome = begun.get(key) ?? slots.use(() => measure(title, steps, variant));
+    const outcome = begun.get(key) ?? slots.use(() => measure(title, steps, variant, on));
     begun.set(key, outcome);
     return outcome;
   };

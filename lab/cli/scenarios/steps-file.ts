@@ -1,8 +1,7 @@
 import { basename } from 'node:path';
 import { Document, isSeq, type YAMLMap } from 'yaml';
 import { z } from 'zod';
-import { namedFaults } from '../../faults/parts/catalogue.ts';
-import { ofOperator, scenarioOf } from '../../hunt/scenario.ts';
+import { actionNames, scenarioOf } from '../../hunt/scenario.ts';
 import { Step, stepInWords } from '../../results/hunt-steps.ts';
 import type { Scenario } from '../../scenario.ts';
 import { readConfigFile } from '../../util/config-file.ts';
@@ -21,12 +20,11 @@ export async function readStepsFile(file: string): Promise<Scenario> {
     throw yamlComplaint(parsed.error.issues[0], lineOf, (path) =>
       Object.keys((path.length === 0 ? StepsFile : Step).shape),
     );
-  const known = [...ofOperator, ...namedFaults.map(({ name }) => name)];
   for (const [n, { do: action }] of parsed.data.steps.entries())
-    if (!known.includes(action))
+    if (!actionNames.includes(action))
       throw new UsageError(
         `${lineOf(['steps', n, 'do'])}: unknown action ${inQuotes(action)}`,
-        didYouMean(action, known),
+        didYouMean(action, actionNames),
       );
   const name = basename(file)
     .replace(/\.ya?ml$/, '')

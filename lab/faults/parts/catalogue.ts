@@ -170,7 +170,10 @@ export const namedFaults: readonly NamedFault[] = [
     'kill-daemon',
     'kill or stop all processes of a daemon',
     {
-      daemon: z.string().describe('a daemon of the stack, e.g. heartbeat, corosync or rpc.mountd'),
+      daemon: z
+        .string()
+        .optional()
+        .describe('a daemon of the stack, e.g. rpc.mountd (default: heartbeat, corosync or keepalived)'),
       signal: oneOf(['KILL', 'STOP'])
         .default('KILL')
         .describe('KILL ends the processes, STOP freezes them (default: KILL)'),
@@ -179,7 +182,7 @@ export const namedFaults: readonly NamedFault[] = [
       killDaemon(
         named(
           'daemon',
-          daemon,
+          daemon ?? anatomy.daemons[0]?.process ?? '',
           anatomy.daemons.map((each) => ({ ...each, name: each.process })),
         ),
         signal,

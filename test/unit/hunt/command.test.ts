@@ -3,9 +3,12 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { readStepsFile, stepsFileText } from '../../../lab/cli/scenarios/steps-file.ts';
 import { findingsIn } from '../../../lab/hunt/findings.ts';
+import { scenarioOf } from '../../../lab/hunt/scenario.ts';
 import type { Step } from '../../../lab/results/hunt-steps.ts';
 import type { Hunt } from '../../../lab/results/hunt.ts';
-import { fakeStage } from '../../fakes/stage.ts';
+import { initialState } from '../../../lab/state/cluster-state.ts';
+import { NotRecoveredError } from '../../../lab/util/errors.ts';
+import { fakeAnatomy, fakeStage } from '../../fakes/stage.ts';
 import { inFolder, runLab } from '../cli/run-lab.ts';
 import { simulated } from './simulated-cluster.ts';
 
@@ -34,6 +37,43 @@ describe('a scenario in YAML', () => {
         'heal port-cut nfs01',
       ]);
     }));
+
+  it('holds the manager back through the reset of a slow start', async () => {
+    const { stage, calls } = fakeStage();
+    await scenarioOf({ name: 'a', steps: [{ do: 'slow-start', on: 'standby' }] }).run(stage);
+    expect(calls.filter((each) => /^(?:inject|rest|heal)/.test(each))).to.deep.equal([
+      'inject slow-start nfs01',
+      'inject reset nfs01',
+      'heal reset nfs01',
+      'rest',
+      'heal slow-start nfs01',
+    ]);
+  });
+
+  it('takes a move back before it concludes that nothing takes over', async () => {
+    const forget = (node: string) => ({ node, title: '', command: 'forget' });
+    const { stage, calls } = fakeStage({
+      anatomy: () => ({ ...fakeAnatomy, moves: { ...fakeAnatomy.moves, forget } }),
+      state: () => initialState(['nfs01', 'nfs02']),
+      clientsWrite: (): Promise<void> =>
+        calls.includes('order nfs02 forget')
+          ? Promise.resolve()
+          : Promise.reject(new NotRecoveredError('blocked')),
+    });
+    await scenarioOf({
+      name: 'a',
+      steps: [
+        { do: 'move', on: 'active' },
+        { do: 'power-off', on: 'standby' },
+      ],
+    }).run(stage);
+    expect(calls.filter((each) => /^(?:order|end)/.test(each))).to.deep.equal([
+      'order nfs02 standby',
+      'order nfs02 forget',
+      'end of window',
+      'end of window',
+    ]);
+  });
 
   for (const [step, message] of [
     ['{ do: power-of, on: active }', /line 2: unknown action 'power-of'[^]*power-off/],

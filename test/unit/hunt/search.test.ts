@@ -1,7 +1,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect } from 'chai';
 import { findingsIn, shrunk } from '../../../lab/hunt/findings.ts';
-import { actionsFor, search, type Setup } from '../../../lab/hunt/search.ts';
+import { actions, actionsFor, fits } from '../../../lab/hunt/actions.ts';
+import { namedFaults } from '../../../lab/faults/parts/catalogue.ts';
+import { search, type Setup } from '../../../lab/hunt/search.ts';
 import type { Step } from '../../../lab/results/hunt-steps.ts';
 import type { Try } from '../../../lab/results/hunt.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -60,6 +62,35 @@ describe('the search of a hunt, on a simulated cluster', () => {
       'power-off',
       'heal',
     ]);
+  });
+
+  it('has tried every fault alone after 80 tries', async () => {
+    const single = (await hunt(80, { actions: actions.map((each) => each.do) })).flatMap(({ steps }) =>
+      steps.length === 1 ? steps.map((step) => step.do) : [],
+    );
+    expect(namedFaults.map(({ name }) => name).filter((name) => !single.includes(name))).to.deep.equal([
+      'disk-full',
+    ]);
+  });
+
+  it('goes on from a fault that shows in no state', async () => {
+    const tries = await hunt(30, { actions: ['fence-device', 'power-off'] });
+    expect(tries.map(({ steps }) => steps.map((step) => `${step.do} ${step.on}`).join(', '))).to.include(
+      'fence-device standby, power-off active',
+    );
+  });
+
+  it('attaches only a disk that was dropped, and has been repaired', () => {
+    const moment = { when: {}, state: 'active, no disk | standby', isAtRest: true, down: [], behind: [] };
+    const steps: Step[] = [
+      { do: 'disk-error', on: 'active' },
+      { do: 'heal', on: 'active' },
+    ];
+    expect([
+      fits({ do: 'reattach', on: 'active' }, steps, moment),
+      fits({ do: 'reattach', on: 'active' }, steps.slice(0, 1), moment),
+      fits({ do: 'reattach', on: 'standby' }, steps, moment),
+    ]).to.deep.equal([true, false, false]);
   });
 
   it('gives each shard other tries', async () => {
