@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
 import type { RunRecord } from '../results/record.ts';
-import { isCurrent, serversInWords, serversThat } from '../state/cluster-state.ts';
+import { isCurrent, serversInWords, serversThat, type ServerState } from '../state/cluster-state.ts';
 import { historyOf, periodsOf, secondsWithoutSafeServer } from '../state/history.ts';
 
 /** The window with the steps of a try, and the wait after them. */
@@ -46,11 +46,20 @@ export const servedWhenOwed: Check = {
         verdict: 'unknown',
         message: 'the clients were blocked, and the states of the servers were not recorded',
       };
-    const canFence = Object.values(state.servers).every(({ faults }) => !faults.includes('fence-device'));
+    // A fence device that only takes its time is no excuse.
+    const isOnlySlow = record.events.every(
+      ({ kind, subject, text }) =>
+        kind !== 'fault-injected' || subject !== 'fence-device' || text.startsWith('delay of '),
+    );
+    const faultsOf = ({ faults }: ServerState): string[] =>
+      faults.filter((name) => name !== 'fence-device' || !isOnlySlow);
+    const canFence = Object.values(state.servers).every(
+      (server) => !faultsOf(server).includes('fence-device'),
+    );
     const [able] = serversThat(
       state,
       (server) =>
-        canFence && server.faults.length === 0 && server.joining === null && isCurrent(server, sinceMs),
+        canFence && faultsOf(server).length === 0 && server.joining === null && isCurrent(server, sinceMs),
     );
     const blocked = `the clients were blocked for ${Math.round((window.endMs - sinceMs) / 1000)} s`;
     return able === undefined

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { judge } from '../../../lab/check.ts';
+import { fenceDevice } from '../../../lab/faults/fence-device.ts';
 import { servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../lab/hunt/checks.ts';
 import { outcomeOf } from '../../../lab/hunt/outcome.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
@@ -74,6 +75,15 @@ describe('the outcome of a try', () => {
       ).harm,
     ).to.include({ kind: 'no-service', cause: 'fencing failed' });
     expect(outcome(crash, [9]).harm).to.include({ kind: 'no-service', cause: 'after power-off' });
+  });
+
+  it('is a harm if nothing takes over with a slow fence device, but not with a broken one', () => {
+    const kinds = [{ actSeconds: 15 }, { fails: true }].map((behaviour) => {
+      const { name, title } = fenceDevice(behaviour);
+      return outcome([event(5, 'nfs02', 'fault-injected', name, `${title} on nfs02`), ...crash], [9]).harm
+        ?.kind;
+    });
+    expect(kinds).to.deep.equal(['no-service', undefined]);
   });
 
   it('is none if the only server that runs has old data, even if writes fail meanwhile', () => {
