@@ -58,7 +58,9 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
       tries,
     );
   } finally {
-    hunt.tries = tries.filter((each) => each !== undefined);
+    // A lower limit or another release may not choose the earlier tries again. Their findings still count.
+    const both = [...hunt.tries, ...tries.filter((each) => each !== undefined)];
+    hunt.tries = [...new Map(both.map((each) => [keyOf('', each.steps), each])).values()];
     hunt.findings = findingsIn(hunt.tries);
   }
   hunt.findings = grouped(
