@@ -130,8 +130,8 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   /** Lets the servers that run have the service again. @returns false if none was barred */
   const endMoves = async (): Promise<boolean> => {
     const { forget } = anatomy.moves;
-    const nodes = serversThat(stage.state()).filter(
-      (node) => moved.has(node) && !open.some((each) => each.node === node),
+    const nodes = serversThat(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
+      moved.has(node),
     );
     if (forget === undefined) return false;
     for (const node of nodes) {

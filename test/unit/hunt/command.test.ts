@@ -64,6 +64,8 @@ describe('a scenario in YAML', () => {
       name: 'a',
       steps: [
         { do: 'move', on: 'active' },
+        // The state has no faults, as after a boot that has ended this one.
+        { do: 'kill-daemon', on: 'active' },
         { do: 'power-off', on: 'standby' },
       ],
     }).run(stage);
