@@ -3,11 +3,11 @@ import { shellQuote } from '../util/shell-quote.ts';
 
 const marker = '/var/lib/lab-slow-start';
 const dropIn = `[Service]
-ExecStartPre=/bin/sh -c 'while [ -e ${marker} ]; do sleep 0.5; done'
-TimeoutStartSec=infinity
+ExecStartPre=-/usr/bin/timeout 3600 /bin/sh -c 'while [ -e ${marker} ]; do sleep 0.5; done'
+TimeoutStartSec=3700
 `;
 
-/** From the next boot on, the start of a service hangs until this is healed. It has no time limit, so only runs use it. */
+/** From the next boot on, the start of a service hangs until this is healed, for an hour at most. */
 export function slowStart(service: string): Fault {
   const folder = shellQuote(`/etc/systemd/system/${service}.service.d`);
   const file = `${folder}/zz-slow-start.conf`;
