@@ -9,7 +9,7 @@ import { optionSets } from './replication.ts';
 const writableExports = (configuration: Configuration) =>
   exportsOf(configuration).filter(({ options }) => options.findLast((each) => /^r[ow]$/.test(each)) === 'rw');
 
-/** Settings with which a client is told that a write is safe before the other server has it. */
+/** Finds settings that acknowledge a write before it is safely stored on both servers. */
 export const earlyAcknowledgement: Rule = (configuration) => [
   ...writableExports(configuration)
     .filter(({ options }) => options.findLast((each) => /^a?sync$/.test(each)) === 'async')
