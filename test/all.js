@@ -1,16 +1,19 @@
 // `npm test`: installs what is missing, then runs the checks, the unit tests, one failover and three twins on real virtual machines.
 // `npm test -- --complete` adds the installed package, Vagrant, VirtualBox and the other tests on machines.
+// `npm test -- --ci` has the same suites, without the tests whose title has "[long]".
 // Suites run side by side, and each prints when it has ended. The output ends with the failures, the time of each suite,
 // and the line "N passed, N failed".
 import { spawn } from 'node:child_process';
-import { availableParallelism } from 'node:os';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureDependencies } from '../bin/dependencies.js';
 import { staticChecks } from './static-checks.js';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
-const complete = process.argv.includes('--complete');
+const isCi = process.argv.includes('--ci');
+const complete = isCi || process.argv.includes('--complete');
 /** A suite takes a core and up to two clusters. */
 const lanes = Math.min(4, availableParallelism());
 let passed = 0;
@@ -18,6 +21,8 @@ let failed = 0;
 /** Repeated at the end, because CI systems show only the end of a long log. */
 const failures = [];
 const headings = [];
+/** See frozen-clusters.ts. */
+const frozen = mkdtempSync(join(tmpdir(), 'lab-frozen-'));
 
 /** Returns Mocha's list of failures without stack frames, or else the last lines. */
 function failuresIn(output) {
@@ -32,7 +37,7 @@ function run(title, [program, ...args]) {
   const startedMs = performance.now();
   return new Promise((resolve) => {
     // No colour: the closing lines are read below.
-    const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0' };
+    const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0', LAB_TEST_FROZEN: frozen };
     const child = spawn(program, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
     let output = '';
     const show = (how) => {
@@ -42,8 +47,11 @@ function run(title, [program, ...args]) {
       headings.push(heading);
       if (how !== 'ok') failures.push(`${heading}\n${failuresIn(output)}`);
     };
-    const unfinished = () => show('unfinished');
-    process.on('exit', unfinished);
+    const unfinished = () => {
+      failed += 1;
+      show('unfinished');
+    };
+    process.prependListener('exit', unfinished);
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
     child.on('error', (error) => (output += `${error.message}\n`));
     child.on('close', (status) => {
@@ -63,41 +71,48 @@ async function tally([title, command]) {
 }
 
 const mocha = join(folder, 'node_modules', '.bin', 'mocha');
+const only = (pattern = '') => ['--grep', `${isCi ? '^(?!.*\\[long])' : '^'}${pattern}`];
 /** Without KVM these suites have virtual time, so they can yield to the others. */
-const suite = (name, ...options) => [
+const suite = (name, pattern) => [
   'nice',
   mocha,
   '--config',
   join('test', name, '.mocharc.json'),
-  ...options,
+  '--slow=20000',
+  ...only(pattern),
 ];
 const script = (file, ...args) => [process.execPath, '--import', 'tsx', join(folder, 'test', file), ...args];
-const stack = (name) => [`a failover of ${name}`, suite('stacks', '--grep', `^one failover of ${name} `)];
+const stack = (name) => [`a failover of ${name}`, suite('stacks', `one failover of ${name} `)];
 const ifComplete = (...suites) => (complete ? suites : []);
 
 /**
- * VirtualBox follows the clock of the host, so it runs beside the suite that loads the host least. Otherwise the longest come
- * first, so that all lanes end at about the same time. `failover` has the sixth stack.
+ * The suites that lend their clusters come first, then the longest, so that all lanes end at about the same time. VirtualBox follows
+ * the clock of the host, so it runs beside a single cluster. `failover` has the sixth stack.
  */
 const suites = [
-  ...ifComplete(
-    ['VirtualBox, without Linux guests', script('virtualbox/run.ts')],
-    ['every fault in a real cluster', suite('contract')],
-    ['virtual time and workers', suite('virtual-time')],
-    ['commands on real machines', suite('e2e')],
-  ),
-  ['own clusters: audit and three twins', suite('own-clusters')],
-  ...ifComplete(
-    ['calibration of the NFS writer', suite('calibration', '--grep', 'planted faults: NFSv3')],
-    ...['heartbeat-lenny-vm', 'pacemaker-nfs', 'pacemaker-centos7'].map(stack),
-    ...['heartbeat-etch-iscsi', 'heartbeat-etch-apache'].map(stack),
-  ),
+  ...ifComplete(['VirtualBox, without Linux guests', script('virtualbox/run.ts', ...only())]),
   ['a failover on real machines', suite('failover')],
-  ...ifComplete(['Vagrant, without guests', script('vagrant/run.ts', '--no-guests')]),
+  ...ifComplete(['virtual time and workers', suite('virtual-time')]),
+  ['own clusters: audit and twins', suite('own-clusters')],
+  ...ifComplete(
+    ['every fault in a real cluster', suite('contract')],
+    ...['pacemaker-centos7', 'pacemaker-nfs', 'heartbeat-etch-iscsi'].map(stack),
+    ['commands on real machines', suite('e2e')],
+    ...['heartbeat-lenny-vm', 'heartbeat-etch-apache'].map(stack),
+    ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
+    ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...only())],
+  ),
   ['unit tests', [mocha]],
 ];
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
+process.on('exit', () => {
+  rmSync(frozen, { recursive: true, force: true });
+  const left = suites.map(([title]) => `== ${title}: not started`);
+  process.stdout.write(`\n${[...failures, ...headings, ...left].join('\n')}\n`);
+  if (isCi) process.stdout.write('Tests marked [long] did not run; --complete has them.\n');
+  process.stdout.write(`\n${String(passed)} passed, ${String(failed + left.length)} failed\n`);
+});
 const problem = await ensureDependencies(folder, { withDevelopment: true });
 if (problem !== undefined) {
   process.stderr.write(`${problem.message}\nhint: ${problem.hint}\n`);
@@ -117,14 +132,12 @@ const prepare = async () => {
   // It packs the checkout, which writes dist/ again, so no other suite may run meanwhile.
   if (complete) await tally(['the installed package', suite('package')]);
 };
+const images = run('build the images', ['nice', ...script('build-images.ts')]);
 const [found] = await Promise.all([staticChecks(folder, { cached: false }), prepare()]);
 passed += found.passed;
 failed += found.failed;
 const lane = async () => {
   for (let next = suites.shift(); next !== undefined; next = suites.shift()) await tally(next);
 };
-await Promise.all(Array.from({ length: lanes }, lane));
-
-process.stdout.write(`\n${[...failures, ...headings].join('\n')}\n`);
-process.stdout.write(`\n${String(passed)} passed, ${String(failed)} failed\n`);
+await Promise.all([images, ...Array.from({ length: lanes }, lane)]);
 process.exitCode = failed === 0 ? 0 : 1;

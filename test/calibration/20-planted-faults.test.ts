@@ -3,10 +3,9 @@ import { overlapsOf } from '../../lab/results/overlaps.ts';
 import type { ClientResult, RunRecord } from '../../lab/results/record.ts';
 import { verdictSentence } from '../../reports/run/verdict.ts';
 import { example } from '../own-clusters/files.ts';
+import { quickCluster } from '../frozen-clusters.ts';
 import { runsFor, verdictsOf, type Cluster } from './run.ts';
 import { damagedRecord } from './scenarios/plants.ts';
-
-const quick = { 'nfs.leaseTime': 10, 'nfs.graceTime': 10, 'drbd.size': 32 };
 
 /** The slowest come first, so that all cores finish at about the same time. */
 const writers: Record<string, Cluster> = {
@@ -14,8 +13,8 @@ const writers: Record<string, Cluster> = {
   iSCSI: { stack: 'heartbeat-etch-iscsi' },
   MariaDB: { stack: example('heartbeat-mariadb') },
   HTTP: { stack: 'heartbeat-etch-apache' },
-  NFSv3: { stack: 'heartbeat-sarge', settings: quick },
-  'NFSv4.2': { stack: 'heartbeat-sarge', settings: { ...quick, 'nfs.version': '4.2' } },
+  NFSv3: quickCluster,
+  'NFSv4.2': { stack: 'heartbeat-sarge', settings: { ...quickCluster.settings, 'nfs.version': '4.2' } },
 };
 
 const timesOf = ({ events }: RunRecord, start: string, node: string) =>
@@ -33,10 +32,10 @@ function forgotten(record: RunRecord, { samples }: ClientResult, node: string): 
   );
 }
 
-for (const [writer, { stack, settings }] of Object.entries(writers))
+for (const [writer, { settings, ...rest }] of Object.entries(writers))
   describe(`planted faults: ${writer}`, function () {
     // A long interval leaves room for a snapshot between two writes.
-    const cluster = () => ({ stack, settings: { ...settings, 'probe.intervalMs': 500 } });
+    const cluster = () => ({ ...rest, settings: { ...settings, 'probe.intervalMs': 500 } });
     const runs = runsFor(this, cluster, 'planted', 'clean');
     const isNfs = writer.startsWith('NFS');
     let planted: RunRecord, clean: RunRecord, server: string, standby: string;

@@ -3,7 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { expect } from 'chai';
 import { recordOf, type RunRecord } from '../../lab/results/record.ts';
-import { lab, processesLeft, removeWorkFolder } from '../e2e/rig.ts';
+import { lab, processesLeft, removeWorkFolder, workFolder } from '../e2e/rig.ts';
+import { borrow, setOptions } from '../frozen-clusters.ts';
 
 after(() => {
   expect(processesLeft()).to.deep.equal([]);
@@ -11,6 +12,7 @@ after(() => {
 });
 
 export interface Cluster {
+  name?: string;
   stack: string;
   settings?: Record<string, string | number>;
 }
@@ -21,15 +23,16 @@ const waiting: (() => void)[] = [];
 let clusters = 0;
 
 /** Builds a cluster as soon as a core is free, runs files of `scenarios/` on it, and removes it. */
-async function runOn({ stack, settings = {} }: Cluster, ...scenarios: string[]): Promise<RunRecord[]> {
-  const name = `calibration-${String(++clusters)}`;
+async function runOn(cluster: Cluster, ...scenarios: string[]): Promise<RunRecord[]> {
+  const { name = `calibration-${String(++clusters)}`, stack, settings = {} } = cluster;
   if (freeCores-- <= 0) await new Promise<void>((resolve) => waiting.push(resolve));
   try {
+    await borrow(name, workFolder);
     const { status, stdout, stderr } = await lab(
       'scenario',
       ...scenarios.map((file) => fileURLToPath(new URL(`scenarios/${file}.ts`, import.meta.url))),
       ...['--stack', stack, '--name', name, '--time', 'virtual', '--json'],
-      ...Object.entries(settings).flatMap(([key, value]) => ['--set', `${key}=${String(value)}`]),
+      ...setOptions(settings),
     );
     expect(status, stderr.slice(-3000)).to.be.oneOf([0, 1]);
     return (JSON.parse(stdout) as unknown[]).map((json) => recordOf(json, name));

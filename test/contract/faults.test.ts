@@ -15,6 +15,9 @@ const all = await Promise.all(
   }),
 );
 
+/** One for each mechanism that heals a fault without its runner. */
+const typical = ['disk-stall.ts', 'freeze.ts', 'halt.ts', 'link-cut.ts', 'partition.ts'];
+
 const never = new AbortController().signal;
 const standing = { ttlMs: 300_000, provenWithinMs: 120_000 };
 /** Long enough to be seen, short enough to wait for. */
@@ -24,13 +27,15 @@ const showsWithinMs = 60_000;
 describe('faults, on a real lab', () => {
   for (const { file, cases } of all)
     cases.forEach(({ what, node, make, broken, ttlMs = shortTtlMs, unsettles = false, endsAlone }, index) => {
+      const long = typical.includes(file) && index === 0 ? '' : ' [long]';
       describe(`${file.replace(/\.ts$/, '')}: ${what}`, () => {
+        let isRestored = false;
         before(async () => {
           // The cuts of an earlier case can add up to more than a timer of DRBD or heartbeat.
           if (!(await isSettled(await lab()))) await restoreLab();
         });
         after(async () => {
-          if (unsettles && make(standing).ttlMs !== undefined) await restoreLab();
+          if (unsettles && !isRestored) await restoreLab();
         });
 
         it('is not proven while nothing is broken', async () => {
@@ -56,7 +61,7 @@ describe('faults, on a real lab', () => {
           await untilBroken(broken, false, showsWithinMs);
         });
 
-        it('is healed by somebody else after its runner was killed', async () => {
+        it(`is healed by somebody else after its runner was killed${long}`, async () => {
           await injectAndDie(file, index, standing.ttlMs, true);
           const here = await lab();
           // A loose cable that nobody moves any more may be in.
@@ -67,11 +72,12 @@ describe('faults, on a real lab', () => {
           expect(await healLab(here, never)).to.be.empty;
         });
 
-        it('is gone after its runner was killed', async () => {
+        it(`is gone after its runner was killed${long}`, async () => {
           const { ttlMs: endsAfterMs } = make(standing);
           await injectAndDie(file, index, ttlMs, endsAfterMs === undefined);
           if (endsAfterMs === undefined) {
             expect(await restoreLab()).to.equal('restored');
+            isRestored = true;
           } else {
             await untilBroken(broken, true, showsWithinMs);
             await untilBroken(broken, false, ttlMs + showsWithinMs);

@@ -3,7 +3,6 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import Mocha from 'mocha';
 import type { FaultContext } from '../../lab/fault.ts';
 import { labDirectory, markDirty } from '../../lab/run/lab-folder.ts';
@@ -11,7 +10,9 @@ import type { Progress } from '../../lab/util/progress.ts';
 import type { Lab } from '../../lab/provider.ts';
 import { attach, down, up } from '../../lab/run/run.ts';
 import { waitFor } from '../../lab/util/wait.ts';
+import { compileScript } from '../compiled.ts';
 import { usePrivateRuntime } from '../private-runtime.ts';
+import { borrow } from '../frozen-clusters.ts';
 import { specIn } from './spec.ts';
 
 /** LAB_CONTRACT_FOLDER keeps a frozen lab from one run to the next, for whoever works on a fault. */
@@ -50,7 +51,11 @@ export function letGo(): void {
   open = undefined;
 }
 
+const runner = join(folder, 'inject.mjs');
+
 before(async () => {
+  await compileScript(new URL('inject.ts', import.meta.url), runner);
+  await borrow(spec.name, folder);
   (await up(spec, progress, never)).lab.close();
 });
 
@@ -95,9 +100,6 @@ export async function untilBroken(
   );
 }
 
-const runner = fileURLToPath(new URL('inject.ts', import.meta.url));
-const packageFolder = fileURLToPath(new URL('../../', import.meta.url));
-
 /**
  * Injects a fault in a process of its own, which is killed with SIGKILL as soon as it has done so.
  * @param proven kill it only after it has proven the fault
@@ -111,8 +113,8 @@ export async function injectAndDie(
   letGo();
   const child = spawn(
     process.execPath,
-    ['--import', 'tsx', runner, home, file, String(index), String(ttlMs), proven ? 'proven' : 'injected'],
-    { cwd: packageFolder, stdio: ['ignore', 'pipe', 'inherit'], env: process.env },
+    [runner, home, file, String(index), String(ttlMs), proven ? 'proven' : 'injected'],
+    { stdio: ['ignore', 'pipe', 'inherit'], env: process.env },
   );
   const exited = new Promise<string | null>((resolve) => {
     child.once('exit', (_code, signal) => {

@@ -1,6 +1,8 @@
 import { expect } from 'chai';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { linkFlap } from '../../scenarios/link-flap.ts';
+import { borrow } from '../frozen-clusters.ts';
+import { workFolder } from './rig.ts';
 import { expectVerdict, soundRun, type SoundRun } from './sound-run.ts';
 
 describe('lab scenario link-flap', () => {
@@ -8,6 +10,7 @@ describe('lab scenario link-flap', () => {
   let record: RunRecord;
 
   before(async () => {
+    await borrow('heartbeat-sarge', workFolder);
     run = await soundRun('link-flap', 'heartbeat-sarge', [], ['--seed', '7']);
     record = run.record;
   });

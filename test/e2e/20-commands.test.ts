@@ -59,27 +59,10 @@ describe('a lab that has been up before', () => {
     expect(lines).to.have.length(12);
     expect(new Set(lines).size).to.equal(12);
   });
-
-  it('refuses a second command on the same lab and says who holds it', async () => {
-    const first = await labWhen(
-      /observe the healthy cluster/,
-      async (running) => {
-        const second = await lab('up', 'heartbeat-sarge');
-        running.kill('SIGINT');
-        return second;
-      },
-      ...scenario,
-    );
-    expect(first.acted.status, first.acted.stderr).to.equal(69);
-    expect(first.acted.stderr).to.match(/running hard-halt/);
-    expect(first.status, first.stderr).to.equal(130);
-  });
 });
 
-describe('a lab that is broken by hand', () => {
+describe('a lab that is broken by hand [long]', () => {
   it('is healed by a command that knows nothing of it, and begins anew with the next one', async () => {
-    // The command that was interrupted before may have left a server that still boots.
-    expect((await lab('up', 'heartbeat-sarge')).status).to.equal(0);
     const injected = await lab('inject', 'power-off', 'nfs02', '--json');
     expect(injected.status, injected.stderr).to.equal(0);
     expect((JSON.parse(injected.stdout) as { proof: string[] }).proof[0]).to.include('nfs02 is off');
@@ -93,15 +76,19 @@ describe('a lab that is broken by hand', () => {
   });
 });
 
-describe('Ctrl-C after the fault', () => {
-  it('heals, ends with 130 and leaves a lab that comes up healthy', async () => {
+describe('a run that has injected its fault [long]', () => {
+  it('refuses a second command; after Ctrl-C it heals, ends with 130 and leaves a lab that comes up healthy', async () => {
     const outcome = await labWhen(
-      /wait until all clients write again/,
-      (running) => {
+      /inject halt -f on nfs01: done/,
+      async (running) => {
+        const second = await lab('up', 'heartbeat-sarge');
         running.kill('SIGINT');
+        return second;
       },
       ...scenario,
     );
+    expect(outcome.acted.status, outcome.acted.stderr).to.equal(69);
+    expect(outcome.acted.stderr).to.match(/running hard-halt/);
     expect(outcome.status, outcome.stderr).to.equal(130);
     const again = await lab('up', 'heartbeat-sarge', '--json');
     expect(again.status, again.stderr).to.equal(0);

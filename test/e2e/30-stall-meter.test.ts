@@ -8,7 +8,7 @@ import { resolveSettings } from '../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../provisioners/heartbeat-sarge.ts';
 import { workFolder } from './rig.ts';
 
-describe('the stall meter', () => {
+describe('the stall meter [long]', () => {
   it('measures a server that is frozen for a known time to within one interval of the writer, most times', async () => {
     const home = join(workFolder, '.lab');
     const settings = resolveSettings(heartbeatSarge, 'current', {});

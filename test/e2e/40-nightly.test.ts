@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Night } from '../../lab/results/night.ts';
+import { borrow, quickCluster, setOptions } from '../frozen-clusters.ts';
 import { lab, labWhen, workFolder } from './rig.ts';
 
 const nights = join(workFolder, 'lab-results', 'nights');
@@ -16,6 +17,7 @@ describe('a night on real machines', () => {
   let before: Night;
 
   it('has every run on disk when it is killed', async () => {
+    await borrow(quickCluster.name, workFolder);
     const words = ['nightly', '--stacks', 'heartbeat-sarge', '--scenarios', 'link-flap'];
     await labWhen(
       /[12] of 3 runs done/,
@@ -23,7 +25,7 @@ describe('a night on real machines', () => {
         running.kill('SIGKILL');
       },
       ...words,
-      ...['--repeat', '3', '--jobs', '2', '--seed', '7', '--set', 'drbd.size=32'],
+      ...['--repeat', '3', '--jobs', '2', '--seed', '7', ...setOptions(quickCluster.settings)],
     );
     before = onlyNight().night;
     expect(before.endedAt).to.equal(null);

@@ -9,6 +9,7 @@ import type { RunRecord } from '../../lab/results/record.ts';
 import { hardHalt } from '../../scenarios/hard-halt.ts';
 import { lab, processesLeft, removeWorkFolder, runtimeFilesLeft, workFolder } from '../e2e/rig.ts';
 import { expectVerdict, soundRun, type SoundRun } from '../e2e/sound-run.ts';
+import { lend } from '../frozen-clusters.ts';
 
 after(removeWorkFolder);
 
@@ -19,6 +20,7 @@ describe('lab scenario hard-halt --stack heartbeat-sarge, on a cluster that it b
   before(async () => {
     run = await soundRun('hard-halt', 'heartbeat-sarge');
     record = run.record;
+    await lend('heartbeat-sarge', workFolder);
   });
 
   it('passes every check, except those that a busy host spoils', () => {

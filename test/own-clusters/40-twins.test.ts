@@ -11,7 +11,7 @@ import { notPassed, runOnTwin } from './twin-run.ts';
 
 const onSouth = (command: string) => lab('ssh', '--name', 'heartbeat-nfs', 'south', '--', command);
 
-describe('hard-halt on twins', () => {
+describe('hard-halt on twins [long]', () => {
   let heartbeat: RunRecord;
   let pacemaker: RunRecord;
 

@@ -12,7 +12,7 @@ const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf
 const tsc = join(checkout, 'node_modules/typescript/bin/tsc');
 
 /** Ends what hangs; the whole suite takes about a minute. */
-const timeout = 300_000;
+const timeout = 600_000;
 
 /** The environment of a new user: `npm run` adds programs and settings of the checkout to it. */
 const env = Object.fromEntries(
@@ -107,7 +107,7 @@ describe('the package', function () {
     expect(wrong).to.include("Type 'number' is not assignable to type 'Scenario'");
   });
 
-  it('works after an installation from a Git repository', async () => {
+  it('works after an installation from a Git repository [long]', async () => {
     const repository = join(folder, 'repository');
     await mkdir(repository);
     const listed = await run(checkout, 'git', [

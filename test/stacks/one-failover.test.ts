@@ -7,11 +7,17 @@ import { expectPhasesToAddUp, failedChecks } from './stack-survives.ts';
 
 const crash = join(import.meta.dirname, '..', '..', 'bench', 'advice', 'crash.ts');
 
+/** every-stack.test.ts runs with the articles' own timers. */
+const shorterWaits: Record<string, string[]> = {
+  'heartbeat-etch-apache': ['deadtime=15', 'initdead=30'],
+  'heartbeat-lenny-vm': ['deadtime=10'],
+};
+
 // What CI runs of each stack. The server does not return, which would double the time.
 describe('one failover', () => {
   for (const { name } of stacks)
     it(`of ${name} is measured and explained, and loses no write`, async () => {
-      const run = await soundRun(crash, name).finally(() => lab('down', name, '--purge'));
+      const run = await soundRun(crash, name, shorterWaits[name]).finally(() => lab('down', name, '--purge'));
       expectVerdict(run, 4, failedChecks[name]);
       expectPhasesToAddUp(run.record);
       expect(run.record.final?.active).to.deep.equal(['nfs02']);

@@ -43,11 +43,13 @@ for (const provider of vagrantProviders)
   describe(`Vagrant itself, with ${provider}`, () => {
     for (const stack of stacks)
       for (const edition of stack.editions) {
-        it(`finds no fault with ${stack.name}, ${edition} edition`, async () => {
+        const long =
+          edition === 'current' && (provider === 'virtualbox' || stack === firstStack()) ? '' : ' [long]';
+        it(`finds no fault with ${stack.name}, ${edition} edition${long}`, async () => {
           await expectValid(provider, vagrantfile(stackRequest(stack, edition, provider)));
         });
 
-        it(`finds no fault with ${stack.name}, ${edition} edition, standing alone`, async () => {
+        it(`finds no fault with ${stack.name}, ${edition} edition, standing alone${long}`, async () => {
           const [first, ...scripts] = standaloneFiles(stack, edition, provider, {
             realDisks: edition === 'current',
           });

@@ -115,7 +115,7 @@ describe('the base box of a printed Vagrantfile, from an image with only a boot 
     expect(server.requests).to.include(`http://images.invalid${imagePath}`);
   });
 
-  it('is made by one of two commands that start at once', async () => {
+  it('is made by one of two commands that start at once [long]', async () => {
     const ends = await Promise.all([up(), up({}, 'other')]);
     expect(
       ends.map(({ exitCode }) => exitCode),
@@ -146,7 +146,7 @@ describe('the base box of a printed Vagrantfile, from an image with only a boot 
     await expectResumed();
   });
 
-  it('begins again if Debian has replaced the image meanwhile, or the server cannot resume', async () => {
+  it('begins again if Debian has replaced the image meanwhile, or the server cannot resume [long]', async () => {
     for (const canResume of [true, false]) {
       await rm(home(), { recursive: true });
       server.mischief = halfOfIt('break off');
@@ -175,7 +175,7 @@ describe('the base box of a printed Vagrantfile, from an image with only a boot 
       await expectResumed();
     });
 
-    it(`ends its first boot at ${signal}, and leaves no box`, async () => {
+    it(`ends its first boot at ${signal}, and leaves no box [long]`, async () => {
       await writeTinyImage(at('served', imagePath), 'lab-step: busy\n', 'hang');
       const running = up();
       const console = home('lab', 'work-libvirt', 'console.log');
@@ -196,7 +196,7 @@ describe('the base box of a printed Vagrantfile, from an image with only a boot 
     ['the copy of the image', '3500k', ['image.sums', 'image']],
     ['the packing', '6000k', ['image.sums', 'image']],
   ] as const)
-    it(`names a disk that runs full during ${when}`, async () => {
+    it(`names a disk that runs full during ${when} [long]`, async () => {
       await execa('mount', ['-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', home()]);
       try {
         await expectRefusal(/the disk of .* is full/, [...left]);
@@ -219,7 +219,7 @@ describe('the base box of a printed Vagrantfile, from an image with only a boot 
     expect([server.requests, await kept()]).to.deep.equal([[], []]);
   });
 
-  it('refuses a local file that is missing, truncated or no image, with and without checksums', async () => {
+  it('refuses a local file that is missing, truncated or no image, with and without checksums [long]', async () => {
     const env = { LAB_CLOUD_IMAGE: at('served', imagePath) };
     await writeFile(at('served', imagePath), image.subarray(0, 1e6));
     await expectRefusal(/does not have the checksum/, [], env);

@@ -15,23 +15,23 @@ const request: LabRequest = {
 };
 const never = new AbortController().signal;
 
-/** Flushes 100 times, while another process keeps the CPU busy, and prints how many ns each took on average. */
+/** Flushes 101 times, while another process keeps the CPU busy, and prints the median in ns: a flush can wait for one of the journal. */
 const program = `cat >/run/flushes.pl <<'end'
 use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
 open my $file, '+>', '/root/flushed' or die;
-my $seconds = 0;
+my @seconds;
 for (1 .. 101) {
   sysseek $file, 0, 0;
   syswrite $file, 'x' x 4096;
   my $start = clock_gettime(CLOCK_MONOTONIC);
   syscall(75, fileno $file) == 0 or die; # fdatasync
-  $seconds += clock_gettime(CLOCK_MONOTONIC) - $start if $_ > 1; # the first one makes the file longer
+  push @seconds, clock_gettime(CLOCK_MONOTONIC) - $start;
 }
-printf '%.0f', $seconds * 1e9 / 100;
+printf '%.0f', 1e9 * (sort { $a <=> $b } @seconds)[50];
 end
 while :; do :; done & perl /run/flushes.pl; kill $!`;
 
-describe('a flush of a disk in virtual time', () => {
+describe('a flush of a disk in virtual time [long]', () => {
   const home = mkdtempSync(join(tmpdir(), 'lab-flush-'));
   const withFlushMs = (flushMs: number): Provider =>
     qemuProvider({ home, time: 'virtual', virtualTime: { flushMs } });
@@ -42,7 +42,7 @@ describe('a flush of a disk in virtual time', () => {
     rmSync(home, { recursive: true });
   });
 
-  async function averageNs(flushMs: number): Promise<number> {
+  async function medianNs(flushMs: number): Promise<number> {
     lab?.close();
     lab = await withFlushMs(flushMs).restore(request, 'first', silent, never);
     return Number((await lab?.machine('sv01').exec(program))?.stdout);
@@ -53,8 +53,8 @@ describe('a flush of a disk in virtual time', () => {
     // Mocha's time limit must not count as a pending timer, which would make the clock follow the host's.
     (this.runnable().timer as NodeJS.Timeout).unref();
     await lab.snapshot('first', silent, never);
-    const first = await averageNs(10);
+    const first = await medianNs(10);
     expect(first).to.be.within(10_000_000, 10_100_000); // with the system call
-    expect(await averageNs(10)).to.equal(first);
+    expect(await medianNs(10)).to.equal(first);
   });
 });

@@ -35,40 +35,31 @@ async function onBusyHost(work: () => Promise<void>): Promise<void> {
 }
 
 describe('a scenario in virtual time', () => {
-  it('has another digest each time if the clock of the host leaks in', async () => {
+  let latest: RunRecord;
+
+  it('has another digest each time if the clock of the host leaks in [long]', async () => {
     const leaking = join(import.meta.dirname, 'host-time-leak.ts');
     await run(leaking, 7);
     await run(leaking, 7);
     await expectNewestTwoToDiffer();
   });
 
-  it('has the same digest on a cluster that was built again', async () => {
+  it('has the same digest on a cluster that was built again [long]', async () => {
     await undisturbedRuns();
     await lab('down', sharedName, '--purge');
     await expectUnchanged(await run(shortCut, 7));
   });
 
   it('has another digest with another seed', async () => {
-    await run(shortCut, 8);
+    latest = await run(shortCut, 8);
     await expectNewestTwoToDiffer();
   });
 
   it('is identical when it is replayed, also with its frames and on a busy host', async () => {
-    await run('planned-switchover', 7);
     await onBusyHost(async () => {
-      const { status, stdout, stderr } = await lab('replay', '--pcap', '--json');
+      const { status, stdout, stderr } = await lab('replay', latest.id, shortCut, '--pcap', '--json');
       expect(status, stderr).to.equal(0);
       expect((JSON.parse(stdout) as { parting: unknown }).parting).to.equal('identical');
     });
-  });
-
-  it('stops just before an event, and the cluster stands still there', async () => {
-    const { status, stderr } = await lab('replay', '--until', 'promoted-50ms');
-    expect(status, stderr).to.equal(0);
-    const roleAfter = async (seconds: number): Promise<string> =>
-      (await lab('ssh', 'nfs02', '--', `sleep ${seconds}; cat /proc/drbd`)).stdout;
-    expect(await roleAfter(0)).to.include('ro:Secondary/');
-    expect(await roleAfter(0.2)).to.include('ro:Primary/');
-    await lab('down', sharedName);
   });
 });

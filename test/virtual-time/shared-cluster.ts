@@ -2,19 +2,14 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { partingOf } from '../../reports/compare/parting.ts';
-import { lab, removeWorkFolder, type Outcome } from '../e2e/rig.ts';
+import { lab, removeWorkFolder, workFolder, type Outcome } from '../e2e/rig.ts';
+import { lend, quickCluster, setOptions } from '../frozen-clusters.ts';
 
 /** The tests of this folder use one cluster, so that it is provisioned only once. */
-export const sharedName = 'virtual';
+export const sharedName = quickCluster.name;
 export const onShared = [
-  '--stack',
-  'heartbeat-sarge',
-  '--name',
-  sharedName,
-  '--time',
-  'virtual',
-  '--set',
-  'drbd.size=32',
+  ...['--stack', quickCluster.stack, '--name', sharedName, '--time', 'virtual'],
+  ...setOptions(quickCluster.settings),
 ];
 export const shortCut = join(import.meta.dirname, 'short-cut.ts');
 export const twice = ['scenario', shortCut, ...onShared, '--seed', '7', '--repeat', '2', '--json'];
@@ -24,10 +19,12 @@ export const recordsIn = (stdout: string) => (JSON.parse(stdout) as { records: R
 let undisturbed: Promise<Outcome> | undefined;
 
 /** Two runs, one after the other, with which the tests compare theirs. The first call makes them. */
-export async function undisturbedRuns(): Promise<Outcome> {
-  const outcome = await (undisturbed ??= lab(...twice, '--jobs', '1'));
-  expect(outcome.status, outcome.stderr).to.equal(0);
-  return outcome;
+export function undisturbedRuns(): Promise<Outcome> {
+  return (undisturbed ??= lab(...twice, '--jobs', '1').then(async (outcome) => {
+    expect(outcome.status, outcome.stderr).to.equal(0);
+    await lend(sharedName, workFolder);
+    return outcome;
+  }));
 }
 
 /** Checks that a run has the digest of its undisturbed counterpart. */

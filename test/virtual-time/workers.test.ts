@@ -72,7 +72,7 @@ describe('runs side by side', () => {
     ['SIGINT', 130],
     ['SIGKILL', undefined],
   ] as const)
-    it(`end with their command after ${signal}, and record nothing of unfinished runs`, async () => {
+    it(`end with their command after ${signal}, and record nothing of unfinished runs [long]`, async () => {
       const stop = ({ kill }: { kill: (signal: NodeJS.Signals) => void }) => {
         kill(signal);
       };
@@ -85,7 +85,7 @@ describe('runs side by side', () => {
       );
     });
 
-  it('are unknown if the disk of the host fills up', async () => {
+  it('are unknown if the disk of the host fills up [long]', async () => {
     // Only the command sees this file system. It has a copy of the frozen cluster, and shrinks to what is used when `fill` is written.
     // That takes no time, whereas filling gigabytes can take longer than the runs.
     const small = join(workFolder, 'small');

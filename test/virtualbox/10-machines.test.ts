@@ -88,7 +88,7 @@ describe('a machine of VirtualBox, through the real VBoxManage', () => {
     expect(await hypervisor.state(id)).to.equal('running');
   });
 
-  it('keeps an unplugged cable over a power cycle, whether it ran, stood still, was saved or off', async () => {
+  it('keeps an unplugged cable over a power cycle, whether it ran, stood still, was saved or off [long]', async () => {
     for (const situation of ['running', 'paused', 'saved', 'off'] as const) {
       if (situation !== 'off') await hypervisor.powerOn(id);
       if (situation === 'paused') await hypervisor.pause(id);
@@ -183,7 +183,7 @@ describe('a machine of VirtualBox, through the real VBoxManage', () => {
   });
 });
 
-describe('the cluster cable of a VirtualBox machine', () => {
+describe('the cluster cable of a VirtualBox machine [long]', () => {
   const tools = installedTools(process.env);
   const hypervisor = virtualboxHypervisor(tools);
   let cable: CableEnd;

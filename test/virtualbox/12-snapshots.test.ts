@@ -56,7 +56,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     });
   });
 
-  it('let all go within a fraction of a second of each other', async () => {
+  it('let all go within a fraction of a second of each other [long]', async () => {
     await hypervisor.takeSnapshot(machines, 'together');
     const before = lastCounts();
     await hypervisor.restoreSnapshot(machines, 'together');
@@ -66,7 +66,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     expect(Math.max(...progress) - Math.min(...progress), progress.join(' ')).to.be.below(ticksPerSecond / 2);
   });
 
-  it('replace an older one of their name', async () => {
+  it('replace an older one of their name [long]', async () => {
     await hypervisor.takeSnapshot(machines, 'again');
     const early = Math.max(...lastCounts());
     await allCounted(early + 40);
@@ -80,7 +80,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     for (const count of firstCounts()) expect(count).to.be.above(early);
   });
 
-  it('can be gone back to as often as one likes, and replace one that others were made from', async () => {
+  it('can be gone back to as often as one likes, and replace one that others were made from [long]', async () => {
     await hypervisor.takeSnapshot(machines, 'base');
     await hypervisor.takeSnapshot(machines, 'one');
     await hypervisor.restoreSnapshot(machines, 'base');
@@ -95,7 +95,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     expect(await states()).to.deep.equal(['running', 'running', 'running', 'running']);
   });
 
-  it('bring back the cables as they were', async () => {
+  it('bring back the cables as they were [long]', async () => {
     const [machine] = machines;
     if (machine === undefined) throw new Error('no machine');
     await hypervisor.takeSnapshot(machines, 'plugged');

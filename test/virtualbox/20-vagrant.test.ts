@@ -146,7 +146,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     }
   });
 
-  it('loses the power of a node, and gets it back: it begins anew', async () => {
+  it('loses the power of a node, and gets it back: it begins anew [long]', async () => {
     await counted(guest('sv01'), 100);
     await lab.power('sv01', 'off');
     expect(await states()).to.deep.equal({ ...all('running'), sv01: 'off' });
@@ -169,7 +169,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     expect(firstCount('sv01')).to.equal(0);
   }).timeout(longMs);
 
-  it('has its serial line after either server had no power; its calling end needs the other one', async () => {
+  it('has its serial line after either server had no power; its calling end needs the other one [long]', async () => {
     for (const name of ['nfs02', 'nfs01']) {
       await lab.power(name, 'off');
       await lab.power(name, 'on');
@@ -187,7 +187,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     expect(await states()).to.deep.equal(all('running'));
   }).timeout(longMs);
 
-  it('has a node that stands still, and goes on where it was', async () => {
+  it('has a node that stands still, and goes on where it was [long]', async () => {
     await lab.pause('nfs01');
     expect(await states()).to.deep.equal({ ...all('running'), nfs01: 'paused' });
     const stood = lastCount('nfs01');
@@ -199,7 +199,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     await counted(guest('nfs01'), stood + 5);
   });
 
-  it('has a node whose cluster cable is out, in VirtualBox’ own words, also over a power cycle, and in again', async () => {
+  it('has a node whose cluster cable is out, in VirtualBox’ own words, also over a power cycle, and in again [long]', async () => {
     await lab.link('nfs01', 'eth1', 'down');
     expect((await info('nfs01')).get('cableconnected2')).to.equal('off');
     expect((await info('nfs01')).get('cableconnected1')).to.equal('on');
@@ -213,7 +213,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     await lab.reachable('nfs01', 30_000, signal);
   }).timeout(longMs);
 
-  it('goes back to one instant of all nodes, whatever became of them since', async () => {
+  it('goes back to one instant of all nodes, whatever became of them since [long]', async () => {
     const earlier = nodes.map(lastCount);
     await lab.snapshot('healthy', silent, signal);
     expect(existsSync(join(room.directory, 'snapshots', 'healthy', 'complete'))).to.equal(true);
@@ -237,7 +237,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     expect((await info('nfs02')).get('uartmode2')).to.match(/^client,/);
   }).timeout(longMs);
 
-  it('is down for lab and for Vagrant, and comes back from its snapshot', async () => {
+  it('is down for lab and for Vagrant, and comes back from its snapshot [long]', async () => {
     lab.close();
     for (let twice = 0; twice < 2; twice++) await provider.destroy(room.request.name, { purge: false });
     expect(await states()).to.deep.equal(all('off'));
@@ -251,7 +251,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     await allCount(5);
   }).timeout(longMs);
 
-  it('is not there when a machine was deleted behind Vagrant’s back, and the next up makes it again', async () => {
+  it('is not there when a machine was deleted behind Vagrant’s back, and the next up makes it again [long]', async () => {
     lab.close();
     const gone = await idOf('sv02');
     await installedHypervisor().powerOff(gone);

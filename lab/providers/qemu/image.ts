@@ -135,6 +135,8 @@ async function build(
     '--variant=minbase',
     `--include=${image.packages.join(',')}`,
     ...leftOut.map((path) => `--dpkgopt=path-exclude=${path}`),
+    // The tree is thrown away after a crash, so dpkg need not flush each file.
+    '--dpkgopt=force-unsafe-io',
     '--dpkgopt=path-include=/usr/share/doc/*/copyright',
     `--setup-hook=mkdir -p "$1/etc/initramfs-tools/conf.d" && printf 'MODULES=list\\nCOMPRESS=gzip\\n' > "$1/etc/initramfs-tools/conf.d/lab" && cp ${q(modules)} "$1/etc/initramfs-tools/modules"`,
     ...(await ownPackageHooks(image.own, work)),

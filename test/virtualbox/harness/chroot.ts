@@ -60,6 +60,7 @@ async function build(work: string, sources: string): Promise<void> {
   const options = [
     ...['--mode=root', '--variant=apt', '--components=main,contrib', '--format=directory'],
     ...(await validUntilOption()),
+    '--dpkgopt=force-unsafe-io',
     '--aptopt=APT::Install-Recommends "false"',
     ...['doc', 'info', 'locale', 'man'].map((part) => `--dpkgopt=path-exclude=/usr/share/${part}/*`),
     // Nothing is to be started while packages are set up.

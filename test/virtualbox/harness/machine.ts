@@ -50,6 +50,13 @@ export async function makeMachine(
   await tools.manage([
     ...['modifyvm', id, '--memory', '16', '--vram', '1', '--audio-enabled', 'off'],
     ...['--vm-execution-engine=interpreter', '--boot1', boot, '--boot2', 'none', '--boot3', 'none'],
+    // The BIOS would show its logo for seconds, in a busy loop.
+    ...[
+      '--bioslogofadein=off',
+      '--bioslogofadeout=off',
+      '--bioslogodisplaytime=0',
+      '--biosbootmenu=disabled',
+    ],
     ...['--nic1', 'nat', '--nic2', 'generic', '--nicgenericdrv2', 'UDPTunnel', '--nicbootprio2', '1'],
     ...['--nicproperty2', 'dest=127.0.0.1', '--nicproperty2', `dport=${framesTo}`],
     ...['--nicproperty2', `sport=${20_000 + Math.floor(Math.random() * 20_000)}`],

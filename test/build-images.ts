@@ -1,0 +1,8 @@
+// `npm test` builds the images beside lint, because a build often waits for the network and the disk.
+import { debian12 } from '../lab/platforms/debian-12.ts';
+import { twinSystem } from '../lab/platforms/twin-system.ts';
+import { ensureImage } from '../lab/providers/qemu/image.ts';
+import { silent } from '../lab/util/progress.ts';
+
+const signal = AbortSignal.timeout(30 * 60_000);
+await Promise.all([debian12, twinSystem].map((platform) => ensureImage(platform, silent, signal)));
