@@ -14,49 +14,48 @@ export type EventKind =
   | 'both-active'
   | 'broken'
   | 'not-recovered'
-  | 'whole-again'
-  | 'replica-not-read'
+  | 'whole-again' // a health check that failed at the end of the scenario passed soon after
+  | 'replica-not-read' // a replica that should have the records could not be read
   | 'replicas-not-compared'
   | 'monitor-ended'
   // faults
   | 'fault-delayed'
   | 'fault-injected'
   | 'fault-proven'
-  | 'fault-struck'
-  | 'fault-lifted'
+  | 'fault-struck' // a repeating fault struck again
+  | 'fault-lifted' // the fault has ended; node and cluster may still have to recover
   | 'fault-healed'
   | 'node-lost'
   // writers and locks, as the clients see them
-  | 'schedule-kept'
+  | 'schedule-kept' // the writers were on schedule before the fault
   | 'schedule-missed'
-  | 'schedule-not-made-up'
+  | 'schedule-not-made-up' // a client writes again, but too slowly to catch up
   | 'writer-returned'
   | 'writes-fail'
-  | 'client-tries'
+  | 'client-tries' // all attempts of a client during a stall
   | 'lock-taken'
   | 'lock-lost'
   | 'lock-released'
   // frames on the network
   | 'sightings-missed'
-  | 'address-holder'
-  | 'address-announcer'
+  | 'address-holder' // another node than before uses the address
+  | 'address-announcer' // another one announces it
   | 'address-announced'
   | 'address-asked'
-  | 'service-holder'
+  | 'service-holder' // another one serves
   | 'connection-attempt'
   | 'connection-accepted'
   | 'connection-refused'
   | 'connection-reset'
   | 'connection-closed'
   | 'retransmission'
-  | 'request-unanswered'
+  | 'request-unanswered' // for over a second
   | 'first-reply'
   // fencing
   | 'fence-asked'
   | 'fence-failed'
   | 'fenced'
-  // what the manager believes; only `fenced` and `reset-itself` prove that a server has stopped
-  | 'fence-confirmed'
+  | 'fence-confirmed' // what the manager believes; only `fenced` and `reset-itself` prove that a server has stopped
   | 'powered-on'
   // cluster managers
   | 'peer-late'
@@ -94,7 +93,7 @@ export type EventKind =
   | 'resync-finished'
   | 'verify-finished'
   // kernels of the nodes
-  | 'kernel-crashed'
+  | 'kernel-crashed' // an oops or a panic; one that only the console shows is dated by the node's last frame
   | 'halted-itself'
   | 'reset-itself'
   | 'mounted'

@@ -11,56 +11,63 @@ export const recordSchema = 9;
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
 
-/** What the documentation of a setting says about changing it. */
+/** A documented way to shorten a phase. */
 export const Advice = z.strictObject({
-  /** What to change, and what it gives. */
+  /** What to change, and what that gains. */
   change: z.string(),
   /** What that puts at risk. */
   risk: z.string(),
-  /** Where both are said. */
+  /** Where both are documented. */
   source: z.string(),
 });
 export type Advice = z.infer<typeof Advice>;
 
 /** A part of a stall. The seconds of all observed phases add up to the stall, to the millisecond. */
 export const Phase = z.strictObject({
+  /** E.g. `detect`. */
   name: z.string(),
-  /** null when its end was not observed; its time is then inside the next observed phase, which names it in `includes`. */
+  /** null if its end was not observed. */
   seconds: z.number().nonnegative().nullable(),
+  /** Whether its end was observed. */
   observed: z.boolean(),
   startMs: z.number().nullable(),
   endMs: z.number().nullable(),
+  /** Earlier phases that were not observed. Their time is included. */
   includes: z.array(z.string()),
-  /** What was seen, and by whom, that ended the phase. */
+  /** What ended it, and who saw that. */
   evidence: z.string(),
+  /** Accuracy of its length. */
   uncertaintyMs: z.number().nonnegative(),
-  /** The setting that governs its length, as "deadtime=10". */
+  /** The setting that governs its length, e.g. `deadtime=10`. */
   governedBy: z.string().optional(),
-  /** How it could be shortened; absent where nothing is known to. */
+  /** Absent if no way is known. */
   shorten: z.array(Advice).optional(),
 });
 export type Phase = z.infer<typeof Phase>;
 
-/** What was expected of a stall, from settings and earlier records; nothing that the run measured is in it. */
+/** The expected stall, from the settings and earlier runs. It uses nothing that this run measured. */
 export const Prediction = z.strictObject({
-  /** The least that timers allow, whatever the host does. */
+  /** The shortest stall that the timers allow. */
   floorSeconds: z.number().nonnegative(),
-  /** null without an earlier record. */
+  /** null without earlier runs. */
   expectedSeconds: z.number().nonnegative().nullable(),
+  /** The expected range. */
   band: z
     .strictObject({ fromSeconds: z.number().nonnegative(), toSeconds: z.number().nonnegative() })
     .nullable(),
-  /** How the expected seconds come about; without an earlier record those of the floor. */
+  /** What the expected stall consists of, or else the shortest one. */
   terms: z.array(z.strictObject({ name: z.string(), seconds: z.number(), from: z.string() })),
-  /** How many earlier records it rests on. */
+  /** How many earlier runs were used. */
   records: z.int().nonnegative(),
+  /** Which ones. */
   basis: z.string(),
 });
 export type Prediction = z.infer<typeof Prediction>;
 
-/** What the stack's settings allow, and how that figure comes about. */
+/** The longest stall that passes. */
 const Budget = z.strictObject({
   seconds: z.number().positive(),
+  /** What it consists of, and where each part comes from. */
   terms: z.array(
     z.strictObject({
       name: z.string(),
@@ -72,79 +79,91 @@ const Budget = z.strictObject({
   ),
 });
 
+/** The longest stall of one client in a window. */
 const StallOfClient = z.strictObject({
   client: z.string(),
   seconds: z.number().nonnegative(),
+  /** The last acknowledgement, plus the interval of the writer. */
   startMs: z.number(),
+  /** The next acknowledgement, or the end of the window. */
   endMs: z.number(),
+  /** It lasted until the end of the window, so its length is a minimum. */
   open: z.boolean(),
-  /** Of a client of a further service, instead of the window's. */
+  /** For a client of a further service: it replaces the budget of the window. */
   budget: Budget.optional(),
 });
 
-/** A stretch of the run in which clients may stall for one reason: the failover, the failback. */
+/** A part of the run in which clients may stall for one reason. */
 export const Window = z.strictObject({
+  /** E.g. `failover`, `failback`, `rejoin` or `outage`. */
   name: z.string(),
   title: z.string(),
   startMs: z.number(),
   endMs: z.number(),
   /** The longest stall of each client in the window. */
   stalls: z.array(StallOfClient),
-  /** A client that is broken itself in it: how long it waited is not the cluster's doing, and not among the stalls. Absent: none. */
+  /** A client that the scenario broke, and that is therefore not measured. */
   without: z.string().optional(),
-  /** Of the client of the first service that waited longest; null when none acknowledged anything. */
+  /** The client of the first service that waited longest; null if no write was acknowledged. */
   worst: z.string().nullable(),
+  /** Its stall. */
   stallSeconds: z.number().nonnegative().nullable(),
   phases: z.array(Phase),
   budget: Budget,
-  /** null in records that were made before there were predictions. */
+  /** null in older records. */
   prediction: Prediction.nullable(),
 });
 export type Window = z.infer<typeof Window>;
 
-/** Columns of a client's operations, all of one length, in order of their due time; milliseconds on the run's clock. */
+/** Every write of a client, in the order in which they were due. The latency of a write is `endMs[i] - dueMs[i]`. */
 export const Samples = z.strictObject({
+  /** Time between two writes. */
   intervalMs: z.number().positive(),
   dueMs: z.array(z.number()),
   startMs: z.array(z.number()),
+  /** When each was acknowledged or failed. */
   endMs: z.array(z.number()),
+  /** An errno name or HTTP status; null if the write was acknowledged. */
   error: z.array(z.string().nullable()),
 });
 export type Samples = z.infer<typeof Samples>;
 
-/** What reading the acknowledged records back found, from one place. */
+/** What one reader found of the acknowledged writes. */
 export const ReadBack = z.strictObject({
-  /** `client sv02` or `replica nfs01`. */
+  /** E.g. `client sv02` or `replica nfs01`. */
   reader: z.string(),
+  /** How many it found. */
   records: z.int().nonnegative(),
+  /** How many are missing there. */
   lost: z.int().nonnegative(),
+  /** How many are altered there. */
   damaged: z.int().nonnegative(),
   /** First few sequence numbers that are lost or damaged. */
   examples: z.array(z.int()),
   /** All of them, as first and last number of each series. Absent in older records. */
   missing: z.array(z.tuple([z.int(), z.int()])).optional(),
-  /**
-   * A replica that the replication itself does not call up to date, as of a server that never came back: what it lacks may
-   * still reach it, and is no loss of the service. Absent: false.
-   */
+  /** An outdated replica. What it lacks may still arrive, and does not count as lost. */
   cutOff: z.boolean().optional(),
 });
 export type ReadBack = z.infer<typeof ReadBack>;
 
+/** What one client wrote, and what became of it. */
 export const ClientResult = z.strictObject({
   name: z.string(),
   /** The service that it uses, if there are several. */
   service: z.string().optional(),
-  /** Longest stall after the first fault; null when the client never acknowledged anything. */
+  /** The longest stall after the first fault; null if no write was acknowledged. */
   stallSeconds: z.number().nonnegative().nullable(),
+  /** Writes that were started. */
   operations: z.int().nonnegative(),
   acknowledged: z.int().nonnegative(),
-  /** Failed operations by errno name. */
+  /** The number of failed writes for each error, e.g. `EIO` or `HTTP503`. */
   errors: z.record(z.string(), z.int().positive()),
-  /** Acknowledged records missing from at least one place that was read and is not cut off; null when there is none. */
+  /** Acknowledged writes that any reader misses, outdated replicas aside; null if they could not be read back. */
   lost: z.int().nonnegative().nullable(),
+  /** The same for altered writes. */
   damaged: z.int().nonnegative().nullable(),
-  /** Stretches in which operations failed instead of blocking. */
+  /** Periods in which writes failed instead of waiting. */
   failing: z.array(
     z.strictObject({
       startMs: z.number(),
@@ -155,38 +174,39 @@ export const ClientResult = z.strictObject({
   ),
   readBacks: z.array(ReadBack),
   samples: Samples,
-  /** Where its writer was started again, after a boot of the client: index of the first operation since, by its due time. Absent: never. */
+  /** Restarts of the writer after a boot of the client, each with the index of the next write. */
   restarts: z.array(z.strictObject({ atMs: z.number(), operation: z.int().nonnegative() })).optional(),
 });
 export type ClientResult = z.infer<typeof ClientResult>;
 
+/** What was broken, where and when. */
 export const FaultResult = z.strictObject({
   name: z.string(),
   node: z.string(),
-  /** ISO 8601; null for what was never reached. */
   injectedAt: z.string().nullable(),
   provenAt: z.string().nullable(),
+  /** When it was proven to be healed. */
   healedAt: z.string().nullable(),
-  /** The same on the run's clock, for drawing. */
+  /** The same three moments on the clock of the run. */
   injectedMs: z.number().nullable(),
   provenMs: z.number().nullable(),
   healedMs: z.number().nullable(),
-  /** How it was proven that the fault bit. */
+  /** What showed that the fault took effect. */
   proof: z.array(z.string()),
 });
 export type FaultResult = z.infer<typeof FaultResult>;
 
-/** A node that held the service in one sense, from one witness, for a time. */
+/** A period in which a node held the service. */
 export const Tenure = z.strictObject({
   /**
-   * `address`: has the service address, as its kernel says; where none says so, sends with it. `announcement`: ARP says that the service address is at its MAC address.
-   * `service`: sends data from the service's port. Both from frames. `replica`: DRBD role Primary (the node's own events).
+   * How that was seen. `address`: the node had the service address, or in older records sent frames with it. `announcement`:
+   * it announced the address by ARP. `service`: it sent data from the port of the service. `replica`: it was primary in DRBD.
    */
   of: z.enum(['address', 'announcement', 'service', 'replica']),
   node: z.string(),
-  /** Of an announcement: the MAC address that was announced; one node may have several. */
+  /** The MAC address that was announced. A node may have several. */
   mac: z.string().optional(),
-  /** The address, or the DRBD resource; absent where the lab has only one. */
+  /** The address or the DRBD resource, if there are several. */
   subject: z.string().optional(),
   fromMs: z.number(),
   toMs: z.number(),
@@ -209,35 +229,38 @@ export function worstOf<W extends { stallSeconds: number | null }>(windows: read
   );
 }
 
-/** The state in which the scenario left the lab. */
+/** The state in which the scenario left the cluster. */
 export const FinalState = z.strictObject({
+  /** The nodes that hold the service; several in a split brain. */
   active: z.array(z.string()),
-  /** The node that should hold the service then, by the stack's settings. */
+  /** The node that should hold it, according to the settings. */
   expectedActive: z.string(),
   /** Each of the stack's health conditions. `problem` says what is wrong if one does not hold. */
   health: z.array(
     z.strictObject({ what: z.string(), ok: z.boolean(), found: z.string(), problem: z.string().optional() }),
   ),
-  /** Comparison of the replicas; null where it could not be done. */
+  /** null if the replicas could not be compared. */
   replicas: z.strictObject({ method: z.string(), identical: z.boolean(), found: z.string() }).nullable(),
 });
 export type FinalState = z.infer<typeof FinalState>;
 
-/** Where in the cluster's heartbeat interval the first fault came: drawn, so that repeats do not measure one phase again and again. */
+/** The random wait before the first fault, which makes repeated runs hit different moments of the heartbeat interval. */
 export const Blow = z.strictObject({
+  /** Determines the wait, together with the scenario and `run`. */
   seed: z.int().nonnegative(),
-  /** Which run of how many it was, from 1. */
+  /** The number of this run, from 1. */
   run: z.int().positive(),
+  /** The number of all runs. */
   of: z.int().positive(),
   heartbeatIntervalMs: z.number().nonnegative(),
-  /** The drawn wait before the first fault, 0 to the interval. */
+  /** From 0 to the interval. */
   waitMs: z.number().nonnegative(),
 });
 export type Blow = z.infer<typeof Blow>;
 
-/** Signs that something was kept from its processor. */
+/** Signs of a busy host. Shares of CPU time are between 0 and 1. */
 export const Load = z.strictObject({
-  /** Watchdogs: programs in the guests, and in the fabric, that want to wake up every `everyMs`. */
+  /** Programs in the guests and in the fabric that wake up every `everyMs`. */
   watchdogs: z.array(
     z.strictObject({
       /** A node, or `fabric`. */
@@ -247,14 +270,11 @@ export const Load = z.strictObject({
       worstLateMs: z.number().nonnegative(),
     }),
   ),
-  /** Wakes that were late by more than their watchdog lets pass. */
+  /** Delays beyond the limit of their watchdog. */
   late: z.array(z.strictObject({ of: z.string(), atMs: z.number(), lateMs: z.number().nonnegative() })),
-  /** Share of the processor time of this host that its hypervisor kept from it, stretch by stretch; 0 to 1. */
+  /** The share of CPU time that the hypervisor took from this host. */
   steal: z.array(z.strictObject({ fromMs: z.number(), toMs: z.number(), share: z.number().nonnegative() })),
-  /**
-   * Share of the processor time of this host that programs took which are not of the lab, and how much of it nobody took, stretch
-   * by stretch; 0 to 1. null where nobody can tell which programs are the lab's.
-   */
+  /** The shares that other programs took, and that was idle; null if unknown. */
   others: z
     .array(
       z.strictObject({
@@ -268,11 +288,11 @@ export const Load = z.strictObject({
 });
 export type Load = z.infer<typeof Load>;
 
-/** A lock that one client held on a file of the service through the run, while another one tried to get it. */
+/** A file lock that one client held through the run, while another one tried to get it. */
 export const NfsLock = z.strictObject({
-  /** null where the clients mount no NFS. */
+  /** null without NFS. */
   holder: z.string().nullable(),
-  /** null where there is no other client. */
+  /** null without a second client. */
   contender: z.string().nullable(),
   /** `local`: the mount keeps locks on the client. `none`: the clients mount no NFS. */
   outcome: z.enum(['kept', 'lost', 'local', 'none', 'unknown']),
@@ -287,52 +307,66 @@ export const NfsLock = z.strictObject({
 });
 export type NfsLock = z.infer<typeof NfsLock>;
 
+/** The result of one check. Its message has the values. */
 export const CheckResult = z.strictObject({ name: z.string(), verdict: Verdict, message: z.string() });
 export type CheckResult = z.infer<typeof CheckResult>;
 
-/** The document of one scenario run. Reports and checks read nothing else. */
+/** Everything that is known about a run. Checks and reports read nothing else. */
 export const RunRecord = z.strictObject({
+  /** The version of this format. */
   schema: z.literal(recordSchema),
+  /** The name of the run, unique in its folder. */
   id: z.string(),
   stack: z.string(),
   edition: z.enum(['period', 'current']),
   provider: z.string(),
+  /** E.g. `kvm`, `tcg` or `virtual`. Do not compare runs with different ones. */
   accelerator: z.string(),
-  /** The cluster: its name, and when it was provisioned (ISO 8601). null when it did not come up. */
+  /** The cluster, and when it was provisioned; null if it did not come up. */
   lab: z.strictObject({ name: z.string(), createdAt: z.string() }).nullable(),
   /** Present if the stack is the twin of a user's cluster. */
   twin: TwinFacts.optional(),
   scenario: z.string(),
+  /** The scenario in a few words. */
   title: z.string(),
+  /** The result of all checks. */
   verdict: Verdict,
-  /** Why the run could not be judged, where the rig broke. */
+  /** Why the run could not be judged. The first line is the reason. */
   broken: z.string().nullable(),
-  /** ISO 8601 wall time of the run clock's zero. */
+  /** When the clock of the run was 0. */
   startedAt: z.string(),
   durationMs: z.number().nonnegative(),
+  /** All settings of the stack. Without `system`, the guest system is Debian 12. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
-  /** null when no phase was drawn. */
+  /** null without a random wait. */
   blow: Blow.nullable(),
-  /** Worst client, first fault; null when nothing was exercised. */
+  /** The longest stall after the first fault. */
   stallSeconds: z.number().nonnegative().nullable(),
   clients: z.array(ClientResult),
-  /** Only in older records: the writer could hide the loss of this many writes of each client. */
+  /** Added to records of NFS before version 8, whose writer could hide the loss of this many writes of each client. */
   unseenLoss: z.int().positive().optional(),
+  /** In the order of their injection. */
   faults: z.array(FaultResult),
-  /** Of the first window. */
+  /** Those of the first window. */
   phases: z.array(Phase),
+  /** In order of time. */
   windows: z.array(Window),
   tenures: z.array(Tenure),
   final: FinalState.nullable(),
   checks: z.array(CheckResult),
   events: z.array(TimelineEvent),
-  /** Per node: how well its clock is known on the run's clock. */
+  /** How well the clock of each node is known. */
   clocks: z.array(z.strictObject({ node: z.string(), readings: z.int(), uncertaintyMs: z.number() })),
-  /** Per node: name of a program, module or package -> version. */
+  /** For each node, the versions of its system, kernel, modules and packages. */
   versions: z.record(z.string(), z.record(z.string(), z.string())),
-  /** Host, accelerator and load: name -> value, for people and for telling kinds of host apart. */
+  /**
+   * The host: `os`, `cpu`, `cores`, `memoryMib`. Its load: `loadAverage`, `busy`, `steal`. Versions: `node`, `qemu`,
+   * `libvirt`, `virtualbox`, `vagrant`, `box`. `image` is the hash of the definition of the system image, and `imageBuild`
+   * names its build. `frames` says whether the fabric or the guests saw the network. In virtual time, `mips` and `flushMs` are
+   * the modelled hardware, and `observer` is the version of the commands that run in the guests.
+   */
   host: z.record(z.string(), z.string()),
-  /** null when nobody watched for starvation. */
+  /** null if it was not watched, as in virtual time. */
   load: Load.nullable(),
   /** null when it was not checked. */
   locks: NfsLock.nullable(),

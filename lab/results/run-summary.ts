@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { NfsLock, Verdict } from './record.ts';
 
+/** A phase in a summary. */
 const PhaseSummary = z.strictObject({
   name: z.string(),
   seconds: z.number().nonnegative().nullable(),
@@ -8,14 +9,11 @@ const PhaseSummary = z.strictObject({
 });
 export type PhaseSummary = z.infer<typeof PhaseSummary>;
 
-/**
- * What is kept of a run where many are looked at together: a line of the index, a point of a night. It follows from the record
- * alone and can be made again at any time.
- */
+/** A line of the index, as `lab list runs --json` prints it. It can be made again from the record. */
 export const RunSummary = z.strictObject({
   /** Id of the run, also the name of its folder. */
   id: z.string(),
-  /** Id of the night that it was run for; null for a run by hand. */
+  /** The night that the run belongs to. */
   night: z.string().nullable(),
   stack: z.string(),
   edition: z.enum(['period', 'current']),
@@ -23,20 +21,21 @@ export const RunSummary = z.strictObject({
   /** All settings of the stack, defaults included. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   provider: z.string(),
-  /** Kind of host: runs of different ones are never compared. See `hostClassOf`. */
+  /** The kind of host. Runs on different kinds are never compared. */
   hostClass: z.string(),
   verdict: Verdict,
-  /** First line of why the rig broke; null where it did not. */
+  /** Why the run could not be judged. */
   broken: z.string().nullable(),
-  /** Names of the checks that did not pass, with their verdicts and messages. */
+  /** The checks that did not pass. */
   failed: z.array(z.strictObject({ name: z.string(), verdict: Verdict, message: z.string() })),
   /** ISO 8601, UTC. */
   startedAt: z.string(),
   durationMs: z.number().nonnegative(),
+  /** The longest stall in the first window, e.g. the failover. */
   stallSeconds: z.number().nonnegative().nullable(),
-  /** Of the first window: its phases; null seconds where the end was not observed. */
+  /** Those of the first window. */
   phases: z.array(PhaseSummary),
-  /** The other windows, as the failback. */
+  /** The other windows, e.g. the failback. */
   windows: z.array(
     z.strictObject({
       name: z.string(),
@@ -44,28 +43,29 @@ export const RunSummary = z.strictObject({
       phases: z.array(PhaseSummary),
     }),
   ),
-  /** The longest stall that passed, for each window. */
+  /** The longest stall that passes, for each window. */
   budgets: z.array(z.number().positive()),
   /** Failed operations of all clients by errno. */
   errors: z.record(z.string(), z.int().positive()),
-  /** Acknowledged writes lost or damaged, all clients together; null where nothing could be read back. */
+  /** Acknowledged writes of all clients that are missing; null if they could not be read back. */
   lost: z.int().nonnegative().nullable(),
   damaged: z.int().nonnegative().nullable(),
-  /** How many lost writes of all clients the writer could hide; 0 but for older runs on NFS. */
+  /** How many lost writes of all clients an older NFS writer could hide. */
   unseenLoss: z.int().nonnegative(),
-  /** The longest time with two active servers, and the longest one that this run would have ignored regardless of its clocks. */
+  /** The longest time with two active servers. */
   overlapMs: z.number().nonnegative(),
+  /** 250 if shorter overlaps were ignored. */
   unseenOverlapMs: z.number().nonnegative(),
   /** True if the scenario loses writes on purpose, e.g. by a split brain. */
   lossExpected: z.boolean(),
   /** The result for the NFS lock that a client held; null if it was not checked. */
   lock: NfsLock.shape.outcome.nullable(),
-  /** Band predicted for the first window; null without one. */
+  /** The expected stall of the first window. */
   predicted: z.strictObject({ fromSeconds: z.number(), toSeconds: z.number() }).nullable(),
   seed: z.int().nonnegative().nullable(),
   /** Which repeat it was, from 1: seed and repeat determine the moment of the first fault. */
   repeat: z.int().positive().nullable(),
-  /** Digest of all versions of all nodes: where two differ, the records tell what. */
+  /** Differs if any package or program differs. */
   versionsDigest: z.string(),
 });
 export type RunSummary = z.infer<typeof RunSummary>;

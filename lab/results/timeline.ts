@@ -1,23 +1,22 @@
 import { z } from 'zod';
 import type { EventKind } from './event-kinds.ts';
 
-/**
- * Something that happened, on the clock of the run: milliseconds since the run began. Where it was seen says how far it
- * can be trusted; `uncertaintyMs` is what the mapping of that clock adds.
- */
+/** Something that happened during the run. */
 export const TimelineEvent = z.strictObject({
   atMs: z.number(),
+  /** Accuracy of the time, which depends on the clock of the source. */
   uncertaintyMs: z.number().nonnegative(),
-  /** `fabric`: frames seen outside the guests; `capture`: frames that guests saw, where there is no fabric. */
+  /** `fabric`: frames on the network. `capture`: frames that guests saw. `probe`: a client. */
   source: z.enum(['lab', 'fabric', 'capture', 'drbd', 'cluster', 'kernel', 'console', 'probe']),
-  /** The node it happened on or was seen by; absent for the lab's own doings. */
+  /** Where it happened, or who saw it. */
   node: z.string().optional(),
-  /** Read as any text: older records and users' own stacks have further kinds. */
+  /** Older records and users' own stacks may have further kinds. */
   kind: z.string() as unknown as z.ZodType<EventKind>,
-  /** What it was about, where the kind needs it: the peer that was declared dead, a resource. */
+  /** What it is about, e.g. the peer, a resource or a fault. */
   subject: z.string().optional(),
-  /** The hardware address that a frame gave, where the kind is about one. */
+  /** The MAC address in a frame. */
   mac: z.string().optional(),
+  /** What was seen. */
   text: z.string(),
 });
 export type TimelineEvent = z.infer<typeof TimelineEvent>;

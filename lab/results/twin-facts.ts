@@ -19,6 +19,7 @@ export const TwinFacts = z.strictObject({
   /** Its data is on a shared disk, so there are no replicas to compare. */
   sharedDisk: z.literal(true).optional(),
   standIns: z.array(StandIn),
+  /** The line of each setting, by its name. */
   lines: z.record(z.string(), SettingLine),
 });
 export type TwinFacts = z.infer<typeof TwinFacts>;

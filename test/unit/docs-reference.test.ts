@@ -1,15 +1,11 @@
 import { expect } from 'chai';
-import { readFile, writeFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
-import { format, resolveConfig } from 'prettier';
 import { catalogue } from '../../lab/audit/catalogue.ts';
 import { labJsonSchema } from '../../lab/cli/labs/config.ts';
 import { scenarios } from '../../lab/cli/registry.ts';
 import { verbs } from '../../lab/cli/verbs.ts';
 import { phases } from '../../lab/results/phases.ts';
 import { inFolder, runLab } from './cli/run-lab.ts';
-
-const page = fileURLToPath(new URL('../../docs/reference.md', import.meta.url));
+import { expectGeneratedPage } from './generated-page.ts';
 
 interface Setting {
   name: string;
@@ -46,14 +42,10 @@ function keyLines({ properties = {}, additionalProperties }: Key): string[] {
   ];
 }
 
-/** Returns the page, from what lab itself prints. */
-async function reference(cwd: string): Promise<string> {
+/** Returns the parts of the page, from what lab itself prints. */
+async function reference(cwd: string): Promise<string[]> {
   const printed = async (...words: string[]): Promise<string> => (await runLab(cwd, words)).stdout.trimEnd();
-  const parts = [
-    '# Reference',
-    'This page is generated from the program. To write it again, run `LAB_UPDATE_GOLDEN=1 npx mocha test/unit/docs-reference.test.ts`.',
-    '## Commands',
-  ];
+  const parts = ['## Commands'];
   for (const { name } of verbs)
     parts.push(`### lab ${name}`, `\`\`\`text\n${await printed(name, '--help')}\n\`\`\``);
   parts.push(
@@ -88,15 +80,18 @@ async function reference(cwd: string): Promise<string> {
     const settings = JSON.parse(await printed('list', 'settings', '--stack', name, '--json')) as Setting[];
     parts.push(`### ${name}`, settings.map(settingLine).join('\n'));
   }
-  return await format(parts.join('\n\n'), { ...(await resolveConfig(page)), parser: 'markdown' });
+  return parts;
 }
 
 describe('docs/reference.md', () => {
   it('is what the program says (LAB_UPDATE_GOLDEN=1 writes it)', () =>
     inFolder(async (cwd) => {
-      const text = await reference(cwd);
-      if (process.env['LAB_UPDATE_GOLDEN'] === '1') await writeFile(page, text);
+      const text = await expectGeneratedPage(
+        'reference.md',
+        'Reference',
+        import.meta.filename,
+        await reference(cwd),
+      );
       expect(text).to.contain('--max-stall <seconds>').and.contain('`deadtime=10` (s)');
-      expect(await readFile(page, 'utf8')).to.equal(text);
     })).timeout(60_000);
 });

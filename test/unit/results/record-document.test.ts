@@ -1,57 +1,115 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
+import ts from 'typescript';
 import { z } from 'zod';
-import { RunRecord, recordSchema } from '../../../lab/results/record.ts';
+import { RunRecord } from '../../../lab/results/record.ts';
+import { RunSummary } from '../../../lab/results/run-summary.ts';
+import { expectGeneratedPage } from '../generated-page.ts';
 
-const JsonSchema = z.looseObject({
-  properties: z.record(z.string(), z.unknown()).optional(),
-  items: z.unknown().optional(),
-  anyOf: z.array(z.unknown()).optional(),
-  $ref: z.string().optional(),
-});
+const source = (name: string) =>
+  readFileSync(new URL(`../../../lab/results/${name}.ts`, import.meta.url), 'utf8');
 
-/** Every field name of the schema, with the path it was found at. */
-function fields(schema: unknown, path = ''): { name: string; path: string }[] {
-  const parsed = JsonSchema.safeParse(schema);
-  if (!parsed.success) return [];
-  const { properties = {}, items, anyOf = [] } = parsed.data;
-  return [
-    ...Object.entries(properties).flatMap(([name, inner]) => [
-      { name, path: `${path}.${name}` },
-      ...fields(inner, `${path}.${name}`),
-    ]),
-    ...fields(items, `${path}[]`),
-    ...anyOf.flatMap((inner) => fields(inner, path)),
-  ];
+/** The schemas give fields and types. Their source gives the comments. */
+const declarations = new Map(
+  ['record', 'timeline', 'twin-facts', 'run-summary']
+    .flatMap((name) => [...ts.createSourceFile(name, source(name), ts.ScriptTarget.Latest, true).statements])
+    .filter(ts.isVariableStatement)
+    .flatMap(({ declarationList }) => [...declarationList.declarations])
+    .map((each) => [each.name.getText(), each]),
+);
+
+interface Schema {
+  type?: string;
+  const?: unknown;
+  enum?: unknown[];
+  anyOf?: Schema[];
+  items?: Schema;
+  required?: string[];
+  properties?: Record<string, Schema>;
+  additionalProperties?: Schema | false;
 }
 
+const commentOf = (node: ts.Node | undefined): string =>
+  (ts.getTextOfJSDocComment(node && ts.getJSDocCommentsAndTags(node)[0]?.comment) ?? '').replaceAll(
+    '\n',
+    ' ',
+  );
+
+/** Returns the first object in the source of a schema, or the name of the schema that it uses. */
+const shapeOf = (node: ts.Node): ts.ObjectLiteralExpression | ts.Identifier | undefined =>
+  ts.isObjectLiteralExpression(node) || (ts.isIdentifier(node) && declarations.has(node.text))
+    ? node
+    : ts.forEachChild(node, shapeOf);
+
+function objectIn(schema: Schema): Schema | undefined {
+  if (schema.properties) return schema;
+  const inner = schema.items ?? schema.anyOf?.[0] ?? schema.additionalProperties;
+  return inner ? objectIn(inner) : undefined;
+}
+
+function typeOf(schema: Schema, object: string): string {
+  const values = 'const' in schema ? [schema.const] : schema.enum;
+  if (values) return values.map((value) => `\`${String(value)}\``).join(', ');
+  if (schema.anyOf) return schema.anyOf.map((each) => typeOf(each, object)).join(' or ');
+  if (schema.items) return `list of ${typeOf(schema.items, object)}`;
+  if (schema.additionalProperties) return `map of ${typeOf(schema.additionalProperties, object)}`;
+  return schema.properties ? object : [schema.type].flat().join(' or ');
+}
+
+/** Returns a line for each field, and adds the schemas that they name to `named`. */
+function fieldLines(
+  { properties = {}, required = [] }: Schema,
+  shape: ts.Node | undefined,
+  named: Map<string, Schema>,
+): string[] {
+  const written = shape && ts.isObjectLiteralExpression(shape) ? shape.properties : [];
+  return Object.entries(properties).flatMap(([name, schema]) => {
+    const field = written.find((each) => each.name?.getText() === name);
+    const [object, inner, comment] = [objectIn(schema), field && shapeOf(field), commentOf(field)];
+    const link = inner && ts.isIdentifier(inner) && inner.text;
+    if (object && link) named.set(link, object);
+    const type = typeOf(schema, link ? `[${link}](#${link.toLowerCase()})` : 'object');
+    return [
+      `- \`${name}\` (${type}${required.includes(name) ? '' : '; optional'})${comment && `: ${comment}`}`,
+      ...(object && !link ? fieldLines(object, inner, named).map((line) => `  ${line}`) : []),
+    ];
+  });
+}
+
+function sectionsOf(root: string, schema: z.ZodType): string[] {
+  const named = new Map([[root, z.toJSONSchema(schema) as Schema]]);
+  const parts = [];
+  // The map grows meanwhile.
+  for (const [name, object] of named) {
+    const declaration = declarations.get(name);
+    const fields = fieldLines(object, declaration?.initializer && shapeOf(declaration.initializer), named);
+    parts.push(`${name === root ? '##' : '###'} ${name}`, commentOf(declaration), fields.join('\n'));
+  }
+  return parts;
+}
+
+const eventKinds = source('event-kinds')
+  .split(/^ {2}\/\/ /m)
+  .slice(1)
+  .map((group) => {
+    const kinds = [...group.matchAll(/\| '([a-z-]+)';?(?: \/\/ (.*))?/g)].map(
+      ([, kind, note]) => `\`${kind}\`${note ? ` (${note})` : ''}`,
+    );
+    return `- **${group.split('\n')[0]}:** ${kinds.join(', ')}`;
+  });
+
 describe('docs/record.md', () => {
-  const document = readFileSync(new URL('../../../docs/record.md', import.meta.url), 'utf8');
-  const all = fields(z.toJSONSchema(RunRecord, { reused: 'inline' }));
-  const missingFrom = (text: string): string[] =>
-    all.filter(({ name }) => !text.includes(`\`${name}\``)).map(({ path }) => path);
-
-  it('is checked against fields on every level of the schema', () => {
-    const paths = all.map(({ path }) => path);
-    expect(paths).to.include.members([
-      '.schema',
-      '.clients[].samples.dueMs',
-      '.clients[].readBacks[].reader',
-      '.windows[].budget.terms[].from',
-      '.final.replicas.identical',
-      '.events[].subject',
+  it('is what the schemas and their comments say (LAB_UPDATE_GOLDEN=1 writes it)', async () => {
+    const text = await expectGeneratedPage('record.md', 'The record', import.meta.filename, [
+      'These are the fields of `record.json`. [What the figures mean](measurement.md) defines them, and [Files and formats](files.md#records) has their units and versions.',
+      ...sectionsOf('RunRecord', RunRecord),
+      '## Events',
+      eventKinds.join('\n'),
+      ...sectionsOf('RunSummary', RunSummary),
     ]);
-  });
-
-  it('describes every field of a record', () => {
-    expect(missingFrom(document)).to.deep.equal([]);
-  });
-
-  it('would be found wanting without a field', () => {
-    expect(missingFrom(document.replaceAll('`governedBy`', ''))).to.include('.phases[].governedBy');
-  });
-
-  it('is about the version that is read', () => {
-    expect(document.replaceAll('\n', ' ')).to.contain(`version ${recordSchema} of its schema`);
+    expect(text)
+      .to.contain('- `governedBy` (string; optional): The setting that governs')
+      .and.contain('  - `identical` (boolean)')
+      .and.contain('`vm-stopped`');
   });
 });
