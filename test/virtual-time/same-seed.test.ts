@@ -1,10 +1,18 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
+import { digestOf } from '../../lab/results/digest.ts';
 import { RunRecord } from '../../lab/results/record.ts';
 import type { RunComparison } from '../../reports/compare/runs.ts';
 import { lab } from '../e2e/rig.ts';
-import { expectUnchanged, onShared, sharedName, shortCut, undisturbedRuns } from './shared-cluster.ts';
+import {
+  expectUnchanged,
+  onShared,
+  recordsIn,
+  sharedName,
+  shortCut,
+  undisturbedRuns,
+} from './shared-cluster.ts';
 
 async function run(scenario: string, seed: number): Promise<RunRecord> {
   const { status, stdout, stderr } = await lab(
@@ -51,8 +59,9 @@ describe('a scenario in virtual time', () => {
   });
 
   it('has another digest with another seed', async () => {
+    const usual = recordsIn((await undisturbedRuns()).stdout).map(digestOf);
     latest = await run(shortCut, 8);
-    await expectNewestTwoToDiffer();
+    expect(usual).to.have.length(2).and.not.include(digestOf(latest));
   });
 
   it('is identical when it is replayed, also with its frames and on a busy host', async () => {
