@@ -71,7 +71,7 @@ async function tally([title, command]) {
 }
 
 const mocha = join(folder, 'node_modules', '.bin', 'mocha');
-const only = (pattern = '') => ['--grep', `${isCi ? '^(?!.*\\[long])' : '^'}${pattern}`];
+const matching = (pattern = '') => ['--fail-zero', '--grep', `${isCi ? '^(?!.*\\[long])' : '^'}${pattern}`];
 /** Without KVM these suites have virtual time, so they can yield to the others. */
 const suite = (name, pattern) => [
   'nice',
@@ -79,7 +79,7 @@ const suite = (name, pattern) => [
   '--config',
   join('test', name, '.mocharc.json'),
   '--slow=20000',
-  ...only(pattern),
+  ...matching(pattern),
 ];
 const script = (file, ...args) => [process.execPath, '--import', 'tsx', join(folder, 'test', file), ...args];
 const stack = (name) => [`a failover of ${name}`, suite('stacks', `one failover of ${name} `)];
@@ -90,7 +90,7 @@ const ifComplete = (...suites) => (complete ? suites : []);
  * the clock of the host, so it runs beside a single cluster. `failover` has the sixth stack.
  */
 const suites = [
-  ...ifComplete(['VirtualBox, without Linux guests', script('virtualbox/run.ts', ...only())]),
+  ...ifComplete(['VirtualBox, without Linux guests', script('virtualbox/run.ts', ...matching())]),
   ['a failover on real machines', suite('failover')],
   ...ifComplete(['virtual time and workers', suite('virtual-time')]),
   ['own clusters: audit and twins', suite('own-clusters')],
@@ -100,7 +100,7 @@ const suites = [
     ['commands on real machines', suite('e2e')],
     ...['heartbeat-lenny-vm', 'heartbeat-etch-apache'].map(stack),
     ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
-    ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...only())],
+    ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],
   ),
   ['unit tests', [mocha]],
 ];
