@@ -146,7 +146,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     }
   });
 
-  it('loses the power of a node, and gets it back: it begins anew [long]', async () => {
+  it('boots a node again after a power cut [long]', async () => {
     await counted(guest('sv01'), 100);
     await lab.power('sv01', 'off');
     expect(await states()).to.deep.equal({ ...all('running'), sv01: 'off' });
@@ -187,7 +187,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     expect(await states()).to.deep.equal(all('running'));
   }).timeout(longMs);
 
-  it('has a node that stands still, and goes on where it was [long]', async () => {
+  it('pauses and resumes a node [long]', async () => {
     await lab.pause('nfs01');
     expect(await states()).to.deep.equal({ ...all('running'), nfs01: 'paused' });
     const stood = lastCount('nfs01');
