@@ -55,6 +55,12 @@ export function watchOrders(): (orders: number | undefined) => boolean {
   };
 }
 
+/** Waits until the event loop has polled all sockets once more, from the start. */
+async function pollAgain(): Promise<void> {
+  await settled();
+  await settled();
+}
+
 /** @param collect handles what the guests have sent */
 export function startConductor({
   quantumNs,
@@ -116,8 +122,11 @@ export function startConductor({
   };
   const playing = (): Player[] => [...players.values()].filter(({ state }) => state === 'here');
 
-  /** Lets whoever has something to do before the end run on, by a quantum after the first of them does anything. */
-  const step = async (endNs: number, seen: number): Promise<void> => {
+  /**
+   * Lets whoever has something to do before the end run on, by a quantum after the first of them does anything.
+   * @param paceNs no round begins after it. It depends on the host, so it must not shorten a round.
+   */
+  const step = async (endNs: number, seen: number, paceNs = Infinity): Promise<void> => {
     for (let timer = timers.first(); timer !== undefined && timer.atNs <= nowNs; timer = timers.first()) {
       timers.take();
       timer.act?.();
@@ -125,9 +134,10 @@ export function startConductor({
     const limitNs = Math.min(endNs, timers.first()?.atNs ?? Infinity);
     const machines = playing();
     const firstNs = Math.max(nowNs, Math.min(...machines.map(nextNs)));
-    if (firstNs >= limitNs) {
-      if (limitNs === Infinity) await changeSince(seen);
-      else nowNs = limitNs;
+    const idleUntilNs = Math.min(limitNs, paceNs);
+    if (firstNs >= idleUntilNs) {
+      if (idleUntilNs === Infinity) await changeSince(seen);
+      else nowNs = idleUntilNs;
       await settled();
       return;
     }
@@ -138,8 +148,8 @@ export function startConductor({
     await whenDone(runs);
     counts.rounds++;
     counts.orders += busy.length;
-    // What the machines sent came before their reports, so Node has read it by now.
-    await settled();
+    // What the machines sent came before their reports. The poll that found a report may have passed those sockets earlier.
+    await pollAgain();
     await collect();
   };
 
@@ -173,8 +183,7 @@ export function startConductor({
         // and the same holds for a change that comes meanwhile.
         for (let last; last !== changes;) {
           last = changes;
-          await settled();
-          await settled();
+          await pollAgain();
         }
         continue;
       }
@@ -188,13 +197,13 @@ export function startConductor({
       } else {
         pace ??= { untilNs: nowNs, grantedMs: performance.now() };
         if (nowNs < pace.untilNs) {
-          await step(Math.min(endNs, pace.untilNs), seen);
+          await step(endNs, seen, pace.untilNs);
         } else {
           await serve(seen, pacedServeMs);
           const realMs = performance.now();
           // A host that is too slow does not make up for it later.
           const grantNs = Math.min((realMs - pace.grantedMs) * 1e6, maxGrantNs);
-          pace = { untilNs: nowNs + Math.ceil(grantNs), grantedMs: realMs };
+          pace = { untilNs: pace.untilNs + Math.ceil(grantNs), grantedMs: realMs };
         }
       }
       audience.afterRound(nowNs);

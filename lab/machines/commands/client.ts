@@ -12,6 +12,8 @@ interface Running {
   /** Input that the guest has not written yet. */
   waitingBytes: number;
   onRoom: (() => void) | undefined;
+  /** Output that was read, and not acknowledged yet. */
+  readBytes: number;
 }
 
 /** A machine that takes commands from a relay. @param path socket of the relay */
@@ -68,7 +70,11 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
       case 'O':
       case 'R':
         (kind === 'O' ? channel : channel.stderr).push(data);
-        send('A', number, encodeCount(data.length));
+        held.readBytes += data.length;
+        // Each acknowledgement wakes the guest.
+        if (held.readBytes < windowBytes / 4) break;
+        send('A', number, encodeCount(held.readBytes));
+        held.readBytes = 0;
         break;
       case 'X':
         channel.emit('exit', /^\d+$/.test(data.toString()) ? Number(data.toString()) : null);
@@ -99,6 +105,7 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
     const held: Running = {
       waitingBytes: 0,
       onRoom: undefined,
+      readBytes: 0,
       channel: Object.assign(
         new Duplex({
           read: () => undefined,

@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { messageOf } from '../../util/errors.ts';
 import { encodeMessage, messageSplitter } from './protocol.ts';
@@ -9,12 +8,12 @@ export interface CommandRelay {
   /** Takes the connection of the guest's machine; a new one replaces it. */
   attachGuest: (socket: Duplex) => void;
   /** Serves a client until it goes, or closes it if the guest has not booted. */
-  attachClient: (socket: Socket) => void;
+  attachClient: (socket: Duplex) => void;
 }
 
 /** Where the messages of a command go. */
 interface Route {
-  client: Socket;
+  client: Duplex;
   /** The client's own number for it. */
   number: number;
 }
@@ -30,7 +29,7 @@ export function createCommandRelay(
   let welcomed: number | undefined;
   let last = 0;
   const routes = new Map<number, Route>();
-  const clients = new Set<Socket>();
+  const clients = new Set<Duplex>();
 
   const send = (kind: Kind, number: number, data?: Buffer): void => {
     guest?.write(encodeMessage(kind, number, data));
@@ -53,7 +52,12 @@ export function createCommandRelay(
     if (route === undefined) return;
     if (kind === 'C') routes.delete(number);
     onTold();
+    // What came together leaves together. Otherwise the host decides whether the client answers one message before it sees the next.
+    route.client.cork();
     route.client.write(encodeMessage(kind, route.number, data));
+    process.nextTick(() => {
+      route.client.uncork();
+    });
   };
   return {
     attachGuest: (socket) => {

@@ -176,6 +176,14 @@ describe('the conductor of virtual time', () => {
     expect(machine.orders.slice(machine.orders.indexOf('serve'))).to.include('look');
   });
 
+  it('ends rounds at the same moments while it keeps the pace of the host', async () => {
+    conductor.end();
+    start({ isPaced: true });
+    const { stopsNs } = await add('a', { wakesNs: Array.from({ length: 201 }, (_, i) => i * 250_001) });
+    await audience.until(51e6, conductor);
+    expect(stopsNs).to.include.members(Array.from({ length: 200 }, (_, i) => (i + 1) * 250_001 + quantumNs));
+  });
+
   it('serves machines again and again while it keeps the pace of the host, for whoever uses SSH', async () => {
     conductor.end();
     start({ isPaced: true });

@@ -27,6 +27,7 @@ export function pretendMachine(
 ) {
   const got: Got[] = [];
   const orders: string[] = [];
+  const stopsNs: number[] = [];
   let nowNs = startNs;
   let partial = Buffer.alloc(0);
   const report = (answers: number, state: number): void => {
@@ -63,6 +64,7 @@ export function pretendMachine(
     orders.push(['run', 'serve', 'look'][what] ?? '?');
     if (what === 0) {
       nowNs = Math.max(untilNs, nowNs + 1);
+      stopsNs.push(nowNs);
       onRun();
     }
     if (what !== 1) report(number, 1);
@@ -76,6 +78,7 @@ export function pretendMachine(
   return {
     got,
     orders,
+    stopsNs,
     nowNs: () => nowNs,
     start: () => {
       report(0, 2);

@@ -7,8 +7,10 @@ import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Duplex } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { commandMachine } from '../../../../lab/machines/commands/client.ts';
+import { encodeMessage } from '../../../../lab/machines/commands/protocol.ts';
 import { createCommandRelay } from '../../../../lab/machines/commands/relay.ts';
 import type { RemoteMachine } from '../../../../lab/machines/remote-machine.ts';
 import { messageOf } from '../../../../lab/util/errors.ts';
@@ -94,6 +96,26 @@ describe('commands over a serial port', () => {
     const machine = open();
     await booted(machine);
     expect((await machine.exec('(sleep 0.3; echo late) & echo early')).stdout).to.equal('early\nlate\n');
+  });
+
+  it('answer in one piece if the guest does, however quickly the client reads', async () => {
+    const pieces: number[] = [];
+    const read = () => undefined;
+    const port = new Duplex({ read, write: read });
+    const client = new Duplex({
+      read,
+      writev: (chunks, done) => {
+        pieces.push(chunks.length);
+        done();
+      },
+    });
+    relay.attachGuest(port);
+    port.emit('data', encodeMessage('L', 5));
+    relay.attachClient(client);
+    client.emit('data', encodeMessage('S', 1));
+    port.emit('data', Buffer.concat(['O', 'X', 'C'].map((kind) => encodeMessage(kind, 1))));
+    await new Promise(setImmediate);
+    expect(pieces).to.deep.equal([1, 3]);
   });
 
   it('fail while the guest boots', async () => {
