@@ -33,6 +33,12 @@ export function takeoverSeen(
   const during = events.filter(
     ({ node, atMs }) => node === seen.to && atMs >= stall.startMs && atMs <= stall.endMs,
   );
+  // In a partition, the peer may claim the address before it has the disk, while the active server only waits for its replica.
+  const hasOnlyWaited =
+    seen.to === expected.from &&
+    during.some(({ kind }) => kind === 'replication-silent') &&
+    !events.some(({ kind, atMs }) => started.has(kind) && atMs <= stall.endMs);
+  if (hasOnlyWaited && !stall.open) return undefined;
   const restarts = seen.cause === 'planned' && during.some(({ kind }) => kind === 'manager-restarting');
   const failure = during.findLast(({ kind }) => kind === 'takeover-failed');
   const failed =

@@ -1,7 +1,9 @@
 import type { Fault } from '../fault.ts';
+import { lastingFaultFolder } from '../faults/parts/reversible-command.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 
-const marker = '/var/lib/lab-slow-start';
+/** It holds the command that heals the fault, so that `lab heal` finds it. */
+const marker = `${lastingFaultFolder}/slow-start.undo`;
 const dropIn = `[Service]
 ExecStartPre=-/usr/bin/timeout 3600 /bin/sh -c 'while [ -e ${marker} ]; do sleep 0.5; done'
 TimeoutStartSec=3700
@@ -11,12 +13,13 @@ TimeoutStartSec=3700
 export function slowStart(service: string): Fault {
   const folder = shellQuote(`/etc/systemd/system/${service}.service.d`);
   const file = `${folder}/zz-slow-start.conf`;
+  const undo = `rm -f ${marker} ${file} && sync -f /`;
   return {
     name: 'slow-start',
     title: `slow start of ${service}`,
     needs: [],
     inject: async ({ lab, node, signal }) => {
-      const command = `mkdir -p ${folder} && printf %s ${shellQuote(dropIn)} >${file} && : >${marker} && sync -f ${marker}`;
+      const command = `mkdir -p ${folder} ${lastingFaultFolder} && printf %s ${shellQuote(dropIn)} >${file} && printf %s ${shellQuote(undo)} >${marker} && sync -f ${marker}`;
       await lab.machine(node).exec(command, { signal });
     },
     proven: async ({ lab, node, signal }) => {
@@ -25,7 +28,7 @@ export function slowStart(service: string): Fault {
       return { proof: [`the unit ${service} of ${node} waits while ${marker} exists`] };
     },
     heal: async ({ lab, node }) => {
-      await lab.machine(node).exec(`rm -f ${marker} ${file} && sync -f /`);
+      await lab.machine(node).exec(undo);
     },
     healed: async ({ lab, node, signal }) => {
       await lab.machine(node).exec(`test ! -e ${marker}`, { signal });

@@ -100,6 +100,9 @@ export type Hunt = z.infer<typeof Hunt>;
 
 export const causeKey = ({ kind, cause }: Harm): string => `${kind}: ${cause}`;
 
+/** The scenario of every try has this name, whatever its steps are. */
+export const tryName = 'try';
+
 export const findingName = (number: number): string => `finding-${number}`;
 
 export function huntVerdict({ findings, tries, isComplete }: Hunt): 'pass' | 'fail' | 'unknown' {

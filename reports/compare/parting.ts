@@ -1,4 +1,5 @@
 import { digestOf, eventKey } from '../../lab/results/digest.ts';
+import { tryName } from '../../lab/results/hunt.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 
 /** Where two runs in virtual time part. */
@@ -17,7 +18,8 @@ type Event = RunRecord['events'][number];
  */
 export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical' | Parting | null {
   if (a?.accelerator !== 'virtual' || b?.accelerator !== 'virtual') return null;
-  if (a.stack !== b.stack || a.scenario !== b.scenario) return null;
+  const mayBeSame = a.scenario === b.scenario || [a.scenario, b.scenario].includes(tryName);
+  if (a.stack !== b.stack || !mayBeSame) return null;
   if (digestOf(a) === digestOf(b)) return 'identical';
   const [ofA, ofB] = [a, b].map(({ events }) => events.map((event) => ({ event, key: eventKey(event) })));
   for (let i = 0; ; i++) {

@@ -30,7 +30,8 @@ describe('a hunt', () => {
       file.endsWith('record.json'),
     );
     const compared = await lab('compare', join(folder, first ?? ''), finding.run);
-    expect(findings[0]?.replay?.isIdentical, compared.stdout + compared.stderr).to.equal(true);
+    expect(compared.stdout, compared.stdout + compared.stderr).to.include('The runs are identical:');
+    expect(findings[0]?.replay?.isIdentical).to.equal(true);
     expect((await lab('scenario', finding.file, '--check')).status).to.equal(0);
     const again = await lab('hunt', '--resume', '--no-remedy', '--json');
     expect(again.stderr).to.not.include('inject');

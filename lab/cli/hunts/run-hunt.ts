@@ -6,7 +6,7 @@ import { findingsIn, grouped, shrunk } from '../../hunt/findings.ts';
 import { outcomeOf } from '../../hunt/outcome.ts';
 import { search } from '../../hunt/search.ts';
 import { stepInWords, type Step } from '../../results/hunt-steps.ts';
-import { findingName, type Harm, type Hunt, type Outcome, type Try } from '../../results/hunt.ts';
+import { findingName, tryName, type Harm, type Hunt, type Outcome, type Try } from '../../results/hunt.ts';
 import { cannotComeUp } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { RigError } from '../../util/errors.ts';
@@ -121,7 +121,7 @@ function runner(
     const own = join(folder, 'runs', keyOf(variant, steps));
     // The run of a finding goes to the results, where lab replay and lab explain look for it.
     const isFinding = variant.startsWith('finding');
-    const file = isFinding ? join(folder, `${variant}.yaml`) : join(own, 'try.yaml');
+    const file = isFinding ? join(folder, `${variant}.yaml`) : join(own, `${tryName}.yaml`);
     if (!isFinding) {
       await mkdir(own, { recursive: true });
       await writeFile(file, stepsFileText(steps));

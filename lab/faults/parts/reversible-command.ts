@@ -2,6 +2,8 @@ import { shellQuote } from '../../util/shell-quote.ts';
 
 /** Folder on a node with the commands that heal its active faults. A boot clears it, and heals them. */
 export const faultFolder = '/run/lab-faults';
+/** The same for faults that outlast a boot. */
+export const lastingFaultFolder = '/var/lib/lab-faults';
 
 export interface ReversibleCommand {
   /** Names its files on the node: letters, digits, dots and hyphens. */
@@ -39,10 +41,10 @@ export function healScript(id: string, folder = faultFolder): string {
 }
 
 /** Heals every active fault of the node, and prints the id of each. */
-export function healAllScript(folder = faultFolder): string {
+export function healAllScript(folders = [lastingFaultFolder, faultFolder]): string {
   return [
     'failed=0',
-    `for undo in ${folder}/*.undo; do`,
+    `for undo in ${folders.map((folder) => `${folder}/*.undo`).join(' ')}; do`,
     '  [ -e "$undo" ] || continue',
     '  file="${undo%.undo}"',
     `  ${stopTimer('"$file"')}`,

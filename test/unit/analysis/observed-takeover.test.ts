@@ -30,6 +30,19 @@ describe('a service that was to stay', () => {
     );
   });
 
+  it('stayed if its peer only claimed the address, while it waited for the replica', () => {
+    const events = [
+      dead,
+      taken,
+      event(29_000, 'replication-silent', 'nfs01'),
+      event(29_001, 'address-holder', 'nfs01'),
+    ];
+    expect(takeoverSeen(events, stall, 'none', expected)).to.equal(undefined);
+    expect(
+      takeoverSeen([...events, event(29_500, 'promoted', 'nfs01')], stall, 'none', expected),
+    ).to.deep.equal(back);
+  });
+
   it('came back from its peer', () => {
     expect(takeoverSeen([event(20_000, 'promoted', 'nfs01')], stall, 'none', expected)).to.deep.equal(back);
   });

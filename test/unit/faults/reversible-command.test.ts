@@ -79,15 +79,15 @@ describe('the scripts that inject and heal a fault inside a node', () => {
         folder,
       ),
     );
-    expect(sh(healAllScript(folder))).to.equal('break-it\nother\n');
+    expect(sh(healAllScript([join(folder, 'missing'), folder]))).to.equal('break-it\nother\n');
     expect(readdirSync(folder)).to.deep.equal(['broken.healed']);
-    expect(sh(healAllScript(folder))).to.equal('');
+    expect(sh(healAllScript([folder]))).to.equal('');
   });
 
   it('heal the others if one cannot be healed, and then fail', () => {
     sh(injectScript(command({ id: 'a-stuck-one', heal: 'false' }), folder));
     sh(injectScript(command(), folder));
-    expect(() => sh(healAllScript(folder))).to.throw();
+    expect(() => sh(healAllScript([folder]))).to.throw();
     expect(existsSync(broken)).to.equal(false);
     expect(readdirSync(folder)).to.include('a-stuck-one.undo');
   });
