@@ -1,6 +1,6 @@
-// `npm test`: installs what is missing, then runs the checks, the unit tests, one failover and three twins on real virtual machines.
-// `npm test -- --complete` adds the installed package, Vagrant, VirtualBox and the other tests on machines.
-// `npm test -- --ci` has the same suites, without the tests whose title has "[long]".
+// `npm test`: installs what is missing, then runs the checks, the unit tests, a failover, a hunt and a twin on real virtual machines.
+// `npm test -- --ci` adds the installed package, Vagrant, VirtualBox and the other suites on machines.
+// `npm test -- --complete` also has the tests whose title has "[long]".
 // Suites run side by side, and each prints when it has ended. The output ends with the failures, the time of each suite,
 // and the line "N passed, N failed".
 import { spawn } from 'node:child_process';
@@ -12,8 +12,8 @@ import { ensureDependencies } from '../bin/dependencies.js';
 import { staticChecks } from './static-checks.js';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
-const isCi = process.argv.includes('--ci');
-const complete = isCi || process.argv.includes('--complete');
+const isComplete = process.argv.includes('--complete');
+const hasAllSuites = isComplete || process.argv.includes('--ci');
 /** A suite takes a core and up to two clusters. */
 const lanes = Math.min(4, availableParallelism());
 let passed = 0;
@@ -71,7 +71,11 @@ async function tally([title, command]) {
 }
 
 const mocha = join(folder, 'node_modules', '.bin', 'mocha');
-const matching = (pattern = '') => ['--fail-zero', '--grep', `${isCi ? '^(?!.*\\[long])' : '^'}${pattern}`];
+const matching = (pattern = '') => [
+  '--fail-zero',
+  '--grep',
+  `${isComplete ? '^' : '^(?!.*\\[long])'}${pattern}`,
+];
 /** Without KVM these suites have virtual time, so they can yield to the others. */
 const suite = (name, pattern) => [
   'nice',
@@ -83,18 +87,20 @@ const suite = (name, pattern) => [
 ];
 const script = (file, ...args) => [process.execPath, '--import', 'tsx', join(folder, 'test', file), ...args];
 const stack = (name) => [`a failover of ${name}`, suite('stacks', `one failover of ${name} `)];
-const ifComplete = (...suites) => (complete ? suites : []);
+const withAllSuites = (...suites) => (hasAllSuites ? suites : []);
 
 /**
  * The suites that lend their clusters come first, then the longest, so that all lanes end at about the same time. VirtualBox follows
  * the clock of the host, so it runs beside a single cluster. `failover` has the sixth stack.
  */
 const suites = [
-  ...ifComplete(['VirtualBox, without Linux guests', script('virtualbox/run.ts', ...matching())]),
+  ...withAllSuites(['VirtualBox, without Linux guests', script('virtualbox/run.ts', ...matching())]),
   ['a failover on real machines', suite('failover')],
-  ...ifComplete(['virtual time and workers', suite('virtual-time')]),
+  hasAllSuites
+    ? ['virtual time and workers', suite('virtual-time')]
+    : ['a hunt', suite('virtual-time', 'a hunt finds')],
   ['own clusters: audit and twins', suite('own-clusters')],
-  ...ifComplete(
+  ...withAllSuites(
     ['every fault in a real cluster', suite('contract')],
     ...['pacemaker-centos7', 'pacemaker-nfs', 'heartbeat-etch-iscsi'].map(stack),
     ['commands on real machines', suite('e2e')],
@@ -110,7 +116,7 @@ process.on('exit', () => {
   rmSync(frozen, { recursive: true, force: true });
   const left = suites.map(([title]) => `== ${title}: not started`);
   process.stdout.write(`\n${[...failures, ...headings, ...left].join('\n')}\n`);
-  if (isCi) process.stdout.write('Tests marked [long] did not run; --complete has them.\n');
+  if (!isComplete) process.stdout.write('Tests marked [long] did not run; --complete has them.\n');
   process.stdout.write(`\n${String(passed)} passed, ${String(failed + left.length)} failed\n`);
 });
 const problem = await ensureDependencies(folder, { withDevelopment: true });
@@ -127,10 +133,10 @@ const doctor = await run('programs of this host', [
 if (doctor.status === 0) passed += 1;
 else failed += 1;
 const prepare = async () => {
-  for (const name of ['shellcheck', ...ifComplete('vagrant')])
+  for (const name of ['shellcheck', ...withAllSuites('vagrant')])
     await run(`install ${name}`, script('install-packages.ts', name));
   // It packs the checkout, which writes dist/ again, so no other suite may run meanwhile.
-  if (complete) await tally(['the installed package', suite('package')]);
+  if (hasAllSuites) await tally(['the installed package', suite('package')]);
 };
 const images = run('build the images', ['nice', ...script('build-images.ts')]);
 const [found] = await Promise.all([staticChecks(folder, { cached: false }), prepare()]);
