@@ -4,7 +4,7 @@ import { z } from 'zod';
 export const AcceptedRuns = z.strictObject({
   /** Ids, oldest first. */
   runs: z.array(z.string()),
-  /** Those that a person accepted last, else those of the first night: what a slow creep is measured against. */
+  /** Slow drift is measured against these: the runs that a person accepted last, or else the first ones. */
   anchor: z.array(z.string()),
   /** Night that was accepted last, and how: by hand, or because nothing was worse. */
   last: z.strictObject({ night: z.string(), by: z.enum(['hand', 'unchanged']) }),
@@ -14,7 +14,7 @@ export type AcceptedRuns = z.infer<typeof AcceptedRuns>;
 /** What nights are compared with. `baseline.json` in the results folder. */
 export const Baseline = z.strictObject({
   schema: z.literal(1),
-  /** By the key of the cell, then by the kind of host (`hostClassOf`): different ones are never mixed. */
+  /** By the key of the cell, then by the kind of host. */
   cells: z.record(z.string(), z.record(z.string(), AcceptedRuns)),
 });
 export type Baseline = z.infer<typeof Baseline>;

@@ -1,22 +1,22 @@
 import { z } from 'zod';
 
-/** What makes a night's cell worse than its accepted history; data of nightly.yaml, these are the defaults. */
+/** What counts as a regression: the `rules` of nightly.yaml. */
 export const Rules = z.strictObject({
-  /** A shift of the stall matters from this share of the median on ... */
+  /** The smallest change of a stall that matters, as a share of the median. */
   shiftShare: z.number().positive().default(0.1),
-  /** ... and from this many seconds on. */
+  /** The same in seconds; both must be reached. */
   shiftSeconds: z.number().positive().default(0.5),
-  /** Nights of an unchanged system differ by this share of the stall: so much of a shift is no evidence of a change. */
+  /** Normal variation between nights, which does not count as evidence. */
   nightShare: z.number().nonnegative().default(0.02),
-  /** The chance of a false alarm in a whole night of an unchanged system that the stall's test may have. */
+  /** The accepted probability of a false alarm in a night. */
   falseAlarmsPerNight: z.number().positive().max(1).default(0.01),
-  /** Least accepted runs of a cell before it is compared with them. */
+  /** A cell is compared once it has this many accepted runs. */
   leastHistory: z.int().positive().default(2),
-  /** Newest accepted runs of a cell that count as its history. */
+  /** At most this many of the newest ones count. */
   mostHistory: z.int().positive().default(50),
-  /** A cell whose stalls would be as high by chance less often than this, but are not beyond doubt, is run again ... */
+  /** A cell is run again if its stalls are this unlikely to be chance, but not yet certain. */
   suspicion: z.number().positive().max(1).default(0.05),
-  /** ... as many times as the night plans for it, again and again, up to so many runs more; 0 to decide without. */
+  /** The limit of such additional runs. */
   confirmRepeats: z.int().nonnegative().default(15),
   /** Errors of clients that are not reported. */
   ignoredErrors: z.array(z.string()).default([]),

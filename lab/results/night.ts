@@ -12,7 +12,7 @@ const FolderName = z.string().regex(/^[a-z0-9][\w.-]*$/i, 'not the name of a fol
  * are compared with each other from night to night; settings are not part of it, so that a changed one is noticed.
  */
 export const NightCell = z.strictObject({
-  /** `cellKey` of the fields below. */
+  /** For example `heartbeat-sarge/hard-halt`. */
   key: z.string(),
   stack: z.string(),
   edition: z.enum(['period', 'current']),

@@ -147,7 +147,7 @@ export const ReadBack = z.strictObject({
 });
 export type ReadBack = z.infer<typeof ReadBack>;
 
-/** What one client wrote, and what became of it. */
+/** What one client wrote, and whether it was kept. */
 export const ClientResult = z.strictObject({
   name: z.string(),
   /** The service that it uses, if there are several. */

@@ -6,10 +6,9 @@ import { Verdict } from '../../lab/results/record.ts';
 import { RunSummary } from '../../lab/results/run-summary.ts';
 import { nightView } from './view.ts';
 
-/** Increases only if a field is removed or changes its meaning. */
 const schema = 1;
 
-/** A night as data, for other programs. docs/files.md describes it. */
+/** `report.json`, and the output of `lab nightly --json`. `schema` changes only if a field is removed or changes its meaning. */
 export const NightDocument = z.object({
   schema: z.literal(schema),
   kind: z.literal('lab-night'),
@@ -53,6 +52,7 @@ export const NightDocument = z.object({
       leftOut: z.array(z.object({ repeats: z.int(), why: z.string() })),
     }),
   ),
+  /** Records that cannot be read. */
   setAside: z.array(z.object({ run: z.string(), problem: z.string() })),
 });
 export type NightDocument = z.infer<typeof NightDocument>;

@@ -1,8 +1,10 @@
 import { expect } from 'chai';
 import { catalogue } from '../../lab/audit/catalogue.ts';
 import { labJsonSchema } from '../../lab/cli/labs/config.ts';
+import { createProgram } from '../../lab/cli/program.ts';
 import { scenarios } from '../../lab/cli/registry.ts';
 import { verbs } from '../../lab/cli/verbs.ts';
+import { namedFaults } from '../../lab/faults/parts/catalogue.ts';
 import { phases } from '../../lab/results/phases.ts';
 import { inFolder, runLab } from './cli/run-lab.ts';
 import { expectGeneratedPage } from './generated-page.ts';
@@ -45,7 +47,13 @@ function keyLines({ properties = {}, additionalProperties }: Key): string[] {
 /** Returns the parts of the page, from what lab itself prints. */
 async function reference(cwd: string): Promise<string[]> {
   const printed = async (...words: string[]): Promise<string> => (await runLab(cwd, words)).stdout.trimEnd();
-  const parts = ['## Commands'];
+  const parts = [
+    '## Commands',
+    table(
+      ['option of every command', 'effect'],
+      ...createProgram().options.map(({ flags, description }) => [`\`${flags}\``, escaped(description)]),
+    ),
+  ];
   for (const { name } of verbs)
     parts.push(`### lab ${name}`, `\`\`\`text\n${await printed(name, '--help')}\n\`\`\``);
   parts.push(
@@ -54,6 +62,13 @@ async function reference(cwd: string): Promise<string[]> {
       ['scenario', 'what happens'],
       ...scenarios.map(({ name, title }) => [`\`${name}\``, escaped(title)]),
     ),
+    '## Faults',
+    namedFaults
+      .flatMap(({ name, summary, proof, options }) => [
+        `- \`${name}\`: ${summary}. Proof: ${proof}.`,
+        ...Object.entries(options).map(([option, text]) => `  - \`${option}\`: ${text}`),
+      ])
+      .join('\n'),
     '## Findings',
     'What `lab audit` reports. The scenario shows the consequence in a twin.',
     table(

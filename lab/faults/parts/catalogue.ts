@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import type { Anatomy } from '../../stack/fault-targets.ts';
 import { UsageError } from '../../util/errors.ts';
 import type { Fault } from '../../fault.ts';
 import { clockJump } from '../clock-jump.ts';
@@ -13,7 +12,7 @@ import { interfaceDown } from '../interface-down.ts';
 import { killDaemon } from '../kill-daemon.ts';
 import { linkCut } from '../link-cut.ts';
 import { memoryPressure } from '../memory-pressure.ts';
-import { partition, type Between } from '../partition.ts';
+import { partition } from '../partition.ts';
 import { portCut } from '../port-cut.ts';
 import { powerOff } from '../power-off.ts';
 import { reboot } from '../reboot.ts';
@@ -22,16 +21,8 @@ import { delayed, lossy, throttled } from '../slow-link.ts';
 import { stopService } from '../stop-service.ts';
 import { named } from '../../util/did-you-mean.ts';
 import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
-import type { Node, Topology } from '../../machines/topology.ts';
+import { betweenOf, nicOf, type FaultSite } from './fault-site.ts';
 import { fenceDevice } from '../fence-device.ts';
-
-/** Where a fault is injected. */
-export interface FaultSite {
-  node: string;
-  topology: Topology;
-  /** Parts of the cluster that faults can act on. */
-  anatomy: Anatomy;
-}
 
 /** How long a fault lasts if nobody heals it; only some faults end like this. */
 export interface Standing {
@@ -43,6 +34,8 @@ export interface NamedFault {
   readonly name: string;
   /** What happens, in one line. */
   readonly summary: string;
+  /** What shows that it has taken effect. */
+  readonly proof: string;
   /** Names of the options, with a description. */
   readonly options: Readonly<Record<string, string>>;
   /** Needs a process that keeps switching it on and off, so it ends with the command. */
@@ -54,6 +47,7 @@ export interface NamedFault {
 function faultOf<Shape extends z.ZodRawShape>(
   name: string,
   summary: string,
+  proof: string,
   shape: Shape,
   make: (values: z.output<z.ZodObject<Shape>>, place: FaultSite, standing: Standing) => Fault,
 ): NamedFault {
@@ -61,6 +55,7 @@ function faultOf<Shape extends z.ZodRawShape>(
   return {
     name,
     summary,
+    proof,
     options: Object.fromEntries(
       Object.entries(schema.shape).map(([option, type]) => [
         option,
@@ -94,18 +89,35 @@ const nic = {
 };
 
 export const namedFaults: readonly NamedFault[] = [
-  faultOf('halt', 'stop the kernel at once (halt -f); the machine stays on', {}, () => halt),
-  faultOf('power-off', 'cut the power', {}, () => powerOff()),
-  faultOf('reboot', 'reboot in order: services stop first', {}, () => reboot()),
-  faultOf('reset', 'press the reset button', {}, () => reset()),
-  faultOf('freeze', 'pause the machine; it does not notice when it continues', {}, () => freeze()),
-  faultOf('link-cut', 'unplug a network cable; the node sees that the link is down', nic, (values, place) =>
-    linkCut(nicOf(values, place)),
+  faultOf(
+    'halt',
+    'stop the kernel at once (halt -f); the machine stays on',
+    'console output; no frame for 3 s',
+    {},
+    () => halt,
+  ),
+  faultOf('power-off', 'cut the power', 'power state; no frame for 1.5 s', {}, () => powerOff()),
+  faultOf('reboot', 'reboot in order: services stop first', 'console output', {}, () => reboot()),
+  faultOf('reset', 'press the reset button', 'power state', {}, () => reset()),
+  faultOf(
+    'freeze',
+    'pause the machine; it does not notice when it continues',
+    'power state; no frame for 1.5 s',
+    {},
+    () => freeze(),
+  ),
+  faultOf(
+    'link-cut',
+    'unplug a network cable; the node sees that the link is down',
+    'no carrier; no frame for 1.5 s',
+    nic,
+    (values, place) => linkCut(nicOf(values, place)),
   ),
   {
     ...faultOf(
       'flap',
       'unplug a network cable and plug it in again, repeatedly',
+      'four changes of carrier',
       {
         ...nic,
         out: amount(0.1, 3600).default(2).describe('seconds unplugged, each time (default: 2)'),
@@ -115,12 +127,17 @@ export const namedFaults: readonly NamedFault[] = [
     ),
     needsCompany: true,
   },
-  faultOf('partition', 'drop network traffic; the link stays up', between, (values, place, standing) =>
-    partition(betweenOf(values, place), standing),
+  faultOf(
+    'partition',
+    'drop network traffic; the link stays up',
+    'active rules; number of dropped frames',
+    between,
+    (values, place, standing) => partition(betweenOf(values, place), standing),
   ),
   faultOf(
     'delay',
     'delay network traffic',
+    'active rules; number of frames that they changed',
     {
       ms: amount(1, 60_000).describe('milliseconds in each direction'),
       jitter: amount(0, 60_000)
@@ -134,18 +151,21 @@ export const namedFaults: readonly NamedFault[] = [
   faultOf(
     'loss',
     'drop some of the network traffic',
+    'active rules; number of frames that they changed',
     { percent: amount(0.1, 100).describe('share of the frames to drop'), ...between },
     (values, place, standing) => lossy(betweenOf(values, place), values.percent / 100, standing),
   ),
   faultOf(
     'rate',
     'limit the network bandwidth',
+    'active rules; number of frames that they changed',
     { kbit: amount(1, 10_000_000).describe('kilobits per second'), ...between },
     (values, place, standing) => throttled(betweenOf(values, place), values.kbit * 125, standing),
   ),
   faultOf(
     'port-cut',
     'block a TCP port; other traffic passes',
+    'active rules; number of dropped packets',
     {
       port: amount(1, 65_535)
         .refine(Number.isInteger, 'must be a whole number')
@@ -157,18 +177,21 @@ export const namedFaults: readonly NamedFault[] = [
   faultOf(
     'interface-down',
     'take a network interface down inside the node, like ifdown',
+    'the state of the interface',
     nic,
     (values, place, standing) => interfaceDown(nicOf(values, place), standing),
   ),
   faultOf(
     'stop-service',
     'stop a service cleanly',
+    'state in systemd',
     { service: unitName().optional().describe('systemd unit (default: the cluster manager)') },
     ({ service }, { anatomy }, standing) => stopService(service ?? anatomy.clusterService, standing),
   ),
   faultOf(
     'kill-daemon',
     'kill or stop all processes of a daemon',
+    'state of its processes',
     {
       daemon: z
         .string()
@@ -189,18 +212,31 @@ export const namedFaults: readonly NamedFault[] = [
         standing,
       ),
   ),
-  faultOf('disk-error', 'return I/O errors from the replicated disk', {}, (_values, { anatomy }, standing) =>
-    diskError(anatomy.replication.backingDisk, standing),
+  faultOf(
+    'disk-error',
+    'return I/O errors from the replicated disk',
+    'a direct read fails with EIO',
+    {},
+    (_values, { anatomy }, standing) => diskError(anatomy.replication.backingDisk, standing),
   ),
-  faultOf('disk-stall', 'make the replicated disk hang', {}, (_values, { anatomy }, standing) =>
-    diskStall(anatomy.replication.backingDisk, standing),
+  faultOf(
+    'disk-stall',
+    'make the replicated disk hang',
+    'a direct read gets no answer for 2 s',
+    {},
+    (_values, { anatomy }, standing) => diskStall(anatomy.replication.backingDisk, standing),
   ),
-  faultOf('disk-full', 'fill the replicated file system', {}, (_values, { anatomy }, standing) =>
-    diskFull(anatomy.replication.mountPoint, standing),
+  faultOf(
+    'disk-full',
+    'fill the replicated file system',
+    'a write fails with ENOSPC',
+    {},
+    (_values, { anatomy }, standing) => diskFull(anatomy.replication.mountPoint, standing),
   ),
   faultOf(
     'fence-device',
     'make the fence device fail when this node uses it, or only take its time',
+    'the fence agent reports it',
     {
       act: amount(0.1, 3600).optional().describe('seconds until it cuts the power'),
       answer: amount(0.1, 3600).optional().describe('seconds from then until it answers'),
@@ -216,12 +252,14 @@ export const namedFaults: readonly NamedFault[] = [
   faultOf(
     'clock-jump',
     'change the system clock',
+    'the wall clock, compared with the monotonic clock',
     { seconds: amount(-1e9, 1e9).describe('seconds to add; negative to set it back') },
     ({ seconds }, _place, standing) => clockJump(seconds, standing),
   ),
   faultOf(
     'memory-pressure',
     'use up the memory',
+    'available memory',
     { leave: amount(1, 1e6).default(16).describe('MiB to leave free (default: 16)') },
     ({ leave }, _place, standing) => memoryPressure(leave, standing),
   ),
@@ -236,48 +274,4 @@ function unitName() {
   return z
     .string()
     .regex(/^[a-z0-9][a-z0-9.-]{0,40}$/, 'must consist of lower-case letters, digits, dots and hyphens');
-}
-
-function nicOf({ nic }: { nic?: string | undefined }, { node, topology, anatomy }: FaultSite): string {
-  const { nics } = nodeOf(topology, node);
-  const cards = nics.map(({ name, guestName = name }) => ({ name: guestName, id: name }));
-  if (nic !== undefined) return named(`NIC of ${node}`, nic, cards).id;
-  const found = nics.find(({ network }) => network === anatomy.networks.service);
-  if (found === undefined)
-    throw new UsageError(`${node} has no NIC on the clients' network`, 'choose one, e.g. nic=eth1');
-  return found.name;
-}
-
-function betweenOf(
-  {
-    peer,
-    network,
-    direction = 'both',
-  }: { peer?: string | undefined; network?: string | undefined; direction?: Between['direction'] },
-  { node, topology }: FaultSite,
-): Between {
-  const reached = (each: string): string[] => nodeOf(topology, each).nics.map((nic) => nic.network);
-  const shared = [
-    ...new Set(reached(node).filter((each) => peer === undefined || reached(peer).includes(each))),
-  ];
-  if (peer === node || shared.length === 0)
-    throw new UsageError(
-      `${node} and ${peer ?? 'the other nodes'} share no network`,
-      'choose another node, e.g. peer=nfs02',
-    );
-  const networks =
-    network === undefined
-      ? shared
-      : [
-          named(
-            `network of ${node}`,
-            network,
-            shared.map((name) => ({ name })),
-          ).name,
-        ];
-  return { networks, direction, ...(peer === undefined ? {} : { peer }) };
-}
-
-function nodeOf({ nodes }: Topology, name: string): Node {
-  return named('node', name, nodes);
 }

@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import ts from 'typescript';
 import { z } from 'zod';
+import { Baseline } from '../../../lab/results/baseline.ts';
 import { RunRecord } from '../../../lab/results/record.ts';
 import { RunSummary } from '../../../lab/results/run-summary.ts';
+import { NightDocument } from '../../../reports/night/json.ts';
 import { expectGeneratedPage } from '../generated-page.ts';
 
 const source = (name: string) =>
@@ -11,7 +13,16 @@ const source = (name: string) =>
 
 /** The schemas give fields and types. Their source gives the comments. */
 const declarations = new Map(
-  ['record', 'timeline', 'twin-facts', 'run-summary']
+  [
+    'record',
+    'timeline',
+    'twin-facts',
+    'run-summary',
+    'baseline',
+    'night',
+    'judgement',
+    '../../reports/night/json',
+  ]
     .flatMap((name) => [...ts.createSourceFile(name, source(name), ts.ScriptTarget.Latest, true).statements])
     .filter(ts.isVariableStatement)
     .flatMap(({ declarationList }) => [...declarationList.declarations])
@@ -76,11 +87,12 @@ function fieldLines(
   });
 }
 
-function sectionsOf(root: string, schema: z.ZodType): string[] {
+function sectionsOf(root: string, schema: z.ZodType, describedElsewhere?: string): string[] {
   const named = new Map([[root, z.toJSONSchema(schema) as Schema]]);
   const parts = [];
   // The map grows meanwhile.
   for (const [name, object] of named) {
+    if (name === describedElsewhere) continue;
     const declaration = declarations.get(name);
     const fields = fieldLines(object, declaration?.initializer && shapeOf(declaration.initializer), named);
     parts.push(`${name === root ? '##' : '###'} ${name}`, commentOf(declaration), fields.join('\n'));
@@ -100,12 +112,14 @@ const eventKinds = source('event-kinds')
 
 describe('docs/record.md', () => {
   it('is what the schemas and their comments say (LAB_UPDATE_GOLDEN=1 writes it)', async () => {
-    const text = await expectGeneratedPage('record.md', 'The record', import.meta.filename, [
-      'These are the fields of `record.json`. [What the figures mean](measurement.md) defines them, and [Files and formats](files.md#records) has their units and versions.',
+    const text = await expectGeneratedPage('record.md', 'Fields of results', import.meta.filename, [
+      'These are the fields of `record.json`, the index, `report.json` and `baseline.json`. [What the figures mean](measurement.md) defines them, and [Files and formats](files.md#records) has their units and versions.',
       ...sectionsOf('RunRecord', RunRecord),
       '## Events',
       eventKinds.join('\n'),
       ...sectionsOf('RunSummary', RunSummary),
+      ...sectionsOf('NightDocument', NightDocument, 'RunSummary'),
+      ...sectionsOf('Baseline', Baseline),
     ]);
     expect(text)
       .to.contain('- `governedBy` (string; optional): The setting that governs')

@@ -1,0 +1,57 @@
+import type { Node, Topology } from '../../machines/topology.ts';
+import type { Anatomy } from '../../stack/fault-targets.ts';
+import { named } from '../../util/did-you-mean.ts';
+import { UsageError } from '../../util/errors.ts';
+import type { Between } from '../partition.ts';
+
+/** Where a fault is injected. */
+export interface FaultSite {
+  node: string;
+  topology: Topology;
+  /** Parts of the cluster that faults can act on. */
+  anatomy: Anatomy;
+}
+
+export function nicOf({ nic }: { nic?: string | undefined }, { node, topology, anatomy }: FaultSite): string {
+  const { nics } = nodeOf(topology, node);
+  const cards = nics.map(({ name, guestName = name }) => ({ name: guestName, id: name }));
+  if (nic !== undefined) return named(`NIC of ${node}`, nic, cards).id;
+  const found = nics.find(({ network }) => network === anatomy.networks.service);
+  if (found === undefined)
+    throw new UsageError(`${node} has no NIC on the clients' network`, 'choose one, e.g. nic=eth1');
+  return found.name;
+}
+
+export function betweenOf(
+  {
+    peer,
+    network,
+    direction = 'both',
+  }: { peer?: string | undefined; network?: string | undefined; direction?: Between['direction'] },
+  { node, topology }: FaultSite,
+): Between {
+  const reached = (each: string): string[] => nodeOf(topology, each).nics.map((nic) => nic.network);
+  const shared = [
+    ...new Set(reached(node).filter((each) => peer === undefined || reached(peer).includes(each))),
+  ];
+  if (peer === node || shared.length === 0)
+    throw new UsageError(
+      `${node} and ${peer ?? 'the other nodes'} share no network`,
+      'choose another node, e.g. peer=nfs02',
+    );
+  const networks =
+    network === undefined
+      ? shared
+      : [
+          named(
+            `network of ${node}`,
+            network,
+            shared.map((name) => ({ name })),
+          ).name,
+        ];
+  return { networks, direction, ...(peer === undefined ? {} : { peer }) };
+}
+
+function nodeOf({ nodes }: Topology, name: string): Node {
+  return named('node', name, nodes);
+}
