@@ -33,11 +33,11 @@ export function takeoverSeen(
   const during = events.filter(
     ({ node, atMs }) => node === seen.to && atMs >= stall.startMs && atMs <= stall.endMs,
   );
-  // In a partition, the peer may claim the address before it has the disk, while the active server only waits for its replica.
+  // In a partition, the peer begins to take over while the active server waits for its replica, and then answers after all.
   const hasOnlyWaited =
     seen.to === expected.from &&
     during.some(({ kind }) => kind === 'replication-silent') &&
-    !events.some(({ kind, atMs }) => started.has(kind) && atMs <= stall.endMs);
+    !during.some(({ kind }) => started.has(kind));
   if (hasOnlyWaited && !stall.open) return undefined;
   const restarts = seen.cause === 'planned' && during.some(({ kind }) => kind === 'manager-restarting');
   const failure = during.findLast(({ kind }) => kind === 'takeover-failed');
