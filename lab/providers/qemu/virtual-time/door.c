@@ -147,13 +147,26 @@ WRAPPER long syscall(long number, ...)
     return result;
 }
 
+static bool only_external_timer_is_due(void)
+{
+    if (qemu_clock_deadline_ns_all(CLOCK_GUEST, ALL_TIMERS) != 0) return false;
+    return qemu_clock_deadline_ns_all(CLOCK_GUEST, ~TIMER_EXTERNAL) != 0;
+}
+
 /* Some timers are the main thread's own, and the guest does not run while one of them is due: timers of the host's clock, and those of
  * the guest's clock that the guest cannot see, such as the one that tidies the cache of a qcow2 disk. */
 static bool has_own_timer_due(void)
 {
     if (qemu_clock_deadline_ns_all(CLOCK_HOST_MONOTONIC, ALL_TIMERS) == 0) return true;
-    return qemu_clock_deadline_ns_all(CLOCK_GUEST, ALL_TIMERS) == 0 &&
-           qemu_clock_deadline_ns_all(CLOCK_GUEST, ~TIMER_EXTERNAL) != 0;
+    if (!only_external_timer_is_due()) return false;
+    if (devices_are_locked()) return true;
+    /* A timer of the guest that rang between the two looks gives the same answer. None rings while this thread has the devices. */
+    pthread_mutex_unlock(&door);
+    lock_devices();
+    bool is_due = only_external_timer_is_due();
+    unlock_devices();
+    pthread_mutex_lock(&door);
+    return is_due || is_open;
 }
 
 /* The main thread waits for work here. */

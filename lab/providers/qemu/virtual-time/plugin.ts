@@ -7,6 +7,7 @@ import { missingRequirements, thisHost } from '../../../host/programs.ts';
 import { compilerRequirements } from '../../../host/requirements.ts';
 import { cachedBuild } from '../../../util/cached-build.ts';
 import { HostError } from '../../../util/errors.ts';
+import { hostWork } from '../../../util/lab-clock.ts';
 import { silent, type Progress } from '../../../util/progress.ts';
 import { lastLines, runProgram } from '../../../util/run-program.ts';
 import { cacheDirectory, makePrivate } from '../paths.ts';
@@ -38,15 +39,18 @@ export async function pluginFolder(): Promise<string> {
   if (built !== undefined) return built;
   const folder = join(cacheDirectory(), 'plugins');
   await makePrivate(folder);
-  return await cachedBuild(
-    {
-      ...{ folder, id: hash, target: hash, verb: 'building', waitMs: buildTimeoutMs },
-      ...{ what: 'the plugin for virtual time', title: 'build the plugin for virtual time' },
-      find: () => builtPlugin(hash),
-      build: ({ out }) => buildPlugin(pluginSources, out),
-    },
-    silent,
-    new AbortController().signal,
+  // Otherwise the machine that has built it would run while the others still wait for the lock.
+  return await hostWork(
+    cachedBuild(
+      {
+        ...{ folder, id: hash, target: hash, verb: 'building', waitMs: buildTimeoutMs },
+        ...{ what: 'the plugin for virtual time', title: 'build the plugin for virtual time' },
+        find: () => builtPlugin(hash),
+        build: ({ out }) => buildPlugin(pluginSources, out),
+      },
+      silent,
+      new AbortController().signal,
+    ),
   );
 }
 

@@ -2,19 +2,27 @@ import { expect } from 'chai';
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { thisHost } from '../../../../lab/host/programs.ts';
-import { buildPlugin, pluginSources } from '../../../../lab/providers/qemu/virtual-time/plugin.ts';
+import {
+  buildPlugin,
+  pluginFolder,
+  pluginSources,
+} from '../../../../lab/providers/qemu/virtual-time/plugin.ts';
 import { proveGate } from '../../../../lab/providers/qemu/virtual-time/prove.ts';
+import { hasHostWork } from '../../../../lab/util/lab-clock.ts';
 import { inFolder } from '../../cli/run-lab.ts';
 
-/** Builds the plugin in a folder with an awkward name, after one change of its sources, and tests it with this host's QEMU. */
-const provenWith = (file = 'gate.c', from = '', to = '') =>
+/** Builds the plugin in a folder with an awkward name, after changes of one source file, and tests it with this host's QEMU. */
+const provenWith = (file = 'gate.c', from = '', to = '', ...more: (readonly [string, string])[]) =>
   inFolder(async (parent) => {
     const folder = join(parent, 'my lab: тест, $LIB');
     await mkdir(folder);
     await cp(pluginSources, folder, { recursive: true });
-    const text = await readFile(join(folder, file), 'utf8');
-    expect(text).to.contain(from);
-    await writeFile(join(folder, file), text.replace(from, to));
+    let text = await readFile(join(folder, file), 'utf8');
+    for (const [old, changed] of [[from, to] as const, ...more]) {
+      expect(text).to.contain(old);
+      text = text.replace(old, changed);
+    }
+    await writeFile(join(folder, file), text);
     await buildPlugin(folder, folder, ...(from === '' ? ['-Werror'] : []));
     return await proveGate(folder);
   });
@@ -56,4 +64,36 @@ describe('the test of virtual time', function () {
         .to.have.property('why')
         .that.contains(why);
     });
+});
+
+describe('the plugin for virtual time', function () {
+  this.timeout(120_000);
+
+  it("keeps QEMU's main thread outside if a timer of the guest rings while that thread looks at the timers", async () => {
+    const endsQemu = async (...more: (readonly [string, string])[]) =>
+      JSON.stringify(
+        await provenWith(
+          'door.c',
+          'if (!only_external_timer_is_due()) return false;',
+          '/* the first look is always deceived */',
+          ['    main_is_inside = true;', 'if (!is_open) _exit(1); $&'],
+          ...more,
+        ),
+      ).includes('QEMU ends');
+    expect([await endsQemu(), await endsQemu(['is_due || is_open', 'true'])]).to.deep.equal([false, true]);
+  });
+
+  it('pauses the clock of the lab while a machine waits for another one to build it', () =>
+    inFolder(async (cache) => {
+      const { env } = process;
+      process.env = { ...env, XDG_CACHE_HOME: cache };
+      const both = [pluginFolder(), pluginFolder()];
+      try {
+        expect(await Promise.race(both)).to.include(cache);
+        expect(hasHostWork()).to.equal(true);
+      } finally {
+        await Promise.allSettled(both);
+        process.env = env;
+      }
+    }));
 });
