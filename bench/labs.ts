@@ -39,7 +39,7 @@ export async function lab(
     env: { LAB_PROVIDER: 'qemu', ...env },
     reject: false,
     stdin: 'ignore',
-    timeout: 60 * 60_000,
+    timeout: 3 * 60 * 60_000,
     maxBuffer: 100_000_000,
   });
   if (result.exitCode !== 0)

@@ -1,6 +1,7 @@
 import { benchAdvice } from './advice.ts';
 import { benchFabric } from './fabric.ts';
 import { benchFailoverTimes } from './failover-times.ts';
+import { benchHunt } from './hunt.ts';
 import { benchImage } from './image.ts';
 import { benchJudgement } from './judgement.ts';
 import { benchLabs, benchStallMeter } from './labs.ts';
@@ -20,6 +21,7 @@ const parts: Readonly<Record<string, () => Promise<BenchRow[]>>> = {
   'virtual-time': benchVirtualTime,
   cost: benchCost,
   jobs: benchJobs,
+  hunt: benchHunt,
   advice: benchAdvice,
   'failover-times': benchFailoverTimes,
   pictures: benchPictures,

@@ -2,7 +2,7 @@ import type { PhaseName } from '../results/phases.ts';
 import type { Stall } from '../results/stall.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import {
-  isCurrent,
+  couldServe,
   isPrimary,
   reachesData,
   serversThat,
@@ -108,7 +108,7 @@ function obstacleIn(
       : 'no-data';
   if (up.every(({ lostQuorum }) => lostQuorum)) return 'no-quorum';
   if (all.some(({ fencing }) => fencing === 'failed')) return 'fence-failed';
-  const current = up.filter((server) => isCurrent(server, stallMs));
+  const current = up.filter((server) => couldServe(server, stallMs));
   const isFormed = up.some(({ joining }) => joining === null);
   if (isFormed && current.length === 0) {
     const isNoticed = isFenced && all.every(({ power, declaredDead }) => power === 'up' || declaredDead);

@@ -12,7 +12,13 @@ import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } fro
 import { addressElsewhere, notTiedToData, unknownNeeds } from './placement.ts';
 import { clientsUnwatched, ignoresQuorum, oneLink, votes } from './quorum.ts';
 import { rejectedByCorosync, rejectedByPacemaker } from './rejected.ts';
-import { handlerOfOtherVersion, needsDrbd9, protection, riskyOptions } from './replication.ts';
+import {
+  handlerOfOtherVersion,
+  needsDrbd9,
+  protection,
+  riskyOptions,
+  hangingHandler,
+} from './replication.ts';
 import { sbdWithoutMajority, watchdogBeforeVote, watchdogWithoutSbd } from './sbd.ts';
 import { neverPromoted, promotedTwice, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
 import { failsBack, noTakeover, notRestarted, unwatched } from './takeover.ts';
@@ -24,7 +30,7 @@ const rules: readonly Rule[] = [
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogBeforeVote],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientsUnwatched],
   ...[twoPrimaries, promotedTwice, protection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
-  ...[earlyAcknowledgement, notReplicated],
+  ...[earlyAcknowledgement, notReplicated, hangingHandler],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, unwatched],
   ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],

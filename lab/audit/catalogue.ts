@@ -113,6 +113,10 @@ const entries = {
     finds: 'a script for DRBD 8.4 with DRBD 9, or the reverse',
     source: 'crm-fence-peer.sh and crm-fence-peer.9.sh of drbd-utils',
   },
+  'handler-hangs': {
+    finds: 'pri-on-incon-degr syncs the disks before it stops the server',
+    source: 'halt(8), --no-sync',
+  },
   'racy-unfencing': {
     finds: 'after-resync-target lifts the fence, instead of unfence-peer',
     source: 'Linux, commit 26a96110abf7',

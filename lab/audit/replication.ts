@@ -135,3 +135,20 @@ export const needsDrbd9: Rule = (configuration) => {
     }),
   ];
 };
+
+export const hangingHandler: Rule = (configuration) =>
+  optionSets(configuration).flatMap((options) => {
+    const handler = optionOf(options, 'pri-on-incon-degr');
+    const stop = handler?.value
+      .split(/[;&|]/)
+      .map((each) => each.trim())
+      .find((each) => /sysrq-trigger|^(?:\S*\/|systemctl +)?(?:halt|reboot|poweroff|sync)(?: |$)/.test(each));
+    if (handler === undefined || stop === undefined || /sysrq-trigger| -[a-z]*n|--no-sync/.test(stop))
+      return [];
+    return finding('handler-hangs', 'warning', handler.at, {
+      message: `pri-on-incon-degr runs '${stop}', which waits until all disks are synced.`,
+      consequence:
+        'DRBD holds writes until its handler returns. So a server that has lost its disk and its peer hangs, and keeps the service.',
+      remedy: "Stop the server without a sync, e.g. with 'halt -f -f -n'.",
+    });
+  });

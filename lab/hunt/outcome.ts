@@ -3,6 +3,7 @@ import { roles, type Role, type Step } from '../results/hunt-steps.ts';
 import { harms, type Harm, type Moment, type Outcome } from '../results/hunt.ts';
 import type { RunRecord } from '../results/record.ts';
 import {
+  couldServe,
   isBehind,
   isCurrent,
   isPrimary,
@@ -34,7 +35,7 @@ const aheadSeconds = 5;
 /** Returns what a hunt needs to know of a run. */
 export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const history = historyOf(record);
-  const isMissed = record.broken === null && stepsEndedMs(record) === undefined;
+  const isMissed = record.broken === null && stepsEndedMs(record) === undefined && waitedInVain(record);
   const harm = record.broken === null ? harmOf(record, history, steps) : undefined;
   const doubt = record.broken ?? (harm === undefined ? doubtOf(record, isMissed) : undefined);
   const zeroMs = record.windows[0]?.startMs ?? 0;
@@ -58,6 +59,11 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   };
 }
 
+/** Returns true if the steps ended because an event never came, and not because one of them hung. */
+function waitedInVain({ events }: RunRecord): boolean {
+  return events.some(({ kind, text }) => kind === 'not-recovered' && text.includes('the event '));
+}
+
 /** Returns why a run without a harm does not show that there is none. */
 function doubtOf({ checks, events }: RunRecord, isMissed: boolean): string | undefined {
   const open = checks.find(({ name, verdict }) =>
@@ -77,7 +83,7 @@ function harmOf(
   const failure = (kind: Harm['kind']): string | undefined =>
     record.checks.find(({ name, verdict }) => name === checkOf[kind] && verdict === 'fail')?.message;
   const wasAlwaysOwed = history.every(
-    ({ state, event }) => serversThat(state, (server) => isCurrent(server, event.atMs)).length > 0,
+    ({ state, event }) => serversThat(state, (server) => couldServe(server, event.atMs)).length > 0,
   );
   const counts = (kind: Harm['kind']): boolean =>
     kind === 'replicas-differ'
@@ -140,10 +146,17 @@ function causeOf(
       return 'the remaining server had no quorum';
     return [];
   });
-  const isSplit =
-    kind === 'needs-operator' && events.some(({ text }) => /Split-Brain detected but unresolved/.test(text));
-  return isSplit ? 'the replicas refuse each other after a split brain' : causes[0];
+  const logged = loggedCauses.find(([pattern]) => events.some(({ text }) => pattern.test(text)));
+  return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? causes[0];
 }
+
+/** Why a cluster needs an operator, if no state shows it. */
+const loggedCauses = [
+  [/Split-Brain detected but unresolved/, 'the replicas refuse each other after a split brain'],
+  // From the stack of a blocked thread.
+  [/^drbd_khelper\+/, 'a handler of DRBD hung'],
+  [/Giving up resources due to failure/, 'heartbeat gave up a takeover, and did not try again'],
+] as const;
 
 /** Returns the moments just before and after each change of state that followed the last step, and one after all of them. */
 function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[] {

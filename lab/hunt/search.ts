@@ -9,7 +9,7 @@ const randomEvery = 5;
 const healthy: Moment = { when: {}, state: 'active | standby', isAtRest: true, down: [], behind: [] };
 
 type Planned = Omit<Try, 'outcome'>;
-export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard'> & { isRandom?: boolean };
+export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom'>;
 
 /**
  * Runs tries, several at a time, until `goesOn` says no or none is left. Which ones does not depend on how long each takes.

@@ -80,12 +80,16 @@ export const Hunt = z.object({
   stack: z.string(),
   name: z.string(),
   set: z.array(z.string()),
+  /** A hash of its files and settings. Tries say nothing about a cluster with another one. */
+  cluster: z.string().optional(),
   maxStall: z.string().optional(),
   seed: z.number(),
   /** The actions that it may use. */
   actions: z.array(z.string()),
   /** A try is chosen without the results of so many before it, less one, because they may still run. */
   lag: z.number(),
+  /** Every try is chosen at random. */
+  isRandom: z.boolean().optional(),
   shard: z.object({ index: z.number(), of: z.number() }),
   limit: z.object({ tries: z.number().optional(), seconds: z.number().optional() }),
   /** How long it has searched. */

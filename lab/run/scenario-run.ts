@@ -135,7 +135,7 @@ async function measure(
   const run = async (inner: AbortSignal): Promise<void> => {
     const witnesses = await session.start(inner);
     const { writers } = session;
-    opened = openStage({ spec, lab, journal, witnesses, writers, progress, signal: inner });
+    opened = openStage({ spec, lab, journal, witnesses, writers, noteCrashes, progress, signal: inner });
     if (delay !== null) opened.stage = delayFirstFault(opened.stage, delay, journal, inner);
     const recovered = await perform(scenario, opened, journal, progress);
     const { waiting } = opened;

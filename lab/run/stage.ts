@@ -47,6 +47,8 @@ export interface StageParts {
   journal: Journal;
   witnesses: Witnesses;
   writers: readonly RunningWriter[];
+  /** Records the servers that have halted themselves or crashed, which no monitor reports. */
+  noteCrashes?: () => Promise<void>;
   progress: Progress;
   signal: AbortSignal;
 }
@@ -150,7 +152,7 @@ export function openStage(parts: StageParts): OpenStage {
     state: () => structuredClone(watch.state),
     rest: () =>
       log.step('wait for the cluster to come to rest', () =>
-        untilRest(waiting, patience.takeoverMs, noteEnded),
+        untilRest(waiting, patience.takeoverMs, noteEnded).then(parts.noteCrashes),
       ),
     window,
   };

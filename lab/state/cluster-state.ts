@@ -143,6 +143,11 @@ export function isCurrent(server: ServerState, atMs: number): boolean {
   return !isBehind(server, atMs) && Object.values(server.replicas).every(hasUsableDisk);
 }
 
+/** Current data is of no use on a server that an operator has taken out of the cluster. */
+export function couldServe(server: ServerState, atMs: number): boolean {
+  return isCurrent(server, atMs) && (isPrimary(server) || !server.faults.includes('stop-service'));
+}
+
 /** Returns the state of a server in a word or two. */
 export function stateInWords(server: ServerState): string {
   if (server.power !== 'up') return server.power;

@@ -1,7 +1,7 @@
 import type { RunRecord } from '../results/record.ts';
 import type { Stall } from '../results/stall.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
-import { initialState, isBehind, isCurrent, serversThat, type ClusterState } from './cluster-state.ts';
+import { couldServe, initialState, isBehind, serversThat, type ClusterState } from './cluster-state.ts';
 import { nextState } from './next-state.ts';
 
 /** An event that changed the state of the cluster, with the states around it. */
@@ -101,7 +101,7 @@ export function secondsWithoutSafeServer(
       .kind === 'peer-active';
   const unsafe = periods.filter(
     ({ state }, n) =>
-      serversThat(state, (server) => isCurrent(server, startMs)).every((name) => waitsForPeer(name, n)) &&
+      serversThat(state, (server) => couldServe(server, startMs)).every((name) => waitsForPeer(name, n)) &&
       Object.values(state.servers).some((server) => !isBehind(server, startMs)),
   );
   return Math.round(unsafe.reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0)) / 1000;

@@ -172,6 +172,8 @@ function noteVolume(server: ServerState, { source, kind, subject = '', text }: T
     replica.connection = action === 'destroy' ? 'Off' : (field('connection') ?? replica.connection);
   const volume = String(Number(field('volume')));
   if (volume === 'NaN') return;
+  // DRBD drops its disk whenever it is stopped. The data stays, as it does without power.
+  if (action === 'destroy' && object === 'device') replica.volumes[volume] = {};
   const [disk, peerDisk, replication] = ['disk', 'peer-disk', 'replication'].map(field);
   replica.volumes[volume] = {
     ...replica.volumes[volume],

@@ -27,7 +27,7 @@ import { clientSections } from './current-clients.ts';
 import { layout, lowerDevice, lunFiles, topology } from './layout.ts';
 import { bondOptions, mysqlOptions, targetOf } from './settings.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
+import { dopdFencing, dopdSteps, haltWithoutData, safeguardLines } from '../parts/heartbeat/safeguards.ts';
 import { serialOption } from '../parts/heartbeat/heartbeat-media.ts';
 
 const machines = topology();
@@ -80,7 +80,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
           drbdResourceStep(machines, settings, layout, {
             disk: lowerDevice,
             metaDisk: '/dev/loop1',
-            init: { inconsistentCommand: 'halt -f -f' },
+            init: { inconsistentCommand: haltWithoutData(settings) },
             activityLogExtents: 257,
             ...dopdFencing(settings),
           }),

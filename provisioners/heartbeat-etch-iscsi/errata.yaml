@@ -126,7 +126,7 @@ Install DRBD:
     why: >-
       This is right for DRBD 0.7; the option has moved. With systemd, a single halt -f shuts down cleanly
       instead of halting at once.
-    handling: 'period: as printed. current: pri-on-incon-degr "halt -f -f".'
+    handling: 'period: as printed. current: pri-on-incon-degr "halt -f -f", which can hang in its sync; recommended=on adds -n.'
 Configure DRBD:
   - says: connect all starts the initial sync.
     right: do-what-I-say primary starts the sync.

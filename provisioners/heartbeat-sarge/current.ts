@@ -16,7 +16,7 @@ import {
   timesOf,
 } from '../parts/heartbeat/heartbeat-steps.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
-import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
+import { dopdFencing, dopdSteps, haltWithoutData, safeguardLines } from '../parts/heartbeat/safeguards.ts';
 import { haCf, haResources } from '../parts/heartbeat/heartbeat.ts';
 import { nfsFstabLine, nfsMountOptions } from '../parts/nfs/nfs-client.ts';
 import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
@@ -77,7 +77,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
           drbdResourceStep(machines, settings, layout, {
             metaDisk: '/dev/loop1',
             ...dopdFencing(settings),
-            init: { inconsistentCommand: 'halt -f -f' },
+            init: { inconsistentCommand: haltWithoutData(settings) },
             activityLogExtents: 257,
           }),
         ],

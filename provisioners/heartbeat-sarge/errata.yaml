@@ -101,7 +101,7 @@
     why: >-
       This is right for DRBD 0.7; the option has moved. With systemd, a single halt -f shuts down cleanly instead
       of halting at once.
-    handling: 'period: as printed. current: pri-on-incon-degr "halt -f -f".'
+    handling: 'period: as printed. current: pri-on-incon-degr "halt -f -f", which can hang in its sync; recommended=on adds -n.'
 6 Konfiguration von DRBD:
   - says: drbdadm — –do-what-I-say primary all
     right: drbdadm -- --do-what-I-say primary all

@@ -86,6 +86,14 @@ const cases: Record<string, [Files, ...string[]]> = {
     res('net {', '$& after-sb-0pri discard-younger-primary;'),
     'discards-writes orders.res:6',
   ],
+  'a handler that syncs before it halts': [
+    res('handlers {', '$& pri-on-incon-degr "echo halt | wall; /sbin/halt -f";'),
+    'handler-hangs orders.res:7',
+  ],
+  'a handler that halts without a sync': [res('handlers {', '$& pri-on-incon-degr "halt -fn";')],
+  'a handler with SysRq first': [
+    res('handlers {', '$& pri-on-incon-degr "echo b > /proc/sysrq-trigger; reboot -f";'),
+  ],
   'a short wait at boot': [
     edited(heartbeat, 'drbd.conf', 'protocol C;', '$& startup { wfc-timeout 5; }'),
     'boots-alone drbd.conf:3',

@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { dirname, join, relative, resolve } from 'node:path';
 import { huntText } from '../../../reports/hunt/text.ts';
-import { grouped } from '../../hunt/findings.ts';
 import { actionsFor } from '../../hunt/actions.ts';
 import { remediesFor } from '../../hunt/remedies.ts';
 import { parseShard } from '../../nightly/shard.ts';
@@ -17,6 +16,7 @@ import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { latestHuntFolder, newHuntFolder, readHunt, saveHunt, writeReports } from '../hunts/hunt-folder.ts';
 import { runHunt } from '../hunts/run-hunt.ts';
+import { clusterHash, expectSameHunt, merged } from '../hunts/same-hunt.ts';
 import { isRunning, readyHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import {
@@ -51,6 +51,8 @@ export function defineHunt(program: Program, context: CliContext): void {
     .option('--tries <n>', 'search with this many tries')
     .option('--faults <names>', 'use only these, separated by commas')
     .option('--seed <n>', 'the same seed and number of tries give the same hunt')
+    .option('--random', 'choose every try at random, instead of the most promising one')
+    .option('--no-shrink', 'report the findings with all their steps; --resume shrinks them later')
     .option(
       '--remedy <name=value...>',
       'run the findings again with these settings (default: those known to help)',
@@ -89,17 +91,16 @@ export function defineHunt(program: Program, context: CliContext): void {
         ...(options.tries !== undefined && { tries: countOf('--tries', options.tries, 1, 100_000) }),
         ...(options.for !== undefined && { seconds: durationSeconds(options.for, '--for') }),
       };
-      const isLimited = Object.keys(limit).length > 0;
       const resumed =
         options.resume === true
           ? await latestHuntFolder(results)
           : options.resume && resolve(context.cwd, options.resume);
       const known = resumed === undefined ? undefined : await readHunt(resumed);
-      const asked = known ?? {
-        stack: oneStack(word, options.stack),
-        set: options.set ?? [],
-        maxStall: options.maxStall,
-        name: options.name,
+      const asked = {
+        stack: oneStack(word, options.stack) ?? known?.stack,
+        set: options.set ?? known?.set ?? [],
+        maxStall: options.maxStall ?? known?.maxStall,
+        name: options.name ?? known?.name,
       };
       const specOf = async (set: string[], name = asked.name): Promise<LabSpec> => {
         const how = {
@@ -113,24 +114,31 @@ export function defineHunt(program: Program, context: CliContext): void {
       };
       const spec = await specOf(asked.set);
       const jobs = await jobsOf(context, options, spec, known?.lag ?? limit.tries ?? Infinity);
-      const hunt: Hunt = known ?? {
+      const hunt: Hunt = {
         schema: 1,
-        stack: spec.ownStack?.file ?? spec.stack.name,
-        name: spec.name,
-        set: asked.set,
-        maxStall: asked.maxStall,
-        seed: options.seed === undefined ? randomInt(2 ** 32) : countOf('--seed', options.seed, 0),
-        actions: chosenActions(spec, options.faults),
+        seed: randomInt(2 ** 32),
+        actions: chosenActions(spec, undefined),
         lag: Math.max(usualLag, jobs),
-        shard: parseShard(options.shard ?? '1/1'),
+        shard: { index: 1, of: 1 },
         limit: { seconds: 3600 },
         seconds: 0,
         isComplete: false,
         tries: [],
         findings: [],
         runs: {},
+        ...known,
+        stack: spec.ownStack?.file ?? spec.stack.name,
+        name: spec.name,
+        set: asked.set,
+        cluster: clusterHash(spec),
+        maxStall: asked.maxStall,
+        ...(options.seed !== undefined && { seed: countOf('--seed', options.seed, 0) }),
+        ...(options.faults !== undefined && { actions: chosenActions(spec, options.faults) }),
+        ...(options.shard !== undefined && { shard: parseShard(options.shard) }),
+        ...(options.random && { isRandom: true }),
+        ...(Object.keys(limit).length > 0 && { limit }),
       };
-      if (isLimited) hunt.limit = limit;
+      if (known !== undefined) expectSameHunt(known, hunt);
       const advisedSpec = (set: string[]): Promise<LabSpec> => {
         const nameOf = (each: string): string => each.replace(/=.*/, '');
         const others = hunt.set.filter((each) => !set.map(nameOf).includes(nameOf(each)));
@@ -159,6 +167,7 @@ export function defineHunt(program: Program, context: CliContext): void {
         await runHunt(hunt, {
           folder,
           jobs,
+          shrinks: options.shrink,
           cluster: { spec: { ...spec, isTemporary }, pool },
           advise: async (harms) => {
             const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
@@ -195,32 +204,6 @@ function chosenActions({ stack, edition, settings }: LabSpec, names: string | un
           'heal',
         ]),
       ];
-}
-
-/** @throws UsageError unless they are all shards of one hunt */
-function merged(shards: readonly Hunt[]): Hunt {
-  const [first] = shards;
-  const about = ({ name, set, seed, shard }: Hunt): string =>
-    `${[name, ...set].join(' ')}, seed ${seed}, ${shard.of} shards`;
-  const kinds = [...new Set(shards.map(about))];
-  if (
-    first === undefined ||
-    kinds.length > 1 ||
-    new Set(shards.map(({ shard }) => shard.index)).size < shards.length
-  )
-    throw new UsageError(
-      `these are not different shards of one hunt: ${kinds.join('; ')}`,
-      'give each shard the same stack, settings and --seed',
-    );
-  return {
-    ...first,
-    shard: { index: 1, of: 1 },
-    seconds: Math.max(...shards.map(({ seconds }) => seconds)),
-    isComplete: shards.length === first.shard.of && shards.every(({ isComplete }) => isComplete),
-    tries: shards.flatMap(({ tries }) => tries),
-    findings: grouped(shards.flatMap(({ findings }) => findings)),
-    runs: Object.fromEntries(shards.flatMap(({ runs }) => Object.entries(runs))),
-  };
 }
 
 async function finish(

@@ -25,6 +25,7 @@ interface Cluster {
 export interface HuntRig {
   folder: string;
   jobs: number;
+  shrinks: boolean;
   cluster: Cluster;
   /** Returns the same cluster with settings that should prevent these harms, if any are known. */
   advise: (harms: Harm[]) => Promise<(Cluster & { setting: string }) | undefined>;
@@ -63,9 +64,12 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
     hunt.tries = [...new Map(both.map((each) => [keyOf('', each.steps), each])).values()];
     hunt.findings = findingsIn(hunt.tries);
   }
-  hunt.findings = grouped(
-    await all(hunt.findings.map((each, n) => shrunk(each, (steps) => run(`shrink finding ${n + 1}`, steps)))),
-  );
+  if (rig.shrinks)
+    hunt.findings = grouped(
+      await all(
+        hunt.findings.map((each, n) => shrunk(each, (steps) => run(`shrink finding ${n + 1}`, steps))),
+      ),
+    );
   await writeFindings(rig.folder, hunt);
   const advised = await rig.advise(hunt.findings.map(({ harm }) => harm));
   await all(
@@ -145,7 +149,8 @@ function runner(
   return (title, steps, variant = '', on = cluster) => {
     const key = keyOf(variant, steps);
     const known = hunt.runs[key];
-    if (known !== undefined) return Promise.resolve(known);
+    // What kept a run from being judged, such as a full disk, may be over when the hunt resumes.
+    if (known !== undefined && known.doubt === undefined) return Promise.resolve(known);
     const outcome = begun.get(key) ?? slots.use(() => measure(title, steps, variant, on));
     begun.set(key, outcome);
     return outcome;

@@ -1,4 +1,4 @@
-import { messageOf } from '../../../lab/util/errors.ts';
+import { TimeoutError, messageOf } from '../../../lab/util/errors.ts';
 import type { Health } from '../../../lab/stack.ts';
 
 /** One line of a lab's health. */
@@ -26,5 +26,8 @@ export async function tried(
   failure: string,
   work: () => Promise<string[]>,
 ): Promise<Condition> {
-  return unlessWrong(what, failure, await work().catch((error: unknown) => [messageOf(error)]));
+  const reasonOf = (error: unknown): string[] => [
+    error instanceof TimeoutError ? 'the command hangs' : messageOf(error),
+  ];
+  return unlessWrong(what, failure, await work().catch(reasonOf));
 }

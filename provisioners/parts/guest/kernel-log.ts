@@ -43,7 +43,7 @@ export function parseKernelLine(line: string): MonitorEvent<EventKind> | undefin
       ...(subject === undefined ? {} : { subject }),
     };
   }
-  return /\b(?:error|BUG|Oops|panic|hung task|I\/O error|split-brain)\b/i.test(text)
+  return /\b(?:error|BUG|Oops|panic|blocked for more than|^drbd_khelper|I\/O error|split-brain)\b/i.test(text)
     ? { source: 'kernel', kind: 'log', text, guestMs: parsed.guestMs }
     : undefined;
 }

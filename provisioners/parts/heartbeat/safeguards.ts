@@ -80,6 +80,11 @@ export function dopdFencing(settings: Settings): {
   };
 }
 
+/** Without -n, halt syncs the disks. That hangs, because DRBD holds writes until this command returns. */
+export function haltWithoutData(settings: Settings): string {
+  return settings['recommended'] === true ? 'halt -f -f -n' : 'halt -f -f';
+}
+
 /** dopd runs as hacluster, and has to change the state of DRBD. */
 export function dopdSteps(servers: readonly string[], settings: Settings): PlanStep[] {
   if (!hasDopd(settings)) return [];

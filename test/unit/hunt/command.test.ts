@@ -156,6 +156,8 @@ describe('lab hunt --merge', () => {
   for (const [what, shards, expected] of [
     ['a shard is missing', [{}], 2],
     ['a try could not be judged', [{}, { tries: broken }], 2],
+    ['the files of the cluster differ', [{ cluster: 'a' }, { cluster: 'b' }], 64],
+    ['only one shard had a limit for stalls', [{ maxStall: '30' }, {}], 64],
     ['the seeds differ', [{}, { seed: 2 }], 64],
   ] as const)
     it(`exits with ${expected} if ${what}`, () =>

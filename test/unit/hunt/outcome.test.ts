@@ -5,6 +5,8 @@ import { servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../lab/hunt/che
 import { outcomeOf } from '../../../lab/hunt/outcome.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import { TimeoutError } from '../../../lab/util/errors.ts';
+import { parseKernelLine } from '../../../provisioners/parts/guest/kernel-log.ts';
 import { drbd, event, healthy } from '../../fakes/cluster-events.ts';
 import { smallRecord } from '../../fixtures/runs.ts';
 
@@ -67,6 +69,16 @@ describe('the outcome of a try', () => {
     expect(moments[0]).to.deep.include({ isAtRest: true, down: ['active'], behind: ['active'] });
   });
 
+  it('is a harm if the cluster stops DRBD on a server with every write, but not if its disk fails', () => {
+    const device = (text: string) => ({ ...drbd(20, 'nfs02', 'connection:Off'), kind: 'log' as const, text });
+    const dropped = [...crash, device('change device name:r0 volume:0 minor:0 disk:Diskless')];
+    const stopped = [...dropped, device('destroy device name:r0 volume:0 minor:0')];
+    expect([dropped, stopped].map((events) => outcome(events, [9]).harm?.kind)).to.deep.equal([
+      undefined,
+      'no-service',
+    ]);
+  });
+
   it('is a harm if a server with every write does not take over, with the cause', () => {
     expect(
       outcome(
@@ -105,6 +117,18 @@ describe('the outcome of a try', () => {
     );
   });
 
+  it('finds in the logs why a cluster needs an operator', () => {
+    const stack =
+      '2035-01-01T00:06:03.635853+00:00 nfs01 kernel: [  363.572649]  drbd_khelper+0x1ed/0x210 [drbd]';
+    const causeWith = (text = '') =>
+      outcome([rests, event(30, 'nfs01', 'log', undefined, text)], [59], { failed: ['redundancy-restored'] })
+        .harm?.cause;
+    expect(causeWith(parseKernelLine(stack)?.text)).to.equal('a handler of DRBD hung');
+    expect(causeWith('CRIT: Giving up resources due to failure of drbddisk::r0')).to.include(
+      'heartbeat gave up',
+    );
+  });
+
   it("counts a stall only against the user's limit", () => {
     const kindWith = (limit: number) => outcome([...crash, ...takeover], [59], { limit }).harm?.kind;
     expect([NaN, 13, 11].map(kindWith)).to.deep.equal([undefined, undefined, 'long-stall']);
@@ -122,10 +146,11 @@ describe('the outcome of a try', () => {
     expect(outcome([rests, blocked], [59]).doubt).to.equal('no write');
   });
 
-  it('tells a moment that never came from a run that broke', () => {
-    expect(outcome([], [59]))
-      .to.include({ isMissed: true })
-      .and.not.have.property('doubt');
+  it('tells a moment that never came from a run that broke, and from a step that hung', () => {
+    const waitedFor = (what: string) =>
+      outcome([event(50, '', 'not-recovered', undefined, new TimeoutError(what, 1000, '').message)], [59]);
+    expect(waitedFor('the servers to run').doubt).to.match(/a step was not taken: .*the servers to run/);
+    expect(waitedFor('the event promoted')).to.include({ isMissed: true }).and.not.have.property('doubt');
     expect(outcomeOf({ ...recordOf(crash, [9]), broken: 'no room' }, []))
       .to.include({ doubt: 'no room' })
       .and.not.have.property('harm');

@@ -24,7 +24,11 @@ const limit = { timeoutMs: 600_000 };
 async function run(
   events: readonly TimelineEvent[],
   wait: (stage: Stage) => Promise<unknown>,
-  { activeFrom = Infinity, stack = {} }: { activeFrom?: number; stack?: Partial<Stack> } = {},
+  {
+    activeFrom = Infinity,
+    stack = {},
+    onConsole,
+  }: { activeFrom?: number; onConsole?: TimelineEvent; stack?: Partial<Stack> } = {},
 ) {
   let nowMs = 0;
   const timers = new Set<{ atMs: number; act: () => void }>();
@@ -55,6 +59,9 @@ async function run(
     lab,
     journal,
     writers: [writer],
+    noteCrashes: () => {
+      if (onConsole) journal.note(onConsole);
+    },
     witnesses: { leave: () => undefined, rejoin: () => Promise.resolve() },
     progress: { ...silent, note: (text: string) => notes.push(text) },
   };
@@ -146,6 +153,12 @@ describe('a wait for the cluster', () => {
     expect(
       (await run([...started, event(1, 'nfs01', 'fault-injected', 'port-cut')], rest, { stack })).seconds,
     ).to.equal(91);
+  });
+
+  it('knows at rest that a server has halted itself, which only its console shows', async () => {
+    const onConsole = { ...event(5, 'nfs01', 'node-lost', 'nfs01'), source: 'console' as const };
+    const power = (stage: Stage) => stage.rest().then(() => stage.state().servers['nfs01']?.power);
+    expect((await run(healthy, power, { onConsole })).value).to.equal('down');
   });
 
   it('counts a fault as healed once a boot has ended it, and does not heal it again', async () => {

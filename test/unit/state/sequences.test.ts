@@ -69,6 +69,7 @@ const stories: Record<string, { phases: string; blameless: string; incidents: st
   },
   'moved-then-lost': { phases: 'detect 6, fence 4, decide 49', blameless: '', incidents: [] },
   'partition-without-fencing': { phases: 'outage 10', blameless: '', incidents: [] },
+  'cut-then-stopped': { phases: 'no-data 131', blameless: '131', incidents: [] },
   'diskless-then-cut': { phases: 'outage 10', blameless: '', incidents: [] },
   'fence-delay-eats-timeout': {
     phases: 'detect 6, fence 25, fence-failed 24, no-data 6, reconnect 7',
