@@ -57,6 +57,6 @@ function inWords({ firstTry, replay, remedy }: Finding): string {
   return [
     `try ${firstTry}`,
     replay?.isIdentical === true ? 'replayed' : 'NOT replayed',
-    ...(remedy ? [`${remedy.setting}: ${remedy.harm?.cause ?? remedy.doubt ?? 'no harm'}`] : []),
+    ...(remedy ? [`${remedy.setting}: ${remedy.harm?.kind ?? remedy.doubt ?? 'no harm'}`] : []),
   ].join('; ');
 }

@@ -11,6 +11,7 @@ import {
   serversThat,
   stateInWords,
   type ClusterState,
+  type ServerState,
 } from '../state/cluster-state.ts';
 import { historyOf, type StateChange } from '../state/history.ts';
 import { faultsWindow, servedWhenOwed, stepsEndedMs, stepsTaken } from './checks.ts';
@@ -167,7 +168,7 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
   if (fromMs === undefined || last === undefined || active === undefined) return [];
   const names = { active, standby: Object.keys(last.servers).find((name) => name !== active) ?? '' };
   const moment = (state: ClusterState, when: Moment['when'], isAtRest = false, remark = ''): Moment => {
-    const those = (test: (server: ClusterState['servers'][string]) => boolean): Role[] =>
+    const those = (test: (server: ServerState) => boolean): Role[] =>
       roles.filter((role) =>
         [state.servers[names[role]]].some((server) => server !== undefined && test(server)),
       );
@@ -182,10 +183,7 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
   const wordsFor = ({ servers }: ClusterState): string =>
     roles
       .flatMap((role) => servers[names[role]] ?? [])
-      .map(
-        (server) =>
-          `${stateInWords(server)}${server.power !== 'up' && isBehind(server, Infinity) ? ', old data' : ''}${server.fencing === null ? '' : ', being fenced'}${server.lostQuorum ? ', no quorum' : ''}`,
-      )
+      .map(situationOf)
       .join(' | ');
   const later = changes.filter(
     ({ event, before, state }) => event.atMs > fromMs && wordsFor(before) !== wordsFor(state),
@@ -219,4 +217,18 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
       ];
     }),
   ];
+}
+
+function situationOf(server: ServerState): string {
+  const { power, joining, declaredDead, fencing, lostQuorum } = server;
+  return [
+    stateInWords(server),
+    power !== 'up' && isBehind(server, Infinity) && 'old data',
+    // A slow fence device is at work from here on, long before it asks the host.
+    power === 'up' && joining === null && declaredDead && 'declared dead',
+    fencing !== null && 'being fenced',
+    lostQuorum && 'no quorum',
+  ]
+    .filter(Boolean)
+    .join(', ');
 }

@@ -69,6 +69,13 @@ describe('the outcome of a try', () => {
     expect(moments[0]).to.deep.include({ isAtRest: true, down: ['active'], behind: ['active'] });
   });
 
+  it('has a moment when a server that still runs is declared dead', () => {
+    expect(outcome([rests, event(15, 'nfs01', 'peer-dead', 'nfs02')], [59]).moments[1]).to.deep.include({
+      when: { after: 'peer-dead', wait: 0.05 },
+      state: 'active | standby, declared dead',
+    });
+  });
+
   it('is a harm if the cluster stops DRBD on a server with every write, but not if its disk fails', () => {
     const device = (text: string) => ({ ...drbd(20, 'nfs02', 'connection:Off'), kind: 'log' as const, text });
     const dropped = [...crash, device('change device name:r0 volume:0 minor:0 disk:Diskless')];
