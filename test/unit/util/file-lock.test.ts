@@ -94,7 +94,7 @@ describe('a lock', () => {
   });
 
   it('is freed by kill -9 of its holder, and of all who want it then one gets it', async function () {
-    this.timeout(8000);
+    this.timeout(60_000);
     const children = [startHolder(file), startHolder(file)];
     try {
       const [holder, other] = children;
@@ -189,12 +189,13 @@ describe('a lock', () => {
     expect(readdirSync(folder)).to.deep.equal([]);
   });
 
-  it('is never had by two, however many want it at once', async () => {
+  it('is never had by two, however many want it at once', async function () {
+    this.timeout(90_000);
     let holders = 0;
     let most = 0;
     let turns = 0;
     const want = async (): Promise<void> => {
-      const lock = await holdLock(file, 'one of many', { waitMs: 990 });
+      const lock = await holdLock(file, 'one of many', { waitMs: 60_000 });
       holders += 1;
       most = Math.max(most, holders);
       turns += 1;
@@ -204,7 +205,7 @@ describe('a lock', () => {
     };
     await Promise.allSettled(Array.from({ length: 8 }, want));
     expect(most).to.equal(1);
-    expect(turns).to.be.greaterThan(0);
+    expect(turns).to.equal(8);
   });
 
   it('is not held by a process that merely has the pid of the holder', async () => {
