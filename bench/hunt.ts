@@ -3,7 +3,7 @@ import { Hunt, type Finding } from '../lab/results/hunt.ts';
 import { lab, withWorkFolder } from './labs.ts';
 import type { BenchRow } from './row.ts';
 
-/** Clusters with known failures, of which the hunt is told nothing. */
+/** Clusters with known failures. The hunt gets no hints. */
 const cases = [
   {
     stack: 'heartbeat-sarge',
