@@ -7,6 +7,7 @@ import { benchJudgement } from './judgement.ts';
 import { benchLabs, benchStallMeter } from './labs.ts';
 import { benchNight } from './night.ts';
 import { benchPictures } from './pictures.ts';
+import { benchResults } from './results.ts';
 import type { BenchRow } from './row.ts';
 import { benchStore } from './store.ts';
 import { benchVagrant } from './vagrant.ts';
@@ -24,6 +25,7 @@ const parts: Readonly<Record<string, () => Promise<BenchRow[]>>> = {
   hunt: benchHunt,
   advice: benchAdvice,
   'failover-times': benchFailoverTimes,
+  results: benchResults,
   pictures: benchPictures,
   image: benchImage,
   night: benchNight,
