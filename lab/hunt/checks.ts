@@ -15,6 +15,16 @@ export function stepsEndedMs({ events }: RunRecord): number | undefined {
     ?.atMs;
 }
 
+export const goneDuringStep = 'a sign that the server went down during the step';
+
+/** Returns true if the try went on without a step, because its server went down. */
+export function skippedStep(record: RunRecord): boolean {
+  return (
+    stepsEndedMs(record) !== undefined &&
+    record.events.some(({ kind, text }) => kind === 'step' && text === `wait for ${goneDuringStep}`)
+  );
+}
+
 export const stepsTaken: Check = {
   name: 'steps-taken',
   judge: (record) =>
@@ -23,7 +33,9 @@ export const stepsTaken: Check = {
           verdict: 'unknown',
           message: `a step was not taken: ${record.events.find(({ kind }) => kind === 'not-recovered')?.text ?? 'the run ended before'}`,
         }
-      : { verdict: 'pass', message: 'every step was taken' },
+      : skippedStep(record)
+        ? { verdict: 'unknown', message: 'a step was not taken: its server went down first' }
+        : { verdict: 'pass', message: 'every step was taken' },
 };
 
 /** While the faults last, a server that has none of them, and has every acknowledged write, owes the service. */

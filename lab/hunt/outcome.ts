@@ -1,3 +1,4 @@
+import { faultsProven } from '../checks/faults-proven.ts';
 import { digestOf } from '../results/digest.ts';
 import { roles, type Role, type Step } from '../results/hunt-steps.ts';
 import { harms, type Harm, type Moment, type Outcome } from '../results/hunt.ts';
@@ -14,7 +15,7 @@ import {
   type ServerState,
 } from '../state/cluster-state.ts';
 import { historyOf, type StateChange } from '../state/history.ts';
-import { faultsWindow, servedWhenOwed, stepsEndedMs, stepsTaken } from './checks.ts';
+import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } from './checks.ts';
 
 const checkOf: Record<Harm['kind'], string> = {
   'lost-writes': 'no-acknowledged-write-lost',
@@ -54,8 +55,8 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
     digest: digestOf(record),
     ...(harm && { harm }),
     ...(doubt !== undefined && { doubt }),
-    isMissed,
-    moments: harm === undefined ? momentsOf(record, history) : [],
+    isMissed: isMissed || skippedStep(record),
+    moments: harm === undefined && !skippedStep(record) ? momentsOf(record, history) : [],
     timeline: harm === undefined ? [] : lines.slice(0, 60),
   };
 }
@@ -66,11 +67,17 @@ function waitedInVain({ events }: RunRecord): boolean {
 }
 
 /** Returns why a run without a harm does not show that there is none. */
-function doubtOf({ checks, events }: RunRecord, isMissed: boolean): string | undefined {
+function doubtOf(record: RunRecord, isMissed: boolean): string | undefined {
+  const { checks, events } = record;
+  const excused = isMissed
+    ? [stepsTaken, servedWhenOwed]
+    : skippedStep(record)
+      ? [stepsTaken, faultsProven]
+      : [];
   const open = checks.find(({ name, verdict }) =>
     verdict === 'fail'
       ? !Object.values(checkOf).includes(name)
-      : verdict === 'unknown' && !(isMissed && [stepsTaken.name, servedWhenOwed.name].includes(name)),
+      : verdict === 'unknown' && !excused.some((check) => check.name === name),
   );
   if (open !== undefined) return `${open.name}: ${open.message}`;
   return isMissed ? undefined : events.find(({ kind }) => kind === 'not-recovered')?.text;

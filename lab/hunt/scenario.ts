@@ -12,9 +12,9 @@ import type { EventKind } from '../results/event-kinds.ts';
 import { stepInWords, type Role, type Step } from '../results/hunt-steps.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { withoutFaultTargets } from '../stack/fault-targets.ts';
-import { serversThat, stateInWords } from '../state/cluster-state.ts';
-import { CommandError, NotRecoveredError, TimeoutError, messageOf } from '../util/errors.ts';
-import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
+import { serversThat, stateInWords, type ClusterState } from '../state/cluster-state.ts';
+import { CommandError, NotRecoveredError, RigError, TimeoutError, messageOf } from '../util/errors.ts';
+import { faultsWindow, goneDuringStep, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 
 /** The actions that are no fault. */
@@ -156,7 +156,11 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
       if (step.after !== undefined) await stage.until({ event: step.after as EventKind }, { afterMs });
       else if (afterMs > 0) await stage.observe(afterMs);
       const nodes = targetsOf(step, servers);
-      await (step.do === 'heal' ? heal(nodes) : Promise.all(nodes.map((node) => act(step, node))));
+      await (step.do === 'heal'
+        ? heal(nodes)
+        : Promise.all(
+            nodes.map((node) => act(step, node).catch((error: unknown) => unlessGone(stage, node, error))),
+          ));
     }
     // Healing at once would hide a cluster that cannot recover without help.
     await stage.rest();
@@ -174,11 +178,31 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     for (const [node, server] of Object.entries(stage.state().servers))
       if (stateInWords(server).endsWith('no disk'))
         await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
+    // Whoever repairs a disk also tells the manager. Any other failure stays, and is a finding.
+    const repaired = steps.flatMap((step) => (step.do.startsWith('disk-') ? targetsOf(step, servers) : []));
+    for (const node of serversThat(stage.state(), ({ failed }) => failed))
+      if (anatomy.clearFailures !== undefined && repaired.includes(node))
+        await stage.order(anatomy.clearFailures(node)).catch(asFinding);
     await endMoves();
     await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + anatomy.bootAlone.waitMs });
     await stage.redundant();
-    await stage.settled();
+    // heartbeat has no ban to lift, and does not fail back after an operator's move.
+    if ((await stage.settled()) !== active && moved.has(active) && stage.failsBack) {
+      await stage.order(anatomy.moves.takeover(active, servers.standby)).catch(asFinding);
+      await stage.serviceOn(active);
+      await stage.clientsWrite();
+    }
     await stage.caughtUp();
+  });
+}
+
+/** The cluster may fence a server just as a step acts on it. The try then goes on without that step. */
+async function unlessGone(stage: Stage, node: string, error: unknown): Promise<void> {
+  if (!(error instanceof RigError)) throw error;
+  const isGone = ({ servers: { [node]: server } }: ClusterState): boolean =>
+    server?.downBy === null && (server.power === 'down' || server.power === 'booting');
+  await stage.until({ what: goneDuringStep, state: isGone }, { timeoutMs: 10_000 }).catch(() => {
+    throw error;
   });
 }
 

@@ -44,7 +44,7 @@ export const Outcome = z.object({
   harm: Harm.optional(),
   /** Why the run says nothing about the cluster. */
   doubt: z.string().optional(),
-  /** The moment of a step never came. */
+  /** The moment of a step never came, or its server went down first. */
   isMissed: z.boolean(),
   moments: z.array(Moment),
   /** The changes of state. */

@@ -18,6 +18,8 @@ export interface Anatomy {
   clusterService: string;
   /** Has that service run on a node that has dropped out of the cluster; does nothing where it runs. */
   revive: (node: string) => Order;
+  /** Lets the manager try again what has failed on a node; absent if it remembers no failures. */
+  clearFailures?: (node: string) => Order;
   /** Processes whose death is worth a run. The first one sends the heartbeats. */
   daemons: readonly Daemon[];
   /** A lost server is switched off and on before its resources are taken. */

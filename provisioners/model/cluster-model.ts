@@ -47,6 +47,7 @@ export interface Manager {
     Anatomy,
     | 'clusterService'
     | 'revive'
+    | 'clearFailures'
     | 'daemons'
     | 'fences'
     | 'fenceLevels'

@@ -27,7 +27,7 @@ ${hunt.findings.map(findingSection)}
 
 function resultOf({ outcome: { harm, doubt, isMissed } }: Try): string {
   if (harm !== undefined) return headlineOf(harm);
-  return doubt === undefined ? (isMissed ? 'the moment never came' : 'no harm') : `unknown: ${doubt}`;
+  return doubt === undefined ? (isMissed ? 'a step missed its moment' : 'no harm') : `unknown: ${doubt}`;
 }
 
 function findingSection(finding: Finding, n: number): Html {

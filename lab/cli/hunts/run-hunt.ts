@@ -84,7 +84,7 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
           `with ${advised.setting}`,
           advised,
         ).then(({ harm = null, doubt, isMissed }) => {
-          const why = isMissed ? 'the moment of a step never came' : doubt;
+          const why = isMissed ? 'a step missed its moment' : doubt;
           finding.remedy = { setting: advised.setting, harm, ...(why !== undefined && { doubt: why }) };
         }),
     ]),

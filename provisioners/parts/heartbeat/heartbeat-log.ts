@@ -16,7 +16,7 @@ const meanings: readonly { pattern: RegExp; kind: EventKind }[] = [
   { pattern: /\b(?<subject>nfs-kernel-server|apache2|iscsi-target|vm|unit) serving$/, kind: 'serving' },
   { pattern: /\bGiving up resources due to failure of (?<subject>\S+)/, kind: 'takeover-failed' },
   { pattern: /\bmach_down takeover complete for node (?<subject>[^\s.]+)\.$/, kind: 'takeover-complete' },
-  { pattern: /\blocal HA resource acquisition completed/, kind: 'takeover-complete' },
+  { pattern: /\b(?:local|foreign|all) HA resource acquisition completed/, kind: 'takeover-complete' },
   { pattern: /\b(?<subject>\S+) wants to go standby/, kind: 'standby-requested' },
   { pattern: /\bHeartbeat shutdown in progress\b/, kind: 'shutdown-begun' },
   { pattern: /\bPerforming heartbeat restart exec\b/, kind: 'manager-restarting' },

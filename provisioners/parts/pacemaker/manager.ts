@@ -63,6 +63,12 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
     targets: {
       clusterService: 'pacemaker',
       revive: (node) => order(node, `${node} is a part of the cluster again`, 'systemctl start pacemaker'),
+      clearFailures: (node) =>
+        order(
+          node,
+          `the failures on ${node} are cleared`,
+          'crm_resource --cleanup --node "$(crm_node --name)"',
+        ),
       daemons: ['corosync', 'pacemakerd'].map((process) => ({ process, service: 'pacemaker' })),
       fences: options.fences,
       bootAlone: {

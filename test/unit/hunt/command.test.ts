@@ -6,8 +6,8 @@ import { findingsIn } from '../../../lab/hunt/findings.ts';
 import { scenarioOf } from '../../../lab/hunt/scenario.ts';
 import type { Step } from '../../../lab/results/hunt-steps.ts';
 import type { Hunt } from '../../../lab/results/hunt.ts';
-import { initialState } from '../../../lab/state/cluster-state.ts';
-import { NotRecoveredError } from '../../../lab/util/errors.ts';
+import { initialState, type ServerState } from '../../../lab/state/cluster-state.ts';
+import { NotRecoveredError, RigError, messageOf } from '../../../lab/util/errors.ts';
 import { fakeAnatomy, fakeStage } from '../../fakes/stage.ts';
 import { inFolder, runLab } from '../cli/run-lab.ts';
 import { simulated } from './simulated-cluster.ts';
@@ -48,6 +48,63 @@ describe('a scenario in YAML', () => {
       'rest',
       'heal slow-start nfs01',
     ]);
+  });
+
+  it('clears the failures of a server whose disk it has repaired, and no others', async () => {
+    const clearFailures = (node: string) => ({ node, title: '', command: 'clear' });
+    const state = initialState(['nfs01', 'nfs02']);
+    for (const server of Object.values(state.servers)) server.failed = true;
+    const { stage, calls } = fakeStage({
+      anatomy: () => ({ ...fakeAnatomy, clearFailures }),
+      state: () => state,
+    });
+    await scenarioOf({
+      name: 'a',
+      steps: [
+        { do: 'disk-error', on: 'active' },
+        { do: 'port-cut', on: 'standby' },
+      ],
+    }).run(stage);
+    expect(calls.filter((each) => /^(?:heal|order)/.test(each))).to.deep.equal([
+      'heal disk-error nfs02',
+      'heal port-cut nfs01',
+      'order nfs02 clear',
+    ]);
+  });
+
+  it('goes on if the cluster takes a server down during a step, and breaks on any other error', async () => {
+    const endWith = (change: Partial<ServerState>) => {
+      const state = initialState(['nfs02']);
+      Object.assign(state.servers['nfs02'] ?? {}, change);
+      const { stage } = fakeStage({
+        inject: () => Promise.reject(new RigError('connection lost')),
+        until: (awaited) =>
+          'state' in awaited && awaited.state(state)
+            ? Promise.resolve(state)
+            : Promise.reject(new NotRecoveredError('no')),
+      });
+      return scenarioOf({ name: 'a', steps: [{ do: 'disk-error', on: 'active' }] })
+        .run(stage)
+        .then(() => 'repaired', messageOf);
+    };
+    expect(await endWith({ power: 'booting' })).to.equal('repaired');
+    expect(await endWith({ power: 'up' })).to.equal('connection lost');
+    expect(await endWith({ power: 'down', downBy: 'power-off' })).to.equal('connection lost');
+  });
+
+  it('moves the service back if the cluster prefers the first server, and has no ban to lift', async () => {
+    const { standby, takeover } = fakeAnatomy.moves;
+    const ordersIf = async (failsBack: boolean) => {
+      const { stage, calls } = fakeStage({
+        failsBack,
+        anatomy: () => ({ ...fakeAnatomy, moves: { standby, takeover } }),
+        settled: () => Promise.resolve('nfs01'),
+      });
+      await scenarioOf({ name: 'a', steps: [{ do: 'move', on: 'active' }] }).run(stage);
+      return calls.filter((each) => each.startsWith('order')).slice(1);
+    };
+    expect(await ordersIf(true)).to.deep.equal([`order nfs02 ${takeover('nfs02', 'nfs01').command}`]);
+    expect(await ordersIf(false)).to.deep.equal([]);
   });
 
   it('takes a move back before it concludes that nothing takes over', async () => {

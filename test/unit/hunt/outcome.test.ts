@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { judge } from '../../../lab/check.ts';
 import { fenceDevice } from '../../../lab/faults/fence-device.ts';
-import { servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../lab/hunt/checks.ts';
+import { goneDuringStep, servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../lab/hunt/checks.ts';
 import { outcomeOf } from '../../../lab/hunt/outcome.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
@@ -67,6 +67,14 @@ describe('the outcome of a try', () => {
       [{ wait: 7.95 }, 'down | standby, just before promoted'],
     ]);
     expect(moments[0]).to.deep.include({ isAtRest: true, down: ['active'], behind: ['active'] });
+  });
+
+  it('does not count a step whose server went down first, but still judges the run', () => {
+    const events = [event(9, '', 'step', undefined, `wait for ${goneDuringStep}`), ...crash];
+    expect(stepsTaken.judge(recordOf(events, [59])).verdict).to.equal('unknown');
+    const { harm, doubt, isMissed, moments } = outcome([...events, ...takeover], [59]);
+    expect([harm, doubt, isMissed, moments]).to.deep.equal([undefined, undefined, true, []]);
+    expect(outcome(events, [9]).harm?.kind).to.equal('no-service');
   });
 
   it('has a moment when a server that still runs is declared dead', () => {

@@ -76,6 +76,11 @@ describe('lines of heartbeat', () => {
       'apache2',
     ],
     [
+      'heartbeat: [575]: info: all HA resource acquisition completed (standby).',
+      'takeover-complete',
+      undefined,
+    ],
+    [
       'mach_down(default)[880]: info: mach_down takeover complete for node nfs01.',
       'takeover-complete',
       'nfs01',
