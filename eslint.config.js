@@ -44,7 +44,7 @@ export const mayImport = {
   provisioners:
     'lab/audit lab/own-cluster ' +
     'lab/fabric lab/machines lab/plans lab/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
-  scenarios: 'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/util',
+  scenarios: 'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/state lab/util',
   'lab/faults': 'lab/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
   'lab/checks': 'lab/check.ts lab/results lab/state',
   'lab/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack.ts lab/util',

@@ -1,5 +1,8 @@
 import type { Capability, Lab } from './provider.ts';
 
+/** Time limit for the boot of a node after a fault. */
+export const bootTimeoutMs = 600_000;
+
 export interface FaultContext {
   lab: Lab;
   node: string;
@@ -35,6 +38,8 @@ export interface Fault {
    * healed, or until the next command restores the lab.
    */
   readonly ttlMs?: number;
+  /** Healing it takes a node that runs. A server that the cluster has stopped meanwhile is switched on first. */
+  readonly healsInside?: true;
   /** Injects the fault, and returns without waiting for its effect. */
   inject(context: FaultContext): Promise<void>;
   /** Waits for evidence from outside the node that the fault took effect. @throws TimeoutError if there is none */

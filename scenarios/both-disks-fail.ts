@@ -1,7 +1,9 @@
 import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
+import { isPrimary } from '../lab/state/cluster-state.ts';
 import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
 import { writersRecover } from './parts/recovery.ts';
+import { repairDisk } from './parts/repair-disk.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const withoutDiskMs = 10_000;
@@ -20,6 +22,14 @@ export const bothDisksFail: Scenario = {
     const [first, second] = [diskError(replication.backingDisk), diskError(replication.backingDisk)];
     const server = await stage.active();
     const standby = stage.peerOf(server);
+    /** Without events, the service is taken to stay where it is. */
+    const hasMounted = (node: string): boolean => {
+      const state = stage.state().servers[node];
+      return state === undefined || Object.keys(state.replicas).length === 0
+        ? node === server
+        : isPrimary(state);
+    };
+    let from: string | undefined;
     await stage.baseline(3000);
     await stage.window(
       {
@@ -35,22 +45,36 @@ export const bothDisksFail: Scenario = {
         await stage.inject(first, server);
         await stage.clientsWrite();
         await stage.inject(second, standby);
+        const holders = [server, standby].filter(hasMounted);
         await stage.observe(withoutDiskMs);
         // The disk that failed last has the newest data.
-        await stage.heal(second, standby);
-        await stage.order(replication.reattach(standby));
-        await stage.heal(first, server);
-        await stage.order(replication.reattach(server));
+        await repairDisk(stage, second, standby);
+        await repairDisk(stage, first, server);
+        // The cluster may have stopped the service itself, or its server.
+        from = holders.find(hasMounted);
         await stage.redundant();
-        await stage.order({
-          ...moves.standby(server),
-          title: `an operator moves the service to ${standby}, which mounts the file system again`,
-        });
-        await stage.serviceOn(standby);
+        if (from === undefined) await stage.settled();
+        else {
+          const to = stage.peerOf(from);
+          await stage.order({
+            ...moves.standby(from),
+            title: `an operator moves the service to ${to}, which mounts the file system again`,
+          });
+          await stage.serviceOn(to);
+        }
         await writersRecover(stage);
       },
     );
-    if (moves.forget !== undefined) await stage.order(moves.forget(server));
+    if (from === server && stage.failsBack)
+      await stage.window(
+        { name: 'back', title: `${server} takes the service back`, from: standby, cause: 'planned' },
+        async () => {
+          await stage.order(moves.forget?.(server) ?? moves.takeover(server, standby));
+          await stage.serviceOn(server);
+          await writersRecover(stage);
+        },
+      );
+    else if (from !== undefined && moves.forget !== undefined) await stage.order(moves.forget(from));
     await stage.settled();
   },
 

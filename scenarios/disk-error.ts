@@ -2,6 +2,7 @@ import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
 import { writersRecover } from './parts/recovery.ts';
+import { repairDisk } from './parts/repair-disk.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const diskErrorScenario: Scenario = {
@@ -33,8 +34,7 @@ export const diskErrorScenario: Scenario = {
     await stage.window(
       { name: 'resync', title: `${server} reattaches its disk`, from: server, cause: 'none' },
       async () => {
-        await stage.heal(broken, server);
-        await stage.order(replication.reattach(server));
+        await repairDisk(stage, broken, server);
         await stage.redundant();
         await writersRecover(stage);
       },

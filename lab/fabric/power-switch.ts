@@ -62,12 +62,14 @@ async function reset(qmp: Qmp): Promise<void> {
 }
 
 async function letRun(qmp: Qmp): Promise<void> {
-  if ((await statusOf(qmp)) !== 'running') await qmp.command('cont');
+  const status = await statusOf(qmp);
+  if (status === 'shutdown') await reset(qmp);
+  if (status !== 'running') await qmp.command('cont');
 }
 
 /** `prelaunch` is what a machine is called that was reset while it stood still (qapi/run-state.json); a frozen one has power. */
 async function powerOf(qmp: Qmp): Promise<PowerState> {
-  return (await statusOf(qmp)) === 'prelaunch' ? 'off' : 'on';
+  return ['prelaunch', 'shutdown'].includes(await statusOf(qmp)) ? 'off' : 'on';
 }
 
 async function statusOf(qmp: Qmp): Promise<string> {

@@ -18,7 +18,7 @@ export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => P
       const printed = (await lab.console(node, 2000, fromByte)).trim().split('\n');
       const lines = printed.map((line) => line.replace(/^.*?\[ *\d+\.\d+\] +/, '').trim());
       const crash = lines.find(isKernelCrash);
-      const halt = lines.slice(-1).find((line) => line === 'reboot: System halted');
+      const halt = lines.slice(-1).find((line) => /^reboot: (?:System halted|Power down)$/.test(line));
       if (crash !== undefined || halt !== undefined) await noteEnd(lab, journal, node, { crash, halt });
     }
   };

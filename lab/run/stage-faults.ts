@@ -1,10 +1,11 @@
-import type { Fault, FaultContext } from '../fault.ts';
+import { bootTimeoutMs, type Fault, type FaultContext } from '../fault.ts';
 import { labClock } from '../util/lab-clock.ts';
 import type { RunningWriter } from '../probe.ts';
 import type { Lab } from '../provider.ts';
 import type { FaultResult } from '../results/record.ts';
 import type { Stage } from '../scenario.ts';
 import { LabError, UsageError, messageOf } from '../util/errors.ts';
+import type { ClusterWatch } from './cluster-watch.ts';
 import { round, type Journal } from './journal.ts';
 import type { StageLog } from './stage-log.ts';
 import type { Witnesses } from './witnesses.ts';
@@ -27,20 +28,40 @@ export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
   readonly noteEnded: (node?: string) => Promise<void>;
 }
 
+export interface FaultParts {
+  lab: Lab;
+  journal: Journal;
+  witnesses: Witnesses;
+  writers: readonly RunningWriter[];
+  /** Records the servers that have halted themselves or crashed, which no monitor reports. */
+  noteCrashes?: () => Promise<void>;
+  signal: AbortSignal;
+}
+
 export function stageFaults(
-  lab: Lab,
-  journal: Journal,
-  witnesses: Witnesses,
-  writers: readonly RunningWriter[],
+  { lab, journal, witnesses, writers, noteCrashes, signal }: FaultParts,
+  watch: ClusterWatch,
   log: StageLog,
-  signal: AbortSignal,
 ): StageFaults {
   const results: FaultResult[] = [];
   const active: ActiveFault[] = [];
   const ended: ActiveFault[] = [];
 
+  /** A server may have halted itself, or been fenced. One that a fault keeps down stays down. */
+  const ensureRuns = async (node: string): Promise<void> => {
+    await noteCrashes?.();
+    const server = watch.state.servers[node];
+    if (server?.downBy !== null || server.power === 'up' || server.power === 'frozen') return;
+    if (server.power === 'down') {
+      await lab.power(node, 'on');
+      log.note(`an operator switches ${node} on`, 'powered-on', undefined, node);
+    }
+    await lab.reachable(node, bootTimeoutMs, signal);
+  };
+
   const heal = async (entry: ActiveFault): Promise<void> => {
     const { fault, context } = entry;
+    if (fault.healsInside) await ensureRuns(context.node);
     const askedMs = labClock.nowMs();
     log.noteSince(askedMs, await healUnlessHealed(entry, signal), 'fault-lifted', context.node, fault.name);
     await fault.healed(context);

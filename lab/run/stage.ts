@@ -1,23 +1,20 @@
-import type { RunningWriter } from '../probe.ts';
-import type { Lab } from '../provider.ts';
 import type { FaultResult } from '../results/record.ts';
 import type { Stage, WindowRequest } from '../scenario.ts';
 import type { Takeover } from '../stack.ts';
 import { serversOf } from '../machines/topology.ts';
 import { ClientsBlockedError, NotRecoveredError, UsageError } from '../util/errors.ts';
 import type { Progress } from '../util/progress.ts';
-import { round, type Journal } from './journal.ts';
+import { round } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 import type { Waiting } from './cluster-waits.ts';
 import { watchCluster } from './cluster-watch.ts';
 import { stageCluster } from './stage-cluster.ts';
-import { stageFaults, type StageFaults } from './stage-faults.ts';
+import { stageFaults, type FaultParts, type StageFaults } from './stage-faults.ts';
 import { stageLog } from './stage-log.ts';
 import { isActive, serversThat } from '../state/cluster-state.ts';
 import { untilRest } from './stage-rest.ts';
 import { stageUntil } from './stage-until.ts';
 import { stageWriters } from './stage-writers.ts';
-import type { Witnesses } from './witnesses.ts';
 
 /** A period of the run whose stalls are measured. */
 export type OpenedWindow = WindowRequest & {
@@ -41,21 +38,14 @@ export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEnded'> {
   waiting: Waiting;
 }
 
-export interface StageParts {
+export interface StageParts extends FaultParts {
   spec: LabSpec;
-  lab: Lab;
-  journal: Journal;
-  witnesses: Witnesses;
-  writers: readonly RunningWriter[];
-  /** Records the servers that have halted themselves or crashed, which no monitor reports. */
-  noteCrashes?: () => Promise<void>;
   progress: Progress;
-  signal: AbortSignal;
 }
 
 /** Makes the stage on which a scenario runs. */
 export function openStage(parts: StageParts): OpenStage {
-  const { spec, lab, journal, witnesses, writers, progress, signal } = parts;
+  const { spec, lab, journal, writers, progress, signal } = parts;
   const { stack, settings } = spec;
   const patience = stack.patience(settings);
   const log = stageLog(journal, progress, signal);
@@ -76,14 +66,7 @@ export function openStage(parts: StageParts): OpenStage {
       forget();
       return act(...args);
     };
-  const { results, inject, heal, healAll, noteEnded } = stageFaults(
-    lab,
-    journal,
-    witnesses,
-    writers,
-    log,
-    signal,
-  );
+  const { results, inject, heal, healAll, noteEnded } = stageFaults(parts, watch, log);
   const result: StageResult = {
     windows: [],
     faults: results,

@@ -1,3 +1,4 @@
+import { bootTimeoutMs } from '../fault.ts';
 import { labClock } from '../util/lab-clock.ts';
 import { messageOf } from '../util/errors.ts';
 import type { Machine, RunningCommand } from '../machines/machine.ts';
@@ -23,8 +24,6 @@ export interface Witnesses {
 }
 
 const calibrateEveryMs = 2000;
-/** Time limit for the boot of a fenced node. */
-const fencedBootMs = 600_000;
 /** Uncertainty of an event without a time of its own, which is dated by its arrival. */
 const arrivalUncertaintyMs = 50;
 
@@ -96,7 +95,7 @@ export async function startWitnesses(
     const words = await resets.seen(node);
     if (words === undefined) return false;
     away.add(node);
-    await lab.reachable(node, fencedBootMs, over.signal);
+    await lab.reachable(node, bootTimeoutMs, over.signal);
     await resets.note(node, words);
     await witnesses.rejoin(node);
     return true;
@@ -153,7 +152,7 @@ export async function startWitnesses(
     // One at a time, so that no monitor is started twice.
     rejoin: (node) => {
       const rejoined = (rejoining.get(node) ?? Promise.resolve()).then(async () => {
-        if (fenced.delete(node)) await lab.reachable(node, fencedBootMs, over.signal);
+        if (fenced.delete(node)) await lab.reachable(node, bootTimeoutMs, over.signal);
         away.delete(node);
         await watch(node);
       });

@@ -146,6 +146,7 @@ function phaseLines(
       ? []
       : [{ part, length, label: printable(part.label), middleMs: endsAfterMs - ms / 2 }];
   });
+  if (rows.length === 0) return [];
   const longest = Math.max(...rows.map(({ length }) => length));
   const labelWidth = Math.max(...rows.map(({ label }) => label.length));
   const faultLines = (fromMs: number, toMs: number): string[] =>

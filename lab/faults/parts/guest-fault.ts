@@ -49,6 +49,7 @@ export function guestFault(
     title,
     needs: [],
     ttlMs,
+    healsInside: true,
 
     inject: async (context) => {
       const { lab, node, signal } = context;

@@ -1,9 +1,7 @@
-import type { Fault, FaultContext } from '../../fault.ts';
+import { bootTimeoutMs, type Fault, type FaultContext } from '../../fault.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { FaultBounds } from './bounds.ts';
 import { untilSilent } from './silence.ts';
-
-const bootTimeoutMs = 600_000;
 
 /** A fault that takes a node down until it has power and has booted. */
 export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {

@@ -159,6 +159,8 @@ export function qemuArguments(spec: MachineSpec): string[] {
     ...['-cpu', processors[isVirtual ? 'virtual' : accelerator.name]],
     ...['-smp', isVirtual ? '1' : String(hardware.cpus), '-m', String(hardware.memoryMib)],
     ...['-nodefaults', '-no-user-config', '-display', 'none', '-vga', 'none'],
+    // A guest that switches itself off must not look like a QEMU that has crashed.
+    '-no-shutdown',
     ...['-kernel', files.kernel, '-initrd', files.initrd, '-append', append],
     ...[
       '-blockdev',

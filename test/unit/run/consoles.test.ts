@@ -40,6 +40,7 @@ describe('the consoles of a run', () => {
       'halted-itself nfs02 -9000',
       'node-lost nfs02 -9000',
     ]);
+    expect(await eventsFrom('[ 61.2] reboot: Power down', -9000)).to.include('halted-itself nfs02 -9000');
     expect(await eventsFrom(halt, -9000, true)).to.deep.equal([]);
   });
 });

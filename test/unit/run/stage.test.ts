@@ -10,7 +10,7 @@ import {
 } from '../../../lab/util/errors.ts';
 import type { Fault } from '../../../lab/fault.ts';
 import type { RunningWriter } from '../../../lab/probe.ts';
-import { startJournal } from '../../../lab/run/journal.ts';
+import { startJournal, type Journal } from '../../../lab/run/journal.ts';
 import { openStage, type OpenStage } from '../../../lab/run/stage.ts';
 import type { Lab } from '../../../lab/provider.ts';
 import type { Stack } from '../../../lab/stack.ts';
@@ -22,6 +22,7 @@ import { fakeSpec, fakeStack, fakeWriters, heardProgress } from '../../fakes/sta
 
 interface Rig extends OpenStage {
   controller: AbortController;
+  journal: Journal;
   watched: string[];
   notes: string[];
   kinds: () => string[];
@@ -55,6 +56,7 @@ async function rig(
   return {
     ...opened,
     controller,
+    journal,
     watched,
     notes: progress.notes,
     kinds: () => journal.events.map((event) => event.kind),
@@ -87,6 +89,33 @@ describe('the stage', () => {
   afterEach(() => {
     for (const clean of cleanups.splice(0)) clean();
   });
+
+  const halted = { source: 'console', kind: 'node-lost', node: 'nfs01', text: '' } as const;
+  const fenced = (text: string) =>
+    ({ source: 'fabric', kind: 'fenced', node: 'nfs02', subject: 'nfs01', text }) as const;
+  for (const [what, event, before] of [
+    ['has halted itself', halted, ['power on', 'boot']],
+    ['was fenced for good', fenced('(off)'), ['power on', 'boot']],
+    ['boots after its fencing', fenced('(reboot)'), ['boot']],
+    ['another fault keeps down', { ...halted, kind: 'fault-injected', subject: 'power-off' }, []],
+  ] as const)
+    it(`heals a fault inside a server that ${what}, after: ${before.join(', ') || 'nothing'}`, async () => {
+      const told: string[] = [];
+      const lab: Lab = {
+        ...fakeLab().lab,
+        power: (_node, state) => Promise.resolve(void told.push(`power ${state}`)),
+        reachable: () => Promise.resolve(void told.push('boot')),
+      };
+      const { stage, journal } = await rig({}, {}, { lab });
+      const fault = toldFault('disk', told, {
+        healsInside: true,
+        proven: () => Promise.resolve({ proof: ['seen'] }),
+      });
+      await stage.inject(fault, 'nfs01');
+      journal.note(event);
+      await stage.heal(fault, 'nfs01');
+      expect(told).to.deep.equal(['inject disk', ...before, 'heal disk', 'healed disk']);
+    });
 
   it('tells the writer of a client that it is about to be broken, waits for nobody who is away, and starts it again', async () => {
     const told: string[] = [];

@@ -1,6 +1,9 @@
 import { expect } from 'chai';
 import { scenarioNamed } from '../../../lab/cli/registry.ts';
 import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import { initialState } from '../../../lab/state/cluster-state.ts';
+import { nextState } from '../../../lab/state/next-state.ts';
+import { drbd, healthy } from '../../fakes/cluster-events.ts';
 import { fakeAnatomy, fakeStage } from '../../fakes/stage.ts';
 
 async function callsOf(scenario: string, anatomy: Partial<Anatomy>, servers = ['nfs01', 'nfs02']) {
@@ -38,6 +41,21 @@ describe('scenarios on clusters that are no pair with DRBD and quick fencing', (
     const slow = { fenceLevels: () => [{ devices: [], waitMs: 30_000 }] };
     expect(await callsOf('standby-loss', slow)).to.include('outageMs=40500');
     expect(await callsOf('replication-cut', slow)).to.include('outageMs=10500');
+  });
+
+  it('attach only a disk that is still detached, and move the service from where it is', async () => {
+    const detached = {
+      ...drbd(1, 'nfs01', 'connection:Connected'),
+      text: 'change device name:r0 volume:0 disk:Diskless',
+    };
+    const state = [...healthy, detached].reduce(nextState, initialState(['nfs01', 'nfs02']));
+    const { stage, calls } = fakeStage({ state: () => state });
+    await scenarioNamed('both-disks-fail').run(stage);
+    expect(calls.filter((each) => each.startsWith('order'))).to.deep.equal(
+      [fakeAnatomy.replication.reattach, fakeAnatomy.moves.standby].map(
+        (order) => `order nfs01 ${order('nfs01').command}`,
+      ),
+    );
   });
 
   it('undo a move on the server that gave up the service', async () => {

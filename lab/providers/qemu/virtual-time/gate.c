@@ -269,6 +269,11 @@ static void gate(void *context)
     int64_t now = qemu_clock_get_ns(CLOCK_GUEST);
     timer_mod_ns(&gate_timer, now + 1);
     door_belongs_to_this_thread();
+    if (qemu_shutdown_requested_get && qemu_shutdown_requested_get()) {
+        /* A guest that has switched itself off spins until the main thread stops the machine. This lets that thread in. */
+        cpu_stop_current();
+        return;
+    }
     struct order order;
     for (bool served = false;;) {
         if (!served) {

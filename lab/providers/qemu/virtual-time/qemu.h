@@ -58,6 +58,8 @@ IF_PRESENT bool qemu_mutex_iothread_locked(void);
 IF_PRESENT bool bql_locked(void);
 IF_PRESENT void bql_update_status(bool locked);
 
+IF_PRESENT int qemu_shutdown_requested_get(void);
+
 static inline void lock_devices(void)
 {
     if (bql_lock_impl) bql_lock_impl(__FILE__, __LINE__);

@@ -31,6 +31,16 @@ describe('the result of a run in a terminal', () => {
     expect(seconds.reduce((a, b) => a + b)).to.be.closeTo(28.4, 1e-9);
   });
 
+  it('has no heading for phases that are all too short to show', () => {
+    const record = exampleRecord();
+    const windows = record.windows.map((window) => ({
+      ...window,
+      stallSeconds: 0.006,
+      phases: window.phases.map((phase) => ({ ...phase, seconds: 0.001 })),
+    }));
+    expect(plain({ ...record, windows })).not.to.include('Where the');
+  });
+
   it('contains no control character that a guest wrote', () => {
     const checks = [{ name: 'x', verdict: 'fail' as const, message: 'found \u001b]0;title\u0007' }];
     expect(plain(exampleRecord({ checks, title: '\u001b[2J' }))).not.to.match(/[^\P{Cc}\n]/u);
