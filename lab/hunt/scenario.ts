@@ -11,7 +11,7 @@ import { reset } from '../faults/reset.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 import { stepInWords, type Role, type Step } from '../results/hunt-steps.ts';
 import type { Scenario, Stage } from '../scenario.ts';
-import { withoutFaultTargets } from '../stack/fault-targets.ts';
+import { withoutFaultTargets, type Order } from '../stack/fault-targets.ts';
 import { serversThat, stateInWords, type ClusterState } from '../state/cluster-state.ts';
 import { CommandError, NotRecoveredError, RigError, TimeoutError, messageOf } from '../util/errors.ts';
 import { faultsWindow, goneDuringStep, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
@@ -137,7 +137,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     if (forget === undefined) return false;
     for (const node of nodes) {
       await stage.until({ what: `${node} to join`, state: (state) => state.servers[node]?.joining === null });
-      await stage.order(forget(node));
+      await tellManager(stage, forget(node));
       moved.delete(node);
     }
     return nodes.length > 0;
@@ -182,7 +182,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     const repaired = steps.flatMap((step) => (step.do.startsWith('disk-') ? targetsOf(step, servers) : []));
     for (const node of serversThat(stage.state(), ({ failed }) => failed))
       if (anatomy.clearFailures !== undefined && repaired.includes(node))
-        await stage.order(anatomy.clearFailures(node)).catch(asFinding);
+        await tellManager(stage, anatomy.clearFailures(node)).catch(asFinding);
     await endMoves();
     await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + anatomy.bootAlone.waitMs });
     await stage.redundant();
@@ -203,6 +203,15 @@ async function unlessGone(stage: Stage, node: string, error: unknown): Promise<v
     server?.downBy === null && (server.power === 'down' || server.power === 'booting');
   await stage.until({ what: goneDuringStep, state: isGone }, { timeoutMs: 10_000 }).catch(() => {
     throw error;
+  });
+}
+
+/** A manager that the repair has just started refuses commands for a while. */
+async function tellManager(stage: Stage, order: Order, triesLeft = 10): Promise<void> {
+  await stage.order(order).catch(async (error: unknown) => {
+    if (!(error instanceof CommandError) || triesLeft === 1) throw error;
+    await stage.observe(5000);
+    await tellManager(stage, order, triesLeft - 1);
   });
 }
 

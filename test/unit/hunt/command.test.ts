@@ -7,7 +7,7 @@ import { scenarioOf } from '../../../lab/hunt/scenario.ts';
 import type { Step } from '../../../lab/results/hunt-steps.ts';
 import type { Hunt } from '../../../lab/results/hunt.ts';
 import { initialState, type ServerState } from '../../../lab/state/cluster-state.ts';
-import { NotRecoveredError, RigError, messageOf } from '../../../lab/util/errors.ts';
+import { CommandError, NotRecoveredError, RigError, messageOf } from '../../../lab/util/errors.ts';
 import { fakeAnatomy, fakeStage } from '../../fakes/stage.ts';
 import { inFolder, runLab } from '../cli/run-lab.ts';
 import { simulated } from './simulated-cluster.ts';
@@ -105,6 +105,26 @@ describe('a scenario in YAML', () => {
     };
     expect(await ordersIf(true)).to.deep.equal([`order nfs02 ${takeover('nfs02', 'nfs01').command}`]);
     expect(await ordersIf(false)).to.deep.equal([]);
+  });
+
+  it('gives a manager that has just started ten tries to take a command', async () => {
+    const state = initialState(['nfs02']);
+    for (const server of Object.values(state.servers)) server.failed = true;
+    const endAfter = (refusals: number) => {
+      const { stage } = fakeStage({
+        anatomy: () => ({ ...fakeAnatomy, clearFailures: fakeAnatomy.revive }),
+        state: () => state,
+        order: () =>
+          refusals-- > 0 ? Promise.reject(new CommandError('nfs02', 'clear', 102, '')) : Promise.resolve(),
+      });
+      return scenarioOf({ name: 'a', steps: [{ do: 'disk-error', on: 'active' }] })
+        .run(stage)
+        .then(() => 'repaired', messageOf);
+    };
+    expect([await endAfter(9), await endAfter(10)]).to.deep.equal([
+      'repaired',
+      'nfs02: "clear" ended with status 102',
+    ]);
   });
 
   it('takes a move back before it concludes that nothing takes over', async () => {
