@@ -114,7 +114,10 @@ function obstacleIn(
     const isNoticed = isFenced && all.every(({ power, declaredDead }) => power === 'up' || declaredDead);
     return isRecovering || isNoticed ? 'no-data' : undefined;
   }
-  return isFormed && !isRecovering ? undefined : stepOfStart(current.length > 0 ? current : up);
+  const isUndetected = all.some(({ power, declaredDead }) => power === 'down' && !declaredDead);
+  return isFormed && (!isRecovering || isUndetected)
+    ? undefined
+    : stepOfStart(current.length > 0 ? current : up);
 }
 
 /** Returns how far the servers that could serve have got after a boot. */

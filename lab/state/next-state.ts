@@ -192,7 +192,9 @@ function noteWhoIsBehind({ servers }: ClusterState, atMs: number): void {
     const isCompared = Object.values(replica.volumes).some(
       ({ replication }) => replication === 'Established',
     );
-    if (isLeftOut || (primaries.length > 0 && !hasUsableDisk(replica))) replica.behindSinceMs ??= atMs;
+    const takesWrites =
+      primaries.length > 0 && all.some(([name, each]) => name === resource && hasUsableDisk(each));
+    if (isLeftOut || (takesWrites && !hasUsableDisk(replica))) replica.behindSinceMs ??= atMs;
     else if (isCompared && isInSync(replica)) replica.behindSinceMs = null;
   }
 }

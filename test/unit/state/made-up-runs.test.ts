@@ -67,14 +67,14 @@ describe('the explanation of a stall', () => {
       drbd(9, 'nfs01', 'peer-disk:Failed'),
       drbd(9, 'nfs02', 'disk:Failed'),
     ];
-    const takeover = [
-      dead,
-      drbd(24, 'nfs02', 'disk:UpToDate'),
-      drbd(25, 'nfs02', 'role:Primary'),
-      event(28, 'nfs02', 'serving'),
-    ];
-    expect(story([...diskless, event(14, 'nfs01', 'fault-injected', 'power-off'), ...takeover])).to.equal(
+    const lost = [...diskless, event(14, 'nfs01', 'fault-injected', 'power-off')];
+    const diskAt = (seconds: number) => drbd(seconds, 'nfs02', 'disk:UpToDate');
+    const takeover = [drbd(25, 'nfs02', 'role:Primary'), event(28, 'nfs02', 'serving')];
+    expect(story([...lost, diskAt(14), dead, ...takeover])).to.equal(
       'no-data 4, detect 6, promote 5, serve 3, reconnect 12',
+    );
+    expect(story([...lost, dead, diskAt(24), ...takeover])).to.equal(
+      'no-data 14, promote 1, serve 3, reconnect 12',
     );
   });
 
@@ -161,5 +161,19 @@ describe('what went wrong in a run', () => {
     expect(incidents(event(1, 'nfs02', 'kernel-crashed'), event(1, 'nfs02', 'kernel-crashed'))).to.deep.equal(
       ['the kernel of nfs02 crashed!'],
     );
+  });
+});
+
+describe('two disks that fail one after the other', () => {
+  it('leave no safe server until the second is back, which has every write', () => {
+    const events = [
+      ...healthy,
+      drbd(5, 'nfs01', 'disk:Diskless'),
+      drbd(10, 'nfs02', 'disk:Diskless'),
+      drbd(20, 'nfs02', 'disk:UpToDate'),
+    ];
+    expect(
+      secondsWithoutSafeServer(historyOf({ events, faults: [] }), { startMs: 11_000, endMs: 30_000 }),
+    ).to.equal(9);
   });
 });
