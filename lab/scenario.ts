@@ -117,6 +117,8 @@ export interface ServiceMoves extends AnyWindow {
 
 export interface ServiceStays extends AnyWindow {
   cause: 'none';
+  /** The cluster may move the service after all. If it does, the window is judged as a planned move. */
+  mayMove?: true;
   /** How long the fault blocks the clients (default: not noticeably). */
   outageMs?: number;
   /** If the fault comes and goes during that time, how long it blocks them each time; 0 if it need not block them. */

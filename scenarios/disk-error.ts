@@ -13,13 +13,21 @@ export const diskErrorScenario: Scenario = {
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
-    const { replication } = stage.anatomy();
+    const { replication, clusterService } = stage.anatomy();
     const broken = diskError(replication.backingDisk);
     const server = await stage.active();
+    // DRBD's agent tells Pacemaker to prefer a server with a disk.
+    const mayMove = clusterService === 'pacemaker';
+    const expected = { cause: 'none', ...(mayMove && { mayMove }) } as const;
+    let holder = server;
+    const recover = async (): Promise<void> => {
+      if (mayMove) holder = await stage.settled();
+      await writersRecover(stage);
+    };
     await stage.baseline(3000);
 
     await stage.window(
-      { name: 'failure', title: `the disk of ${server} fails`, from: server, cause: 'none' },
+      { name: 'failure', title: `the disk of ${server} fails`, from: holder, ...expected },
       async () => {
         await stage.inject(broken, server);
         await stage.see({
@@ -28,18 +36,18 @@ export const diskErrorScenario: Scenario = {
           command: replication.stateCommand,
           prints: /ds:UpToDate\/(Diskless|Failed)/,
         });
-        await writersRecover(stage);
+        await recover();
       },
     );
     await stage.window(
-      { name: 'resync', title: `${server} reattaches its disk`, from: server, cause: 'none' },
+      { name: 'resync', title: `${server} reattaches its disk`, from: holder, ...expected },
       async () => {
         await repairDisk(stage, broken, server);
         await stage.redundant();
-        await writersRecover(stage);
+        await recover();
       },
     );
-    await stage.serviceOn(server);
+    await stage.serviceOn(holder);
   },
 
   checks: usualChecks,

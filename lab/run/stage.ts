@@ -113,6 +113,9 @@ export function openStage(parts: StageParts): OpenStage {
       }
       throw error;
     } finally {
+      const holders = serversThat(watch.state, isActive);
+      if (request.cause === 'none' && request.mayMove && holders.length > 0 && !holders.includes(from))
+        Object.assign(opened, { cause: 'planned' });
       opened.endMs = round(journal.nowMs());
       log.note(`end of: ${title}`, 'window-closed');
     }

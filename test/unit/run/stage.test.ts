@@ -15,6 +15,7 @@ import { openStage, type OpenStage } from '../../../lab/run/stage.ts';
 import type { Lab } from '../../../lab/provider.ts';
 import type { Stack } from '../../../lab/stack.ts';
 import { pause } from '../../../lab/util/wait.ts';
+import { healthy } from '../../fakes/cluster-events.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { fakeLab } from '../../fakes/lab.ts';
@@ -116,6 +117,18 @@ describe('the stage', () => {
       await stage.heal(fault, 'nfs01');
       expect(told).to.deep.equal(['inject disk', ...before, 'heal disk', 'healed disk']);
     });
+
+  it('judges a window as a planned move only if the service may move, and has moved', async () => {
+    const { stage, journal, result } = await rig();
+    for (const event of healthy) journal.note(event);
+    for (const request of [
+      { from: 'nfs02', mayMove: true },
+      { from: 'nfs01', mayMove: true },
+      { from: 'nfs02' },
+    ] as const)
+      await stage.window({ name: 'a', title: 'a', cause: 'none', ...request }, () => Promise.resolve());
+    expect(result.windows.map(({ cause }) => cause)).to.deep.equal(['planned', 'none', 'none']);
+  });
 
   it('tells the writer of a client that it is about to be broken, waits for nobody who is away, and starts it again', async () => {
     const told: string[] = [];

@@ -44,11 +44,10 @@ describe('scenarios on clusters that are no pair with DRBD and quick fencing', (
   });
 
   it('attach only a disk that is still detached, and move the service from where it is', async () => {
-    const detached = {
-      ...drbd(1, 'nfs01', 'connection:Connected'),
-      text: 'change device name:r0 volume:0 disk:Diskless',
-    };
-    const state = [...healthy, detached].reduce(nextState, initialState(['nfs01', 'nfs02']));
+    const state = [...healthy, drbd(1, 'nfs01', 'disk:Diskless')].reduce(
+      nextState,
+      initialState(['nfs01', 'nfs02']),
+    );
     const { stage, calls } = fakeStage({ state: () => state });
     await scenarioNamed('both-disks-fail').run(stage);
     expect(calls.filter((each) => each.startsWith('order'))).to.deep.equal(
@@ -56,6 +55,21 @@ describe('scenarios on clusters that are no pair with DRBD and quick fencing', (
         (order) => `order nfs01 ${order('nfs01').command}`,
       ),
     );
+  });
+
+  it('let only Pacemaker move the service away from a server without a disk', async () => {
+    const endUnder = async (clusterService: string) => {
+      const { stage, calls } = fakeStage({
+        anatomy: () => ({ ...fakeAnatomy, clusterService }),
+        settled: () => Promise.resolve('nfs01'),
+      });
+      await scenarioNamed('disk-error').run(stage);
+      return calls.at(-1);
+    };
+    expect([await endUnder('pacemaker'), await endUnder('heartbeat')]).to.deep.equal([
+      'serviceOn nfs01',
+      'serviceOn nfs02',
+    ]);
   });
 
   it('undo a move on the server that gave up the service', async () => {
