@@ -102,6 +102,7 @@ export function openStage(parts: StageParts): OpenStage {
       },
     };
     result.windows.push(opened);
+    const boots = watch.bootsOf(from);
     log.note(title, 'window-opened');
     try {
       await during();
@@ -114,7 +115,15 @@ export function openStage(parts: StageParts): OpenStage {
       throw error;
     } finally {
       const holders = serversThat(watch.state, isActive);
-      if (request.cause === 'none' && request.mayMove && holders.length > 0 && !holders.includes(from))
+      // A server that was fenced or has halted did not hand anything over.
+      const ranOn = serversThat(watch.state).includes(from) && watch.bootsOf(from) === boots;
+      if (
+        request.cause === 'none' &&
+        request.mayMove &&
+        ranOn &&
+        holders.length > 0 &&
+        !holders.includes(from)
+      )
         Object.assign(opened, { cause: 'planned' });
       opened.endMs = round(journal.nowMs());
       log.note(`end of: ${title}`, 'window-closed');

@@ -130,6 +130,18 @@ describe('the stage', () => {
     expect(result.windows.map(({ cause }) => cause)).to.deep.equal(['planned', 'none', 'none']);
   });
 
+  it('does not take the fencing of a server for a planned move, even if it is back', async () => {
+    const gone = { ...fenced('(reboot)'), node: 'nfs01', subject: 'nfs02' };
+    for (const events of [[gone], [gone, ...healthy]]) {
+      const { stage, journal, result } = await rig();
+      await stage.window({ name: 'a', title: 'a', cause: 'none', from: 'nfs02', mayMove: true }, () => {
+        for (const event of [...healthy, ...events]) journal.note(event);
+        return Promise.resolve();
+      });
+      expect(result.windows[0]?.cause).to.equal('none');
+    }
+  });
+
   it('tells the writer of a client that it is about to be broken, waits for nobody who is away, and starts it again', async () => {
     const told: string[] = [];
     const { stage, kinds } = await rig(
