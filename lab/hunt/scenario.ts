@@ -178,7 +178,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     for (const [node, server] of Object.entries(stage.state().servers))
       if (stateInWords(server).endsWith('no disk'))
         await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
-    // Whoever repairs a disk also tells the manager. Any other failure stays, and is a finding.
+    // Whoever repairs a disk also tells the manager. Failures on other servers stay, and are a finding.
     const repaired = steps.flatMap((step) => (step.do.startsWith('disk-') ? targetsOf(step, servers) : []));
     for (const node of serversThat(stage.state(), ({ failed }) => failed))
       if (anatomy.clearFailures !== undefined && repaired.includes(node))
