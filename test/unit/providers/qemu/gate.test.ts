@@ -77,6 +77,13 @@ describe('the plugin for virtual time', function () {
           'if (!only_external_timer_is_due()) return false;',
           '/* the first look is always deceived */',
           ['    main_is_inside = true;', 'if (!is_open) _exit(1); $&'],
+          // The door stays closed until the main thread has tried it.
+          ['static int bell', 'static volatile bool was_refused; $&'],
+          ['struct timespec soon;', '$& was_refused = true;'],
+          [
+            'lock_devices();\n    return closed;',
+            'while (closed && !was_refused) { qemu_notify_event(); usleep(1000); } $&',
+          ],
           ...more,
         ),
       ).includes('QEMU ends');
