@@ -17,6 +17,8 @@ export interface Tuning extends Pick<Advice, 'risk' | 'source'> {
 export interface Detection extends Tuning {
   leastSeconds: number;
   mostSeconds: number;
+  /** The longest time that the present value explains. */
+  presentSeconds: number;
 }
 
 /** Below this, heartbeat often takes a busy server for a dead one. */
@@ -61,6 +63,7 @@ export function shorterDetections(settings: Settings): Detection[] {
         ],
         leastSeconds: to - every + noticedSeconds,
         mostSeconds: to + noticedSeconds,
+        presentSeconds: deadtime + noticedSeconds,
         risk: risk(to),
         reason: undetected,
         source: 'the sample ha.cf of heartbeat, deadtime',
@@ -76,6 +79,7 @@ export function shorterDetections(settings: Settings): Detection[] {
       set: [`token=${to}`, ...('consensus' in settings ? [`consensus=${Math.round(1.2 * to)}`] : [])],
       leastSeconds: ((detectionPerToken - retransmitShare) * to) / 1000,
       mostSeconds: (detectionPerToken * to) / 1000,
+      presentSeconds: Math.max(detectionPerToken * token, token + numberOf(settings['consensus'])) / 1000,
       risk: risk(to / 1000),
       reason: undetected,
       source: 'corosync.conf(5), token and consensus',

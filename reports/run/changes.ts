@@ -196,7 +196,7 @@ function gainsOf(
     return shorterDetections(settings).map((tuning) => ({
       tuning,
       savesSeconds: savedByDetection(window, phase, tuning, events),
-      shouldSaveSeconds: seconds - tuning.mostSeconds,
+      shouldSaveSeconds: Math.min(seconds, tuning.presentSeconds) - tuning.mostSeconds,
     }));
   if (phase.name === 'release' && failbacks.includes(window.name)) {
     const tuning = noFailback(settings);

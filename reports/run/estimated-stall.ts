@@ -35,11 +35,12 @@ const refusedSeconds = 3;
 export function savedByDetection(
   window: Window,
   detect: Phase,
-  { leastSeconds, mostSeconds }: Detection,
+  { leastSeconds, mostSeconds, presentSeconds }: Detection,
   events: RunRecord['events'],
 ): number {
   const stallSeconds = window.stallSeconds ?? 0;
-  const detectSeconds = detect.seconds ?? 0;
+  // The rest passed while the server still answered, for example with a hanging disk.
+  const detectSeconds = Math.min(detect.seconds ?? 0, presentSeconds);
   const reconnect = window.phases.findLast(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;
   const retries = isClientTimer(reconnect?.governedBy) ? retriesIn(window, events) : [];

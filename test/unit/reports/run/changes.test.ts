@@ -40,6 +40,22 @@ describe('what could be changed', () => {
     expect(listed(withRetries())).to.deep.equal([['--set deadtime=5', 4]]);
   });
 
+  for (const [settings, expected] of [
+    [{ deadtime: 10, keepalive: 2 }, ['--set deadtime=5', 6]],
+    [{ token: 3000 }, ['--set token=1500', 4]],
+  ] as const)
+    it(`saves only a part of the timer with ${expected[0]}, if the server fell silent late in the stall`, () => {
+      const record = withRetries();
+      const windows = record.windows.map((window) => ({
+        ...window,
+        stallSeconds: (window.stallSeconds ?? 0) + 180,
+        phases: window.phases.map((phase) =>
+          phase.name === 'detect' ? { ...phase, seconds: (phase.seconds ?? 0) + 180 } : phase,
+        ),
+      }));
+      expect(listed({ ...record, settings, windows })).to.deep.equal([expected]);
+    });
+
   it('has advice on a phase only if that took a noticeable part of the stall', () => {
     const advised = (seconds: number) => {
       const record = withRetries();
