@@ -29,6 +29,12 @@ const checkOf: Record<Harm['kind'], string> = {
   'needs-operator': 'redundancy-restored',
 };
 
+/** These count only if some server could have served at all times. */
+const onlyWhenOwed: readonly Harm['kind'][] = ['failed-writes', 'lost-lock'];
+
+const failureIn = ({ checks }: RunRecord, kind: Harm['kind']): string | undefined =>
+  checks.find(({ name, verdict }) => name === checkOf[kind] && verdict === 'fail')?.message;
+
 /** A step comes this long after or before an event. */
 const nearSeconds = 0.05;
 /** Clients write this long to a cluster at rest, so that a replica that is cut off lacks something. */
@@ -40,6 +46,7 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const isMissed = record.broken === null && stepsEndedMs(record) === undefined && waitedInVain(record);
   const harm = record.broken === null ? harmOf(record, history, steps) : undefined;
   const doubt = record.broken ?? (harm === undefined ? doubtOf(record, isMissed) : undefined);
+  const excused = onlyWhenOwed.flatMap((kind) => failureIn(record, kind) ?? []).join('; ');
   const zeroMs = record.windows[0]?.startMs ?? 0;
   const lines = history
     .filter(({ event }) => event.atMs >= zeroMs)
@@ -55,6 +62,7 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
     digest: digestOf(record),
     ...(harm && { harm }),
     ...(doubt !== undefined && { doubt }),
+    ...((harm ?? doubt) === undefined && excused !== '' && { excused }),
     isMissed: isMissed || skippedStep(record),
     moments: harm === undefined && !skippedStep(record) ? momentsOf(record, history) : [],
     timeline: harm === undefined ? [] : lines.slice(0, 60),
@@ -88,15 +96,14 @@ function harmOf(
   history: readonly StateChange[],
   steps: readonly Step[],
 ): Harm | undefined {
-  const failure = (kind: Harm['kind']): string | undefined =>
-    record.checks.find(({ name, verdict }) => name === checkOf[kind] && verdict === 'fail')?.message;
+  const failure = (kind: Harm['kind']): string | undefined => failureIn(record, kind);
   const wasAlwaysOwed = history.every(
     ({ state, event }) => serversThat(state, (server) => couldServe(server, event.atMs)).length > 0,
   );
   const counts = (kind: Harm['kind']): boolean =>
     kind === 'replicas-differ'
       ? failure('needs-operator') === undefined
-      : wasAlwaysOwed || (kind !== 'failed-writes' && kind !== 'lost-lock');
+      : wasAlwaysOwed || !onlyWhenOwed.includes(kind);
   // Without all its steps, a try ends before the repair, so its cluster need not be healthy.
   const isRepaired = stepsEndedMs(record) !== undefined;
   const kind = harms.find(
@@ -161,6 +168,7 @@ function causeOf(
 /** Why a cluster needs an operator, if no state shows it. */
 const loggedCauses = [
   [/Split-Brain detected but unresolved/, 'the replicas refuse each other after a split brain'],
+  [/We were allegedly just fenced/, 'a fenced server came back too soon, and Pacemaker exited'],
   // From the stack of a blocked thread.
   [/^drbd_khelper\+/, 'a handler of DRBD hung'],
   [/Giving up resources due to failure/, 'heartbeat gave up a takeover, and did not try again'],

@@ -8,6 +8,7 @@ const known: readonly { cause: RegExp; values: Settings }[] = [
   { cause: /booted alone/, values: { 'drbd.wfc-timeout': 0, 'drbd.degr-wfc-timeout': 0 } },
   { cause: /both servers were active|split brain/, values: { 'property.stonith-enabled': 'true' } },
   { cause: /fencing failed/, values: { 'property.stonith-timeout': 300 } },
+  { cause: /came back too soon/, values: { 'corosync.bootDelay': true } },
 ];
 
 /** Returns the settings with which findings are worth another run, as name=value. */

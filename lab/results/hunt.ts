@@ -44,6 +44,8 @@ export const Outcome = z.object({
   harm: Harm.optional(),
   /** Why the run says nothing about the cluster. */
   doubt: z.string().optional(),
+  /** What clients suffered in a try in which, for a time, no server could serve. It is no finding. */
+  excused: z.string().optional(),
   /** The moment of a step never came, or its server went down first. */
   isMissed: z.boolean(),
   moments: z.array(Moment),

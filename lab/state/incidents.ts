@@ -43,6 +43,8 @@ function incidentOf(
   if (kind === 'kernel-crashed') return [`the kernel of ${node} crashed`, true];
   if (kind === 'halted-itself') return [`${node} halted itself`, true];
   if (kind === 'reset-itself') return [`${node} reset itself`, true];
+  if (text.includes('We were allegedly just fenced'))
+    return [`Pacemaker on ${node} heard of its own fencing, and exited`, true];
   if (kind === 'fence-failed') return [`fencing of ${subject} ${outcome}`, true];
   if (kind === 'takeover-failed') return [`${node} gave up its takeover because ${subject} failed`, false];
   if (kind === 'resource-failed') {

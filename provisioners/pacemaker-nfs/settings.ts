@@ -8,11 +8,18 @@ import {
 } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
 import type { DrbdFencing } from '../parts/cluster/drbd.ts';
-import { millisecondsBetween, mountOptions, oneOf, softMeaning } from '../parts/guest/setting-values.ts';
+import {
+  flag,
+  millisecondsBetween,
+  mountOptions,
+  oneOf,
+  softMeaning,
+} from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
 import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 import { fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
+import { detectionMs } from '../parts/pacemaker/pacemaker-takeover.ts';
 
 /** There is no period edition; settings need a value for it all the same. */
 function always<T>(value: T): { period: T; current: T } {
@@ -39,6 +46,14 @@ export const settings: readonly Setting[] = [
   },
   fencingDelaySetting(3),
   {
+    name: 'corosync.bootDelay',
+    description:
+      'Whether Corosync waits after a boot until the other server has noticed the loss. If a fenced server is back sooner, ' +
+      'Pacemaker exits there and stays down.',
+    defaults: always(true),
+    schema: flag,
+  },
+  {
     name: 'drbd.fencing',
     description:
       'What DRBD does when it loses its peer. resource-and-stonith: it confirms no write until Pacemaker may not promote ' +
@@ -63,6 +78,13 @@ export const settings: readonly Setting[] = [
 
 export function fences(values: Settings): boolean {
   return textSetting(values, 'fencing') === 'host';
+}
+
+/** Returns the uptime before which Corosync does not start. */
+export function bootDelaySeconds(values: Settings): number {
+  return fences(values) && values['corosync.bootDelay'] === true
+    ? Math.ceil(detectionMs(values) / 1000) + 1
+    : 0;
 }
 
 export function drbdFencing(values: Settings): DrbdFencing {

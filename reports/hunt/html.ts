@@ -17,7 +17,7 @@ export function huntHtml(hunt: Hunt): string {
 </header>
 <main>
 ${hunt.findings.map(findingSection)}
-<section><h2>What it did not reach</h2>${gapsOf(hunt).map((each) => h`<p>${each}</p>`)}</section>
+<section><h2>What it leaves open</h2>${gapsOf(hunt).map((each) => h`<p>${each}</p>`)}</section>
 <section><h2>All tries</h2>${table('Tries', ['Try', 'Steps', 'Result'], rows)}</section>
 </main>
 </body>
@@ -25,8 +25,9 @@ ${hunt.findings.map(findingSection)}
 `);
 }
 
-function resultOf({ outcome: { harm, doubt, isMissed } }: Try): string {
+function resultOf({ outcome: { harm, doubt, excused, isMissed } }: Try): string {
   if (harm !== undefined) return headlineOf(harm);
+  if (excused !== undefined) return `no finding, but ${excused}`;
   return doubt === undefined ? (isMissed ? 'a step missed its moment' : 'no harm') : `unknown: ${doubt}`;
 }
 

@@ -63,7 +63,7 @@ const situations: readonly [string, RegExp][] = [
   ['while both servers are down', /down.*down/],
 ];
 
-/** Returns what the search has not done, so that "no finding" is not taken for more than it is. */
+/** Returns what the search has not done or not counted, so that "no finding" is not taken for more than it is. */
 export function gapsOf({ tries, actions }: Hunt): string[] {
   const taken = tries.filter(({ outcome }) => !outcome.isMissed && outcome.doubt === undefined);
   const unused = actions.filter(
@@ -72,7 +72,13 @@ export function gapsOf({ tries, actions }: Hunt): string[] {
   const unseen = situations
     .filter(([, pattern]) => !taken.some(({ state }) => pattern.test(state)))
     .map(([words]) => words);
+  const excused = tries.flatMap(({ outcome }, n) => (outcome.excused === undefined ? [] : `try ${n + 1}`));
   return [
+    ...(excused.length === 0
+      ? []
+      : [
+          `Writes failed or a lock was lost in ${excused.join(', ')}. That is no finding, because for a time no server could serve safely.`,
+        ]),
     ...(unused.length === 0 ? [] : [`Never tried: ${unused.join(', ')}.`]),
     ...(unseen.length === 0 ? [] : [`No step came ${unseen.join('; nor ')}.`]),
     'A hunt cannot see races between several processors of a server, or writes that a disk loses from its cache.',

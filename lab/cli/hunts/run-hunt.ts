@@ -136,7 +136,7 @@ function runner(
       if (cannotComeUp(record) && spec === cluster.spec)
         throw new RigError(record.broken ?? '', `its logs are in ${directory}`);
       const found = outcomeOf(record, steps);
-      if (isFinding || found.harm !== undefined || found.doubt !== undefined)
+      if (isFinding || (found.harm ?? found.doubt ?? found.excused) !== undefined)
         await writePage(record, directory);
       else await rm(own, { recursive: true });
       if (found.harm !== undefined) inner.note(headlineOf(found.harm));

@@ -21,6 +21,20 @@ export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
   ];
 }
 
+/** It waits for an uptime, so that a slow boot or a restart of Corosync takes no longer. */
+export function bootDelaySteps(servers: readonly string[], seconds: number): PlanStep[] {
+  const dropIn = `[Service]
+ExecStartPre=/bin/sh -c 'IFS=. read up rest </proc/uptime; [ $$up -ge ${seconds} ] || sleep $$((${seconds} - up))'
+TimeoutStartSec=${seconds + 90}
+`;
+  return [
+    file(servers, '/etc/systemd/system/corosync.service.d/boot-delay.conf', dropIn, {
+      why: 'A server that is back before token and consensus have passed hears of its own fencing. Pacemaker then exits and stays down (Red Hat solution 5644441).',
+    }),
+    run(servers, 'Reload systemd', ['systemctl daemon-reload']),
+  ];
+}
+
 export function fenceDeviceOf(server: string): string {
   return `fence-${server}`;
 }

@@ -229,6 +229,17 @@ describe('lab hunt --merge', () => {
       expect(code).to.equal(0);
     }));
 
+  it('names a try whose failed writes are no finding', () =>
+    inFolder(async (cwd) => {
+      const tries = [{ steps, state: '', outcome: { ...simulated([]), excused: 'sv01 got EIO' } }];
+      const { code, stdout } = await merge(cwd, {}, { tries });
+      expect(stdout).to.include('Writes failed or a lock was lost in try 2.');
+      expect(readFileSync(join(cwd, /Report: (.*)/.exec(stdout)?.[1] ?? ''), 'utf8')).to.include(
+        'no finding, but sv01 got EIO',
+      );
+      expect(code).to.equal(0);
+    }));
+
   const broken = [{ steps, state: '', outcome: { ...simulated([]), doubt: 'no room' } }];
   for (const [what, shards, expected] of [
     ['a shard is missing', [{}], 2],

@@ -7,6 +7,7 @@ import type { RunRecord } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { TimeoutError } from '../../../lab/util/errors.ts';
 import { parseKernelLine } from '../../../provisioners/parts/guest/kernel-log.ts';
+import { parsePacemakerLine } from '../../../provisioners/parts/pacemaker/pacemaker-log.ts';
 import { drbd, event, healthy } from '../../fakes/cluster-events.ts';
 import { smallRecord } from '../../fixtures/runs.ts';
 
@@ -114,7 +115,10 @@ describe('the outcome of a try', () => {
   });
 
   it('is none if the only server that runs has old data, even if writes fail meanwhile', () => {
-    expect(outcome([...cut, ...crash], [9], { failed: ['no-failed-operation'] }).harm).to.equal(undefined);
+    expect(outcome([...cut, ...crash], [9], { failed: ['no-failed-operation'] }))
+      .to.include({ excused: 'no-failed-operation' })
+      .and.not.have.property('harm');
+    expect(outcome([...cut, ...crash], [9])).to.not.have.property('excused');
     expect(outcome([...crash, ...takeover], [59], { failed: ['no-failed-operation'] }).harm).to.include({
       kind: 'failed-writes',
     });
@@ -139,6 +143,9 @@ describe('the outcome of a try', () => {
       outcome([rests, event(30, 'nfs01', 'log', undefined, text)], [59], { failed: ['redundancy-restored'] })
         .harm?.cause;
     expect(causeWith(parseKernelLine(stack)?.text)).to.equal('a handler of DRBD hung');
+    const fenced =
+      '2035-01-01T00:04:04.365300+00:00 nfs01 pacemaker-controld[266]:  crit: We were allegedly just fenced by nfs02 for nfs02!';
+    expect(causeWith(parsePacemakerLine(fenced)?.text)).to.include('a fenced server came back too soon');
     expect(causeWith('CRIT: Giving up resources due to failure of drbddisk::r0')).to.include(
       'heartbeat gave up',
     );

@@ -9,11 +9,13 @@ describe('the remedies of a hunt', () => {
     'drbd.protocol': 'A',
     'property.stonith-enabled': 'false',
     'property.stonith-timeout': 20,
+    'corosync.bootDelay': false,
   };
   for (const [kind, cause, expected] of [
     ['lost-writes', causes.alone, ['drbd.wfc-timeout=0', 'drbd.protocol=C']],
     ['two-active', causes.split, ['property.stonith-enabled=true']],
     ['no-service', 'fencing failed', ['property.stonith-timeout=300']],
+    ['needs-operator', 'a fenced server came back too soon', ['corosync.bootDelay=true']],
     ['no-service', 'a resource failed', []],
   ] as const)
     it(`are values of the user's files if ${cause}`, () => {

@@ -33,6 +33,14 @@ describe('the plan of pacemaker-nfs', () => {
     expect(cib(unfenced)).not.to.contain('id="fence-nfs01"').and.not.to.contain('value="stop"');
   });
 
+  it('keeps a fenced server out until token and consensus have passed', () => {
+    const path = '/etc/systemd/system/corosync.service.d/boot-delay.conf';
+    expect(fileOf(current(), path)).to.contain('sleep $$((8 - up))');
+    expect(fileOf(current({ token: '10000' }), path)).to.contain('sleep $$((23 - up))');
+    for (const without of [unfenced, { 'corosync.bootDelay': 'off' }])
+      expect(JSON.stringify(current(without))).not.to.contain(path);
+  });
+
   it('moves the service to the server that reaches more clients', () => {
     expect(cib()).to.contain('value="192.168.33.11 192.168.33.12"');
     expect(cib()).to.contain('role="Promoted" score-attribute="pingd"');

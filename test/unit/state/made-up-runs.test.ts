@@ -151,6 +151,11 @@ describe('what went wrong in a run', () => {
     expect(incidents(event(10, 'nfs02', 'fault-injected', 'partition'), fenced)).to.deep.equal([]);
   });
 
+  it('includes a Pacemaker that exits because it was fenced', () => {
+    const line = event(1, 'nfs01', 'log', undefined, 'We were allegedly just fenced by nfs02 for nfs02!');
+    expect(incidents(line)).to.deep.equal(['Pacemaker on nfs01 heard of its own fencing, and exited!']);
+  });
+
   it('includes a crash of a kernel, unless somebody asked for it', () => {
     const lines = [
       'BUG: kernel NULL pointer dereference, address: 0',
