@@ -62,6 +62,26 @@ describe('a lab that has been up before', () => {
 });
 
 describe('a lab that is broken by hand [long]', () => {
+  it('is unhealthy until its faults are healed, even if the servers do not notice them', async () => {
+    await lab('up', 'heartbeat-sarge');
+    for (const fault of [
+      'link-cut sv01',
+      'delay nfs01 ms=5 peer=nfs02',
+      'clock-jump nfs02 seconds=5',
+      'power-off sv02',
+    ]) {
+      const { status, stderr } = await lab('inject', ...fault.split(' '));
+      expect(status, stderr).to.equal(0);
+    }
+    const { status, stdout } = await lab('status', '--health');
+    for (const fault of ['eth1 of sv01 has no link', 'the delay rule', 'clock-jump', 'sv02 is off'])
+      expect(stdout).to.include(`FAIL  not healed: ${fault}`);
+    expect(status).to.equal(1);
+    await lab('heal');
+    const healed = await lab('status', '--health');
+    expect(healed.status, healed.stdout).to.equal(0);
+  });
+
   it('is healed by a command that knows nothing of it, and begins anew with the next one', async () => {
     const injected = await lab('inject', 'power-off', 'nfs02', '--json');
     expect(injected.status, injected.stderr).to.equal(0);

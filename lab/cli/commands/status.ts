@@ -1,3 +1,4 @@
+import { standingFaults } from '../../faults/parts/standing-faults.ts';
 import { attach } from '../../run/run.ts';
 import { exitCode, messageOf } from '../../util/errors.ts';
 import { listLabs } from '../labs/known-labs.ts';
@@ -54,7 +55,21 @@ async function healthOf(lab: KnownLab & { home: string }, context: CliContext): 
     const spec = await specOf(lab, context);
     const attached = await attach(spec, context.signal);
     try {
-      return await spec.stack.health(attached, spec.settings, { thorough: false, signal: context.signal });
+      const health = await spec.stack.health(attached, spec.settings, {
+        thorough: false,
+        signal: context.signal,
+      });
+      // A cluster that has worked around a fault meets all of its own conditions.
+      const faults = await standingFaults(attached, context.signal);
+      return [
+        ...health,
+        ...faults.map((found) => ({
+          what: 'no fault is left',
+          ok: false,
+          found,
+          problem: `not healed: ${found}`,
+        })),
+      ];
     } finally {
       attached.close();
     }

@@ -1,6 +1,7 @@
 import type { Lab } from '../../provider.ts';
 import { together } from '../../util/concurrent.ts';
 import { healAllScript } from './reversible-command.ts';
+import { ruleInWords, unpluggedNics } from './standing-faults.ts';
 
 const bootTimeoutMs = 600_000;
 /** Healing may have to wait for a service or a disk. */
@@ -23,29 +24,14 @@ export async function healLab(lab: Lab, signal: AbortSignal): Promise<string[]> 
     ),
     signal,
   );
-  return [
-    ...rules.map(
-      ({ network, from = 'any node', to = 'any node', effect }) =>
-        `removed the ${effect.kind} rule for frames from ${from} to ${to} on ${network}`,
-    ),
-    ...nodes.flat(),
-  ];
+  return [...rules.map((rule) => `removed ${ruleInWords(rule)}`), ...nodes.flat()];
 }
 
 async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
   const started = await wake(lab, node, signal);
-  const machine = lab.machine(node);
-  const unplugged = await machine.exec('grep -lx 0 /sys/class/net/*/carrier', {
-    signal,
-    allowFailure: true,
-  });
-  const cards = lab.topology.nodes.find(({ name }) => name === node)?.nics ?? [];
-  const nics = [...unplugged.stdout.matchAll(/([^/]+)\/carrier/g)].flatMap(
-    ([, nic = '']) =>
-      cards.find(({ guestName }) => guestName === nic)?.name ?? (/^eth[1-9]$/.test(nic) ? nic : []),
-  );
+  const nics = await unpluggedNics(lab, node, signal);
   for (const nic of nics) await lab.link(node, nic, 'up');
-  const healed = await machine.exec(healAllScript(), { signal, timeoutMs: healTimeoutMs });
+  const healed = await lab.machine(node).exec(healAllScript(), { signal, timeoutMs: healTimeoutMs });
   return [
     ...started,
     ...nics.map((nic) => `restored the link of ${nic} on ${node}`),

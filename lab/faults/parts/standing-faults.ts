@@ -1,0 +1,47 @@
+import { basename } from 'node:path/posix';
+import type { Lab } from '../../provider.ts';
+import { messageOf } from '../../util/errors.ts';
+import { faultFolder, lastingFaultFolder } from './reversible-command.ts';
+
+type Rule = Awaited<ReturnType<Lab['network']['rules']>>[number];
+
+/** Names every fault that has not been healed, and every place that could not be checked. */
+export async function standingFaults(lab: Lab, signal: AbortSignal): Promise<string[]> {
+  const unchecked = (place: string) => (error: unknown) => [
+    `${place} could not be checked: ${messageOf(error)}`,
+  ];
+  const found = await Promise.all([
+    lab.network.rules().then((rules) => rules.map(ruleInWords), unchecked('the network')),
+    ...lab.topology.nodes.map(({ name }) => faultsOn(lab, name, signal).catch(unchecked(name))),
+  ]);
+  signal.throwIfAborted();
+  return found.flat();
+}
+
+async function faultsOn(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
+  const state = await lab.powerState(node);
+  if (state !== 'running') return [`${node} is ${state}`];
+  const { stdout } = await lab
+    .machine(node)
+    .exec(`ls ${lastingFaultFolder}/*.undo ${faultFolder}/*.undo || :`, { signal, timeoutMs: 10_000 });
+  return [
+    ...(await unpluggedNics(lab, node, signal)).map((nic) => `${nic} of ${node} has no link`),
+    ...(stdout.match(/\S+/g) ?? []).map((file) => `${basename(file, '.undo')} on ${node}`),
+  ];
+}
+
+export function ruleInWords({ network, from = 'any node', to = 'any node', effect }: Rule): string {
+  return `the ${effect.kind} rule for frames from ${from} to ${to} on ${network}`;
+}
+
+export async function unpluggedNics(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
+  const unplugged = await lab.machine(node).exec('grep -lx 0 /sys/class/net/*/carrier', {
+    signal,
+    allowFailure: true,
+  });
+  const cards = lab.topology.nodes.find(({ name }) => name === node)?.nics ?? [];
+  return [...unplugged.stdout.matchAll(/([^/]+)\/carrier/g)].flatMap(
+    ([, nic = '']) =>
+      cards.find(({ guestName }) => guestName === nic)?.name ?? (/^eth[1-9]$/.test(nic) ? nic : []),
+  );
+}
