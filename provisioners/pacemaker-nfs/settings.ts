@@ -49,7 +49,7 @@ export const settings: readonly Setting[] = [
     name: 'corosync.bootDelay',
     description:
       'Whether Corosync waits after a boot until the other server has noticed the loss. If a fenced server is back sooner, ' +
-      'Pacemaker exits there and stays down.',
+      'Pacemaker can exit there and stay down.',
     defaults: always(true),
     schema: flag,
   },

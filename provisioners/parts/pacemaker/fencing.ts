@@ -29,7 +29,7 @@ TimeoutStartSec=${seconds + 90}
 `;
   return [
     file(servers, '/etc/systemd/system/corosync.service.d/boot-delay.conf', dropIn, {
-      why: 'A server that is back before token and consensus have passed hears of its own fencing. Pacemaker then exits and stays down (Red Hat solution 5644441).',
+      why: 'A server that is back before token and consensus have passed hears of its own fencing. Pacemaker can then exit and stay down (Red Hat solution 5644441).',
     }),
     run(servers, 'Reload systemd', ['systemctl daemon-reload']),
   ];
