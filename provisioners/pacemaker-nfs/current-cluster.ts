@@ -5,7 +5,7 @@ import { addressOn, serversOf } from '../../lab/machines/topology.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemOf } from '../parts/guest/system.ts';
 import { corosyncConf } from '../parts/pacemaker/corosync.ts';
-import { bootDelaySteps, fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
+import { bootDelaySteps, fenceAgentSteps, stopTogetherSteps } from '../parts/pacemaker/fencing.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
 import {
   fencePeerStep,
@@ -57,6 +57,7 @@ function corosync(settings: Settings): PlanSection {
         'systemctl start pacemaker.service',
       ]),
       membersStep(servers),
+      ...(settings['corosync.stopsWithPacemaker'] === true ? stopTogetherSteps(servers) : []),
       ...(bootDelay === 0 ? [] : bootDelaySteps(servers, bootDelay)),
       ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
     ],

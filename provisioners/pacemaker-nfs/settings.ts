@@ -54,6 +54,13 @@ export const settings: readonly Setting[] = [
     schema: flag,
   },
   {
+    name: 'corosync.stopsWithPacemaker',
+    description:
+      "Whether stopping Pacemaker also stops Corosync. Otherwise DRBD's fence-peer handler can delay the handover by 90 s.",
+    defaults: always(true),
+    schema: flag,
+  },
+  {
     name: 'drbd.fencing',
     description:
       'What DRBD does when it loses its peer. resource-and-stonith: it confirms no write until Pacemaker may not promote ' +

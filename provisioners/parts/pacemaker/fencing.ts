@@ -35,6 +35,16 @@ TimeoutStartSec=${seconds + 90}
   ];
 }
 
+/** Stops Corosync whenever Pacemaker is stopped, as `pcs cluster stop` does. A restart of Pacemaker leaves it running. */
+export function stopTogetherSteps(servers: readonly string[]): PlanStep[] {
+  return [
+    file(servers, '/etc/systemd/system/corosync.service.d/stop.conf', '[Unit]\nStopWhenUnneeded=yes\n', {
+      why: 'If a server runs Corosync without Pacemaker, crm-fence-peer.sh on its peer waits 90 s for it to be fenced, and so do the clients.',
+    }),
+    run(servers, 'Let only Pacemaker start Corosync', ['systemctl disable corosync.service']),
+  ];
+}
+
 export function fenceDeviceOf(server: string): string {
   return `fence-${server}`;
 }

@@ -41,6 +41,12 @@ describe('the plan of pacemaker-nfs', () => {
       expect(JSON.stringify(current(without))).not.to.contain(path);
   });
 
+  it('stops Corosync with Pacemaker', () => {
+    const path = '/etc/systemd/system/corosync.service.d/stop.conf';
+    expect(fileOf(current(), path)).to.contain('StopWhenUnneeded=yes');
+    expect(JSON.stringify(current({ 'corosync.stopsWithPacemaker': 'off' }))).not.to.contain(path);
+  });
+
   it('moves the service to the server that reaches more clients', () => {
     expect(cib()).to.contain('value="192.168.33.11 192.168.33.12"');
     expect(cib()).to.contain('role="Promoted" score-attribute="pingd"');
