@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { readdir } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import { down } from '../../run/run.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { isRunning, listLabs, providerOfLab } from '../labs/known-labs.ts';
@@ -56,7 +57,13 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<string[
   const { forgetLab, rememberedLabs } = await import('../../providers/vagrant/all-labs.ts');
   const ended = await endEverything();
   const failures: unknown[] = [];
-  for (const { directory, provider } of await rememberedLabs()) {
+  // The labs of this folder may have been started with another XDG_RUNTIME_DIR.
+  const home = labsHome(context.cwd);
+  const here = (await readdir(home).catch(() => [])).map((name) => ({
+    directory: join(home, name),
+    provider: 'qemu' as const,
+  }));
+  for (const { directory, provider } of [...here, ...(await rememberedLabs())]) {
     const lab = { name: basename(directory), provider };
     try {
       if (!existsSync(directory)) await forgetLab(directory);

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { lstatSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import { homedir, tmpdir, userInfo } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { HostError } from '../../util/errors.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
@@ -26,9 +26,19 @@ export function runtimeRoot(): string {
   return join(base, `lab-${userInfo().uid}`);
 }
 
-/** The runtime folder of one lab; derived from its state folder, so that every process finds the same one. */
+/** The file that names the runtime folder of a cluster. cron, sudo and a login shell each have another `runtimeRoot`. */
+export function runtimeNote(stateDirectory: string): string {
+  return join(stateDirectory, 'runtime-folder');
+}
+
+/** The runtime folder in which a cluster was started, or else the one in which this process would start it. */
 export function runtimeDirectory(stateDirectory: string): string {
-  return join(runtimeRoot(), createHash('sha256').update(resolve(stateDirectory)).digest('hex').slice(0, 12));
+  const name = createHash('sha256').update(resolve(stateDirectory)).digest('hex').slice(0, 12);
+  const note = runtimeNote(stateDirectory);
+  const noted = existsSync(note) ? readFileSync(note, 'utf8') : '';
+  // The name differs if the state folder is a copy.
+  const isValid = basename(noted) === name && existsSync(noted) && isOurs(dirname(noted)) && isOurs(noted);
+  return isValid ? noted : join(runtimeRoot(), name);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { readdir, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { endsWithItsCommand } from '../../fabric/config.ts';
 import { startFabric, stopFabric } from '../../fabric/start.ts';
 import { serversOf } from '../../machines/topology.ts';
@@ -11,7 +11,7 @@ import {
   machineSockets,
   makePrivate,
   nicSocket,
-  runtimeRoot,
+  runtimeNote,
   serialSocket,
 } from './paths.ts';
 import { machineSpec } from './place.ts';
@@ -22,9 +22,10 @@ const controlSocket = 'fabric.sock';
 
 /** Makes the folder of a lab's sockets, and starts its fabric. */
 export async function prepareRuntime(place: LabPlace): Promise<void> {
-  await makePrivate(runtimeRoot());
+  await makePrivate(dirname(place.runtime));
   await makePrivate(place.runtime);
   await writeFile(join(place.runtime, 'state-folder'), place.state);
+  await writeFile(runtimeNote(place.state), place.runtime);
   const { topology, runtime } = place;
   await startFabric({
     directory: runtime,

@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { silent } from '../../../lab/util/progress.ts';
 import type { LabRequest } from '../../../lab/provider.ts';
 import { endEverything, qemuProvider } from '../../../lab/providers/qemu.ts';
-import { runtimeDirectory, runtimeRoot } from '../../../lab/providers/qemu/paths.ts';
+import { runtimeDirectory, runtimeNote, runtimeRoot } from '../../../lab/providers/qemu/paths.ts';
 import { debian12 } from '../../../lab/platforms/debian-12.ts';
 import { fakeTopology } from '../../fakes/lab.ts';
-import { newPrivateRuntime } from '../../private-runtime.ts';
+import { newPrivateRuntime, usePrivateRuntime } from '../../private-runtime.ts';
 
 describe('the embedded provider', () => {
   const before = process.env['XDG_RUNTIME_DIR'];
@@ -58,6 +58,20 @@ describe('the embedded provider', () => {
     await provider.destroy('one', { purge: true });
     await provider.destroy('one', { purge: true });
     expect(existsSync(state)).to.equal(false);
+  });
+
+  it('destroys a lab that was started with another XDG_RUNTIME_DIR, but not through a copy of its folder', async () => {
+    const runtime = runtimeDirectory(join(home, 'one'));
+    for (const name of ['copy', 'one']) {
+      runtimeWith(runtime, join(home, name));
+      writeFileSync(runtimeNote(join(home, name)), runtime);
+    }
+    usePrivateRuntime(join(folder, 'b'));
+    await qemuProvider({ home }).destroy('copy', { purge: true });
+    expect(existsSync(runtime)).to.equal(true);
+    await qemuProvider({ home }).destroy('one', { purge: false });
+    expect(existsSync(runtime)).to.equal(false);
+    expect(dirname(runtimeDirectory(join(home, 'one')))).to.equal(runtimeRoot());
   });
 
   const request: LabRequest = { name: 'one', topology: fakeTopology, platform: debian12 };
