@@ -16,6 +16,10 @@ describe('kill -9 of the command in the middle of a run', () => {
     expect(processesLeft()).to.deep.equal([]);
     expect(runtimeFilesLeft()).to.deep.equal([]);
   });
+});
 
-  after(removeWorkFolder);
+// At the top level, so that it also runs after --grep.
+after(async () => {
+  await lab('down', '--all');
+  removeWorkFolder();
 });
