@@ -3,62 +3,89 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { format, resolveConfig } from 'prettier';
 import { stringify } from 'yaml';
+import { z } from 'zod';
 import { scenarios, stacks } from '../lab/cli/registry.ts';
-import { readNights } from '../lab/store/night-files.ts';
+import { NightCell } from '../lab/results/night.ts';
 import { NightDocument } from '../reports/night/json.ts';
-import { resultsTable } from './results-tables.ts';
+import {
+  isDue,
+  notMeasured,
+  outdated,
+  resultsIn,
+  resultsOf,
+  resultsTable,
+  type Results,
+} from './results-tables.ts';
 import type { BenchRow } from './row.ts';
 
 const root = join(import.meta.dirname, '..');
 const page = join(root, 'docs/results.md');
-/** Keeps the night between calls. Delete it to measure again. */
+/** Keeps the records and the frozen clusters between calls. */
 const folder = join(root, 'lab-results/manual');
 const heading = '## Every scenario on every stack';
+const seed = 7;
 const builtIn = stacks.map(({ name }) => name);
+const examples = readdirSync(join(root, 'examples'));
 
-/** Measures two more hours of one night. Once every cell has run, it writes the last section of docs/results.md. */
+/**
+ * Measures for an hour, and writes the last section of docs/results.md. The page shows which cells are left, so any checkout can
+ * continue. If none is left, all are measured again.
+ */
 export async function benchResults(): Promise<BenchRow[]> {
-  const { night, cells } = await continuedNight();
-  const done = cells.filter(({ leftOut }) => leftOut.length === 0).length;
-  if (done === cells.length) {
-    const tables = [true, false].map((isBuiltIn) =>
-      resultsTable(
-        cells.filter(({ cell }) => builtIn.includes(cell.stack) === isBuiltIn),
-        scenarios.map(({ name }) => name),
-      ),
-    );
-    const text = `${readFileSync(page, 'utf8').split(heading)[0]}${heading}
-
-\`npm run bench -- results\` generates this section from one \`lab nightly --seed ${night.seed}\`. Each cell has the verdict, the stall in
-seconds for each event, such as the failure and the return of a server, and any lost or damaged writes. \`–\` means that the scenario
-does not apply, and \`?\` that no stall could be measured.
-
-${tables.join('\n\nA crash and a partition on the [examples](own-clusters.md#examples):\n\n')}
-`;
-    writeFileSync(page, await format(text, { ...(await resolveConfig(page)), parser: 'markdown' }));
-  }
-  const next = done === cells.length ? 'written' : 'not written; run this again';
+  const everything = [
+    ...builtIn.map((stack) => ({ stack })),
+    ...examples.map((stack) => ({ stack, scenarios: ['hard-halt', 'cluster-link-cut'] })),
+  ];
+  const { cells } = z.object({ cells: z.array(NightCell) }).parse(await nightly(everything, '--list'));
+  const shown = resultsIn(readFileSync(page, 'utf8'));
+  const mark = cells.some(({ key }) => isDue(shown.get(key))) ? '' : outdated;
+  const before = new Map(cells.map(({ key }) => [key, (shown.get(key) ?? notMeasured) + mark]));
+  const due = cells.filter(({ key }) => isDue(before.get(key)));
+  const part = [...new Set(due.map(({ stack }) => stack))].map((stack) => ({
+    stack,
+    scenarios: due.filter((cell) => cell.stack === stack).map(({ scenario }) => scenario),
+  }));
+  const night = NightDocument.parse(await nightly(part, '--budget', '1h'));
+  const results = new Map([...before, ...resultsOf(night)]);
+  await writeSection(results);
+  const left = [...results.values()].filter(isDue).length;
   return [
-    { what: 'docs/results.md', measured: `${done} of ${cells.length} cells, ${next}`, goal: '', ratio: '' },
+    { what: 'docs/results.md', measured: `${left} of ${cells.length} cells left`, goal: '', ratio: '' },
   ];
 }
 
-async function continuedNight(): Promise<NightDocument> {
-  const examples = readdirSync(join(root, 'examples')).map((name) => ({
-    stack: `../../examples/${name}`,
-    scenarios: ['hard-halt', 'cluster-link-cut'],
-  }));
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(
-    join(folder, 'nightly.yaml'),
-    stringify({ stacks: [...builtIn, ...examples], seed: 7, budget: '2h', provider: 'qemu' }),
+async function nightly(
+  entries: { stack: string; scenarios?: string[] }[],
+  ...options: string[]
+): Promise<unknown> {
+  const withPaths = entries.map((entry) =>
+    examples.includes(entry.stack) ? { ...entry, stack: `../../examples/${entry.stack}` } : entry,
   );
-  const [begun] = (await readNights(join(folder, 'runs'))).nights;
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'nightly.yaml'), stringify({ stacks: withPaths, seed, provider: 'qemu' }));
   const { stdout, exitCode } = await execa(
     join(root, 'bin/lab.js'),
-    ['nightly', '--time', 'virtual', '--out', 'runs', '--json', ...(begun ? ['--resume', begun.id] : [])],
-    { cwd: folder, stderr: 'inherit', reject: false, timeout: 4 * 60 * 60_000 },
+    ['nightly', '--time', 'virtual', '--out', 'runs', '--json', ...options],
+    { cwd: folder, stderr: 'inherit', reject: false, timeout: 3 * 60 * 60_000 },
   );
   if (stdout === '') throw new Error(`lab nightly ended with ${String(exitCode)}, and without a report`);
-  return NightDocument.parse(JSON.parse(stdout));
+  return JSON.parse(stdout);
+}
+
+async function writeSection(results: Results): Promise<void> {
+  const names = scenarios.map(({ name }) => name);
+  const hasOutdated = [...results.values()].some((text) => text.endsWith(outdated));
+  const text = `${readFileSync(page, 'utf8').split(heading)[0]}${heading}
+
+\`npm run bench -- results\` generates this section with \`lab nightly --seed ${seed}\`. Each cell has the verdict, the stall in
+seconds for each event, such as the failure and the return of a server, and any lost or damaged writes. \`–\` means that the scenario
+does not apply, and \`?\` that no stall could be measured.${hasOutdated ? `${outdated} marks results of an earlier version.` : ''}
+
+${resultsTable(results, builtIn, names)}
+
+A crash and a partition on the [examples](own-clusters.md#examples):
+
+${resultsTable(results, examples, names)}
+`;
+  writeFileSync(page, await format(text, { ...(await resolveConfig(page)), parser: 'markdown' }));
 }

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { resultsTable } from '../../bench/results-tables.ts';
+import { isDue, resultsIn, resultsOf, resultsTable } from '../../bench/results-tables.ts';
 import { NightDocument, renderNightJson } from '../../reports/night/json.ts';
 import { nightReport } from '../fixtures/night.ts';
 
@@ -20,12 +20,26 @@ describe('a table of docs/results.md', () => {
         },
       ],
     });
-    const { cells } = NightDocument.parse(JSON.parse(renderNightJson(report)));
-    expect(resultsTable(cells, ['halt', 'flap', 'cut']).split('\n')).to.deep.equal([
+    const results = resultsOf(NightDocument.parse(JSON.parse(renderNightJson(report))));
+    expect(resultsTable(results, ['a', 'b'], ['halt', 'flap', 'cut']).split('\n')).to.deep.equal([
       '| scenario | `a` | `b` |',
       '| - | - | - |',
       '| `halt` | pass 13.3 | **fail** 6.0, ?; 5 lost |',
       '| `cut` | **not measured** | – |',
+    ]);
+  });
+
+  it('shows which cells are left to measure', () => {
+    const page = [
+      '| service | stall |\n| - | - |\n| NFS | 3 |',
+      '| scenario | `a`      | `b` |\n| --- | --- | --- |\n| `halt`   | pass 1.0 | pass 2.0 † |\n| `cut` | – | **not measured** |',
+      '| scenario | `c` |\n| - | - |\n| `halt` | **fail** 6.0, ?; 5 lost |',
+    ].join('\n\n');
+    expect([...resultsIn(page)].map(([key, text]) => [key, text, isDue(text)])).to.deep.equal([
+      ['a/halt', 'pass 1.0', false],
+      ['b/halt', 'pass 2.0 †', true],
+      ['b/cut', '**not measured**', true],
+      ['c/halt', '**fail** 6.0, ?; 5 lost', false],
     ]);
   });
 });
