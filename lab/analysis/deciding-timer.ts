@@ -41,12 +41,14 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
   return { ...window, phases };
 }
 
+/** @param timeo undefined if the cluster has portblock */
 function timerOf(
   cause: TimelineEvent,
   before: TimelineEvent | undefined,
   timeo: string | undefined,
 ): string | undefined {
-  if (cause.kind === 'retransmission') return clientTimers.retransmission;
+  if (cause.kind === 'retransmission')
+    return timeo === undefined ? clientTimers.notReset : clientTimers.retransmission;
   if (cause.kind === 'connection-attempt') {
     if (before?.kind === 'connection-refused') return clientTimers.refused;
     if (before?.kind === 'connection-attempt') return clientTimers.connecting;

@@ -1,3 +1,4 @@
+import { phaseFacts } from '../results/phases.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import type { WindowRequest } from '../scenario.ts';
 import type { PhaseMarker, Takeover } from '../stack.ts';
@@ -41,6 +42,8 @@ export function markersOf(
     return phasesOf(takeoverSeen(events, episode, cause, expected, servers) ?? expected);
   }
   const seen = takeoverSeen(events, episode, window.cause, window.takeover, servers);
+  if (seen !== undefined && wasActiveAlready(seen, episode, events))
+    return phasesOf(seen).filter(({ name }) => phaseFacts(name)?.ofClient === true);
   const outageEnds = window.cause === 'none' ? window.outageEnds : undefined;
   // After a boot or a repair, the start of the service on the same server looks like a takeover, but is none.
   const isRestart =
@@ -48,6 +51,23 @@ export function markersOf(
   return seen === undefined || isRestart || (outageEnds === 'service-started' && state === undefined)
     ? stayingMarkers(window, episode, events)
     : phasesOf(seen);
+}
+
+/** One of two active servers gave up. The other one has nothing to start; the clients only have to find it. */
+function wasActiveAlready(
+  { from, to }: Takeover,
+  { state, open, endMs }: Episode,
+  events: readonly TimelineEvent[],
+): boolean {
+  const has = (server: string, ...kinds: TimelineEvent['kind'][]): boolean =>
+    events.some(({ node, kind, atMs }) => node === server && kinds.includes(kind) && atMs <= endMs);
+  return (
+    !open &&
+    state !== undefined &&
+    serversThat(state, isPrimary).includes(to) &&
+    has(from, 'demoted') &&
+    !has(to, 'promoted', 'mounted', 'serving', 'resource-stopping')
+  );
 }
 
 function stayingMarkers(

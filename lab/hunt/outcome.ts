@@ -14,7 +14,7 @@ import {
   type ClusterState,
   type ServerState,
 } from '../state/cluster-state.ts';
-import { historyOf, type StateChange } from '../state/history.ts';
+import { historyOf, promotesOldData, type StateChange } from '../state/history.ts';
 import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } from './checks.ts';
 
 const checkOf: Record<Harm['kind'], string> = {
@@ -133,19 +133,10 @@ function causeOf(
   history: readonly StateChange[],
   kind: Harm['kind'],
 ): string | undefined {
-  const causes = history.flatMap(({ event: { kind: what, node = '', atMs }, before, state }) => {
-    const server = before.servers[node];
-    if (
-      what === 'promoted' &&
-      server !== undefined &&
-      isBehind(server, atMs) &&
-      serversThat(
-        before,
-        (other) =>
-          other !== server &&
-          Object.values(other.replicas).some(({ connection }) => connection === 'Connected'),
-      ).length === 0
-    ) {
+  const causes = history.flatMap((change) => {
+    const { event, state } = change;
+    const { kind: what, node = '', atMs } = event;
+    if (promotesOldData(change)) {
       const hasBooted = history.some(
         (each) => each.event.atMs < atMs && each.state.servers[node]?.power === 'booting',
       );

@@ -125,8 +125,11 @@ export function rememberTimes(
 export function resultOf(record: RunRecord): AttemptResult {
   const failed = record.checks.filter(({ verdict }) => verdict !== 'pass');
   const outcome = outcomeOf({ ...record, failed });
+  const reasons = failed.filter(({ verdict }) => verdict === record.verdict);
   const deciding =
-    outcome === 'infrastructure' ? failed.find(({ name }) => name === 'measurement-sound') : failed[0];
+    outcome === 'infrastructure'
+      ? failed.find(({ name }) => name === 'measurement-sound')
+      : (reasons.find(({ name }) => name === 'no-acknowledged-write-lost') ?? reasons[0]);
   return {
     run: record.id,
     outcome,

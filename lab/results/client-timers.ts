@@ -1,6 +1,7 @@
 /** The timers that can end the wait of an NFS client, as the phase `reconnect` names them. */
 export const clientTimers = {
   retransmission: 'the back-off of TCP; portblock would avoid it',
+  notReset: 'the back-off of TCP; portblock did not reset this connection',
   connecting: 'the back-off of TCP for a new connection',
   refused: 'a fixed pause of 3 s after a refused connection',
   silence: (timeo: string) => `timeo=${timeo}: the lost server had the request`,

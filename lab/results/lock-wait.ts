@@ -82,7 +82,9 @@ function absencesIn(windows: readonly Window[]): Absence[] {
       .filter(({ governedBy }) => governedBy !== undefined)
       .sort((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
     const restarted = phases.some(({ name }) => ['serve', 'start', 'restart', 'export'].includes(name));
-    return [{ fromMs, toMs, governedBy: governing?.governedBy, restarted }];
+    // Without a grace period, requests for locks wait for the connection, as writes do.
+    const backMs = restarted ? null : phases.findLast(({ name }) => name === 'reconnect')?.endMs;
+    return [{ fromMs, toMs: Math.max(toMs, backMs ?? toMs), governedBy: governing?.governedBy, restarted }];
   });
 }
 

@@ -106,3 +106,13 @@ export function secondsWithoutSafeServer(
   );
   return Math.round(unsafe.reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0)) / 1000;
 }
+
+/** Returns true if a server becomes primary although it lacks writes, and cannot get them from a peer. */
+export function promotesOldData({ event: { kind, node = '', atMs }, before }: StateChange): boolean {
+  const server = before.servers[node];
+  if (kind !== 'promoted' || server === undefined || !isBehind(server, atMs)) return false;
+  const connected = serversThat(before, ({ replicas }) =>
+    Object.values(replicas).some(({ connection }) => connection === 'Connected'),
+  );
+  return connected.every((name) => name === node);
+}

@@ -34,6 +34,20 @@ export function incidentsOf(record: Pick<RunRecord, 'events' | 'faults'>): Incid
   });
 }
 
+/** Returns when Pacemaker first noticed each failed resource. That is its job, and so no incident. */
+export function failedMonitorsOf({ events }: Pick<RunRecord, 'events'>): Omit<Incident, 'isSerious'>[] {
+  const first = new Map<string, number>();
+  for (const event of events) {
+    const [, result, what] =
+      /Unexpected result \((.*)\) was recorded for (monitor of \S+ on \S+)/.exec(event.text) ?? [];
+    if (result === undefined || what === undefined) continue;
+    const text = `the ${what} ${result.includes('did not complete') ? 'timed out' : 'failed'}`;
+    // The scheduler repeats the line with each decision.
+    if (!first.has(text)) first.set(text, event.atMs);
+  }
+  return [...first].map(([text, atMs]) => ({ atMs, text }));
+}
+
 function incidentOf(
   event: TimelineEvent,
   history: readonly StateChange[],

@@ -55,8 +55,9 @@ export interface Ungoverned {
   seconds: number;
 }
 
-/** Windows in which the service moves back because its server has returned, and not because somebody asked for it. */
-const failbacks = ['failback', 'return'];
+/** The service moves back because its server has returned: nobody asked for it, and heartbeat did not restart after a split brain. */
+const isFailback = ({ name, phases }: Window): boolean =>
+  ['failback', 'return'].includes(name) && !phases.some((phase) => phase.name === 'manager-restart');
 
 /** Returns what could be changed to shorten the waits of this run, most effective first. */
 export function changesOf(record: Changeable): Change[] {
@@ -112,6 +113,7 @@ export function ungovernedIn(record: Changeable): Ungoverned {
     phasesOf(window).filter(
       (phase) =>
         phaseFacts(phase.name)?.notTunable !== true &&
+        phase.name !== 'unexplained' &&
         !(
           isInterrupted(window) &&
           (phase.governedBy !== undefined || ['detect', 'fence'].includes(phase.name))
@@ -120,10 +122,10 @@ export function ungovernedIn(record: Changeable): Ungoverned {
         (isTimer(phase) || adviceIn(phase).length === 0),
     ),
   );
-  return {
-    phases: [...new Set(free.map(({ name }) => phaseLabel(name)))],
-    seconds: sum(free.map(({ seconds }) => seconds ?? 0)),
-  };
+  const seconds = sum(free.map((phase) => phase.seconds ?? 0));
+  return seconds < leastGainSeconds
+    ? { phases: [], seconds: 0 }
+    : { phases: [...new Set(free.map(({ name }) => phaseLabel(name)))], seconds };
 }
 
 /** Phases that took time; none of a stall in which the service was not to move. */
@@ -198,7 +200,7 @@ function gainsOf(
       savesSeconds: savedByDetection(window, phase, tuning, events),
       shouldSaveSeconds: Math.min(seconds, tuning.presentSeconds) - tuning.mostSeconds,
     }));
-  if (phase.name === 'release' && failbacks.includes(window.name)) {
+  if (phase.name === 'release' && isFailback(window)) {
     const tuning = noFailback(settings);
     return tuning === undefined ? [] : [{ tuning, savesSeconds: stallSeconds, shouldSaveSeconds: 0 }];
   }
@@ -249,7 +251,7 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Chang
   const secondsOf = (name: string): number => phases.find((phase) => phase.name === name)?.seconds ?? 0;
   const changes: Change[] = [];
   const again = phases.find(({ name }) => name === 'away-again');
-  const stays = windows.some(({ name }) => failbacks.includes(name)) ? noFailback(settings) : undefined;
+  const stays = windows.some(isFailback) ? noFailback(settings) : undefined;
   const shorter = shorterGrace(settings);
   if (again !== undefined && stays !== undefined) {
     const graceSeconds = Number(settings['nfs.graceTime'] ?? 90);

@@ -46,7 +46,7 @@ export interface Explanation {
   /** What could be changed to shorten the stalls, longest phase first. */
   changes: Change[];
   ungoverned: Ungoverned;
-  /** How to prevent that both servers are active; empty if they were not. */
+  /** How to prevent two active servers, or a takeover with old data; empty if neither happened. */
   prevention: string;
   /** Settings that people often blame, and that played no part. */
   ineffective: { setting: string; value: string; why: string }[];

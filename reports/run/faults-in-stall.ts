@@ -1,6 +1,6 @@
 import type { RunRecord, Window } from '../../lab/results/record.ts';
 import { eventsOf } from '../../lab/state/history.ts';
-import { incidentsOf } from '../../lab/state/incidents.ts';
+import { failedMonitorsOf, incidentsOf } from '../../lab/state/incidents.ts';
 
 export interface FaultInStall {
   /** Since the beginning of the stall; 0 for what came before. */
@@ -33,9 +33,14 @@ export function faultsInStall(window: Window, record: Pick<RunRecord, 'events' |
       const words = known?.[kind === 'fault-injected' ? 0 : 1];
       // A server that the cluster has fenced needs no healing.
       if (known !== undefined && (words === undefined || / fenced /.test(text))) return [];
-      return [{ afterMs, text: words === undefined ? text : `${node} ${words}` }];
+      return [
+        {
+          afterMs,
+          text: words === undefined ? text.replace(/^(.*) ends$/, 'healed: $1') : `${node} ${words}`,
+        },
+      ];
     });
-  const incidents = incidentsOf(record)
+  const incidents = [...failedMonitorsOf(record), ...incidentsOf(record)]
     .filter(({ atMs }) => atMs >= stall.startMs && atMs < stall.endMs)
     .map(({ atMs, text }) => ({ afterMs: atMs - stall.startMs, text }));
   const both = [...all, ...incidents].sort((a, b) => a.afterMs - b.afterMs);

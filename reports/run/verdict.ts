@@ -4,7 +4,7 @@ import { longestLockWait, type LockWait } from '../../lab/results/lock-wait.ts';
 import { worstOf } from '../../lab/results/record.ts';
 import type { ClientResult, RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { stallsOutside } from '../../lab/results/stalls-outside-windows.ts';
-import { historyOf, secondsWithoutSafeServer } from '../../lab/state/history.ts';
+import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/state/history.ts';
 import { incidentsOf } from '../../lab/state/incidents.ts';
 import { capitalised, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
@@ -156,11 +156,15 @@ function splitSentence(record: RunRecord): string {
   return `Both servers were active for ${shortSeconds(seconds)}${why}.`;
 }
 
-/** How to prevent that both servers are active; empty if they were not. */
+/** How to prevent two active servers, or a takeover with old data; empty if neither happened. */
 export function preventionSentence(record: RunRecord): string {
-  return splitSeconds(record) === 0 || isFenced(record)
+  if (splitSeconds(record) > 0)
+    return isFenced(record) ? '' : 'Fencing prevents two active servers: --stack pacemaker-nfs';
+  const hasLoss = record.clients.some(({ lost }) => (lost ?? 0) > 0);
+  const stale = hasLoss ? historyOf(record).find(promotesOldData)?.event.node : undefined;
+  return stale === undefined
     ? ''
-    : 'Fencing prevents two active servers: --stack pacemaker-nfs';
+    : `${stale} took over with old data. A fencing policy in DRBD prevents that: --stack pacemaker-nfs`;
 }
 
 function splitSeconds({ tenures }: RunRecord): number {

@@ -21,14 +21,17 @@ export function adviceSentences(
   ];
 }
 
+/** heartbeat reports a silence at its end, when the fault may be over. */
+const silenceMs = (text: string): number => Number(/interval (\d+) ms/.exec(text)?.[1] ?? 0);
+
 /** Late heartbeats while nothing was broken: a sign that a shorter timer would be too short. */
 export function lateHeartbeats({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): string[] {
   const late = events.filter(
-    ({ kind, atMs }) =>
+    ({ kind, atMs, text }) =>
       kind === 'peer-late' &&
       !faults.some(
         ({ injectedMs, healedMs }) =>
-          injectedMs !== null && atMs >= injectedMs && atMs <= (healedMs ?? Infinity),
+          injectedMs !== null && atMs >= injectedMs && atMs - silenceMs(text) <= (healedMs ?? Infinity),
       ),
   );
   const first = late[0];

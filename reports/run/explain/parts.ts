@@ -107,7 +107,7 @@ function eventOf(
   ended?: RunRecord['events'][number],
 ): string {
   if (name === unattributed) return 'no event explains this time';
-  if (evidence.startsWith('interrupted: ')) return `the phase "${label}" ends before it is done`;
+  if (evidence.startsWith('interrupted: ')) return `the phase "${label}" is interrupted`;
   if (isLast && name !== 'open') return `${client} writes again`;
   const { happens } = phaseFacts(name) ?? {};
   if (

@@ -54,7 +54,9 @@ describe('the timer that ended the wait of a client', () => {
 
   it('is the reset by portblock only if that came before the next retransmission', () => {
     expect(timer('again 6.6, reset 11.1, syn 11.101', resetByServer)).to.equal(resetByServer);
-    expect(timer('again 13.3, reset 13.301, syn 13.302', resetByServer)).to.include('back-off');
+    expect(timer('again 13.3, reset 13.301, syn 13.302', resetByServer)).to.equal(
+      'the back-off of TCP; portblock did not reset this connection',
+    );
   });
 
   it('is not guessed from another client, from earlier segments, or for another protocol', () => {

@@ -6,7 +6,7 @@ import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { serversInWords } from '../../../lab/state/cluster-state.ts';
 import { historyOf, secondsWithoutSafeServer } from '../../../lab/state/history.ts';
-import { incidentsOf } from '../../../lab/state/incidents.ts';
+import { failedMonitorsOf, incidentsOf } from '../../../lab/state/incidents.ts';
 import { drbd, event, healthy } from '../../fakes/cluster-events.ts';
 
 const runOf = (...events: TimelineEvent[]) => ({ events: [...healthy, ...events], faults: [] });
@@ -154,6 +154,24 @@ describe('what went wrong in a run', () => {
   it('includes a Pacemaker that exits because it was fenced', () => {
     const line = event(1, 'nfs01', 'log', undefined, 'We were allegedly just fenced by nfs02 for nfs02!');
     expect(incidents(line)).to.deep.equal(['Pacemaker on nfs01 heard of its own fencing, and exited!']);
+  });
+
+  it('does not include failed monitors, which are listed apart, and once each', () => {
+    const line = (at: number, result: string, resource: string) =>
+      event(
+        at,
+        'nfs02',
+        'log',
+        undefined,
+        `Unexpected result (${result}) was recorded for monitor of ${resource} on nfs01 at Jan  1`,
+      );
+    const late = line(3, 'error: Resource agent did not complete within 40s', 'fs');
+    const lines = [line(1, 'not running', 'vip'), line(2, 'not running', 'vip'), late];
+    expect(incidents(...lines)).to.deep.equal([]);
+    expect(failedMonitorsOf(runOf(...lines)).map(({ text }) => text)).to.deep.equal([
+      'the monitor of vip on nfs01 failed',
+      'the monitor of fs on nfs01 timed out',
+    ]);
   });
 
   it('includes a crash of a kernel, unless somebody asked for it', () => {

@@ -3,15 +3,20 @@ import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { explainStall } from '../../../lab/analysis/explain-stall.ts';
 import { withCurrentPhases } from '../../../lab/analysis/older-records.ts';
+import { withStaleArp } from '../../../lab/analysis/stale-arp.ts';
 import { markersOf } from '../../../lab/analysis/window-markers.ts';
 import { serviceOnExpectedNode } from '../../../lab/checks/service-on-expected-node.ts';
 import { stackNamed } from '../../../lab/cli/registry.ts';
+import { resultOf } from '../../../lab/nightly/run-attempt.ts';
+import { longestLockWait } from '../../../lab/results/lock-wait.ts';
 import { parseRecord, type Phase, type RunRecord } from '../../../lab/results/record.ts';
 import type { Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { historyOf } from '../../../lab/state/history.ts';
 import { incidentsOf } from '../../../lab/state/incidents.ts';
-import { blamelessSentence, verdictSentence } from '../../../reports/run/verdict.ts';
+import { blamelessSentence, preventionSentence, verdictSentence } from '../../../reports/run/verdict.ts';
+import { changesOf } from '../../../reports/run/changes.ts';
+import { lateHeartbeats } from '../../../reports/run/explain/advice.ts';
 import { renderHtml } from '../../../reports/run/html.ts';
 import { renderTerminal } from '../../../reports/run/terminal.ts';
 
@@ -42,7 +47,8 @@ function cutAgain(record: RunRecord): Phase[] {
     events,
     history,
     governedBy: {},
-    markersOf: (episode) => markersOf(request, episode, events, phasesOf),
+    markersOf: (episode) =>
+      withStaleArp(markersOf(request, episode, events, phasesOf), episode, record.events),
   });
 }
 
@@ -113,11 +119,45 @@ describe('a stall with several faults', () => {
     expect(states[1]).to.match(/^standby primary booting joining .*active$/);
   });
 
+  it('names a takeover with old data as the cause of a loss', () => {
+    const record = recordOf('stale-standby');
+    expect(preventionSentence(record)).to.match(/^nfs02 took over with old data\. A fencing policy/);
+    expect(preventionSentence({ ...recordOf('crash-in-takeover'), clients: record.clients })).to.equal('');
+  });
+
   it('has a verdict that begins with what went wrong first', () => {
     const record = { ...recordOf('fence-delay-eats-timeout'), broken: null };
     expect(verdictSentence(record)).to.match(
       /^Fencing of ash timed out twice\. elm fenced ash, which was healthy\. /,
     );
+  });
+});
+
+describe('a stall after two servers had the address', () => {
+  const split = recordOf('restart-after-split');
+
+  it('has no start of the service if one of them never stopped it', () => {
+    const record = recordOf('one-of-two-gives-up');
+    expect(longOnes(cutAgain({ ...record, windows: record.windows.slice(1) }))).to.equal(
+      'arp 69, reconnect 66',
+    );
+  });
+
+  it('is no failback if heartbeat restarts itself', () => {
+    expect(changesOf(split).map(({ change }) => change)).to.deep.equal([]);
+  });
+
+  it('has no late heartbeat but for those that the partition held up', () => {
+    expect(lateHeartbeats(split)).to.deep.equal([]);
+    expect(lateHeartbeats({ ...split, faults: [] })).to.have.length(1);
+  });
+
+  it('has no grace period if no NFS server started', () => {
+    expect(longOnes(longestLockWait(recordOf('stale-arp'))?.phases ?? [])).to.equal('away 143');
+  });
+
+  it('matters less to a night than the lost writes', () => {
+    expect(resultOf(split).why).to.contain('146 missing');
   });
 });
 
