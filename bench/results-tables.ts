@@ -58,7 +58,10 @@ export function resultsOf({ cells }: NightDocument): Results {
 
 function resultOf(run: RunSummary | null | undefined): string {
   if (run === null || run === undefined) return notMeasured;
-  const stalls = [run, ...run.windows].map(({ stallSeconds }) => stallSeconds?.toFixed(1) ?? '?');
+  const stalls = [run, ...run.windows].map(
+    ({ stallSeconds, phases }) =>
+      (phases.some(({ name }) => name === 'open') ? 'over ' : '') + (stallSeconds?.toFixed(1) ?? '?'),
+  );
   const lost = (run.lost ?? 0) + (run.damaged ?? 0);
   return `${run.verdict === 'pass' ? 'pass' : `**${run.verdict}**`} ${stalls.join(', ')}${lost > 0 ? `; ${lost} lost` : ''}`;
 }

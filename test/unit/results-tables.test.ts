@@ -16,7 +16,13 @@ describe('a table of docs/results.md', () => {
           scenario: 'halt',
           verdict,
           now: [6],
-          run: () => ({ verdict: 'fail', lost: 3, damaged: 2, windows: [failback] }),
+          run: () => ({
+            verdict: 'fail',
+            lost: 3,
+            damaged: 2,
+            phases: [{ name: 'open', seconds: 6, governedBy: null }],
+            windows: [failback],
+          }),
         },
       ],
     });
@@ -24,7 +30,7 @@ describe('a table of docs/results.md', () => {
     expect(resultsTable(results, ['a', 'b'], ['halt', 'flap', 'cut']).split('\n')).to.deep.equal([
       '| scenario | `a` | `b` |',
       '| - | - | - |',
-      '| `halt` | pass 13.3 | **fail** 6.0, ?; 5 lost |',
+      '| `halt` | pass 13.3 | **fail** over 6.0, ?; 5 lost |',
       '| `cut` | **not measured** | – |',
     ]);
   });
