@@ -113,7 +113,6 @@ export function ungovernedIn(record: Changeable): Ungoverned {
     phasesOf(window).filter(
       (phase) =>
         phaseFacts(phase.name)?.notTunable !== true &&
-        phase.name !== 'unexplained' &&
         !(
           isInterrupted(window) &&
           (phase.governedBy !== undefined || ['detect', 'fence'].includes(phase.name))
@@ -122,10 +121,10 @@ export function ungovernedIn(record: Changeable): Ungoverned {
         (isTimer(phase) || adviceIn(phase).length === 0),
     ),
   );
-  const seconds = sum(free.map((phase) => phase.seconds ?? 0));
-  return seconds < leastGainSeconds
-    ? { phases: [], seconds: 0 }
-    : { phases: [...new Set(free.map(({ name }) => phaseLabel(name)))], seconds };
+  return {
+    phases: [...new Set(free.map(({ name }) => phaseLabel(name)))],
+    seconds: sum(free.map(({ seconds }) => seconds ?? 0)),
+  };
 }
 
 /** Phases that took time; none of a stall in which the service was not to move. */
