@@ -55,7 +55,7 @@ export interface Ungoverned {
   seconds: number;
 }
 
-/** The service moves back because its server has returned: nobody asked for it, and heartbeat did not restart after a split brain. */
+/** Returns true for an automatic failback. A restart of heartbeat after a split brain does not count. */
 const isFailback = ({ name, phases }: Window): boolean =>
   ['failback', 'return'].includes(name) && !phases.some((phase) => phase.name === 'manager-restart');
 
