@@ -7,6 +7,7 @@ import type { PhaseMarker } from '../stack.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { StateChange } from '../state/history.ts';
 import { cutIntoPhases, told } from './cut-into-phases.ts';
+import { withFailedResource } from './failed-resource.ts';
 import { stretchesOf, type Stretch } from './obstacles.ts';
 
 /** A part of a stall in which the cluster is at its usual work. It is `open` if no write ends it. */
@@ -53,7 +54,7 @@ export function explainStall(stall: Stall & { client: string }, evidence: Eviden
 
 function cutEpisode(episode: Episode, { events, markersOf }: Evidence): Phase[] {
   const { isFirst, open, startMs, endMs, client } = episode;
-  const markers = markersOf(episode);
+  const markers = isFirst ? withFailedResource(markersOf(episode), episode, events) : markersOf(episode);
   const own = events.filter(({ atMs }) => (isFirst || atMs > startMs) && (!open || atMs <= endMs));
   if (isFirst) return cutIntoPhases(episode, markers, own);
   // What a takeover begins with has happened before, or was not needed.

@@ -51,6 +51,15 @@ const table = {
     ends: [['resource-starting', 'drbd']],
   },
 
+  // a resource fails (lab/analysis/failed-resource.ts)
+  monitor: { label: 'wait for a monitor', endsWhen: 'the cluster manager reacts', colour: 2, ends: [] },
+  'failed-stop': {
+    label: 'failed stop',
+    endsWhen: 'the cluster manager resorts to fencing',
+    colour: 4,
+    ends: [],
+  },
+
   // the service moves on purpose
   'held-up': {
     label: 'wait before the move',
@@ -256,12 +265,7 @@ const table = {
     ends: [['grace-ended']],
     ofClient: true,
   },
-  resume: {
-    label: 'resume writing',
-    endsWhen: 'the client writes again',
-    colour: 8,
-    ofClient: true,
-  },
+  resume: { label: 'resume writing', endsWhen: 'the client writes again', colour: 8, ofClient: true },
   resync: {
     label: 'resync',
     endsWhen: 'the client writes again',
@@ -273,22 +277,10 @@ const table = {
 
   // a client asks for a lock
   away: { label: 'service away', endsWhen: 'the service is back', colour: 1 },
-  'lock-grace': {
-    label: 'grace period',
-    endsWhen: 'the grace period ends',
-    colour: 7,
-  },
-  'lock-grace-cut': {
-    label: 'grace period',
-    endsWhen: 'the service stops again',
-    colour: 7,
-  },
+  'lock-grace': { label: 'grace period', endsWhen: 'the grace period ends', colour: 7 },
+  'lock-grace-cut': { label: 'grace period', endsWhen: 'the service stops again', colour: 7 },
   'away-again': { label: 'service away again', endsWhen: 'the service is back again', colour: 2 },
-  'lock-grace-again': {
-    label: 'second grace period',
-    endsWhen: 'the second grace period ends',
-    colour: 8,
-  },
+  'lock-grace-again': { label: 'second grace period', endsWhen: 'the second grace period ends', colour: 8 },
   'lock-retry': {
     label: 'next attempt',
     endsWhen: 'the client asks again, and gets an answer',
@@ -296,12 +288,7 @@ const table = {
     ofClient: true,
   },
 
-  open: {
-    label: 'still waiting',
-    endsWhen: 'the window ends',
-    colour: 8,
-    notTunable: true,
-  },
+  open: { label: 'still waiting', endsWhen: 'the window ends', colour: 8, notTunable: true },
 } as const satisfies Record<string, PhaseFacts>;
 
 export type PhaseName = keyof typeof table;

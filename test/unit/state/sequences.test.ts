@@ -133,6 +133,27 @@ describe('a stall with several faults', () => {
   });
 });
 
+describe('a stall after a monitor of Pacemaker failed', () => {
+  const namesOf = (record: RunRecord) =>
+    cutAgain(record).flatMap(({ name, seconds }) => ((seconds ?? 0) > 1 ? [name] : []));
+
+  it('has a restart if the service stays', () => {
+    expect(namesOf(recordOf('restart-in-place'))).to.deep.equal(['monitor', 'restart', 'reconnect']);
+  });
+
+  it('does not blame the token for two timeouts of 90 s', () => {
+    expect(longOnes(cutAgain(recordOf('stop-times-out')))).to.equal('monitor 93, failed-stop 90, decide 7');
+  });
+
+  it('does not blame the monitor if a server was lost before', () => {
+    const record = recordOf('restart-in-place');
+    const events = record.events.map((event) =>
+      event.text.startsWith('ping(') ? { ...event, kind: 'token-lost' as const } : event,
+    );
+    expect(namesOf({ ...record, events })).not.to.contain('monitor');
+  });
+});
+
 describe('a stall after two servers had the address', () => {
   const split = recordOf('restart-after-split');
 

@@ -1,0 +1,52 @@
+import { phaseFacts } from '../results/phases.ts';
+import type { Stall } from '../results/stall.ts';
+import type { TimelineEvent } from '../results/timeline.ts';
+import type { PhaseMarker } from '../stack.ts';
+import { phase } from '../stack/phase-marker.ts';
+import { failedMonitorsOf } from '../state/incidents.ts';
+
+/** If one of these comes first, a failed monitor is a side effect of the stall. */
+const otherCauses = ['token-lost', 'peer-dead', 'replication-lost', 'resource-stopping', 'fenced'];
+
+/**
+ * Corrects the phases of a stall in which Pacemaker acted because a monitor failed. It then restarts the resource, moves it, or fences
+ * a server that cannot stop it.
+ */
+export function withFailedResource(
+  markers: readonly PhaseMarker[],
+  { startMs, endMs, open }: Pick<Stall, 'startMs' | 'endMs' | 'open'>,
+  events: readonly TimelineEvent[],
+): readonly PhaseMarker[] {
+  const during = events.filter(({ atMs }) => atMs >= startMs && atMs <= endMs);
+  const [failure] = failedMonitorsOf({ events: during });
+  const reaction = during.find(({ kind }) => otherCauses.includes(kind));
+  if (failure === undefined || reaction?.kind !== 'resource-stopping' || reaction.atMs < failure.atMs)
+    return markers;
+  const monitor: PhaseMarker = {
+    name: 'monitor',
+    governedBy: 'the interval and timeout of the monitor',
+    matches: ({ kind, atMs }) => kind === 'log' && atMs === failure.atMs,
+  };
+  const stop = during.find(
+    ({ kind, text }) => kind === 'resource-failed' && / (?:stop|demote) operation /.test(text),
+  );
+  if (stop !== undefined && during.some(({ kind, subject }) => kind === 'fenced' && subject === stop.node))
+    return [
+      monitor,
+      { name: 'failed-stop', matches: (event) => event === stop },
+      phase('fence'),
+      phase('decide', { ends: [['resource-starting']] }),
+      ...markers.filter(({ name }) => !beforeStart.includes(name)),
+    ];
+  const starts = during.filter(({ kind }) => kind === 'resource-started');
+  if (open || starts.length === 0) return markers;
+  if (starts.some(({ node }) => node !== reaction.node)) return [monitor, ...markers];
+  return [
+    monitor,
+    { name: 'restart', matches: (event) => event === starts.at(-1) },
+    ...markers.filter(({ name }) => phaseFacts(name)?.ofClient === true),
+  ];
+}
+
+/** The usual phases until a new server begins to start the service. */
+const beforeStart = ['detect', 'fence', 'decide', 'held-up', 'unexport', 'unmount', 'release'];
