@@ -40,7 +40,7 @@ export function partsOf(
     const event = eventOf(part, part === parts.at(-1), window.worst ?? 'the client', ended);
     const words = inWords(part, event);
     if (isUndivided(window))
-      return { ...words, sentence: `The service did not have to move; ${causeOf(window, faults)}.` };
+      return { ...words, sentence: `The service did not have to move${causeOf(window, faults)}.` };
     if (part.name !== 'reconnect') return words;
     const notes = [attemptNote(window, events), words.note];
     return { ...words, note: notes.filter((note) => note !== '').join('; ') };
@@ -85,7 +85,10 @@ export function isUndivided({ phases }: Pick<Window, 'phases'>): boolean {
   return phases.length === 1 && ['write', 'reconnect'].includes(phases[0]?.name ?? '');
 }
 
-/** The faults that lasted from the beginning of the stall to its end. */
+/** A write this quick needs no explanation. */
+const ordinaryWriteSeconds = 0.1;
+
+/** A clause that names the faults that lasted from the beginning of the stall to its end. */
 function causeOf({ stalls, worst }: Window, faults: RunRecord['faults']): string {
   const stall = stalls.find(({ client }) => client === worst);
   const lasting = faults.filter(
@@ -95,9 +98,9 @@ function causeOf({ stalls, worst }: Window, faults: RunRecord['faults']): string
       injectedMs <= stall.startMs &&
       (healedMs ?? Infinity) >= stall.endMs,
   );
-  return lasting.length === 0
-    ? 'the cause of the stall is not known'
-    : `${listed(lasting.map(({ name, node }) => `${name} on ${node}`))} lasted for the whole stall`;
+  if (lasting.length > 0)
+    return `; ${listed(lasting.map(({ name, node }) => `${name} on ${node}`))} lasted for the whole stall`;
+  return (stall?.seconds ?? Infinity) < ordinaryWriteSeconds ? '' : '; the cause of the stall is not known';
 }
 
 function eventOf(

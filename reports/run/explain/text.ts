@@ -2,7 +2,6 @@ import type { Change } from '../changes.ts';
 import type { Explanation, ExplainedWindow } from '../explain.ts';
 import { phaseLabel } from '../../../lab/results/phases.ts';
 import { printable } from '../../../lab/util/printable.ts';
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
 import { hanging, painter, verdictStyle, wrap } from '../../shared/terminal-text.ts';
 import type { Paint } from '../../shared/terminal-text.ts';
@@ -155,7 +154,7 @@ function timelineLines(rows: readonly Row[], { width, paint, evidence }: Layout)
 }
 
 function changeLines(explanation: Explanation, width: number): string[] {
-  const { changes, ungoverned, ineffective, prevention, scenario, stack } = explanation;
+  const { changes, ungoverned, ineffective, prevention } = explanation;
   const ofStalls = changes.filter(({ savesSeconds }) => savesSeconds !== 0);
   const named = [
     ...ofStalls.map((change) =>
@@ -198,12 +197,7 @@ function changeLines(explanation: Explanation, width: number): string[] {
         )),
     ...(option === undefined || option === null
       ? []
-      : indented(
-          [
-            `Try it: lab scenario ${shellQuote(scenario)} --stack ${shellQuote(explanation.path ?? stack)} ${option}, then lab compare`,
-          ],
-          width,
-        )),
+      : indented([`Try it: repeat the run with ${option} added, then run lab compare`], width)),
   ];
 }
 

@@ -1,5 +1,4 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
 import { h } from '../../shared/html.ts';
 import type { Content, Html } from '../../shared/html.ts';
@@ -11,7 +10,6 @@ import { trialSentence } from '../trial-sentence.ts';
 
 /** What could be changed: seconds saved, reason, risk and the option that does it. */
 export function changeSection(record: RunRecord): Html {
-  const { scenario, stack } = record;
   const changes = changesOf(record);
   const ungoverned = ungovernedIn(record);
   const prevention = preventionSentence(record);
@@ -23,7 +21,7 @@ ${prevention !== '' && h`<p>${lead}: <code>${options}</code></p>`}
 ${changes.length > 0 && changeTable(changes.map(rowOf))}
 <p class="note">${
     option !== null &&
-    h`Try it: <code>lab scenario ${shellQuote(scenario)} --stack ${shellQuote(record.twin?.path ?? stack)} ${option}</code>, then <code>lab compare</code>. `
+    h`Try it: repeat the run with <code>${option}</code> added, then run <code>lab compare</code>. `
   }${
     ungoverned.phases.length > 0 &&
     unbroken(
