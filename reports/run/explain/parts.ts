@@ -86,7 +86,7 @@ export function isUndivided({ phases }: Pick<Window, 'phases'>): boolean {
 }
 
 /** A write this quick needs no explanation. */
-const ordinaryWriteSeconds = 0.1;
+export const ordinaryWriteSeconds = 0.1;
 
 /** A clause that names the faults that lasted from the beginning of the stall to its end. */
 function causeOf({ stalls, worst }: Window, faults: RunRecord['faults']): string {

@@ -5,7 +5,7 @@ import { printable } from '../../../lab/util/printable.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
 import { hanging, painter, verdictStyle, wrap } from '../../shared/terminal-text.ts';
 import type { Paint } from '../../shared/terminal-text.ts';
-import type { ExplainedPart } from './parts.ts';
+import { ordinaryWriteSeconds, type ExplainedPart } from './parts.ts';
 import { listed } from './words.ts';
 import { trialSentence } from '../trial-sentence.ts';
 
@@ -88,7 +88,8 @@ function windowLines(window: ExplainedWindow, layout: Layout): string[] {
   const length = stallSeconds === null ? 'no write acknowledged' : shortSeconds(stallSeconds);
   const heading = paint('bold', printable(`${capitalised(name)}: ${length}`));
   const [only, ...more] = parts;
-  const isTimeline = only !== undefined && more.length > 0;
+  const isOrdinary = (stallSeconds ?? Infinity) < ordinaryWriteSeconds && parts.at(-1)?.phase !== 'open';
+  const isTimeline = more.length > 0 && !isOrdinary;
   const late = beganAfterSeconds ?? 0;
   const first =
     late < immediateSeconds
@@ -107,7 +108,7 @@ function windowLines(window: ExplainedWindow, layout: Layout): string[] {
           [...rows].sort((a, b) => a.at - b.at),
           layout,
         )
-      : hanging('  ', only?.sentence ?? lead, width)),
+      : hanging('  ', isOrdinary ? 'Writes did not stall.' : (only?.sentence ?? lead), width)),
     ...indented(
       [window.blameless, ...others].filter((each) => each !== ''),
       width,
@@ -187,7 +188,7 @@ function changeLines(explanation: Explanation, width: number): string[] {
         width,
       ),
     ),
-    ...(ungoverned.phases.length === 0
+    ...(ungoverned.seconds < ordinaryWriteSeconds
       ? []
       : indented(
           [

@@ -17,6 +17,8 @@ import { incidentsOf } from '../../../lab/state/incidents.ts';
 import { blamelessSentence, preventionSentence, verdictSentence } from '../../../reports/run/verdict.ts';
 import { changesOf } from '../../../reports/run/changes.ts';
 import { lateHeartbeats } from '../../../reports/run/explain/advice.ts';
+import { explain } from '../../../reports/run/explain.ts';
+import { renderExplanation } from '../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../reports/run/html.ts';
 import { renderTerminal } from '../../../reports/run/terminal.ts';
 
@@ -139,6 +141,12 @@ describe('a stall after a monitor of Pacemaker failed', () => {
 
   it('has a restart if the service stays', () => {
     expect(namesOf(recordOf('restart-in-place'))).to.deep.equal(['monitor', 'restart', 'reconnect']);
+  });
+
+  it('looks for no cause of a write of 4 ms afterwards', () => {
+    expect(
+      renderExplanation(explain(recordOf('restart-in-place')), { colour: false, width: 100 }),
+    ).to.contain('Return: 4 ms  nfs01 is back\n  Writes did not stall.\n');
   });
 
   it('does not blame the token for two timeouts of 90 s', () => {
