@@ -41,10 +41,19 @@ export function withFailedResource(
   const starts = during.filter(({ kind }) => kind === 'resource-started');
   if (open || starts.length === 0) return markers;
   if (starts.some(({ node }) => node !== reaction.node)) return [monitor, ...markers];
+  // The phases of the clients may expect the answer of another server.
+  const nodes = [...new Set(during.flatMap(({ node }) => node ?? []))];
+  const onSameServer = (marker: PhaseMarker): PhaseMarker => ({
+    ...marker,
+    matches: (event, client) =>
+      event.node === reaction.node
+        ? nodes.some((node) => marker.matches({ ...event, node }, client))
+        : marker.matches(event, client),
+  });
   return [
     monitor,
     { name: 'restart', matches: (event) => event === starts.at(-1) },
-    ...markers.filter(({ name }) => phaseFacts(name)?.ofClient === true),
+    ...markers.filter(({ name }) => phaseFacts(name)?.ofClient === true).map(onSameServer),
   ];
 }
 

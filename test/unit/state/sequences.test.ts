@@ -30,7 +30,7 @@ const recordOf = (name: string): RunRecord =>
   );
 
 /** Cuts the first stall of a record from its events alone. */
-function cutAgain(record: RunRecord): Phase[] {
+function cutAgain(record: RunRecord, cause: 'none' | 'node-lost' = 'none'): Phase[] {
   const window = record.windows[0] ?? expect.fail('no window');
   const stall = window.stalls.find(({ client }) => client === window.worst) ?? expect.fail('no stall');
   const history = historyOf(record);
@@ -43,7 +43,7 @@ function cutAgain(record: RunRecord): Phase[] {
           phase(name, { on: seen.to }),
         );
   const takeover = { cause: 'planned', from, to, emulated: false } as const;
-  const request = { name: '', title: '', from, cause: 'none', outageMs: 200_000, takeover } as const;
+  const request = { name: '', title: '', from, cause, outageMs: 200_000, takeover } as const;
   const events = record.events.filter(({ atMs }) => atMs >= window.startMs && atMs <= window.endMs);
   return explainStall(stall, {
     events,
@@ -137,7 +137,7 @@ describe('a stall with several faults', () => {
 
 describe('a stall after a monitor of Pacemaker failed', () => {
   const namesOf = (record: RunRecord) =>
-    cutAgain(record).flatMap(({ name, seconds }) => ((seconds ?? 0) > 1 ? [name] : []));
+    cutAgain(record, 'node-lost').flatMap(({ name, seconds }) => ((seconds ?? 0) > 1 ? [name] : []));
 
   it('has a restart if the service stays', () => {
     expect(namesOf(recordOf('restart-in-place'))).to.deep.equal(['monitor', 'restart', 'reconnect']);
