@@ -108,7 +108,11 @@ function windowLines(window: ExplainedWindow, layout: Layout): string[] {
           [...rows].sort((a, b) => a.at - b.at),
           layout,
         )
-      : hanging('  ', isOrdinary ? 'Writes did not stall.' : (only?.sentence ?? lead), width)),
+      : hanging(
+          '  ',
+          isOrdinary ? 'The writes that were measured did not stall.' : (only?.sentence ?? lead),
+          width,
+        )),
     ...indented(
       [window.blameless, ...others].filter((each) => each !== ''),
       width,

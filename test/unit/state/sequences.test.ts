@@ -146,7 +146,7 @@ describe('a stall after a monitor of Pacemaker failed', () => {
   it('looks for no cause of a write of 4 ms afterwards', () => {
     expect(
       renderExplanation(explain(recordOf('restart-in-place')), { colour: false, width: 100 }),
-    ).to.contain('Return: 4 ms  nfs01 is back\n  Writes did not stall.\n');
+    ).to.contain('Return: 4 ms  nfs01 is back\n  The writes that were measured did not stall.\n');
   });
 
   it('does not blame the token for two timeouts of 90 s', () => {
