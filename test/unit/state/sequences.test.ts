@@ -149,6 +149,16 @@ describe('a stall after a monitor of Pacemaker failed', () => {
     ).to.contain('Return: 4 ms  nfs01 is back\n  The writes that were measured did not stall.\n');
   });
 
+  it('has no restart if the resources start on the other server', () => {
+    const record = recordOf('restart-in-place');
+    const events = record.events.map((event) =>
+      event.kind === 'resource-started' ? { ...event, node: 'nfs02' } : event,
+    );
+    expect(namesOf({ ...record, events }))
+      .to.contain('monitor')
+      .and.not.to.contain('restart');
+  });
+
   it('does not blame the token for two timeouts of 90 s', () => {
     expect(longOnes(cutAgain(recordOf('stop-times-out')))).to.equal('monitor 93, failed-stop 90, decide 7');
   });
