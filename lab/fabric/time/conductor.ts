@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { setImmediate as settled } from 'node:timers/promises';
 import type { LabClock } from '../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
-import { createMail, createPlayer, look, nextNs, run } from './player.ts';
+import { aloneUntilNs, createMail, createPlayer, look, nextNs, run } from './player.ts';
 import type { Letter, Player } from './player.ts';
 
 /** Those for whom time runs. */
@@ -37,6 +37,8 @@ const serveAfterMs = 5;
 const pacedServeMs = 2;
 /** How long machines run at most between two of these services. */
 const maxGrantNs = 20e6;
+/** A machine that works alone reports after this many rounds, so that a new command need not wait. */
+const maxSoloRounds = 80;
 /** Machines answer within milliseconds, also on a busy host. */
 const stuckAfterMs = 120_000;
 const lookEveryMs = 10_000;
@@ -61,7 +63,7 @@ async function pollAgain(): Promise<void> {
   await settled();
 }
 
-/** @param collect handles what the guests have sent */
+/** @param collect handles what the guests have sent, and returns whether there was anything */
 export function startConductor({
   quantumNs,
   audience,
@@ -70,7 +72,7 @@ export function startConductor({
 }: {
   quantumNs: number;
   audience: Audience;
-  collect: () => Promise<void>;
+  collect: () => Promise<boolean>;
   log: (line: string) => void;
 }): Conductor {
   const players = new Map<string, Player>();
@@ -121,6 +123,8 @@ export function startConductor({
     areWorking = false;
   };
   const playing = (): Player[] => [...players.values()].filter(({ state }) => state === 'here');
+  /** `changes` at the last round, if nothing was sent and no timer rang. Otherwise the audience may be about to stop the clock. */
+  let quietAt: number | undefined;
 
   /**
    * Lets whoever has something to do before the end run on, by a quantum after the first of them does anything.
@@ -130,6 +134,7 @@ export function startConductor({
     for (let timer = timers.first(); timer !== undefined && timer.atNs <= nowNs; timer = timers.first()) {
       timers.take();
       timer.act?.();
+      quietAt = undefined;
     }
     const limitNs = Math.min(endNs, timers.first()?.atNs ?? Infinity);
     const machines = playing();
@@ -143,14 +148,19 @@ export function startConductor({
     }
     const untilNs = Math.min(firstNs + quantumNs, limitNs);
     const busy = machines.filter((player) => nextNs(player) < untilNs);
-    const runs = busy.map((player) => run(player, untilNs));
+    const soloRounds = (player: Player): number => {
+      if (quietAt !== changes || paceNs !== Infinity || player.nowNs !== firstNs) return 0;
+      const freeNs = Math.min(limitNs, aloneUntilNs(player, machines)) - untilNs;
+      return Math.max(0, Math.min(maxSoloRounds, Math.floor(freeNs / quantumNs)));
+    };
+    const runs = busy.map((player) => run(player, untilNs, soloRounds(player)));
     nowNs = untilNs;
     await whenDone(runs);
     counts.rounds++;
     counts.orders += busy.length;
     // What the machines sent came before their reports. The poll that found a report may have passed those sockets earlier.
     await pollAgain();
-    await collect();
+    quietAt = (await collect()) ? undefined : seen;
   };
 
   /** Brings machines that had nothing to do to the common clock. */
@@ -227,7 +237,10 @@ export function startConductor({
     },
     attach: (node, socket) => {
       players.get(node)?.gate.close();
-      const player = createPlayer(node, socket, mailFor(node), () => nowNs, stir);
+      const onSolo = (rounds: number): void => {
+        nowNs += rounds * quantumNs;
+      };
+      const player = createPlayer(node, socket, mailFor(node), () => nowNs, stir, onSolo);
       players.set(node, player);
     },
     send: (node, letter, afterNs) => {

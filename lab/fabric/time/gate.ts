@@ -37,8 +37,17 @@ export interface Delivery {
 }
 
 export interface Gate {
-  /** Sends an order and returns the report that answers it. @throws RigError if the machine has ended */
-  ask(order: Exclude<Order, 'serve'>, untilNs?: number, deliveries?: readonly Delivery[]): Promise<Report>;
+  /**
+   * Sends an order and returns the report that answers it.
+   * @param soloRounds so many more rounds of the same length may follow, while the guest is busy and sends nothing
+   * @throws RigError if the machine has ended
+   */
+  ask(
+    order: Exclude<Order, 'serve'>,
+    untilNs?: number,
+    deliveries?: readonly Delivery[],
+    soloRounds?: number,
+  ): Promise<Report>;
   /** Lets the main loop work until the next order. */
   serve(): void;
   close(): void;
@@ -49,12 +58,15 @@ const reportBytes = 24;
 const orderBytes = 16;
 const deliveryBytes = 16;
 
-/** @param onReport gets the reports that answer no order: the machine came to its gate by itself, or it was paused */
-export function openGate(
-  node: string,
-  socket: Socket,
-  { onReport, onEnd }: { onReport: (report: Report) => void; onEnd: () => void },
-): Gate {
+interface Listeners {
+  /** Gets the reports that answer no order: the machine came to its gate by itself, or it was paused. */
+  onReport: (report: Report) => void;
+  /** Gets the number of solo rounds that the machine has used, before their report is handled. */
+  onSolo?: (rounds: number) => void;
+  onEnd: () => void;
+}
+
+export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd }: Listeners): Gate {
   let partial = Buffer.alloc(0);
   let asked:
     { number: number; resolve: (report: Report) => void; reject: (error: Error) => void } | undefined;
@@ -62,12 +74,13 @@ export function openGate(
   let last = 0;
   let ended: Error | undefined;
 
-  const send = (order: Order, untilNs = 0, deliveries: readonly Delivery[] = []): void => {
+  const send = (order: Order, untilNs = 0, deliveries: readonly Delivery[] = [], soloRounds = 0): void => {
     last = (last % 0xffff_ffff) + 1;
-    socket.write(encode(order, last, untilNs, deliveries));
+    socket.write(encode(order, last, untilNs, deliveries, soloRounds));
   };
   const handle = (bytes: Buffer): void => {
-    const { answers, ...report } = readReport(bytes);
+    const { answers, soloRounds, ...report } = readReport(bytes);
+    onSolo?.(soloRounds);
     if (report.state !== 'at gate') isServing = false;
     if (asked !== undefined && (answers === asked.number || report.state === 'paused')) {
       const { resolve } = asked;
@@ -95,14 +108,14 @@ export function openGate(
     onEnd();
   });
   return {
-    ask: (order, untilNs, deliveries) =>
+    ask: (...order) =>
       new Promise((resolve, reject) => {
         if (ended !== undefined) {
           reject(ended);
           return;
         }
         isServing = false;
-        send(order, untilNs, deliveries);
+        send(...order);
         asked = { number: last, resolve, reject };
       }),
     serve: () => {
@@ -115,23 +128,30 @@ export function openGate(
   };
 }
 
-function readReport(bytes: Buffer): Report & { answers: number } {
+function readReport(bytes: Buffer): Report & { answers: number; soloRounds: number } {
   const nowNs = Number(bytes.readBigInt64LE(0));
   const untilTimerNs = Number(bytes.readBigInt64LE(8));
   const answers = bytes.readUInt32LE(16);
   const state = states[bytes[20] ?? 0] ?? 'paused';
   const isIdle = bytes[21] !== 0;
   const wakeNs = !isIdle ? nowNs : untilTimerNs < 0 ? Infinity : nowNs + untilTimerNs;
-  return { nowNs, wakeNs, state, answers, wrappers: bytes[22] };
+  return { nowNs, wakeNs, state, answers, wrappers: bytes[22], soloRounds: bytes.readUInt8(23) };
 }
 
-function encode(order: Order, number: number, untilNs: number, deliveries: readonly Delivery[]): Buffer {
+function encode(
+  order: Order,
+  number: number,
+  untilNs: number,
+  deliveries: readonly Delivery[],
+  soloRounds: number,
+): Buffer {
   const size = deliveries.reduce((sum, { bytes }) => sum + deliveryBytes + bytes.length, orderBytes);
   const text = Buffer.allocUnsafe(size);
   text.writeBigInt64LE(BigInt(untilNs), 0);
   text.writeUInt32LE(number, 8);
   text.writeUInt16LE(deliveries.length, 12);
-  text.writeUInt16LE(orders[order], 14);
+  text.writeUInt8(orders[order], 14);
+  text.writeUInt8(soloRounds, 15);
   let at = orderBytes;
   for (const { dueNs, port, bytes } of deliveries) {
     text.writeBigInt64LE(BigInt(dueNs), at);

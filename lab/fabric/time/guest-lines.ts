@@ -18,8 +18,8 @@ export interface Place {
  */
 export interface GuestLines {
   open(place: Place, socket: Socket): Duplex;
-  /** Handles what came since the last call. */
-  collect(): Promise<void>;
+  /** Handles what came since the last call, and returns whether there was anything. */
+  collect(): Promise<boolean>;
 }
 
 interface Line {
@@ -55,6 +55,7 @@ export function createGuestLines(latencyNs: number, conductor: () => Conductor):
       return duplex;
     },
     collect: async () => {
+      const hasAny = lines.some(({ held }) => held.length > 0);
       let hasText = false;
       for (const { place, duplex, held } of lines) {
         const [first, ...more] = held.splice(0);
@@ -65,6 +66,7 @@ export function createGuestLines(latencyNs: number, conductor: () => Conductor):
       }
       // Whoever reads a serial port may have to stop the time, e.g. to switch a server off.
       if (hasText) await settled();
+      return hasAny;
     },
   };
 }

@@ -42,6 +42,7 @@ export function createPlayer(
   mail: Heap<Letter>,
   nowNs: () => number,
   change: (player: Player) => void,
+  onSolo: (rounds: number) => void,
 ): Player {
   const gate = openGate(name, socket, {
     onReport: (report) => {
@@ -50,6 +51,7 @@ export function createPlayer(
       hear(player, report);
       change(player);
     },
+    onSolo,
     onEnd: () => {
       player.state = 'away';
       for (let letter = player.mail.take(); letter !== undefined; letter = player.mail.take()) letter.taken();
@@ -79,8 +81,14 @@ export function nextNs({ wakeNs, mail }: Player): number {
   return Math.min(wakeNs, mail.first()?.dueNs ?? Infinity);
 }
 
+/** The first time at which the machine gets mail, or another one has something to do. */
+export function aloneUntilNs(player: Player, all: readonly Player[]): number {
+  const others = all.filter((each) => each !== player);
+  return Math.min(player.mail.first()?.dueNs ?? Infinity, ...others.map(nextNs));
+}
+
 /** Lets the machine run until this time, and gives it the mail that is due before. */
-export async function run(player: Player, untilNs: number): Promise<void> {
+export async function run(player: Player, untilNs: number, soloRounds = 0): Promise<void> {
   const { mail, offsetNs } = player;
   const deliveries: Delivery[] = [];
   for (let next = mail.first(); next !== undefined && next.dueNs < untilNs; next = mail.first()) {
@@ -89,7 +97,7 @@ export async function run(player: Player, untilNs: number): Promise<void> {
     deliveries.push({ ...next, dueNs: next.dueNs - offsetNs });
     next.taken();
   }
-  await ask(player, 'run', untilNs - offsetNs, deliveries);
+  await ask(player, 'run', untilNs - offsetNs, deliveries, soloRounds);
 }
 
 /** Ends `gate.serve`. */

@@ -11,6 +11,7 @@
 #include "door.h"
 #include "flush.h"
 #include "qemu.h"
+#include "room.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -45,13 +46,14 @@ struct report {
     uint8_t state;
     uint8_t is_idle;
     uint8_t wrappers;
-    uint8_t unused;
+    uint8_t solo_rounds; /* how many of those of the order it has begun */
 };
 struct order {
     int64_t until_ns;
     uint32_t number;
     uint16_t deliveries;
-    uint16_t what;
+    uint8_t what;
+    uint8_t solo_rounds; /* may follow this round without a report, each as long as it */
 };
 struct delivery {
     int64_t due_ns;
@@ -80,6 +82,13 @@ static struct port ports[MAX_PORTS];
 static unsigned port_count;
 static int fabric = -1;
 static uint32_t answered; /* number of the order that the next report answers */
+
+/* Rounds in which no other machine has anything to do. */
+static struct {
+    int64_t until_ns, round_ns;
+    uint8_t granted, begun;
+    uint64_t sent_before;
+} solo;
 
 static timer_room gate_timer, brake_timer, delivery_timer;
 
@@ -236,7 +245,9 @@ static void report(int64_t now, uint32_t answers, uint8_t state)
         .state = state,
         .is_idle = all_cpu_threads_idle(),
         .wrappers = wrappers_that_acted(),
+        .solo_rounds = solo.begun,
     };
+    solo.granted = solo.begun = 0;
     send_all(&report, sizeof report);
 }
 
@@ -262,6 +273,22 @@ static bool serve(void)
 /* An idle clock jumps to the next timer, and this one is due now. */
 static void brake(void *context) { (void)context; }
 
+static void begin_round(int64_t now, int64_t until_ns)
+{
+    solo.until_ns = until_ns;
+    set_delivery_timer(now);
+    timer_mod_ns(&gate_timer, until_ns > now ? until_ns : now + 1);
+    qemu_notify_event(); /* the clock of an idle guest jumps when the main loop turns */
+}
+
+/* Returns true if the fabric would only answer a report with the next round. */
+static bool continues_solo(int64_t now)
+{
+    /* A count of 0 may mean that this QEMU sends in another way. */
+    bool is_silent = solo.sent_before > 0 && messages_sent() == solo.sent_before;
+    return solo.begun < solo.granted && now == solo.until_ns && is_silent && !all_cpu_threads_idle();
+}
+
 static void gate(void *context)
 {
     (void)context;
@@ -283,6 +310,11 @@ static void gate(void *context)
             }
             timer_mod_ns(&brake_timer, now);
             finish_requests();
+            if (continues_solo(now)) {
+                solo.begun++;
+                begin_round(now, now + solo.round_ns);
+                return;
+            }
             report(now, answered, AT_GATE);
         }
         receive_all(&order, sizeof order);
@@ -296,9 +328,10 @@ static void gate(void *context)
         }
     }
     receive_deliveries(order.deliveries);
-    set_delivery_timer(now);
-    timer_mod_ns(&gate_timer, order.until_ns > now ? order.until_ns : now + 1);
-    qemu_notify_event(); /* the clock of an idle guest jumps when the main loop turns */
+    solo.granted = order.solo_rounds;
+    solo.round_ns = order.until_ns - now;
+    solo.sent_before = messages_sent();
+    begin_round(now, order.until_ns);
 }
 
 static void on_state_change(void *context, bool runs, int state)

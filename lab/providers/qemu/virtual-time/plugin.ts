@@ -20,7 +20,7 @@ export const gatePlugin = './gate.so';
 
 /** The npm package has the plugin here too. */
 export const pluginSources = fileURLToPath(new URL('.', import.meta.url));
-const sourceFiles = ['build.sh', 'door.c', 'door.h', 'flush.c', 'flush.h', 'gate.c', 'qemu.h', 'room.c'];
+const sourceFiles = 'build.sh door.c door.h flush.c flush.h gate.c qemu.h room.c room.h'.split(' ');
 const buildTimeoutMs = 120_000;
 
 /** Added to the environment of a QEMU that loads it. */

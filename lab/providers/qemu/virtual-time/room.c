@@ -3,6 +3,8 @@
  * here the sender waits for room. The fabric reads while a guest runs.
  */
 #define _GNU_SOURCE
+#include "room.h"
+
 #include <dlfcn.h>
 #include <errno.h>
 #include <poll.h>
@@ -12,6 +14,9 @@
 #include <sys/un.h>
 
 enum { MAX_PARTS = 16 };
+
+static uint64_t messages;
+uint64_t messages_sent(void) { return __atomic_load_n(&messages, __ATOMIC_SEQ_CST); }
 
 /* Clients of QEMU, such as those of its monitor, have no name. */
 static bool leads_to_fabric(int socket)
@@ -25,6 +30,7 @@ __attribute__((visibility("default"))) ssize_t sendmsg(int socket, const struct 
 {
     static ssize_t (*libc_sendmsg)(int, const struct msghdr *, int);
     if (!libc_sendmsg) libc_sendmsg = dlsym(RTLD_NEXT, "sendmsg");
+    __atomic_add_fetch(&messages, 1, __ATOMIC_SEQ_CST);
     size_t size = 0;
     for (size_t i = 0; i < message->msg_iovlen; i++) size += message->msg_iov[i].iov_len;
     ssize_t sent = libc_sendmsg(socket, message, flags);

@@ -53,12 +53,12 @@ describe('the conductor of virtual time', () => {
   let conductor: Conductor;
   let audience: ReturnType<typeof listener>;
 
-  const start = (options?: Parameters<typeof listener>[0]) => {
+  const start = (options?: Parameters<typeof listener>[0], isTalking = false) => {
     audience = listener(options);
     conductor = startConductor({
       quantumNs,
       audience,
-      collect: () => Promise.resolve(),
+      collect: () => Promise.resolve(isTalking),
       log: () => undefined,
     });
   };
@@ -119,6 +119,24 @@ describe('the conductor of virtual time', () => {
     expect(machine.orders).to.include('run');
     expect(conductor.counts.rounds).to.be.within(1, 3);
     expect(other.nowNs()).to.be.at.least(1e9 + 100_000);
+  });
+
+  it('lets a machine that works alone run on until another one wakes, a letter is due or a timer rings', async () => {
+    const { stopsNs } = await add('a', { isBusy: true });
+    await add('b', { wakesNs: [2.1e6] });
+    conductor.send('a', { port: 0, bytes: Buffer.from('x'), taken: () => undefined }, 4.1e6);
+    conductor.clock.after(6, () => undefined);
+    await audience.until(30e6, conductor);
+    expect(stopsNs.map((ns) => ns / 1e6)).to.deep.equal([0.25, 2, 2.25, 4, 4.25, 6, 6.25, 26.5, 30]);
+    expect(conductor.clock.nowMs()).to.equal(30);
+  });
+
+  it('stops a machine after each round while it sends something', async () => {
+    conductor.end();
+    start({}, true);
+    const { stopsNs } = await add('a', { isBusy: true });
+    await audience.until(1e6, conductor);
+    expect(stopsNs).to.deep.equal([250_000, 500_000, 750_000, 1e6]);
   });
 
   it('delivers a letter at its time on the clock of the machine', async () => {

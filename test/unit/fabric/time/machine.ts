@@ -20,24 +20,25 @@ export interface Got {
   text: string;
 }
 
-/** Speaks for gate.c: a guest that does nothing by itself but to wake up at these times. */
+/** Speaks for gate.c: a guest that does nothing by itself but to wake up at these times, or is always busy. */
 export function pretendMachine(
   socket: Socket,
-  { startNs = 0, wakesNs = [] as number[], onRun = () => undefined } = {},
+  { startNs = 0, wakesNs = [] as number[], isBusy = false, onRun = () => undefined } = {},
 ) {
   const got: Got[] = [];
   const orders: string[] = [];
   const stopsNs: number[] = [];
   let nowNs = startNs;
   let partial = Buffer.alloc(0);
-  const report = (answers: number, state: number): void => {
+  const report = (answers: number, state: number, soloRounds = 0): void => {
     const next = wakesNs.find((each) => each > nowNs);
     const bytes = Buffer.alloc(24);
     bytes.writeBigInt64LE(BigInt(nowNs), 0);
     bytes.writeBigInt64LE(BigInt(next === undefined ? -1 : next - nowNs), 8);
     bytes.writeUInt32LE(answers, 16);
     bytes[20] = state;
-    bytes[21] = 1;
+    bytes[21] = isBusy ? 0 : 1;
+    bytes[23] = soloRounds;
     socket.write(bytes);
   };
   const read = (): boolean => {
@@ -45,7 +46,8 @@ export function pretendMachine(
     const untilNs = Number(partial.readBigInt64LE(0));
     const number = partial.readUInt32LE(8);
     const count = partial.readUInt16LE(12);
-    const what = partial.readUInt16LE(14);
+    const what = partial.readUInt8(14);
+    const soloRounds = isBusy ? partial.readUInt8(15) : 0;
     let at = 16;
     const letters: Got[] = [];
     for (let i = 0; i < count; i++) {
@@ -63,11 +65,11 @@ export function pretendMachine(
     got.push(...letters);
     orders.push(['run', 'serve', 'look'][what] ?? '?');
     if (what === 0) {
-      nowNs = Math.max(untilNs, nowNs + 1);
+      nowNs = Math.max(untilNs + soloRounds * (untilNs - nowNs), nowNs + 1);
       stopsNs.push(nowNs);
       onRun();
     }
-    if (what !== 1) report(number, 1);
+    if (what !== 1) report(number, 1, soloRounds);
     return true;
   };
   socket.on('error', () => undefined);
