@@ -20,8 +20,14 @@ import { ownPackageHooks } from './own-packages.ts';
 const builderVersion = 2;
 const diskMib = 3072;
 
-/** Where mmdebstrap writes the options of dpkg. */
-const dpkgSettings = '/etc/dpkg/dpkg.cfg.d/99mmdebstrap';
+/** With --dpkgopt, mmdebstrap would start a filter in Python for each of the first packages, which takes a seventh of the build. */
+const dpkgSettings = '/etc/dpkg/dpkg.cfg.d/lab-build';
+const dpkgOptions = [
+  ...leftOut.map((path) => `path-exclude=${path}`),
+  'path-include=/usr/share/doc/*/copyright',
+  // The tree is thrown away after a crash, so dpkg need not flush each file.
+  'force-unsafe-io',
+];
 
 export interface Image {
   /** Content hash of the definition, and the build. */
@@ -134,10 +140,8 @@ async function build(
   const options = [
     '--variant=minbase',
     `--include=${image.packages.join(',')}`,
-    ...leftOut.map((path) => `--dpkgopt=path-exclude=${path}`),
-    // The tree is thrown away after a crash, so dpkg need not flush each file.
-    '--dpkgopt=force-unsafe-io',
-    '--dpkgopt=path-include=/usr/share/doc/*/copyright',
+    // dpkg unpacks the first packages again, with what is to stay of these folders.
+    `--extract-hook=cd "$1" && rm -rf usr/share/doc/* usr/share/locale/* usr/share/man/* && printf '%s\\n' ${dpkgOptions.map(q).join(' ')} > .${dpkgSettings}`,
     `--setup-hook=mkdir -p "$1/etc/initramfs-tools/conf.d" && printf 'MODULES=list\\nCOMPRESS=gzip\\n' > "$1/etc/initramfs-tools/conf.d/lab" && cp ${q(modules)} "$1/etc/initramfs-tools/modules"`,
     ...(await ownPackageHooks(image.own, work)),
     ...(image.disabledUnits ?? []).map(
