@@ -4,12 +4,13 @@
 // Suites run side by side, and each prints when it has ended. The output ends with the failures, the time of each suite,
 // and the line "N passed, N failed".
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureDependencies } from '../bin/dependencies.js';
 import { staticChecks } from './static-checks.js';
+import { sweptFolder } from './swept-folder.js';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
 const isComplete = process.argv.includes('--complete');
@@ -21,8 +22,10 @@ let failed = 0;
 /** Repeated at the end, because CI systems show only the end of a long log. */
 const failures = [];
 const headings = [];
-/** See frozen-clusters.ts. */
-const frozen = mkdtempSync(join(tmpdir(), 'lab-frozen-'));
+/** The temporary folder of all suites. A cluster in virtual time ends when its folder is gone, so none outlives a stopped run. */
+const { folder: scratch, remove } = sweptFolder(join(tmpdir(), 'lab'));
+// Some tests, and apt, run as other users.
+chmodSync(scratch, 0o1777);
 
 /** Returns Mocha's list of failures without stack frames, or else the last lines. */
 function failuresIn(output) {
@@ -37,7 +40,13 @@ function run(title, [program, ...args]) {
   const startedMs = performance.now();
   return new Promise((resolve) => {
     // No colour: the closing lines are read below.
-    const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0', LAB_TEST_FROZEN: frozen };
+    const env = {
+      ...process.env,
+      NO_COLOR: '1',
+      FORCE_COLOR: '0',
+      TMPDIR: scratch,
+      LAB_TEST_FROZEN: scratch,
+    };
     const child = spawn(program, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
     let output = '';
     const show = (how) => {
@@ -48,6 +57,7 @@ function run(title, [program, ...args]) {
       if (how !== 'ok') failures.push(`${heading}\n${failuresIn(output)}`);
     };
     const unfinished = () => {
+      child.kill('SIGINT');
       failed += 1;
       show('unfinished');
     };
@@ -113,7 +123,6 @@ const suites = [
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 process.on('exit', () => {
-  rmSync(frozen, { recursive: true, force: true });
   const left = suites.map(([title]) => `== ${title}: not started`);
   process.stdout.write(`\n${[...failures, ...headings, ...left].join('\n')}\n`);
   if (!isComplete) process.stdout.write('Tests marked [long] did not run; --complete has them.\n');
@@ -146,4 +155,5 @@ const lane = async () => {
   for (let next = suites.shift(); next !== undefined; next = suites.shift()) await tally(next);
 };
 await Promise.all([images, ...Array.from({ length: lanes }, lane)]);
+await remove();
 process.exitCode = failed === 0 ? 0 : 1;

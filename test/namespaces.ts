@@ -1,17 +1,11 @@
-import { mkdtemp } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { diesWithParent } from '../lab/util/run-program.ts';
+import { sweptFolder } from './swept-folder.js';
 
 const project = join(import.meta.dirname, '..');
 const endings = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
-/**
- * Waits for the end of its input, then removes a folder. Programs that were killed may write there for an instant longer, so it
- * tries for 10 s.
- */
-const sweep = 'cat; for try in $(seq 50); do rm -rf "$1" && exit; sleep 0.2; done';
 
 /**
  * Runs a script of the tests once more, as `script --inside <folder> args...`, in mount and process namespaces of its own, with
@@ -27,14 +21,7 @@ export async function insideNamespaces(
     network = 'own',
   }: { folderPrefix: string; timeoutMs: number; network?: 'own' | 'shared' },
 ): Promise<number> {
-  const folder = await mkdtemp(folderPrefix);
-  // Its input ends with this process, and it outlives this process.
-  const sweeper = execa('sh', ['-c', sweep, 'sh', folder], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-    cleanup: false,
-    reject: false,
-  });
+  const { folder, remove } = sweptFolder(folderPrefix);
   // Whoever ends this process waits until the folder is gone.
   const over = new AbortController();
   let signalled = 0;
@@ -64,7 +51,6 @@ export async function insideNamespaces(
     });
     return signalled === 0 ? (result.exitCode ?? 1) : 128 + signalled;
   } finally {
-    sweeper.stdin.end();
-    await sweeper;
+    await remove();
   }
 }

@@ -1,0 +1,1 @@
+export function sweptFolder(prefix: string): { folder: string; remove: () => Promise<void> };
