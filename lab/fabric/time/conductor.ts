@@ -149,7 +149,7 @@ export function startConductor({
     const untilNs = Math.min(firstNs + quantumNs, limitNs);
     const busy = machines.filter((player) => nextNs(player) < untilNs);
     const soloRounds = (player: Player): number => {
-      if (quietAt !== changes || paceNs !== Infinity || player.nowNs !== firstNs) return 0;
+      if (busy.length > 1 || quietAt !== changes || paceNs !== Infinity || player.nowNs !== firstNs) return 0;
       const freeNs = Math.min(limitNs, aloneUntilNs(player, machines)) - untilNs;
       return Math.max(0, Math.min(maxSoloRounds, Math.floor(freeNs / quantumNs)));
     };

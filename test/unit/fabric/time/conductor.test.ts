@@ -131,6 +131,14 @@ describe('the conductor of virtual time', () => {
     expect(conductor.clock.nowMs()).to.equal(30);
   });
 
+  it('stops a busy machine after the round in which another one gets a letter', async () => {
+    await add('a');
+    const { stopsNs } = await add('b', { isBusy: true });
+    conductor.send('a', { port: 0, bytes: Buffer.from('x'), taken: () => undefined }, 2.1e6);
+    await audience.until(5e6, conductor);
+    expect(stopsNs.map((ns) => ns / 1e6)).to.deep.equal([0.25, 2, 2.25, 5]);
+  });
+
   it('stops a machine after each round while it sends something', async () => {
     conductor.end();
     start({}, true);
