@@ -20,6 +20,7 @@ import {
 import { fences, settings, validate } from './pacemaker-centos7/settings.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
 import { exportPart, nfsdPart, nfsService } from './parts/nfs/service.ts';
+import { bootDelaySeconds } from './parts/pacemaker/corosync-unit.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
 import { agentMonitorCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
@@ -82,7 +83,9 @@ function cluster(values: Settings): ClusterModel {
       failureTimeouts: [numberSetting(values, 'failureTimeout')],
       // A transition that waits for the delayed first monitors comes first.
       joinDelaySeconds:
-        numberSetting(values, 'drbd.monitorDelay') + numberSetting(values, 'nfsserver.monitorDelay'),
+        numberSetting(values, 'drbd.monitorDelay') +
+        numberSetting(values, 'nfsserver.monitorDelay') +
+        bootDelaySeconds(values),
     }),
     volumes: [volumeOf(layout, 'cluster', values, ownResyncMib)],
     services: [

@@ -5,7 +5,7 @@ import type { ClusterModel } from './model/cluster-model.ts';
 import { stackOf } from './model/stack-of.ts';
 import { clientMountCommand, currentPlan } from './pacemaker-nfs/current.ts';
 import { layout, machines } from './pacemaker-nfs/layout.ts';
-import { bootDelaySeconds, fences, settings, validate } from './pacemaker-nfs/settings.ts';
+import { bootDelayOf, fences, settings, validate } from './pacemaker-nfs/settings.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
 import { nfsTimes } from './parts/nfs/nfs-client.ts';
 import { allowsReclaim, exportPart, nfsService } from './parts/nfs/service.ts';
@@ -46,7 +46,7 @@ function cluster(values: Settings): ClusterModel {
       // The ping of the clients: its interval, its attempts and dampen.
       monitors: { intervalSeconds: 20, timeoutSeconds: 90 },
       failureTimeouts: [600],
-      joinDelaySeconds: bootDelaySeconds(values),
+      joinDelaySeconds: bootDelayOf(values),
       timerSettings: ['fencing.delay'],
     }),
     volumes: [volumeOf(layout, 'crossover', values)],

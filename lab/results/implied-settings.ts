@@ -15,7 +15,14 @@ export const impliedSettings: Settings = {
  * recognised, too.
  */
 const impliedBeside: Readonly<Record<string, Settings>> = {
-  nfsserver: { 'fencing.delay': 0, portblock: false, nfsdcld: false, 'nfs.version': '3' },
+  nfsserver: {
+    'fencing.delay': 0,
+    'corosync.bootDelay': false,
+    'corosync.stopsWithPacemaker': false,
+    portblock: false,
+    nfsdcld: false,
+    'nfs.version': '3',
+  },
   'iscsi.ha': { 'heartbeat.media': 'eth' },
   'vm.autostart': { 'heartbeat.media': 'eth' },
 };

@@ -3,6 +3,7 @@ import { flagSetting, numberSetting, textSetting } from '../../lab/stack/setting
 import type { Settings } from '../../lab/stack.ts';
 import { addressOn, serversOf } from '../../lab/machines/topology.ts';
 import { corosyncConf } from '../parts/pacemaker/corosync.ts';
+import { corosyncUnitSteps } from '../parts/pacemaker/corosync-unit.ts';
 import { fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
 import { mendAgent } from '../parts/pacemaker/nfsserver-agent.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
@@ -72,6 +73,7 @@ function corosync(settings: Settings): PlanSection {
       file(servers, '/etc/default/pacemaker', 'PCMK_logfacility=local0\n'),
       start,
       membersStep(servers),
+      ...corosyncUnitSteps(servers, settings),
       ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
     ],
   };

@@ -4,10 +4,12 @@ import type { Setting, Settings } from '../../lab/stack.ts';
 import { recommendedSetting } from '../parts/cluster/cluster-settings.ts';
 import { flag, oneOf } from '../parts/guest/setting-values.ts';
 import type { ClientState } from '../parts/nfs/nfs-client.ts';
+import { corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
 import { fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 
 const added: readonly Setting[] = [
   fencingDelaySetting(0),
+  ...corosyncUnitSettings(false),
   {
     name: 'portblock',
     description:
@@ -42,6 +44,8 @@ export const safeguardSettings: readonly Setting[] = [
 export const recommended: Settings = {
   fencing: 'host',
   'fencing.delay': 3,
+  'corosync.bootDelay': true,
+  'corosync.stopsWithPacemaker': true,
   'drbd.fencing': 'resource-and-stonith',
   'drbd.monitorDelay': 0,
   'nfsserver.monitorDelay': 0,

@@ -5,7 +5,8 @@ import { addressOn, serversOf } from '../../lab/machines/topology.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemOf } from '../parts/guest/system.ts';
 import { corosyncConf } from '../parts/pacemaker/corosync.ts';
-import { bootDelaySteps, fenceAgentSteps, stopTogetherSteps } from '../parts/pacemaker/fencing.ts';
+import { corosyncUnitSteps } from '../parts/pacemaker/corosync-unit.ts';
+import { fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
 import {
   fencePeerStep,
@@ -16,7 +17,7 @@ import {
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import { layout, machines } from './layout.ts';
 import { clusterConfiguration, firstPlace } from './resources.ts';
-import { bootDelaySeconds, fences } from './settings.ts';
+import { bootDelayOf, fences } from './settings.ts';
 
 const servers = serversOf(machines).map((node) => node.name);
 const nodes = servers.map((name, n) => ({
@@ -34,7 +35,6 @@ export function clusterSections(settings: Settings): PlanSection[] {
 }
 
 function corosync(settings: Settings): PlanSection {
-  const bootDelay = bootDelaySeconds(settings);
   return {
     title: 'Corosync',
     text: 'The servers hear each other over both networks, so the failure of one network is not the loss of a server. Pacemaker also starts Corosync.',
@@ -57,8 +57,7 @@ function corosync(settings: Settings): PlanSection {
         'systemctl start pacemaker.service',
       ]),
       membersStep(servers),
-      ...(settings['corosync.stopsWithPacemaker'] === true ? stopTogetherSteps(servers) : []),
-      ...(bootDelay === 0 ? [] : bootDelaySteps(servers, bootDelay)),
+      ...corosyncUnitSteps(servers, settings, bootDelayOf(settings)),
       ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
     ],
   };

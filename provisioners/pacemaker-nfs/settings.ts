@@ -8,18 +8,12 @@ import {
 } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
 import type { DrbdFencing } from '../parts/cluster/drbd.ts';
-import {
-  flag,
-  millisecondsBetween,
-  mountOptions,
-  oneOf,
-  softMeaning,
-} from '../parts/guest/setting-values.ts';
+import { millisecondsBetween, mountOptions, oneOf, softMeaning } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
 import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 import { fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
-import { detectionMs } from '../parts/pacemaker/pacemaker-takeover.ts';
+import { bootDelaySeconds, corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
 
 /** There is no period edition; settings need a value for it all the same. */
 function always<T>(value: T): { period: T; current: T } {
@@ -45,21 +39,7 @@ export const settings: readonly Setting[] = [
     schema: oneOf('host', 'none'),
   },
   fencingDelaySetting(3),
-  {
-    name: 'corosync.bootDelay',
-    description:
-      'Whether Corosync waits after a boot until the other server has noticed the loss. If a fenced server is back sooner, ' +
-      'Pacemaker can exit there and stay down.',
-    defaults: always(true),
-    schema: flag,
-  },
-  {
-    name: 'corosync.stopsWithPacemaker',
-    description:
-      "Whether stopping Pacemaker also stops Corosync. Otherwise DRBD's fence-peer handler can delay the handover by 90 s.",
-    defaults: always(true),
-    schema: flag,
-  },
+  ...corosyncUnitSettings(true),
   {
     name: 'drbd.fencing',
     description:
@@ -87,12 +67,8 @@ export function fences(values: Settings): boolean {
   return textSetting(values, 'fencing') === 'host';
 }
 
-/** Returns the uptime before which Corosync does not start. */
-export function bootDelaySeconds(values: Settings): number {
-  return fences(values) && values['corosync.bootDelay'] === true
-    ? Math.ceil(detectionMs(values) / 1000) + 1
-    : 0;
-}
+/** Without fencing, no server is back too soon. */
+export const bootDelayOf = (values: Settings): number => (fences(values) ? bootDelaySeconds(values) : 0);
 
 export function drbdFencing(values: Settings): DrbdFencing {
   const policy = textSetting(values, 'drbd.fencing');

@@ -21,30 +21,6 @@ export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
   ];
 }
 
-/** It waits for an uptime, so that a slow boot or a restart of Corosync takes no longer. */
-export function bootDelaySteps(servers: readonly string[], seconds: number): PlanStep[] {
-  const dropIn = `[Service]
-ExecStartPre=/bin/sh -c 'IFS=. read up rest </proc/uptime; [ $$up -ge ${seconds} ] || sleep $$((${seconds} - up))'
-TimeoutStartSec=${seconds + 90}
-`;
-  return [
-    file(servers, '/etc/systemd/system/corosync.service.d/boot-delay.conf', dropIn, {
-      why: 'A server that is back before token and consensus have passed hears of its own fencing. Pacemaker can then exit and stay down (Red Hat solution 5644441).',
-    }),
-    run(servers, 'Reload systemd', ['systemctl daemon-reload']),
-  ];
-}
-
-/** Stops Corosync whenever Pacemaker is stopped, as `pcs cluster stop` does. A restart of Pacemaker leaves it running. */
-export function stopTogetherSteps(servers: readonly string[]): PlanStep[] {
-  return [
-    file(servers, '/etc/systemd/system/corosync.service.d/stop.conf', '[Unit]\nStopWhenUnneeded=yes\n', {
-      why: 'If a server runs Corosync without Pacemaker, crm-fence-peer.sh on its peer waits 90 s for it to be fenced, and so do the clients.',
-    }),
-    run(servers, 'Let only Pacemaker start Corosync', ['systemctl disable corosync.service']),
-  ];
-}
-
 export function fenceDeviceOf(server: string): string {
   return `fence-${server}`;
 }

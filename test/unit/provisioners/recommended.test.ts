@@ -38,6 +38,8 @@ describe('recommended=on', () => {
     expectAdded(pacemakerCentos7, [
       'priority-fencing-delay',
       'resource-and-stonith',
+      'boot-delay.conf',
+      'StopWhenUnneeded=yes',
       'tickle_dir',
       'portblock to list',
       '[nfsdcld]',
@@ -62,6 +64,8 @@ describe('the safeguards of pacemaker-centos7', () => {
   it('are not recorded while they are off, so that a history continues; other stacks keep settings of the same name', () => {
     expect(resolveSettings(pacemakerCentos7, 'current', {})).not.to.have.any.keys(
       'fencing.delay',
+      'corosync.bootDelay',
+      'corosync.stopsWithPacemaker',
       'portblock',
       'nfsdcld',
       'nfs.version',
