@@ -30,11 +30,15 @@ export function withFailedResource(
   const stop = during.find(
     ({ kind, text }) => kind === 'resource-failed' && / (?:stop|demote) operation /.test(text),
   );
-  if (stop !== undefined && during.some(({ kind, subject }) => kind === 'fenced' && subject === stop.node))
+  // With SBD, no power switch reports the fencing.
+  const fencing = during.find(
+    ({ kind, subject }) => (kind === 'fenced' || kind === 'fence-confirmed') && subject === stop?.node,
+  );
+  if (stop !== undefined && fencing !== undefined)
     return [
       monitor,
       { name: 'failed-stop', matches: (event) => event === stop },
-      phase('fence'),
+      phase('fence', { ends: [[fencing.kind]] }),
       phase('decide', { ends: [['resource-starting']] }),
       ...markers.filter(({ name }) => !beforeStart.includes(name)),
     ];

@@ -3,6 +3,7 @@ import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts
 import { h } from '../../shared/html.ts';
 import type { Content, Html } from '../../shared/html.ts';
 import { changesOf, ungovernedIn, type Change } from '../changes.ts';
+import { ordinaryWriteSeconds } from '../explain/parts.ts';
 import { listed } from '../explain/words.ts';
 import { preventionSentence } from '../verdict.ts';
 import { unbroken } from './head.ts';
@@ -12,9 +13,10 @@ import { trialSentence } from '../trial-sentence.ts';
 export function changeSection(record: RunRecord): Html {
   const changes = changesOf(record);
   const ungoverned = ungovernedIn(record);
+  const hasUngoverned = ungoverned.seconds >= ordinaryWriteSeconds;
   const prevention = preventionSentence(record);
   const [lead = '', options = ''] = prevention.split(': ');
-  if (changes.length === 0 && prevention === '' && ungoverned.phases.length === 0) return h``;
+  if (changes.length === 0 && prevention === '' && !hasUngoverned) return h``;
   const option = changes.find((change) => change.option !== null)?.option ?? null;
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>
 ${prevention !== '' && h`<p>${lead}: <code>${options}</code></p>`}
@@ -23,7 +25,7 @@ ${changes.length > 0 && changeTable(changes.map(rowOf))}
     option !== null &&
     h`Try it: repeat the run with <code>${option}</code> added, then run <code>lab compare</code>. `
   }${
-    ungoverned.phases.length > 0 &&
+    hasUngoverned &&
     unbroken(
       `No setting is known to shorten ${listed(ungoverned.phases)} (${shortSeconds(ungoverned.seconds)}).`,
     )

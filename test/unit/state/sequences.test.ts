@@ -149,6 +149,15 @@ describe('a stall after a monitor of Pacemaker failed', () => {
     ).to.contain('Return: 4 ms  nfs01 is back\n  The writes that were measured did not stall.\n');
   });
 
+  it('has no advice on the page for that write', () => {
+    const record = recordOf('restart-in-place');
+    const windows = record.windows.slice(1).map((window) => ({
+      ...window,
+      phases: window.phases.map((each) => ({ ...each, name: 'mount' })),
+    }));
+    expect(renderHtml({ ...record, windows })).not.to.contain('No setting is known');
+  });
+
   it('has no restart if the resources start on the other server', () => {
     const record = recordOf('restart-in-place');
     const events = record.events.map((event) =>
@@ -161,6 +170,12 @@ describe('a stall after a monitor of Pacemaker failed', () => {
 
   it('does not blame the token for two timeouts of 90 s', () => {
     expect(longOnes(cutAgain(recordOf('stop-times-out')))).to.equal('monitor 93, failed-stop 90, decide 7');
+  });
+
+  it('has the failed stop also if only Pacemaker reports the fencing, as with SBD', () => {
+    const record = recordOf('stop-times-out');
+    const events = record.events.filter(({ kind }) => kind !== 'fenced' && kind !== 'fence-asked');
+    expect(longOnes(cutAgain({ ...record, events }))).to.equal('monitor 93, failed-stop 90, fence 7');
   });
 
   it('does not blame the monitor if a server was lost before', () => {
