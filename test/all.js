@@ -1,6 +1,6 @@
 // `npm test`: installs what is missing, then runs the checks, the unit tests, a failover, a hunt and a twin on real virtual machines.
-// `npm test -- --ci` adds the installed package, Vagrant, VirtualBox and the other suites on machines.
-// `npm test -- --complete` also has the tests whose title has "[long]".
+// `npm test -- --complete` adds the installed package, Vagrant, VirtualBox, the other suites on machines, and the tests marked "[long]".
+// `npm test -- --ci` is the same, but leaves out the marked tests if this host would need too long for them.
 // Suites run side by side, and each prints when it has ended. The output ends with the failures, the time of each suite,
 // and the line "N passed, N failed".
 import { spawn } from 'node:child_process';
@@ -13,8 +13,11 @@ import { staticChecks } from './static-checks.js';
 import { sweptFolder } from './swept-folder.js';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
-const isComplete = process.argv.includes('--complete');
-const hasAllSuites = isComplete || process.argv.includes('--ci');
+const isCi = process.argv.includes('--ci');
+const hasAllSuites = isCi || process.argv.includes('--complete');
+let isComplete = hasAllSuites;
+/** On two cores, all tests take about 24 times as long as the static checks. The limit leaves a margin to the 75 minutes of CI. */
+const forecast = { timesStaticChecks: 24, mostMinutes: 60 };
 /** A suite takes a core and up to two clusters. */
 const lanes = Math.min(4, availableParallelism());
 let passed = 0;
@@ -103,7 +106,7 @@ const withAllSuites = (...suites) => (hasAllSuites ? suites : []);
  * The suites that lend their clusters come first, then the longest, so that all lanes end at about the same time. VirtualBox follows
  * the clock of the host, so it runs beside a single cluster. `failover` has the sixth stack.
  */
-const suites = [
+const allSuites = () => [
   ...withAllSuites(['VirtualBox, without Linux guests', script('virtualbox/run.ts', ...matching())]),
   ['a failover on real machines', suite('failover')],
   hasAllSuites
@@ -120,6 +123,7 @@ const suites = [
   ),
   ['unit tests', [mocha]],
 ];
+let suites = allSuites();
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 process.on('exit', () => {
@@ -148,9 +152,18 @@ const prepare = async () => {
   if (hasAllSuites) await tally(['the installed package', suite('package')]);
 };
 const images = run('build the images', ['nice', ...script('build-images.ts')]);
-const [found] = await Promise.all([staticChecks(folder, { cached: false }), prepare()]);
+const prepared = prepare();
+const checksBeganMs = performance.now();
+const found = await staticChecks(folder, { cached: false });
+const minutes = Math.round((forecast.timesStaticChecks * (performance.now() - checksBeganMs)) / 60_000);
 passed += found.passed;
 failed += found.failed;
+await prepared;
+if (isCi) {
+  headings.push(`== forecast for all tests: ${minutes} minutes, of at most ${forecast.mostMinutes}`);
+  isComplete = minutes <= forecast.mostMinutes;
+  suites = allSuites();
+}
 const lane = async () => {
   for (let next = suites.shift(); next !== undefined; next = suites.shift()) await tally(next);
 };

@@ -107,7 +107,7 @@ describe('the package', function () {
     expect(wrong).to.include("Type 'number' is not assignable to type 'Scenario'");
   });
 
-  it('works after an installation from a Git repository [long]', async () => {
+  it('works after an installation from a Git repository', async () => {
     const repository = join(folder, 'repository');
     await mkdir(repository);
     const listed = await run(checkout, 'git', [

@@ -32,10 +32,13 @@ end
 while :; do :; done & perl /run/flushes.pl; kill $!`;
 
 describe('a flush of a disk in virtual time [long]', () => {
-  const home = mkdtempSync(join(tmpdir(), 'lab-flush-'));
+  let home: string;
   const withFlushMs = (flushMs: number): Provider =>
     qemuProvider({ home, time: 'virtual', virtualTime: { flushMs } });
   let lab: Lab | undefined;
+  before(() => {
+    home = mkdtempSync(join(tmpdir(), 'lab-flush-'));
+  });
   after(async () => {
     lab?.close();
     await withFlushMs(0).destroy(request.name, { purge: true });
