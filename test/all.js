@@ -16,8 +16,8 @@ const folder = dirname(dirname(fileURLToPath(import.meta.url)));
 const isCi = process.argv.includes('--ci');
 const hasAllSuites = isCi || process.argv.includes('--complete');
 let isComplete = hasAllSuites;
-/** On two cores, all tests take about 24 times as long as the static checks. The limit leaves a margin to the 75 minutes of CI. */
-const forecast = { timesStaticChecks: 24, mostMinutes: 60 };
+/** On two cores, all tests take 24 to 28 times as long as the static checks. The limit leaves a margin to the 75 minutes of CI. */
+const forecast = { timesStaticChecks: 28, mostMinutes: 60 };
 /** A suite takes a core and up to two clusters. */
 const lanes = Math.min(4, availableParallelism());
 let passed = 0;
