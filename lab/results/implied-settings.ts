@@ -37,7 +37,12 @@ export function withImplied(settings: Settings): Settings {
   return { ...impliedFor(settings), ...settings };
 }
 
-export function withoutImplied(settings: Settings): Settings {
+/** A value that overrules the advice stays, or a repeated run would follow the advice. */
+export function withoutImplied(settings: Settings, advised: Settings = {}): Settings {
   const implied = impliedFor(settings);
-  return Object.fromEntries(Object.entries(settings).filter(([name, value]) => implied[name] !== value));
+  return Object.fromEntries(
+    Object.entries(settings).filter(
+      ([name, value]) => implied[name] !== value || (advised[name] ?? value) !== value,
+    ),
+  );
 }

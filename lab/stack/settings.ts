@@ -37,7 +37,7 @@ export function resolveSettings(
       valueOf(setting, isAdvised ? stack.recommended : undefined),
     ]),
   );
-  const settings = withoutImplied(all);
+  const settings = withoutImplied(all, isAdvised ? stack.recommended : undefined);
   const broken = stack.validate(settings);
   if (broken.length > 0) throw new UsageError(broken.join('\n'), seeSettings(stack));
   return settings;

@@ -22,6 +22,8 @@ import { ensureTrusted } from '../scenarios/trusted-file.ts';
 
 /** Options that choose the stack and its settings. */
 export interface Asked {
+  /** Values of a run that is repeated. Those that the stack has overrule lab.yaml and `recommended=on`. */
+  recorded?: LabDescription['settings'];
   stack?: string | undefined;
   edition?: string | undefined;
   set?: string[] | undefined;
@@ -201,10 +203,17 @@ function resolve(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequ
   const edition = checkedEdition(stack, asked.edition ?? own?.edition ?? 'current');
   const configured =
     own === undefined ? {} : checkedSettings(stack, own.settings ?? {}, own.lineOf, ['settings']);
+  const recorded = Object.entries(asked.recorded ?? {}).filter(([name]) =>
+    stack.settings.some((each) => each.name === name),
+  );
   return {
     ...chosen,
     edition,
-    settings: resolveSettings(stack, edition, { ...configured, ...assignments(asked.set ?? []) }),
+    settings: resolveSettings(stack, edition, {
+      ...configured,
+      ...Object.fromEntries(recorded),
+      ...assignments(asked.set ?? []),
+    }),
   };
 }
 

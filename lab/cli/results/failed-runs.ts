@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { withImplied } from '../../results/implied-settings.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import type { Repeat } from '../../run/fault-delay.ts';
 import type { Store } from '../../results/store.ts';
@@ -146,7 +147,7 @@ export async function labOf(
   { stack, edition, settings }: Pick<RunSummary, 'edition' | 'settings'> & { stack: string | undefined },
 ): Promise<RequestedLab> {
   const set = Object.entries(settings).map(([name, value]) => `${name}=${String(value)}`);
-  return await labRequest(context, options, { stack, edition, set });
+  return await labRequest(context, options, { stack, edition, set, recorded: withImplied(settings) });
 }
 
 /** The command that repeats what did not pass. Files with the user's own scenarios have to be named again. */

@@ -34,6 +34,11 @@ describe('recommended=on', () => {
       expect(() => resolveSettings(stack, 'current', { 'heartbeat.dopd': 'on' })).to.throw('serial line');
     });
 
+  it('does not switch a safeguard on again when its settings are resolved twice', () => {
+    const settings = resolveSettings(pacemakerCentos7, 'current', { ...on, portblock: 'off' });
+    expect(resolveSettings(pacemakerCentos7, 'current', settings)).to.include({ portblock: false });
+  });
+
   it('gives pacemaker-centos7 fencing with a delay, portblock, nfsdcld and NFSv4.2', () => {
     expectAdded(pacemakerCentos7, [
       'priority-fencing-delay',

@@ -80,6 +80,15 @@ describe('runs that --failed repeats', () => {
       expect(batches[0]?.spec.settings).to.deep.equal(deadtime5);
     }));
 
+  it('do not get a recommended safeguard that their record leaves out', () =>
+    withRuns(
+      [{ verdict: 'fail', settings: { ...deadtime5, recommended: true, 'heartbeat.media': 'eth+serial' } }],
+      async (folder) => {
+        const { batches } = await failedBatches(contextIn(folder).context, options, wanted);
+        expect(batches[0]?.spec.settings).to.include({ 'heartbeat.dopd': false });
+      },
+    ));
+
   it('include a failure that other runs of the same command followed, until it is repeated', async () => {
     const runs: Partial<RunRecord>[] = (['pass', 'fail', 'fail', 'pass'] as const).map((verdict, i) => ({
       verdict,
