@@ -1,7 +1,8 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { counted } from '../../../lab/util/counted.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
-import { changesOf, ungovernedIn } from '../changes.ts';
+import { changesOf, ungovernedIn, type Ungoverned } from '../changes.ts';
+import { ordinaryWriteSeconds } from './parts.ts';
 import { listed } from './words.ts';
 import { trialSentence } from '../trial-sentence.ts';
 
@@ -9,16 +10,19 @@ import { trialSentence } from '../trial-sentence.ts';
 export function adviceSentences(
   record: Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events'>,
 ): string[] {
-  const { phases, seconds } = ungovernedIn(record);
   return [
     ...changesOf(record).map(({ phase, change, savesSeconds, risk, source, trial }) => {
       const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
       return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${trialSentence({ trial, change })}`;
     }),
-    ...(phases.length === 0
-      ? []
-      : [`No setting is known to shorten ${listed(phases)} (${shortSeconds(seconds)}).`]),
+    ...ungovernedSentences(ungovernedIn(record)),
   ];
+}
+
+/** Names the phases that no setting shortens, unless they took no longer than an ordinary write. */
+export function ungovernedSentences({ phases, seconds }: Ungoverned): string[] {
+  if (seconds < ordinaryWriteSeconds) return [];
+  return [`No setting is known to shorten ${listed(phases)} (${shortSeconds(seconds)}).`];
 }
 
 /** heartbeat reports a silence at its end, when the fault may be over. */

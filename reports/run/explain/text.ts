@@ -5,6 +5,7 @@ import { printable } from '../../../lab/util/printable.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
 import { hanging, painter, verdictStyle, wrap } from '../../shared/terminal-text.ts';
 import type { Paint } from '../../shared/terminal-text.ts';
+import { ungovernedSentences } from './advice.ts';
 import { ordinaryWriteSeconds, type ExplainedPart } from './parts.ts';
 import { listed } from './words.ts';
 import { trialSentence } from '../trial-sentence.ts';
@@ -192,14 +193,7 @@ function changeLines(explanation: Explanation, width: number): string[] {
         width,
       ),
     ),
-    ...(ungoverned.seconds < ordinaryWriteSeconds
-      ? []
-      : indented(
-          [
-            `No setting is known to shorten ${listed(ungoverned.phases)} (${shortSeconds(ungoverned.seconds)}).`,
-          ],
-          width,
-        )),
+    ...indented(ungovernedSentences(ungoverned), width),
     ...(option === undefined || option === null
       ? []
       : indented([`Try it: repeat the run with ${option} added, then run lab compare`], width)),

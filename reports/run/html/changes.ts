@@ -1,10 +1,9 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
-import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
+import { aboutSeconds, capitalised } from '../../shared/figures.ts';
 import { h } from '../../shared/html.ts';
 import type { Content, Html } from '../../shared/html.ts';
 import { changesOf, ungovernedIn, type Change } from '../changes.ts';
-import { ordinaryWriteSeconds } from '../explain/parts.ts';
-import { listed } from '../explain/words.ts';
+import { ungovernedSentences } from '../explain/advice.ts';
 import { preventionSentence } from '../verdict.ts';
 import { unbroken } from './head.ts';
 import { trialSentence } from '../trial-sentence.ts';
@@ -12,11 +11,10 @@ import { trialSentence } from '../trial-sentence.ts';
 /** What could be changed: seconds saved, reason, risk and the option that does it. */
 export function changeSection(record: RunRecord): Html {
   const changes = changesOf(record);
-  const ungoverned = ungovernedIn(record);
-  const hasUngoverned = ungoverned.seconds >= ordinaryWriteSeconds;
+  const [ungoverned] = ungovernedSentences(ungovernedIn(record));
   const prevention = preventionSentence(record);
   const [lead = '', options = ''] = prevention.split(': ');
-  if (changes.length === 0 && prevention === '' && !hasUngoverned) return h``;
+  if (changes.length === 0 && prevention === '' && ungoverned === undefined) return h``;
   const option = changes.find((change) => change.option !== null)?.option ?? null;
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>
 ${prevention !== '' && h`<p>${lead}: <code>${options}</code></p>`}
@@ -24,12 +22,7 @@ ${changes.length > 0 && changeTable(changes.map(rowOf))}
 <p class="note">${
     option !== null &&
     h`Try it: repeat the run with <code>${option}</code> added, then run <code>lab compare</code>. `
-  }${
-    hasUngoverned &&
-    unbroken(
-      `No setting is known to shorten ${listed(ungoverned.phases)} (${shortSeconds(ungoverned.seconds)}).`,
-    )
-  }</p></section>`;
+  }${ungoverned !== undefined && unbroken(ungoverned)}</p></section>`;
 }
 
 interface ChangeRow {

@@ -149,13 +149,14 @@ describe('a stall after a monitor of Pacemaker failed', () => {
     ).to.contain('Return: 4 ms  nfs01 is back\n  The writes that were measured did not stall.\n');
   });
 
-  it('has no advice on the page for that write', () => {
+  it('has no advice on the page or in JSON for that write', () => {
     const record = recordOf('restart-in-place');
     const windows = record.windows.slice(1).map((window) => ({
       ...window,
       phases: window.phases.map((each) => ({ ...each, name: 'mount' })),
     }));
     expect(renderHtml({ ...record, windows })).not.to.contain('No setting is known');
+    expect(explain({ ...record, windows }).windows[0]?.advice).to.deep.equal([]);
   });
 
   it('has no restart if the resources start on the other server', () => {
