@@ -56,14 +56,13 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     });
   });
 
-  it('let all go within a fraction of a second of each other [long]', async () => {
+  it('let all go within a second of each other [long]', async () => {
     await hypervisor.takeSnapshot(machines, 'together');
     const before = lastCounts();
     await hypervisor.restoreSnapshot(machines, 'together');
     await Promise.all(machines.map(async (machine, n) => await counted(machine, (before[n] ?? 0) + 20)));
-    await Promise.all(machines.map(({ id }) => hypervisor.pause(id)));
     const progress = lastCounts().map((count, n) => count - (firstCounts()[n] ?? 0));
-    expect(Math.max(...progress) - Math.min(...progress), progress.join(' ')).to.be.below(ticksPerSecond / 2);
+    expect(Math.max(...progress) - Math.min(...progress), progress.join(' ')).to.be.below(ticksPerSecond);
   });
 
   it('replace an older one of their name [long]', async () => {

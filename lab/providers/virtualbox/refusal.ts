@@ -1,3 +1,4 @@
+import pRetry from 'p-retry';
 import { HostError, RigError, type LabError } from '../../util/errors.ts';
 import { kvmHint } from '../../host/candidates.ts';
 
@@ -12,10 +13,22 @@ export class VBoxManageRefusal extends RigError {
 }
 
 export type Refused =
-  'no such machine' | 'busy' | 'locked' | 'wrong state' | 'no such snapshot' | 'did not start' | 'other';
+  | 'not connected'
+  | 'no such machine'
+  | 'busy'
+  | 'locked'
+  | 'wrong state'
+  | 'no such snapshot'
+  | 'did not start'
+  | 'other';
 
 /** Error messages of VirtualBox 7.2, with COM codes if it prints them, and what the user can do. */
 const known: readonly { pattern: RegExp; what: Refused; hint: string }[] = [
+  {
+    pattern: /Failed to (?:get|create) (?:the |a )?(?:VirtualBox(?:Client)?|session) object/i,
+    what: 'not connected',
+    hint: 'run VBoxManage list vms to check the service of VirtualBox; its log is VBoxSVC.log',
+  },
   {
     pattern: /Could not find a registered machine/,
     what: 'no such machine',
@@ -83,6 +96,15 @@ export function refusalOf(command: string, stderr: string, status: number | unde
   return found === undefined
     ? new VBoxManageRefusal('other', message)
     : new VBoxManageRefusal(found.what, message, found.hint);
+}
+
+/** On rare occasions a program cannot connect to VBoxSVC. It has done nothing by then, so any command is safe to repeat. */
+export async function reconnecting<T>(command: () => Promise<T>): Promise<T> {
+  return await pRetry(command, {
+    retries: 3,
+    minTimeout: 100,
+    shouldRetry: ({ error }) => error instanceof VBoxManageRefusal && error.what === 'not connected',
+  });
 }
 
 export const moduleHint =

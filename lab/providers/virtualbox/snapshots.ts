@@ -3,7 +3,7 @@ import { RigError, messageOf } from '../../util/errors.ts';
 import type { MachineId } from '../vagrant/hypervisor.ts';
 import type { SnapshotInfo } from './machine-info.ts';
 import { infoOf, knownInfo, powerOff, resume, stateOf, until, whileRefused } from './machines.ts';
-import { VBoxManageRefusal, refusalOf } from './refusal.ts';
+import { VBoxManageRefusal, reconnecting, refusalOf } from './refusal.ts';
 import type { VirtualBoxTools } from './tools.ts';
 
 /**
@@ -147,7 +147,7 @@ function notTogether(what: 'pause' | 'resume', apartMs: number): RigError {
 
 /** VBoxHeadless may come too early, when the command that put the snapshot back has not quite let go. */
 async function startStill(tools: VirtualBoxTools, id: string): Promise<void> {
-  await whileRefused('locked', async () => {
+  const start = async (): Promise<void> => {
     const starting = await tools.startPaused(id);
     const over = new AbortController();
     try {
@@ -161,7 +161,8 @@ async function startStill(tools: VirtualBoxTools, id: string): Promise<void> {
       over.abort();
       starting.release();
     }
-  });
+  };
+  await whileRefused('locked', () => reconnecting(start));
 }
 
 async function take(tools: VirtualBoxTools, id: string, name: string, moment: string): Promise<void> {

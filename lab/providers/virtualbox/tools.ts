@@ -4,7 +4,7 @@ import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:
 import { dirname, extname, join, posix, win32 } from 'node:path';
 import { HostError, RigError } from '../../util/errors.ts';
 import { runProgram } from '../../util/run-program.ts';
-import { refusalOf } from './refusal.ts';
+import { reconnecting, refusalOf } from './refusal.ts';
 
 /** The programs of VirtualBox that lab uses. */
 export interface VirtualBoxTools {
@@ -48,7 +48,7 @@ export function installedTools(env: NodeJS.ProcessEnv): VirtualBoxTools {
     nowMs: () => performance.now(),
     manage: async (args, timeoutMs = commandTimeoutMs) => {
       // One after the other: of several that start at once, now and then one takes ten seconds to reach VBoxSVC.
-      const running = before.then(() => runVBoxManage(program(), args, timeoutMs));
+      const running = before.then(() => reconnecting(() => runVBoxManage(program(), args, timeoutMs)));
       before = running.catch(() => undefined);
       return await running;
     },

@@ -4,6 +4,7 @@ import { VBoxManageRefusal, refusalOf, type Refused } from '../../../../lab/prov
 
 /** As VirtualBox 7.2.22 printed them, first lines. */
 const recorded: readonly (readonly [Refused, string])[] = [
+  ['not connected', 'Failed to create the VirtualBox object!'],
   ['no such machine', "Could not find a registered machine named 'nosuch'"],
   ['busy', "The machine 'sv01' already has a lock request pending"],
   ['busy', 'The session is not locked (session state: Unlocked)'],

@@ -125,20 +125,21 @@ describe('snapshots of VirtualBox machines', () => {
     expect(done(fake, 'let')).to.have.lengthOf(2);
   });
 
-  it('try again when a machine is still held by the command that put it back', async () => {
-    const fake = fakeVirtualBox();
-    const hypervisor = virtualboxHypervisor(fake.tools);
-    await hypervisor.takeSnapshot(fake.ids, 'healthy');
-    let early = 2;
-    fake.diesAtStart = (id) =>
-      id === 'nfs02' && early-- > 0
-        ? "VBoxHeadless: error: The machine 'nfs02' is already locked for a session (or being unlocked)"
-        : undefined;
-    await hypervisor.restoreSnapshot(fake.ids, 'healthy');
-    expect(states(fake)).to.deep.equal(['running', 'running']);
-    expect(done(fake, 'start nfs02')).to.have.lengthOf(3);
-    expect(done(fake, 'let nfs02')).to.have.lengthOf(3);
-  });
+  for (const words of [
+    "VBoxHeadless: error: The machine 'nfs02' is already locked for a session (or being unlocked)",
+    'Failed to get VirtualBox object (rc=NS_ERROR_FAILURE)! (ended with status 1)',
+  ])
+    it(`start a machine again after: ${words}`, async () => {
+      const fake = fakeVirtualBox();
+      const hypervisor = virtualboxHypervisor(fake.tools);
+      await hypervisor.takeSnapshot(fake.ids, 'healthy');
+      let early = 2;
+      fake.diesAtStart = (id) => (id === 'nfs02' && early-- > 0 ? words : undefined);
+      await hypervisor.restoreSnapshot(fake.ids, 'healthy');
+      expect(states(fake)).to.deep.equal(['running', 'running']);
+      expect(done(fake, 'start nfs02')).to.have.lengthOf(3);
+      expect(done(fake, 'let nfs02')).to.have.lengthOf(3);
+    });
 
   it('are taken anew when one machine stopped late, and never when that goes on', async () => {
     const fake = fakeVirtualBox();

@@ -83,6 +83,23 @@ describe('the programs of VirtualBox', () => {
     expect(await runVBoxManage(program, ['snapshot', 'a'], 5000)).to.equal('fine');
   });
 
+  for (const [words, failures, calls, outcome] of [
+    ['Failed to create the VirtualBox object!', 2, 3, 'done'],
+    ['Failed to create the VirtualBox object!', 9, 4, 'not connected'],
+    ['Failed to take snapshot', 1, 1, 'other'],
+  ] as const)
+    it(`repeat only a command that could not connect: ${failures} times "${words}"`, async () => {
+      writeFileSync(`${program}.calls`, '');
+      write(
+        'VBoxManage',
+        `echo >> "$0.calls"; [ "$(wc -l < "$0.calls")" -gt ${failures} ] && exec echo done; echo '${words}' >&2; exit 1`,
+      );
+      const running = installedTools({ PATH: folder }).manage(['snapshot', 'a', 'take', 'b']);
+      if (outcome === 'done') expect(await running).to.equal(outcome);
+      else expect(await failureOf(running)).to.have.property('what', outcome);
+      expect(readFileSync(`${program}.calls`)).to.have.lengthOf(calls);
+    });
+
   it('start a machine that stands still in a session of its own', async () => {
     const seen = join(folder, 'seen');
     write('VBoxManage', 'exit 0');
