@@ -2,7 +2,7 @@ import { audit } from '../../lab/audit/audit.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { Cluster } from '../../lab/own-cluster/cluster.ts';
 import { collectHint } from '../../lab/own-cluster/input/collect.ts';
-import { secretStandIn } from '../../lab/own-cluster/input/secrets.ts';
+import { secretStandIn } from '../../lab/util/secrets.ts';
 import { managerOf } from '../../lab/own-cluster/resources.ts';
 import { linesOf, valueOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';

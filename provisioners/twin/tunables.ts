@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
-import { secretStandIn } from '../../lab/own-cluster/input/secrets.ts';
+import { secretStandIn } from '../../lab/util/secrets.ts';
 import { isOlderThan } from '../../lab/own-cluster/versions.ts';
 import type { SettingValue } from '../../lab/plans/plan.ts';
 import type { Setting } from '../../lab/stack.ts';

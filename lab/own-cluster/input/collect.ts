@@ -15,7 +15,7 @@ import {
   type Kind,
 } from './file-kinds.ts';
 import { typedIn } from './terminal-session.ts';
-import { withoutSecrets } from './secrets.ts';
+import { withoutSecrets } from '../../util/secrets.ts';
 import { filledIn, isTaskFile, scriptOfTasks, variablesOf, type Variables } from './ansible.ts';
 import { partsOf, type Part } from './here-documents.ts';
 

@@ -1,7 +1,7 @@
 import { HostError, RigError, UsageError, inQuotes } from '../../util/errors.ts';
 import { guestProgram } from '../../util/guest-program.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
-import { withoutSecrets } from './secrets.ts';
+import { withoutSecrets } from '../../util/secrets.ts';
 
 /** A file of a server without its secrets, or a symbolic link with its target as text. */
 export interface ServerFile {

@@ -1,5 +1,5 @@
 import type { Monitor, MonitorEvent } from '../../../lab/stack.ts';
-import { stampOf } from '../guest/logging.ts';
+import { stampOf } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { MonitorEvent } from '../../../lab/stack.ts';
-import { syslogLine } from './logging.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
 /** smtpd.conf(5) of OpenSMTPD on the host that keeps the mail of its users. */

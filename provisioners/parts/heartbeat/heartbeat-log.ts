@@ -1,5 +1,5 @@
 import type { MonitorEvent } from '../../../lab/stack.ts';
-import { syslogLine } from '../guest/logging.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
 /** What the lines of heartbeat 3.0.6 and its resource scripts mean; texts from its binary and ResourceManager. */

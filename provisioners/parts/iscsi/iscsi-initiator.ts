@@ -5,7 +5,8 @@ import { phase } from '../../../lab/stack/phase-marker.ts';
 import { sum } from '../../model/budget.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientKernelLog } from '../cluster/clients.ts';
-import { followLogs, syslogLine } from '../guest/logging.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
+import { followLogs } from '../guest/logging.ts';
 
 /** Times of open-iscsi, in seconds, as its documentation names them (iscsid.conf). */
 export interface InitiatorTimes {

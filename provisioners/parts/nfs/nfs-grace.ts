@@ -1,6 +1,6 @@
 import type { Monitor, MonitorEvent, PhaseMarker } from '../../../lab/stack.ts';
 import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
-import { stampOf } from '../guest/logging.ts';
+import { stampOf } from '../../../lab/results/log-lines.ts';
 import { graceAdvice, graceRetrySeconds, type ClientState } from './nfs-client.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';

@@ -1,5 +1,5 @@
 import type { MonitorEvent } from '../../../lab/stack.ts';
-import { syslogLine } from '../guest/logging.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
 /** What the lines of Corosync 3.1 and Pacemaker 2.1 and 3.0 mean, which they send to syslog at their default priorities. */

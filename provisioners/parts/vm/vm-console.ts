@@ -1,5 +1,5 @@
 import type { MonitorEvent } from '../../../lab/stack.ts';
-import { syslogLine } from '../guest/logging.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
 /** What lines of a virtual machine's console mean: those of its kernel (Linux 6.1), and the `vm: ` lines of its scripts. */

@@ -9,7 +9,7 @@ import type { Manager } from '../../model/cluster-model.ts';
 import { order } from '../../model/fault-targets.ts';
 import { drbdSilenceMs } from '../../parts/cluster/drbd.ts';
 import { condition } from '../../parts/guest/conditions.ts';
-import { syslogLine } from '../../parts/guest/logging.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
 import { run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
 import type { Layout } from '../layout.ts';

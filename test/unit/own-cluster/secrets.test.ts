@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { secretStandIn, withoutSecrets } from '../../../lab/own-cluster/input/secrets.ts';
+import { secretStandIn, withoutSecrets } from '../../../lab/util/secrets.ts';
 
 describe('secrets in the files of a cluster', () => {
   for (const text of [
