@@ -3,7 +3,8 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
 import { distributionOf } from '../../lab/util/statistics.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
-import { shownVerdict } from '../run/verdict.ts';
+import { shownVerdict, stillOpen } from '../run/verdict.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
 
 /** Runs of one scenario on one stack with the same settings, as a distribution. */
 export interface RepeatSummary {
@@ -37,45 +38,42 @@ export interface WindowSummary {
  * the figures exclude them.
  */
 export function summariseRepeats(records: readonly RunRecord[]): RepeatSummary[] {
-  const groups = new Map<string, RunRecord[]>();
-  for (const record of records) {
-    const key = JSON.stringify([
-      record.stack,
-      record.edition,
-      record.scenario,
-      Object.entries(record.settings).sort(([a], [b]) => (a < b ? -1 : 1)),
-    ]);
-    groups.set(key, [...(groups.get(key) ?? []), record]);
-  }
-  return [...groups.values()].flatMap(summaryOf);
+  const groups = groupBy(records, ({ stack, edition, scenario, settings }) =>
+    JSON.stringify([stack, edition, scenario, Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1))]),
+  );
+  return [...groups.values()].map(summaryOf);
 }
 
-function summaryOf(records: readonly RunRecord[]): RepeatSummary[] {
+function summaryOf(records: readonly [RunRecord, ...RunRecord[]]): RepeatSummary {
   const first = records.find((record) => record.accelerator !== 'none') ?? records[0];
-  if (first === undefined) return [];
-  const count = (verdict: Verdict): number =>
-    records.filter((record) => shownVerdict(record) === verdict).length;
   const judged = records.filter((record) => shownVerdict(record) !== 'unknown');
-  const names = [...new Set(judged.flatMap((record) => record.windows.map((window) => window.name)))];
-  return [
-    {
-      stack: first.stack,
-      edition: first.edition,
-      scenario: first.scenario,
-      accelerator: first.accelerator,
-      settings: first.settings,
-      runs: records.map((record) => record.id),
-      verdicts: { pass: count('pass'), fail: count('fail'), unknown: count('unknown') },
-      broken: records.filter((record) => record.broken !== null).length,
-      seeds: [...new Set(records.flatMap((record) => (record.blow === null ? [] : [record.blow.seed])))],
-      windows: names.map((name) =>
-        windowSummary(
-          name,
-          judged.flatMap((record) => record.windows.filter((window) => window.name === name)),
-        ),
-      ),
-    },
-  ];
+  const windows = groupBy(
+    judged.flatMap((record) => record.windows),
+    ({ name }) => name,
+  );
+  return {
+    stack: first.stack,
+    edition: first.edition,
+    scenario: first.scenario,
+    accelerator: first.accelerator,
+    settings: first.settings,
+    runs: records.map((record) => record.id),
+    verdicts: countVerdicts(records),
+    broken: records.filter((record) => record.broken !== null).length,
+    seeds: seedsOf(records),
+    windows: [...windows].map(([name, own]) => windowSummary(name, own)),
+  };
+}
+
+export function countVerdicts(records: readonly RunRecord[]): Record<Verdict, number> {
+  const counts = { pass: 0, fail: 0, unknown: 0 };
+  for (const record of records) counts[shownVerdict(record)] += 1;
+  return counts;
+}
+
+/** Returns the seeds of the timing of the faults, each once. */
+export function seedsOf(records: readonly RunRecord[]): number[] {
+  return [...new Set(records.flatMap((record) => record.blow?.seed ?? []))];
 }
 
 function windowSummary(name: string, windows: readonly Window[]): WindowSummary {
@@ -84,9 +82,7 @@ function windowSummary(name: string, windows: readonly Window[]): WindowSummary 
   return {
     name,
     stallSeconds: distributionOf(stalled.map((window) => window.stallSeconds ?? 0)),
-    open: stalled.filter((window) =>
-      window.stalls.some((stall) => stall.client === window.worst && stall.open),
-    ).length,
+    open: stalled.filter(stillOpen).length,
     surprising: stalled.filter(isSurprising).length,
     phases: names.map((phase) => {
       const own = stalled.flatMap((window) =>

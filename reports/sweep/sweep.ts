@@ -5,7 +5,9 @@ import type { Standing } from '../run/explain/prediction.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import { distributionOf } from '../../lab/util/statistics.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
-import { shownVerdict } from '../run/verdict.ts';
+import { shownVerdict, stillOpen } from '../run/verdict.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
+import { countVerdicts, seedsOf } from '../repeats/repeats.ts';
 
 type Value = string | number | boolean;
 
@@ -80,14 +82,10 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
   const constant = Object.fromEntries(
     Object.entries(first.settings).filter(([name]) => !axes.some((axis) => axis.name === name)),
   );
-  const groups = new Map<string, { at: Record<string, Value>; runs: RunRecord[] }>();
-  for (const record of records) {
-    const at = Object.fromEntries(axes.map(({ name }) => [name, settingOf(record, name)]));
-    const key = JSON.stringify(Object.values(at));
-    groups.set(key, { at, runs: [...(groups.get(key)?.runs ?? []), record] });
-  }
-  const cells = [...groups.values()]
-    .map(({ at, runs }) => cellOf(at, runs))
+  const atOf = (record: RunRecord): SweptCell['at'] =>
+    Object.fromEntries(axes.map(({ name }) => [name, settingOf(record, name)]));
+  const cells = [...groupBy(records, (record) => JSON.stringify(atOf(record))).values()]
+    .map((runs) => cellOf(atOf(runs[0]), runs))
     .sort((a, b) => {
       const differing = axes.find(({ name }) => a.at[name] !== b.at[name]);
       return differing === undefined ? 0 : inOrder(a.at[differing.name] ?? '', b.at[differing.name] ?? '');
@@ -99,7 +97,7 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
     accelerators: [
       ...new Set(records.map((record) => record.accelerator).filter((accelerator) => accelerator !== 'none')),
     ],
-    seeds: [...new Set(records.flatMap((record) => (record.blow === null ? [] : [record.blow.seed])))],
+    seeds: seedsOf(records),
     axes,
     constant,
     cells,
@@ -109,11 +107,10 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
 
 function cellOf(at: Record<string, Value>, records: readonly RunRecord[]): SweptCell {
   const runs = [...records].sort((a, b) => (a.id < b.id ? -1 : 1));
-  const count = (verdict: Verdict): number => runs.filter((run) => shownVerdict(run) === verdict).length;
   const names = [...new Set(runs.flatMap((run) => run.windows.map((window) => window.name)))];
   return {
     at,
-    verdicts: { pass: count('pass'), fail: count('fail'), unknown: count('unknown') },
+    verdicts: countVerdicts(runs),
     runs: runs.map((run) => ({ id: run.id, verdict: shownVerdict(run) })),
     windows: names.map((name) => windowOf(name, runs)),
     broken: runs.flatMap((run) => run.broken?.split('\n')[0] ?? []),
@@ -129,7 +126,7 @@ function windowOf(name: string, runs: readonly RunRecord[]): SweptWindow {
     .map(({ run, window }) => ({
       id: run.id,
       seconds: window.stallSeconds ?? 0,
-      open: window.stalls.some((stall) => stall.client === window.worst && stall.open),
+      open: stillOpen(window),
       verdict: shownVerdict(run),
       standing: standingOf(window),
     }));

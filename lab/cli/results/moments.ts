@@ -2,14 +2,13 @@ import { moment } from '../../../reports/shared/figures.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { table } from '../output.ts';
+import { groupBy } from '../../util/group-by.ts';
 
 const amount = String.raw`(?<amount>[+-]?\d+(?:\.\d+)?)(?<unit>ms|s)?`;
 const sinceFault = new RegExp(`^${amount}$`);
 const sinceEvent = new RegExp(
   String.raw`^(?:(?<kind>[a-z]+(?:-[a-z]+)*)(?::(?<nth>[1-9]\d*))?|(?<minutes>\d+):(?<seconds>\d\d(?:\.\d+)?))(?:(?=[+-])${amount})?$`,
 );
-
-type Event = RunRecord['events'][number];
 
 /**
  * Reads a moment of a recorded run: an event since the first fault (`promoted`, `promoted:2`) or a time as reports print it
@@ -52,19 +51,10 @@ function firstFaultMs({ faults, windows }: RunRecord): number {
 /** Lists each kind of event with its first moment. */
 function noMoment(record: RunRecord, message: string): UsageError {
   const faultMs = firstFaultMs(record);
-  const byKind = new Map<string, Event[]>();
-  for (const event of record.events)
-    if (event.atMs >= faultMs && !['log', 'step'].includes(event.kind))
-      byKind.set(event.kind, [...(byKind.get(event.kind) ?? []), event]);
-  const rows = [...byKind].map(([kind, all]) => {
+  const events = record.events.filter(({ atMs, kind }) => atMs >= faultMs && !['log', 'step'].includes(kind));
+  const rows = [...groupBy(events, ({ kind }) => kind)].map(([kind, all]) => {
     const [first] = all;
-    return [
-      kind,
-      String(all.length),
-      moment(first?.atMs ?? 0),
-      first?.node ?? '',
-      first?.text.slice(0, 60) ?? '',
-    ];
+    return [kind, String(all.length), moment(first.atMs), first.node ?? '', first.text.slice(0, 60)];
   });
   return new UsageError(
     message,
