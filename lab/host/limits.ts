@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { readOrEmpty } from '../util/files.ts';
 
 /** What the control groups of this process leave it, e.g. in a container; Infinity if they set no limit. */
 export interface Limits {
@@ -57,9 +57,5 @@ function freeBytesOf(group: string): number[] {
 }
 
 function textOf(folder: string, name: string): string {
-  try {
-    return readFileSync(join(folder, name), 'utf8');
-  } catch {
-    return '';
-  }
+  return readOrEmpty(join(folder, name));
 }

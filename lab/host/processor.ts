@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
+import { readOrEmpty } from '../util/files.ts';
 
 /** Differs between hosts whose KVM would show a guest another processor. That also depends on their kernels. */
-export function processorId(cpuinfo = readCpuinfo(), kernel = release()): string {
+export function processorId(cpuinfo = readOrEmpty('/proc/cpuinfo'), kernel = release()): string {
   const [first = ''] = cpuinfo.split('\n\n');
   const lines = first.match(/^(?:vendor_id|cpu family|model|stepping|flags|address sizes)\s*:.*/gm) ?? [];
   return createHash('sha256')
@@ -13,14 +13,6 @@ export function processorId(cpuinfo = readCpuinfo(), kernel = release()): string
 }
 
 /** Without it, a /dev/kvm that exists cannot run an ordinary kernel. */
-export function hasVirtualisation(cpuinfo = readCpuinfo()): boolean {
+export function hasVirtualisation(cpuinfo = readOrEmpty('/proc/cpuinfo')): boolean {
   return /^flags\s*:.*\b(?:vmx|svm)\b/m.test(cpuinfo);
-}
-
-function readCpuinfo(): string {
-  try {
-    return readFileSync('/proc/cpuinfo', 'utf8');
-  } catch {
-    return '';
-  }
 }

@@ -1,5 +1,5 @@
 import type { Prediction } from '../results/record.ts';
-import { median } from '../util/statistics.ts';
+import { median, thousandths } from '../util/statistics.ts';
 
 /** What settings alone say about a stall, before it happens. */
 export interface Timing {
@@ -114,8 +114,4 @@ function range(values: readonly number[]): string {
 
 function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
-}
-
-function thousandths(seconds: number): number {
-  return Math.round(seconds * 1000) / 1000;
 }

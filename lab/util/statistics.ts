@@ -51,6 +51,6 @@ export function distributionOf(values: readonly number[]): Distribution | null {
   };
 }
 
-function thousandths(seconds: number): number {
+export function thousandths(seconds: number): number {
   return Math.round(seconds * 1000) / 1000;
 }

@@ -1,5 +1,5 @@
 import type { RunSummary } from '../../lab/results/run-summary.ts';
-import { distributionOf } from '../../lab/util/statistics.ts';
+import { distributionOf, thousandths } from '../../lab/util/statistics.ts';
 
 export interface PhaseMedian {
   name: string;
@@ -54,8 +54,4 @@ export function phaseChanges(before: readonly PhaseMedian[], now: readonly Phase
 function governor(before: string | null, now: string | null): string | null {
   if (before === null || now === null || before === now) return now ?? before;
   return `${before}, now ${now}`;
-}
-
-function thousandths(seconds: number): number {
-  return Math.round(seconds * 1000) / 1000;
 }
