@@ -66,13 +66,6 @@ export function runName({ attempt }: RunView): string {
   return `run ${attempt.repeat}${attempt.attempt > 1 ? `, attempt ${attempt.attempt}` : ''}`;
 }
 
-/** `EIO 34, EROFS 2`; empty without errors. */
-export function errorCounts(errors: RunSummary['errors']): string {
-  return Object.entries(errors)
-    .map(([name, operations]) => `${name} ${operations}`)
-    .join(', ');
-}
-
 /** `median stall 77.2 s, was 61.2 s (+16.0 s, +26 %)`. */
 export function stallChange({ medianSeconds, beforeSeconds, judged }: CellView): string {
   if (medianSeconds === null) return 'no stall measured';

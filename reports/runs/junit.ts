@@ -1,54 +1,50 @@
-import { element, withoutAttachments, xmlDocument, type Xml } from '../shared/xml.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
+import { renderJunit, withoutAttachments, type Problem, type TestCase } from '../shared/junit.ts';
 import { shownVerdict, verdictSentence } from '../run/verdict.ts';
 import { reasonsOf, stallText, type ListedRun } from './listed-run.ts';
 
-/** Renders runs as JUnit XML, with a suite for each stack and a test case for each run. The format is that of a night. */
+/** Renders runs as JUnit XML, with a suite for each stack and a test case for each run. */
 export function renderRunsJunit(runs: readonly ListedRun[]): string {
-  const stacks = [...new Set(runs.map(({ record }) => record.stack))];
-  const suites = stacks.map((stack) => {
-    const own = runs.filter(({ record }) => record.stack === stack);
-    const timestamp = own[0]?.record.startedAt.replace(/(?:\.\d+)?Z$/, '') ?? '';
-    return element('testsuite', { ...totals(stack, own), skipped: 0, timestamp }, own.map(caseOf));
-  });
-  return xmlDocument(element('testsuites', totals('lab scenario', runs), suites));
+  const suites = [...groupBy(runs, ({ record }) => record.stack)].map(([stack, own]) => ({
+    name: stack,
+    time: timeOf(own),
+    startedAt: own[0].record.startedAt,
+    cases: own.map(caseOf),
+  }));
+  return renderJunit({ name: 'lab scenario', time: timeOf(runs) }, suites);
 }
 
-function totals(name: string, runs: readonly ListedRun[]): Record<string, string | number> {
-  const count = (verdict: string): number =>
-    runs.filter(({ record }) => shownVerdict(record) === verdict).length;
-  const time = runs.reduce((sum, { record }) => sum + record.durationMs, 0) / 1000;
-  return {
-    name,
-    tests: runs.length,
-    failures: count('fail'),
-    errors: count('unknown'),
-    time: time.toFixed(3),
-  };
+function timeOf(runs: readonly ListedRun[]): string {
+  return (runs.reduce((sum, { record }) => sum + record.durationMs, 0) / 1000).toFixed(3);
 }
 
 /** GitLab wants each name once in a suite, so repeated scenarios are numbered. */
-function caseOf({ record, page }: ListedRun, i: number, all: readonly ListedRun[]): Xml {
+function caseOf(run: ListedRun, i: number, all: readonly ListedRun[]): TestCase {
+  const { record, page } = run;
   const same = all.filter((each) => each.record.scenario === record.scenario);
   const number = all.slice(0, i + 1).filter((each) => each.record.scenario === record.scenario).length;
-  const name = same.length === 1 ? record.scenario : `${record.scenario}, run ${number} of ${same.length}`;
-  const lines = [verdictSentence(record), `longest stall: ${stallText(record)}`, `run: ${record.id}`, page];
-  const attributes = { name, classname: record.stack, time: (record.durationMs / 1000).toFixed(3) };
-  return element('testcase', attributes, [
-    ...problemOf(record),
-    element('system-out', {}, lines.map(withoutAttachments).join('\n')),
-  ]);
+  return {
+    name: same.length === 1 ? record.scenario : `${record.scenario}, run ${number} of ${same.length}`,
+    classname: record.stack,
+    time: timeOf([run]),
+    problem: problemOf(record),
+    output: [verdictSentence(record), `longest stall: ${stallText(record)}`, `run: ${record.id}`, page],
+  };
 }
 
-function problemOf(record: ListedRun['record']): Xml[] {
+function problemOf(record: ListedRun['record']): Problem | undefined {
   const verdict = shownVerdict(record);
-  if (verdict === 'pass') return [];
+  if (verdict === 'pass') return undefined;
   const reasons = reasonsOf(record).map(withoutAttachments);
   const type =
     record.broken === null
       ? (record.checks.find((check) => check.verdict === verdict)?.name ?? verdict)
       : 'infrastructure';
   const message = reasons[0] ?? 'no check was run';
-  return [
-    element(verdict === 'fail' ? 'failure' : 'error', { type, message }, reasons.join('\n') || message),
-  ];
+  return {
+    kind: verdict === 'fail' ? 'failure' : 'error',
+    type,
+    message,
+    text: reasons.join('\n') || message,
+  };
 }

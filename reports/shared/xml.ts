@@ -40,8 +40,3 @@ function escaped(text: string, special: RegExp): string {
     .replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '')
     .replace(special, (character) => entities[character] ?? '');
 }
-
-/** GitLab would attach a file for `[[ATTACHMENT|file]]` in the output of a test, so that is broken up. */
-export function withoutAttachments(line: string): string {
-  return line.replaceAll('[[', '[ [');
-}

@@ -4,7 +4,8 @@ import { h } from '../../shared/html.ts';
 import type { Content, Html } from '../../shared/html.ts';
 import { verdictBadge } from '../../run/html/head.ts';
 import type { CellView, NightView, RunView } from '../view.ts';
-import { cellWords, errorCounts, findingWords, runName, signedPercent, signedSeconds } from '../words.ts';
+import { cellWords, findingWords, runName, signedPercent, signedSeconds } from '../words.ts';
+import { errorList } from '../../run/verdict.ts';
 import { phaseComparison } from './phase-bars.ts';
 import { stripPlot } from './strip.ts';
 
@@ -84,7 +85,7 @@ export function runList(cell: CellView): Html {
 
 function failures({ summary }: RunView): Content {
   if (summary === null) return h` <span class="note">its record is missing</span>`;
-  const errors = errorCounts(summary.errors);
+  const errors = errorList(summary.errors);
   const { lost, damaged, lock } = summary;
   const notes = [
     ...(summary.broken === null ? [] : [summary.broken]),
