@@ -17,13 +17,14 @@ import {
   nfsVersion,
   recommended,
 } from './pacemaker-centos7/safeguards.ts';
-import { fences, settings, validate } from './pacemaker-centos7/settings.ts';
+import { settings, validate } from './pacemaker-centos7/settings.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
 import { exportPart, nfsdPart, nfsService } from './parts/nfs/service.ts';
 import { bootDelaySeconds } from './parts/pacemaker/corosync-unit.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
 import { agentMonitorCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
+import { fences } from './parts/pacemaker/fencing.ts';
 
 /** DRBD where nothing says otherwise: 1.6 MB/s, as the article's own status shows (1,720 K/sec). */
 const ownResyncMib = 1.6;

@@ -5,11 +5,12 @@ import type { ClusterModel } from './model/cluster-model.ts';
 import { stackOf } from './model/stack-of.ts';
 import { clientMountCommand, currentPlan } from './pacemaker-nfs/current.ts';
 import { layout, machines } from './pacemaker-nfs/layout.ts';
-import { bootDelayOf, fences, settings, validate } from './pacemaker-nfs/settings.ts';
+import { bootDelayOf, settings, validate } from './pacemaker-nfs/settings.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
 import { nfsTimes } from './parts/nfs/nfs-client.ts';
 import { allowsReclaim, exportPart, nfsService } from './parts/nfs/service.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
+import { fences } from './parts/pacemaker/fencing.ts';
 
 /** NFS on DRBD, moved by Pacemaker, with fencing: what LINBIT, SUSE and Red Hat recommend. It follows no article. */
 export const pacemakerNfs: Stack = stackOf({

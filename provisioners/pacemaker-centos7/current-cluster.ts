@@ -1,34 +1,24 @@
+import { posix } from 'node:path';
 import type { PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { addressOn, serversOf } from '../../lab/machines/topology.ts';
-import { corosyncConf } from '../parts/pacemaker/corosync.ts';
-import { corosyncUnitSteps } from '../parts/pacemaker/corosync-unit.ts';
-import { fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
+import { serversOf } from '../../lab/machines/topology.ts';
+import { bootDelaySeconds } from '../parts/pacemaker/corosync-unit.ts';
+import { fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
 import { mendAgent } from '../parts/pacemaker/nfsserver-agent.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
-import {
-  fencePeerStep,
-  idleCommand,
-  loadConfigurationStep,
-  membersStep,
-} from '../parts/pacemaker/pacemaker-steps.ts';
+import { idleCommand, loadConfigurationStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { systemOf } from '../parts/guest/system.ts';
+import { clusterNodes, corosyncSteps, removeFirstPlaceStep } from '../parts/pacemaker/nfs-cluster.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
-import { clusterConfiguration, firstPlace } from './resources.ts';
-import { fences } from './settings.ts';
+import { clusterConfiguration } from './resources.ts';
 import { hasPortblock } from './safeguards.ts';
 
 const machines = topology();
 const servers = serversOf(machines).map((node) => node.name);
-const nodes = servers.map((name, n) => ({
-  id: n + 1,
-  name,
-  address: addressOn(machines, name, 'cluster'),
-}));
+const nodes = clusterNodes(machines);
 const first = layout.preferred;
 const standbys = servers.filter((name) => name !== first);
 
@@ -44,37 +34,18 @@ export function clusterSections(settings: Settings): PlanSection[] {
 }
 
 function corosync(settings: Settings): PlanSection {
-  const start = flagSetting(settings, 'autostart')
-    ? run(servers, 'Start Pacemaker, now and at every boot', [
-        'systemctl enable --no-reload pacemaker.service',
-        'systemctl start pacemaker.service',
-      ])
-    : run(servers, 'Start Pacemaker', ['systemctl start pacemaker.service']);
   return {
     title: 'Corosync',
     articleSection: section.corosync,
     text: 'Pacemaker also starts Corosync.',
     steps: [
-      run(servers, 'Create the log folder', [`mkdir -p ${dirOf(layout.corosyncLog)}`]),
-      file(
-        servers,
-        '/etc/corosync/corosync.conf',
-        corosyncConf({
-          clusterName: 'lab',
-          tokenMs: numberSetting(settings, 'token'),
-          nodes,
-          logFile: layout.corosyncLog,
-          facility: 'local0',
-        }),
-        {
-          why: 'Unlike in the article, nodes have names, and the log also goes to syslog. rrp_mode, bindnetaddr and mcastaddr are not needed with udpu and a node list.',
-        },
-      ),
-      file(servers, '/etc/default/pacemaker', 'PCMK_logfacility=local0\n'),
-      start,
-      membersStep(servers),
-      ...corosyncUnitSteps(servers, settings),
-      ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
+      run(servers, 'Create the log folder', [`mkdir -p ${posix.dirname(layout.corosyncLog)}`]),
+      ...corosyncSteps(nodes, settings, {
+        logFile: layout.corosyncLog,
+        atBoot: flagSetting(settings, 'autostart'),
+        bootDelaySeconds: bootDelaySeconds(settings),
+        why: 'Unlike in the article, nodes have names, and the log also goes to syslog. rrp_mode, bindnetaddr and mcastaddr are not needed with udpu and a node list.',
+      }),
     ],
   };
 }
@@ -129,14 +100,7 @@ function pacemaker(settings: Settings): PlanSection {
           '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]',
         { timeoutMs: 300_000 },
       ),
-      run(
-        [first],
-        'Remove the constraint that chose the first server',
-        [`cibadmin --delete --xml-text '<rsc_location id="${firstPlace}"/>'`],
-        {
-          why: `It made the service start on ${first}. From now on, as in the article, no server is preferred.`,
-        },
-      ),
+      removeFirstPlaceStep('From now on, as in the article, no server is preferred.'),
       wait(
         standbys,
         'the standby to hold nothing',
@@ -148,8 +112,4 @@ function pacemaker(settings: Settings): PlanSection {
       }),
     ],
   };
-}
-
-function dirOf(path: string): string {
-  return path.replace(/\/[^/]*$/, '');
 }

@@ -5,9 +5,9 @@ import { serversOf } from '../../lab/machines/topology.ts';
 import { drbdResourceStep, equalReplicas } from '../parts/cluster/drbd-steps.ts';
 import { coverCommands, createImagesStep, dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
 import { run } from '../parts/guest/steps.ts';
+import { drbdFencing } from '../parts/pacemaker/fencing.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
-import { drbdFencing } from './settings.ts';
 import { hasNfsdcld, hasPortblock } from './safeguards.ts';
 
 const machines = topology();

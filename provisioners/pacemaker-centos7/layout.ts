@@ -25,7 +25,6 @@ export const layout = {
   serviceName: 'nfsvip',
   network: '192.168.33.0/24',
   corosyncLog: '/var/log/cluster/corosync.log',
-  pacemakerLog: '/var/log/pacemaker/pacemaker.log',
   /** What Corosync, Pacemaker and its agents tell syslog, with microseconds; not the article's. */
   clusterLog: '/var/log/ha-log',
   nfsserverAgent: '/usr/lib/ocf/resource.d/heartbeat/nfsserver',

@@ -1,7 +1,6 @@
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { fenceDeviceOf, quorumPolicy } from '../parts/pacemaker/fencing.ts';
-import { fences } from './settings.ts';
+import { fenceDeviceOf, fences, quorumPolicy } from '../parts/pacemaker/fencing.ts';
 
 /** The article's pcs commands, with what the settings change in them. */
 

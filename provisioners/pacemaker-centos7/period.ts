@@ -2,7 +2,7 @@ import type { Plan, PlanSection, PlanStep } from '../../lab/plans/plan.ts';
 import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { loopDiskUnit } from '../parts/cluster/loop-disk.ts';
-import { fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
+import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
 import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
@@ -15,7 +15,6 @@ import {
   groupCommands,
   propertyCommands,
 } from './period-resources.ts';
-import { drbdFencing, fences } from './settings.ts';
 
 const all = ['sv01', 'sv02', 'nfs01', 'nfs02'];
 const servers = ['nfs01', 'nfs02'];

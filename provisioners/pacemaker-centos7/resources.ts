@@ -7,14 +7,10 @@ import type {
   Primitive,
   Resource,
 } from '../parts/pacemaker/pacemaker-cib.ts';
-import { fenceDevices, quorumPolicy } from '../parts/pacemaker/fencing.ts';
 import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-agent.ts';
+import { nfsConfiguration } from '../parts/pacemaker/nfs-cluster.ts';
 import { layout } from './layout.ts';
-import { fences } from './settings.ts';
 import { fencingDelaySeconds, hasNfsdcld, hasPortblock } from './safeguards.ts';
-
-/** Id of the constraint that brings the service up on the first server, and is deleted then. */
-export const firstPlace = 'first-place';
 
 /** The article's properties, defaults, resources and constraints, and where the service is to come up. */
 export function clusterConfiguration(
@@ -22,14 +18,9 @@ export function clusterConfiguration(
   nodes: ClusterConfiguration['nodes'],
 ): ClusterConfiguration {
   const { resources, constraints } = inGroups(settings);
-  const fenced = fences(settings)
-    ? fenceDevices(nodes.map(({ name }) => name))
-    : { resources: [], constraints: [] };
   const delay = fencingDelaySeconds(settings);
-  return {
+  return nfsConfiguration(settings, '100', {
     properties: {
-      'stonith-enabled': String(fences(settings)),
-      'no-quorum-policy': quorumPolicy(fences(settings)),
       ...(delay > 0 ? { 'priority-fencing-delay': `${delay}s` } : {}),
       'start-failure-is-fatal': 'false',
       'load-threshold': `${numberSetting(settings, 'loadThreshold')}%`,
@@ -40,28 +31,9 @@ export function clusterConfiguration(
       'failure-timeout': `${numberSetting(settings, 'failureTimeout')}s`,
     },
     nodes,
-    resources: [drbd(settings), ...resources, ...fenced.resources],
-    constraints: [
-      {
-        kind: 'colocation',
-        resource: 'group-nfs',
-        with: 'drbd-master',
-        withRole: 'Promoted',
-        score: 'INFINITY',
-      },
-      { kind: 'order', first: 'drbd-master', firstAction: 'promote', then: 'group-nfs' },
-      ...constraints,
-      ...fenced.constraints,
-      {
-        kind: 'location',
-        id: firstPlace,
-        resource: 'drbd-master',
-        role: 'Promoted',
-        node: layout.preferred,
-        score: '100',
-      },
-    ],
-  };
+    resources: [drbd(settings), ...resources],
+    constraints,
+  });
 }
 
 /** Names of the members of group-nfs in the order in which they start. */

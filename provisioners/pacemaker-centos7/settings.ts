@@ -2,7 +2,6 @@ import { textSetting } from '../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { protocolSetting } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
-import type { DrbdFencing } from '../parts/cluster/drbd.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
 import {
   flag,
@@ -16,6 +15,8 @@ import {
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
+import { drbdFencing, fences } from '../parts/pacemaker/fencing.ts';
+import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
 import { brokenSafeguards, nfsVersion, safeguardSettings } from './safeguards.ts';
 
 /** Uses the value of the article in both editions. */
@@ -24,15 +25,7 @@ function both<T>(value: T): { period: T; current: T } {
 }
 
 export const settings: readonly Setting[] = [
-  {
-    name: 'token',
-    description:
-      'Silence after which Corosync forms a new membership. A node that does not join within the consensus time, 1.2 ' +
-      'times as long, counts as lost (corosync.conf(5)).',
-    unit: 'ms',
-    defaults: both(4000),
-    schema: millisecondsBetween(500, 120_000),
-  },
+  tokenSetting(4000),
   {
     name: 'nfsserver',
     description:
@@ -200,15 +193,6 @@ export const settings: readonly Setting[] = [
   systemSetting,
   ...safeguardSettings,
 ];
-
-export function fences(values: Settings): boolean {
-  return textSetting(values, 'fencing') === 'host';
-}
-
-export function drbdFencing(values: Settings): DrbdFencing {
-  const policy = textSetting(values, 'drbd.fencing');
-  return fencingPolicies.find((each) => each === policy) ?? 'dont-care';
-}
 
 /** Rules between settings. */
 export function validate(values: Settings): string[] {

@@ -1,31 +1,18 @@
 import type { PlanSection } from '../../lab/plans/plan.ts';
-import { numberSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { addressOn, serversOf } from '../../lab/machines/topology.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { systemOf } from '../parts/guest/system.ts';
-import { corosyncConf } from '../parts/pacemaker/corosync.ts';
-import { corosyncUnitSteps } from '../parts/pacemaker/corosync-unit.ts';
-import { fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
+import { serversOf } from '../../lab/machines/topology.ts';
+import { file, packages, wait } from '../parts/guest/steps.ts';
+import { fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
-import {
-  fencePeerStep,
-  idleCommand,
-  loadConfigurationStep,
-  membersStep,
-} from '../parts/pacemaker/pacemaker-steps.ts';
+import { idleCommand, loadConfigurationStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
+import { clusterNodes, corosyncSteps, removeFirstPlaceStep } from '../parts/pacemaker/nfs-cluster.ts';
 import { layout, machines } from './layout.ts';
-import { clusterConfiguration, firstPlace } from './resources.ts';
-import { bootDelayOf, fences } from './settings.ts';
+import { clusterConfiguration } from './resources.ts';
+import { bootDelayOf } from './settings.ts';
 
 const servers = serversOf(machines).map((node) => node.name);
-const nodes = servers.map((name, n) => ({
-  id: n + 1,
-  name,
-  address: addressOn(machines, name, 'cluster'),
-  further: [addressOn(machines, name, 'crossover')],
-}));
+const nodes = clusterNodes(machines, ['crossover']);
 const first = layout.preferred;
 const standbys = servers.filter((name) => name !== first);
 
@@ -40,25 +27,11 @@ function corosync(settings: Settings): PlanSection {
     text: 'The servers hear each other over both networks, so the failure of one network is not the loss of a server. Pacemaker also starts Corosync.',
     steps: [
       packages(servers, ['pacemaker', 'pacemaker-cli-utils', 'corosync', 'resource-agents', 'iptables']),
-      file(
-        servers,
-        '/etc/corosync/corosync.conf',
-        corosyncConf({
-          clusterName: 'lab',
-          tokenMs: numberSetting(settings, 'token'),
-          nodes,
-          logFile: layout.corosyncLog,
-          facility: 'local0',
-        }),
-      ),
-      file(servers, '/etc/default/pacemaker', 'PCMK_logfacility=local0\n'),
-      run(servers, 'Start Pacemaker, now and at every boot', [
-        'systemctl enable --no-reload pacemaker.service',
-        'systemctl start pacemaker.service',
-      ]),
-      membersStep(servers),
-      ...corosyncUnitSteps(servers, settings, bootDelayOf(settings)),
-      ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
+      ...corosyncSteps(nodes, settings, {
+        logFile: layout.corosyncLog,
+        atBoot: true,
+        bootDelaySeconds: bootDelayOf(settings),
+      }),
     ],
   };
 }
@@ -89,12 +62,7 @@ function pacemaker(settings: Settings): PlanSection {
           '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]',
         { timeoutMs: 300_000 },
       ),
-      run(
-        [first],
-        'Remove the constraint that chose the first server',
-        [`cibadmin --delete --xml-text '<rsc_location id="${firstPlace}"/>'`],
-        { why: `It made the service start on ${first}. From now on, the service stays where it is.` },
-      ),
+      removeFirstPlaceStep('From now on, the service stays where it is.'),
       wait(
         standbys,
         'the standby to hold nothing',

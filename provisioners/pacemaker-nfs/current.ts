@@ -11,9 +11,9 @@ import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 import { nfsMountOptions } from '../parts/nfs/nfs-client.ts';
 import { nfs4ServerSteps } from '../parts/nfs/nfs-v4-server.ts';
+import { drbdFencing, fences } from '../parts/pacemaker/fencing.ts';
 import { clusterSections } from './current-cluster.ts';
 import { layout, machines } from './layout.ts';
-import { drbdFencing, fences } from './settings.ts';
 import { nfsTimes } from '../parts/nfs/nfs-client.ts';
 import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 

@@ -1,7 +1,6 @@
 import { numberSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { addressOn, clientsOf } from '../../lab/machines/topology.ts';
-import { fenceDevices, quorumPolicy } from '../parts/pacemaker/fencing.ts';
 import type {
   ClusterConfiguration,
   Operation,
@@ -9,55 +8,28 @@ import type {
   Resource,
 } from '../parts/pacemaker/pacemaker-cib.ts';
 import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-agent.ts';
+import { nfsConfiguration } from '../parts/pacemaker/nfs-cluster.ts';
 import { layout, machines } from './layout.ts';
-import { fences } from './settings.ts';
 
 /** Time limit of most actions, in seconds; generous, for machines without hardware virtualisation. */
 const limitSeconds = 90;
 const clients = clientsOf(machines).map(({ name }) => addressOn(machines, name, 'cluster'));
 
-/** Id of the constraint that brings the service up on the first server, and is deleted then. */
-export const firstPlace = 'first-place';
-
 export function clusterConfiguration(
   settings: Settings,
   nodes: ClusterConfiguration['nodes'],
 ): ClusterConfiguration {
-  const fenced = fences(settings)
-    ? fenceDevices(nodes.map(({ name }) => name))
-    : { resources: [], constraints: [] };
-  return {
+  return nfsConfiguration(settings, 'INFINITY', {
     properties: {
-      'stonith-enabled': String(fences(settings)),
-      'no-quorum-policy': quorumPolicy(fences(settings)),
       'priority-fencing-delay': `${numberSetting(settings, 'fencing.delay')}s`,
       // Emulated machines always exceed the default of 80 %, and Pacemaker would then run fewer actions at once.
       'load-threshold': '0%',
     },
     defaults: { 'resource-stickiness': '100', 'migration-threshold': '3', 'failure-timeout': '600s' },
     nodes,
-    resources: [drbd, service, ping, ...fenced.resources],
-    constraints: [
-      {
-        kind: 'colocation',
-        resource: 'group-nfs',
-        with: 'drbd-master',
-        withRole: 'Promoted',
-        score: 'INFINITY',
-      },
-      { kind: 'order', first: 'drbd-master', firstAction: 'promote', then: 'group-nfs' },
-      { kind: 'attribute', resource: 'drbd-master', role: 'Promoted', attribute: 'pingd' },
-      ...fenced.constraints,
-      {
-        kind: 'location',
-        id: firstPlace,
-        resource: 'drbd-master',
-        role: 'Promoted',
-        node: layout.preferred,
-        score: 'INFINITY',
-      },
-    ],
-  };
+    resources: [drbd, service, ping],
+    constraints: [{ kind: 'attribute', resource: 'drbd-master', role: 'Promoted', attribute: 'pingd' }],
+  });
 }
 
 const drbd: Resource = {

@@ -7,13 +7,13 @@ import {
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
-import type { DrbdFencing } from '../parts/cluster/drbd.ts';
-import { millisecondsBetween, mountOptions, oneOf, softMeaning } from '../parts/guest/setting-values.ts';
+import { mountOptions, oneOf, softMeaning } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
 import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
-import { fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
+import { drbdFencing, fences, fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 import { bootDelaySeconds, corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
+import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
 
 /** There is no period edition; settings need a value for it all the same. */
 function always<T>(value: T): { period: T; current: T } {
@@ -21,15 +21,7 @@ function always<T>(value: T): { period: T; current: T } {
 }
 
 export const settings: readonly Setting[] = [
-  {
-    name: 'token',
-    description:
-      'Silence after which Corosync forms a new membership. A node that does not join within the consensus time, 1.2 ' +
-      'times as long, counts as lost (corosync.conf(5)).',
-    unit: 'ms',
-    defaults: always(3000),
-    schema: millisecondsBetween(500, 120_000),
-  },
+  tokenSetting(3000),
   {
     name: 'fencing',
     description:
@@ -63,17 +55,8 @@ export const settings: readonly Setting[] = [
   systemSetting,
 ];
 
-export function fences(values: Settings): boolean {
-  return textSetting(values, 'fencing') === 'host';
-}
-
 /** Without fencing, no server is back too soon. */
 export const bootDelayOf = (values: Settings): number => (fences(values) ? bootDelaySeconds(values) : 0);
-
-export function drbdFencing(values: Settings): DrbdFencing {
-  const policy = textSetting(values, 'drbd.fencing');
-  return fencingPolicies.find((each) => each === policy) ?? 'dont-care';
-}
 
 /** Rules between settings. */
 export function validate(values: Settings): string[] {

@@ -1,10 +1,21 @@
 import { fenceAgentPath, fenceDevice } from '../../../lab/fabric/fencing.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
-import { fenceAgent } from './fence-agent.ts';
+import { textSetting } from '../../../lab/stack/settings.ts';
+import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
+import { guestProgram } from '../../../lab/util/guest-program.ts';
 import type { Constraint, Primitive } from './pacemaker-cib.ts';
 import { file, run } from '../guest/steps.ts';
 import { wholeSecondsBetween } from '../guest/setting-values.ts';
-import type { Setting } from '../../../lab/stack.ts';
+import type { Setting, Settings } from '../../../lab/stack.ts';
+
+/**
+ * A fence agent (ClusterLabs, FenceAgentAPI.md): options on standard input, or as arguments when a person runs it. Status 0 is
+ * done or on, 2 is off, 1 is an error. Its requests go through a port to the host; lab/fabric/fence-request.ts describes the
+ * protocol. In Perl, which every system of the articles has.
+ */
+export function fenceAgent(): string {
+  return guestProgram(new URL('fence-agent.pl', import.meta.url), { fenceDevice });
+}
 
 /** The agent on every server, and the proof that the host answers it. */
 export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
@@ -19,6 +30,15 @@ export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
       onReplacement: [...proof, 'crm_resource --cleanup'],
     }),
   ];
+}
+
+export function fences(values: Settings): boolean {
+  return textSetting(values, 'fencing') === 'host';
+}
+
+export function drbdFencing(values: Settings): DrbdFencing {
+  const policy = textSetting(values, 'drbd.fencing');
+  return fencingPolicies.find((each) => each === policy) ?? 'dont-care';
 }
 
 export function fenceDeviceOf(server: string): string {

@@ -9,7 +9,7 @@ import { hostClock } from '../../../../../lab/util/lab-clock.ts';
 import { createFenceRoom } from '../../../../../lab/fabric/fence-channel.ts';
 import { parseFenceRequest } from '../../../../../lab/fabric/fence-request.ts';
 import { lineSplitter } from '../../../../../lab/util/line-splitter.ts';
-import { fenceAgent } from '../../../../../provisioners/parts/pacemaker/fence-agent.ts';
+import { fenceAgent } from '../../../../../provisioners/parts/pacemaker/fencing.ts';
 import { openPty, type Pty } from '../../../../fakes/pty.ts';
 import { leftOpen } from '../../../../fixtures/xml.ts';
 import { dial } from '../../../fabric/rig.ts';

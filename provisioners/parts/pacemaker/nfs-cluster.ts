@@ -1,0 +1,126 @@
+import { addressOn, serversOf, type Topology } from '../../../lab/machines/topology.ts';
+import type { PlanStep } from '../../../lab/plans/plan.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import type { Setting, Settings } from '../../../lab/stack.ts';
+import { common } from '../cluster/machines.ts';
+import { file, run } from '../guest/steps.ts';
+import { systemOf } from '../guest/system.ts';
+import { millisecondsBetween } from '../guest/setting-values.ts';
+import { corosyncConf, type CorosyncOptions } from './corosync.ts';
+import { corosyncUnitSteps } from './corosync-unit.ts';
+import { fenceDevices, fences, quorumPolicy } from './fencing.ts';
+import type { ClusterConfiguration } from './pacemaker-cib.ts';
+import { fencePeerStep, membersStep } from './pacemaker-steps.ts';
+
+/** Steps and settings of clusters in which Pacemaker moves an NFS server. */
+
+/** Id of the constraint that brings the service up on the first server, and is deleted then. */
+const firstPlace = 'first-place';
+
+export function tokenSetting(ms: number): Setting {
+  return {
+    name: 'token',
+    description:
+      'Silence after which Corosync forms a new membership. A node that does not join within the consensus time, 1.2 ' +
+      'times as long, counts as lost (corosync.conf(5)).',
+    unit: 'ms',
+    defaults: { period: ms, current: ms },
+    schema: millisecondsBetween(500, 120_000),
+  };
+}
+
+/** @param further networks besides `cluster` over which the servers hear each other */
+export function clusterNodes(machines: Topology, further: readonly string[] = []): CorosyncOptions['nodes'] {
+  return serversOf(machines).map(({ name }, n) => ({
+    id: n + 1,
+    name,
+    address: addressOn(machines, name, 'cluster'),
+    further: further.map((network) => addressOn(machines, name, network)),
+  }));
+}
+
+interface CorosyncStart {
+  logFile: string;
+  atBoot: boolean;
+  bootDelaySeconds: number;
+  /** The remark on corosync.conf in the plan. */
+  why?: string;
+}
+
+/** Configures Corosync, starts it with Pacemaker, and waits until all servers are members. */
+export function corosyncSteps(
+  nodes: CorosyncOptions['nodes'],
+  settings: Settings,
+  { logFile, atBoot, bootDelaySeconds, ...remark }: CorosyncStart,
+): PlanStep[] {
+  const servers = nodes.map(({ name }) => name);
+  const tokenMs = numberSetting(settings, 'token');
+  const conf = corosyncConf({ clusterName: 'lab', tokenMs, nodes, logFile, facility: 'local0' });
+  const start = 'systemctl start pacemaker.service';
+  return [
+    file(servers, '/etc/corosync/corosync.conf', conf, remark),
+    file(servers, '/etc/default/pacemaker', 'PCMK_logfacility=local0\n'),
+    atBoot
+      ? run(servers, 'Start Pacemaker, now and at every boot', [
+          'systemctl enable --no-reload pacemaker.service',
+          start,
+        ])
+      : run(servers, 'Start Pacemaker', [start]),
+    membersStep(servers),
+    ...corosyncUnitSteps(servers, settings, bootDelaySeconds),
+    ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
+  ];
+}
+
+/**
+ * Completes a configuration that has the resources drbd-master and group-nfs. It adds fencing, ties the group to the promoted
+ * replica, and chooses the first server.
+ * @param score how strongly the first server is preferred
+ */
+export function nfsConfiguration(
+  settings: Settings,
+  score: string,
+  own: ClusterConfiguration,
+): ClusterConfiguration {
+  const fenced = fences(settings);
+  const devices = fenceDevices(fenced ? own.nodes.map(({ name }) => name) : []);
+  return {
+    ...own,
+    properties: {
+      'stonith-enabled': String(fenced),
+      'no-quorum-policy': quorumPolicy(fenced),
+      ...own.properties,
+    },
+    resources: [...own.resources, ...devices.resources],
+    constraints: [
+      {
+        kind: 'colocation',
+        resource: 'group-nfs',
+        with: 'drbd-master',
+        withRole: 'Promoted',
+        score: 'INFINITY',
+      },
+      { kind: 'order', first: 'drbd-master', firstAction: 'promote', then: 'group-nfs' },
+      ...own.constraints,
+      ...devices.constraints,
+      {
+        kind: 'location',
+        id: firstPlace,
+        resource: 'drbd-master',
+        role: 'Promoted',
+        node: common.preferred,
+        score,
+      },
+    ],
+  };
+}
+
+/** @param afterwards a sentence on where the service runs without the constraint */
+export function removeFirstPlaceStep(afterwards: string): PlanStep {
+  return run(
+    [common.preferred],
+    'Remove the constraint that chose the first server',
+    [`cibadmin --delete --xml-text '<rsc_location id="${firstPlace}"/>'`],
+    { why: `It made the service start on ${common.preferred}. ${afterwards}` },
+  );
+}
