@@ -16,13 +16,10 @@ async function writer(changes: Partial<RunningWriter>): Promise<RunningWriter> {
 
 describe('waiting for the writers', () => {
   it('ends when each keeps its schedule', async () => {
-    await keepSchedule([await writer({ behindMs: 40 }), await writer({ behindMs: 200 })], 100, signal, 30);
-    await keepSchedule(
-      [await writer({ behindMs: 40 }), await writer({ behindMs: 9000, away: true })],
-      100,
-      signal,
-      30,
-    );
+    const onTime = [await writer({ behindMs: 40 }), await writer({ behindMs: 200 })];
+    expect(await keepSchedule(onTime, 100, signal, 30)).to.equal(undefined);
+    const oneAway = [await writer({ behindMs: 40 }), await writer({ behindMs: 9000, away: true })];
+    expect(await keepSchedule(oneAway, 100, signal, 30)).to.equal(undefined);
     await caughtUp([await writer({ behindMs: 500 })], bounds);
     await writing([await writer({})], bounds);
   });

@@ -78,9 +78,15 @@ describe('a lock', () => {
 
   it('waits for its turn', async () => {
     const first = await holdLock(file, 'first');
-    const second = holdLock(file, 'second', { waitMs: 900 });
+    const second = holdLock(file, 'second', { waitMs: 20_000 });
+    // A third one tries until its time is over. By then the second one has found the lock taken, too.
+    const third = failureOf(holdLock(file, 'third', { waitMs: 100 }));
+    expect(await Promise.race([second, third])).to.be.instanceOf(HostError);
+    expect(await lockPurpose(file)).to.include('first');
     await first.release();
-    await (await second).release();
+    const lock = await second;
+    expect(await lockPurpose(file)).to.include('second');
+    await lock.release();
   });
 
   it('is interrupted while it waits, and leaves no claim behind', async () => {
