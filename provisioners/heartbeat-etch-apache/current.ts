@@ -12,17 +12,17 @@ import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import {
   authKeysStep,
+  haCfOf,
   seeEachOther,
   startClusterSteps,
-  timesOf,
   wholeMessagesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
-import { haCf, haResources } from '../parts/heartbeat/heartbeat.ts';
+import { haResources } from '../parts/heartbeat/heartbeat.ts';
 import { apacheResourceScript, apacheSite } from '../parts/web/apache.ts';
 import { section } from './article.ts';
 import { layout, serviceAddresses, topology } from './layout.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
+import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
 
 const machines = topology();
 const all = machines.nodes.map((node) => node.name);
@@ -180,13 +180,7 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
       file(
         servers,
         '/etc/ha.d/ha.cf',
-        haCf({
-          ...timesOf(settings),
-          more: safeguardLines(settings, machines),
-          interfaces: [serial ? nic : layout.crossoverNic],
-          ...(serial ? { serial: { device: layout.serialPort, baud: layout.baud } } : {}),
-          nodes: servers,
-        }),
+        haCfOf(machines, settings, { interfaces: [serial ? nic : layout.crossoverNic], baud: layout.baud }),
       ),
       file(servers, '/etc/ha.d/resource.d/apache2', apacheResourceScript(), {
         mode: 0o755,

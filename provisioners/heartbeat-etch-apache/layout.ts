@@ -1,6 +1,5 @@
 import type { Topology } from '../../lab/machines/topology.ts';
 import { common, fourMachines } from '../parts/cluster/machines.ts';
-import { serialPort } from '../parts/heartbeat/heartbeat-media.ts';
 import type { WebService } from '../parts/web/web-clients.ts';
 
 const plain = fourMachines('the clients of Apache, and mail', {
@@ -29,7 +28,6 @@ export const layout = {
   secondService: '192.168.33.100',
   port: 80,
   crossoverNic: 'eth2',
-  serialPort,
   /** Of the serial line; the article's. */
   baud: 9600,
   haLog: '/var/log/ha.log',

@@ -4,6 +4,7 @@ import type { Settings } from '../../lab/stack.ts';
 import { heartbeatTime, warntimeOf } from '../parts/heartbeat/heartbeat.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { drbdConfStep } from '../parts/period-edition.ts';
 import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
 import { periodFiles } from './period-files.ts';
@@ -65,14 +66,7 @@ function drbdSetup(settings: Settings): PlanSection {
     title: 'Configuring DRBD',
     articleSection: section.drbdSetup,
     steps: [
-      file(
-        servers,
-        '/etc/drbd.conf',
-        periodFiles.drbdConf(
-          textSetting(settings, 'drbd.protocol'),
-          numberSetting(settings, 'drbd.resyncRate'),
-        ),
-      ),
+      drbdConfStep(servers, settings, periodFiles.drbdConf),
       run(servers, 'Start DRBD', ['/etc/init.d/drbd start'], {
         why: 'On both servers at once: each waits for the other one.',
       }),

@@ -1,9 +1,7 @@
-import { numberSetting } from '../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import {
   autoFailbackSetting,
   brokenTimes,
-  contradiction,
   deadtimeSetting,
   initdeadSetting,
   keepaliveSetting,
@@ -15,13 +13,11 @@ import {
   warntimeSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import { brokenMedia, mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
-import { fileSystemOptions, secondsBetween } from '../parts/guest/setting-values.ts';
+import { fileSystemOptions } from '../parts/guest/setting-values.ts';
+import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 import { layout } from './layout.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
-
-/** A client has 1024 file descriptors. */
-const requestsUnderWay = 500;
 
 export const settings: readonly Setting[] = [
   keepaliveSetting(2),
@@ -44,14 +40,7 @@ export const settings: readonly Setting[] = [
     defaults: { period: '', current: 'sync' },
     schema: fileSystemOptions,
   },
-  {
-    name: 'http.timeoutSeconds',
-    description:
-      'How long a client waits for a response, including the connection, before it gives up a request.',
-    unit: 's',
-    defaults: { period: 5, current: 5 },
-    schema: secondsBetween(0.5, 60),
-  },
+  httpTimeoutSetting,
   {
     ...probeIntervalSetting,
     description: `${probeIntervalSetting.description} Without hardware virtualisation, a server handles about 20 synced uploads per second.`,
@@ -64,17 +53,10 @@ export const settings: readonly Setting[] = [
 
 /** Rules between settings. */
 export function validate(values: Settings): string[] {
-  const underWay =
-    (1000 * numberSetting(values, 'http.timeoutSeconds')) / numberSetting(values, 'probe.intervalMs');
   return [
     ...brokenTimes(values),
     ...brokenSafeguards(values),
     ...brokenMedia(values, layout.baud),
-    ...(underWay > requestsUnderWay
-      ? [
-          contradiction(values, 'http.timeoutSeconds', 'probe.intervalMs') +
-            `a client would have more than ${requestsUnderWay} open requests`,
-        ]
-      : []),
+    ...brokenHttpTimeout(values),
   ];
 }

@@ -12,30 +12,24 @@ import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
 import { mysqlSteps } from '../parts/guest/mysql.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import {
-  authKeysStep,
-  seeEachOther,
-  startClusterSteps,
-  timesOf,
-} from '../parts/heartbeat/heartbeat-steps.ts';
-import { haCf, haResources } from '../parts/heartbeat/heartbeat.ts';
+import { seeEachOther } from '../parts/heartbeat/heartbeat-steps.ts';
 import { targetConf, targetDropIn, targetResourceScript } from '../parts/iscsi/iscsi-target.ts';
 import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
-import { nfsResourceStep, nfsServerSteps, nfsServesSteps, nfsStateSteps } from '../parts/nfs/nfs-steps.ts';
+import { nfsServerSteps, nfsServesSteps, nfsStateSteps } from '../parts/nfs/nfs-steps.ts';
+import { heartbeatSteps } from '../parts/heartbeat/nfs-howto.ts';
 import { section } from './article.ts';
 import { clientSections } from './current-clients.ts';
 import { layout, lowerDevice, lunFiles, topology } from './layout.ts';
 import { bondOptions, mysqlOptions, targetOf } from './settings.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { dopdFencing, dopdSteps, haltWithoutData, safeguardLines } from '../parts/heartbeat/safeguards.ts';
-import { serialOption } from '../parts/heartbeat/heartbeat-media.ts';
+import { dopdFencing, haltWithoutData } from '../parts/heartbeat/safeguards.ts';
 
 const machines = topology();
 const all = machines.nodes.map((node) => node.name);
 const servers = serversOf(machines).map((node) => node.name);
 const clients = clientsOf(machines).map((node) => node.name);
 const [first = '', second = ''] = servers;
-const { device, mountPoint, nic, resource } = layout;
+const { mountPoint, nic, resource } = layout;
 
 /** The article's architecture on a current system. */
 export function currentPlan(settings: Settings, secrets: Secrets): Plan {
@@ -227,39 +221,11 @@ function target(settings: Settings): PlanSection {
 }
 
 function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
+  const further = flagSetting(settings, 'iscsi.ha') ? ['iscsi-target'] : [];
   return {
     title: 'heartbeat',
     articleSection: section.heartbeat,
     text: 'Both servers have the same files.',
-    steps: [
-      packages(servers, ['heartbeat']),
-      file(
-        servers,
-        '/etc/ha.d/ha.cf',
-        haCf({
-          ...timesOf(settings),
-          ...serialOption(settings),
-          more: safeguardLines(settings, machines),
-          interfaces: [nic],
-          nodes: servers,
-        }),
-      ),
-      file(
-        servers,
-        '/etc/ha.d/haresources',
-        haResources(layout.preferred, [
-          ['IPaddr', `${layout.service}/24/${nic}`],
-          ['drbddisk', resource],
-          ['Filesystem', device, mountPoint, 'ext4'],
-          ['nfs-kernel-server'],
-          ...(flagSetting(settings, 'iscsi.ha') ? [['iscsi-target']] : []),
-        ]),
-        { why: 'The order is that of the article. ext4 replaces ext3, which the kernel no longer has.' },
-      ),
-      ...dopdSteps(servers, settings),
-      authKeysStep(servers, secrets),
-      nfsResourceStep(servers),
-      ...startClusterSteps(servers),
-    ],
+    steps: heartbeatSteps(machines, layout, settings, secrets, further),
   };
 }

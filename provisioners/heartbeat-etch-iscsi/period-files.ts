@@ -44,23 +44,10 @@ meta-disk /dev/sda7[0]; # ** EDIT ** 128MB partition for DRBD on SLAVE
 }
 `,
 
-  /** Directives that the article does not have are written before `bcast`, after those it has. */
-  haCf: ({ keepalive, deadtime, ...further }: Readonly<Record<string, string>>): string =>
-    [
-      'logfacility     local0',
-      `keepalive ${keepalive ?? ''}`,
-      '#deadtime 30 # USE THIS!!!',
-      `deadtime ${deadtime ?? ''}`,
-      ...Object.entries(further).map(([name, value]) => `${name} ${value}`),
-      'bcast bond0',
-      'node MASTER SLAVE',
-      '',
-    ].join('\n'),
+  haCfEnd: ['bcast bond0', 'node MASTER SLAVE'],
 
   haresources: (withTarget: boolean): string =>
     `MASTER  IPaddr::192.168.178.174/24/bond0 drbddisk::r0   Filesystem::/dev/drbd0::/data::ext3 nfs-kernel-server${withTarget ? ' iscsi-target' : ''}\n`,
-
-  authkeys: 'auth 3\n3 md5 somerandomstring\n',
 
   modutilsAliases: (mode: number, miimonMs: number): string =>
     [

@@ -1,11 +1,16 @@
 import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { flagSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { heartbeatTime } from '../parts/heartbeat/heartbeat.ts';
-import { differing } from '../parts/heartbeat/differing-time.ts';
-import { periodNfsState } from '../parts/nfs/period-nfs-state.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { run, wait } from '../parts/guest/steps.ts';
+import {
+  buildModuleStep,
+  heartbeatSection,
+  nfsStateSteps,
+  nfsSteps,
+  timeSection,
+} from '../parts/heartbeat/nfs-howto-period.ts';
+import { drbdConfStep } from '../parts/period-edition.ts';
 import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
 import { periodFiles } from './period-files.ts';
@@ -41,11 +46,14 @@ export function periodPlan(settings: Settings): Plan {
         steps: [],
       },
       base,
-      time,
+      timeSection(servers, section.time),
       nfs,
       drbdInstall(settings),
       drbdSetup,
-      heartbeat(settings),
+      heartbeatSection(servers, section.heartbeat, settings, {
+        haCfEnd: periodFiles.haCfEnd,
+        haresources: periodFiles.haresources(flagSetting(settings, 'iscsi.ha')),
+      }),
       tests,
       {
         title: 'Further packages',
@@ -102,25 +110,10 @@ const base: PlanSection = {
   ],
 };
 
-const time: PlanSection = {
-  title: 'Synchronising the system time',
-  articleSection: section.time,
-  steps: [packages(servers, ['ntp', 'ntpdate']), run(servers, 'Compare the time', ['date'])],
-};
-
 const nfs: PlanSection = {
   title: 'The NFS server',
   articleSection: section.nfs,
-  steps: [
-    packages(servers, ['nfs-kernel-server']),
-    run(
-      servers,
-      'Remove the start links of NFS',
-      ['update-rc.d -f nfs-kernel-server remove', 'update-rc.d -f nfs-common remove'],
-      { why: 'heartbeat starts and controls NFS.' },
-    ),
-    file(servers, '/etc/exports', periodFiles.exports),
-  ],
+  steps: nfsSteps(servers, periodFiles.exports),
 };
 
 function drbdInstall(settings: Settings): PlanSection {
@@ -134,21 +127,8 @@ function drbdInstall(settings: Settings): PlanSection {
         ['apt-get install linux-headers-`uname -r` drbd0.7-module-source drbd0.7-utils'],
         { why: 'Mended: the packages of kernel headers are called linux-headers since Etch.' },
       ),
-      run(servers, 'Build the module', [
-        'cd /usr/src/',
-        'tar xvfz drbd0.7.tar.gz',
-        'cd modules/drbd/drbd',
-        'make',
-        'make install',
-      ]),
-      file(
-        servers,
-        '/etc/drbd.conf',
-        periodFiles.drbdConf(
-          textSetting(settings, 'drbd.protocol'),
-          numberSetting(settings, 'drbd.resyncRate'),
-        ),
-      ),
+      buildModuleStep(servers),
+      drbdConfStep(servers, settings, periodFiles.drbdConf),
     ],
   };
 }
@@ -168,34 +148,9 @@ const drbdSetup: PlanSection = {
       "cat /proc/drbd; grep -q 'cs:Connected .* ld:Consistent' /proc/drbd",
       { why: 'It takes hours, by the size of the volume.', timeoutMs: 24 * 3_600_000 },
     ),
-    ...periodNfsState(['master', 'slave']),
+    ...nfsStateSteps(['master', 'slave']),
   ],
 };
-
-function heartbeat(settings: Settings): PlanSection {
-  return {
-    title: 'Installing and configuring heartbeat',
-    articleSection: section.heartbeat,
-    steps: [
-      packages(servers, ['heartbeat']),
-      file(
-        servers,
-        '/etc/heartbeat/ha.cf',
-        periodFiles.haCf({
-          keepalive: heartbeatTime(numberSetting(settings, 'keepalive')),
-          deadtime: heartbeatTime(numberSetting(settings, 'deadtime')),
-          ...differing(settings, 'warntime', 0),
-          ...differing(settings, 'initdead', 30),
-          ...(flagSetting(settings, 'autoFailback') ? {} : { auto_failback: 'off' }),
-        }),
-      ),
-      file(servers, '/etc/heartbeat/haresources', periodFiles.haresources(flagSetting(settings, 'iscsi.ha'))),
-      file(servers, '/etc/heartbeat/authkeys', periodFiles.authkeys, { mode: 0o600 }),
-      run(servers, 'Let nobody else read the key', ['chmod 600 /etc/heartbeat/authkeys']),
-      run(servers, 'Start DRBD and heartbeat', ['/etc/init.d/drbd start', '/etc/init.d/heartbeat start']),
-    ],
-  };
-}
 
 const tests: PlanSection = {
   title: 'First tests',

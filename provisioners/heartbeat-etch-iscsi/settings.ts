@@ -3,18 +3,13 @@ import type { Setting, Settings } from '../../lab/stack.ts';
 import { bondModes } from '../parts/guest/bonding.ts';
 import type { BondOptions } from '../parts/guest/bonding.ts';
 import {
-  autoFailbackSetting,
   brokenTimes,
   contradiction,
-  deadtimeSetting,
-  initdeadSetting,
-  keepaliveSetting,
   probeIntervalSetting,
   protocolSetting,
   recommendedSetting,
   resyncRateSetting,
   sizeSetting,
-  warntimeSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import type { FileTarget } from '../parts/iscsi/iscsi-target.ts';
 import type { InitiatorTimes } from '../parts/iscsi/iscsi-initiator.ts';
@@ -25,25 +20,18 @@ import {
   oneOf,
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
+import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
 import { layout, lunFiles } from './layout.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { addedMediaSetting, brokenMedia, defaultBaud } from '../parts/heartbeat/heartbeat-media.ts';
 
-const leftOut = ' The article does not set it; the period edition writes it only if you change it.';
 const openIscsi = ' The default is that of open-iscsi.';
 /** Journal, inodes and the rest of the replicated file system, beside the LUNs. */
 const fileSystemMib = 32;
 
 export const settings: readonly Setting[] = [
-  keepaliveSetting(2),
-  deadtimeSetting(10),
-  warntimeSetting(0, leftOut),
-  initdeadSetting(30, leftOut),
-  autoFailbackSetting(
-    true,
-    ' The period edition does not write the value on, which is the default of that heartbeat release.',
-  ),
+  ...heartbeatSettings,
   protocolSetting,
   {
     ...sizeSetting(266_240, 'The period edition ignores it and replicates the 260 GB volume of the article.'),

@@ -9,18 +9,17 @@ import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import {
+  haCfOf,
   seeEachOther,
   startClusterSteps,
-  timesOf,
   wholeMessagesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
-import { crcAuthKeys, haCf, haResources } from '../parts/heartbeat/heartbeat.ts';
+import { crcAuthKeys, haResources } from '../parts/heartbeat/heartbeat.ts';
 import { section } from './article.ts';
 import { vmSection } from './current-vm.ts';
 import { layout, topology } from './layout.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { dopdFencing, dopdSteps, safeguardLines } from '../parts/heartbeat/safeguards.ts';
-import { serialOption } from '../parts/heartbeat/heartbeat-media.ts';
+import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
 
 const machines = topology();
 const all = machines.nodes.map((node) => node.name);
@@ -96,12 +95,8 @@ function heartbeat(settings: Settings): PlanSection {
         file(
           [name],
           '/etc/ha.d/ha.cf',
-          haCf({
-            ...timesOf(settings),
-            ...serialOption(settings),
-            more: safeguardLines(settings, machines),
+          haCfOf(machines, settings, {
             peer: { nic: crossoverNic, address: addressOn(machines, peerOf(name), 'crossover') },
-            nodes: servers,
           }),
           { why: 'The article sets no times; these are the defaults of heartbeat.' },
         ),

@@ -1,9 +1,10 @@
 import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { heartbeatTime } from '../parts/heartbeat/heartbeat.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { drbdConfStep } from '../parts/period-edition.ts';
 import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
 import { periodFiles } from './period-files.ts';
@@ -93,14 +94,7 @@ function drbd(settings: Settings): PlanSection {
         'Add both servers to /etc/hosts',
         periodFiles.hosts.map((line) => `echo '${line}' >> /etc/hosts`),
       ),
-      file(
-        servers,
-        '/etc/drbd.conf',
-        periodFiles.drbdConf(
-          textSetting(settings, 'drbd.protocol'),
-          numberSetting(settings, 'drbd.resyncRate'),
-        ),
-      ),
+      drbdConfStep(servers, settings, periodFiles.drbdConf),
       run(servers, 'Initialise DRBD', ['drbdadm create-md r0', 'drbdadm up r0'], {
         why: 'Mended: drbdadm up does not write meta-data.',
       }),

@@ -3,7 +3,6 @@ import type { Setting, Settings } from '../../lab/stack.ts';
 import {
   autoFailbackSetting,
   brokenTimes,
-  contradiction,
   deadtimeSetting,
   initdeadSetting,
   keepaliveSetting,
@@ -13,18 +12,12 @@ import {
   sizeSetting,
   warntimeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import {
-  flag,
-  mebibytesBetween,
-  secondsBetween,
-  wholeSecondsBetween,
-} from '../parts/guest/setting-values.ts';
+import { flag, mebibytesBetween, wholeSecondsBetween } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { addedMediaSetting, brokenMedia, defaultBaud } from '../parts/heartbeat/heartbeat-media.ts';
+import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 
-/** A client has 1024 file descriptors. */
-const requestsUnderWay = 500;
 /** The disk of the virtual machine, and what the file system around it needs. */
 const smallestDeviceMib = 48;
 
@@ -73,14 +66,7 @@ export const settings: readonly Setting[] = [
     defaults: { period: 0, current: 10 },
     schema: mebibytesBetween(0, 4096),
   },
-  {
-    name: 'http.timeoutSeconds',
-    description:
-      'How long a client waits for a response, including the connection, before it gives up a request.',
-    unit: 's',
-    defaults: { period: 5, current: 5 },
-    schema: secondsBetween(0.5, 60),
-  },
+  httpTimeoutSetting,
   {
     ...probeIntervalSetting,
     description: `${probeIntervalSetting.description} The virtual machine runs inside another one and cannot handle much more.`,
@@ -98,19 +84,12 @@ function noted(setting: Setting): Setting {
 
 /** Rules between settings. */
 export function validate(values: Settings): string[] {
-  const underWay =
-    (1000 * numberSetting(values, 'http.timeoutSeconds')) / numberSetting(values, 'probe.intervalMs');
   const size = numberSetting(values, 'drbd.size');
   return [
     ...brokenTimes(values),
     ...brokenMedia(values, defaultBaud),
     ...brokenSafeguards(values),
-    ...(underWay > requestsUnderWay
-      ? [
-          contradiction(values, 'http.timeoutSeconds', 'probe.intervalMs') +
-            `a client would have more than ${requestsUnderWay} open requests`,
-        ]
-      : []),
+    ...brokenHttpTimeout(values),
     ...(size < smallestDeviceMib
       ? [`drbd.size=${size} is too small: the disk of the virtual machine needs ${smallestDeviceMib} MiB`]
       : []),

@@ -9,18 +9,13 @@ import { completePlan } from '../parts/complete-plan.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import {
-  authKeysStep,
-  seeEachOther,
-  startClusterSteps,
-  timesOf,
-} from '../parts/heartbeat/heartbeat-steps.ts';
+import { seeEachOther } from '../parts/heartbeat/heartbeat-steps.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
-import { dopdFencing, dopdSteps, haltWithoutData, safeguardLines } from '../parts/heartbeat/safeguards.ts';
-import { haCf, haResources } from '../parts/heartbeat/heartbeat.ts';
+import { dopdFencing, haltWithoutData } from '../parts/heartbeat/safeguards.ts';
 import { nfsFstabLine, nfsMountOptions } from '../parts/nfs/nfs-client.ts';
 import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
-import { nfsResourceStep, nfsServerSteps, nfsServesSteps, nfsStateSteps } from '../parts/nfs/nfs-steps.ts';
+import { nfsServerSteps, nfsServesSteps, nfsStateSteps } from '../parts/nfs/nfs-steps.ts';
+import { heartbeatSteps } from '../parts/heartbeat/nfs-howto.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
 import { systemTitle } from '../parts/guest/system.ts';
@@ -30,7 +25,7 @@ const all = machines.nodes.map((node) => node.name);
 const servers = serversOf(machines).map((node) => node.name);
 const clients = clientsOf(machines).map((node) => node.name);
 const [first = '', second = ''] = servers;
-const { device, mountPoint, resource } = layout;
+const { mountPoint, resource } = layout;
 
 /** The article's architecture on a current system. */
 export function currentPlan(settings: Settings, secrets: Secrets): Plan {
@@ -136,35 +131,7 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
     title: 'heartbeat',
     articleSection: section.heartbeat,
     text: `Both servers have the same files. heartbeat uses ${layout.nic}${serial ? ' and the serial line' : ''}.`,
-    steps: [
-      packages(servers, ['heartbeat']),
-      file(
-        servers,
-        '/etc/ha.d/ha.cf',
-        haCf({
-          ...timesOf(settings),
-          interfaces: [layout.nic],
-          ...(serial ? { serial: { device: layout.serialPort, baud: layout.baud } } : {}),
-          nodes: servers,
-          more: safeguardLines(settings, machines),
-        }),
-      ),
-      file(
-        servers,
-        '/etc/ha.d/haresources',
-        haResources(layout.preferred, [
-          ['IPaddr', `${layout.service}/24/${layout.nic}`],
-          ['drbddisk', resource],
-          ['Filesystem', device, mountPoint, 'ext4'],
-          ['nfs-kernel-server'],
-        ]),
-        { why: 'The order is that of the article. ext4 replaces ext3, which the kernel no longer has.' },
-      ),
-      ...dopdSteps(servers, settings),
-      authKeysStep(servers, secrets),
-      nfsResourceStep(servers),
-      ...startClusterSteps(servers),
-    ],
+    steps: heartbeatSteps(machines, layout, settings, secrets),
   };
 }
 

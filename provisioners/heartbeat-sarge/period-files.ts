@@ -1,3 +1,5 @@
+import { layout } from './layout.ts';
+
 /** The article's files, character by character where no setting changes them. */
 export const periodFiles = {
   exports: '/data/export/ 192.168.0.0/255.255.255.0(rw,no_root_squash,no_all_squash,sync)\n',
@@ -45,23 +47,14 @@ export const periodFiles = {
 }
 `,
 
-  /** Directives that the article does not have are written before `bcast`, after those it has. */
-  haCf: ({ keepalive, deadtime, ...further }: Readonly<Record<string, string>>): string =>
-    [
-      'logfacility     local0',
-      `keepalive ${keepalive ?? ''}`,
-      '#deadtime 30 # USE THIS!!!',
-      `deadtime ${deadtime ?? ''}`,
-      ...Object.entries(further).map(([name, value]) => `${name} ${value}`),
-      'bcast   eth0',
-      'node server1 server2',
-      '',
-    ].join('\n'),
+  haCfEnd: (withSerialLine: boolean): string[] => [
+    ...(withSerialLine ? [`baud ${layout.baud}`, `serial ${layout.serialPort}`] : []),
+    'bcast   eth0',
+    'node server1 server2',
+  ],
 
   haresources:
     'server1  IPaddr::192.168.0.174/24/eth0 drbddisk::r0 Filesystem::/dev/drbd0::/data::ext3 nfs-kernel-server\n',
-
-  authkeys: 'auth 3\n3 md5 somerandomstring\n',
 
   fstabLine: (options: string): string =>
     `192.168.0.174:/data/export  /data    nfs          ${['rw', options].filter((word) => word !== '').join(',')}            0    0`,

@@ -1,15 +1,19 @@
 import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
-import { heartbeatTime } from '../parts/heartbeat/heartbeat.ts';
-import { differing } from '../parts/heartbeat/differing-time.ts';
-import { periodNfsState } from '../parts/nfs/period-nfs-state.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { packages, run, wait } from '../parts/guest/steps.ts';
+import {
+  buildModuleStep,
+  heartbeatSection,
+  nfsStateSteps,
+  nfsSteps,
+  timeSection,
+} from '../parts/heartbeat/nfs-howto-period.ts';
+import { drbdConfStep } from '../parts/period-edition.ts';
 import { article, section } from './article.ts';
 import { completePlan } from '../parts/complete-plan.ts';
-import { layout } from './layout.ts';
 import { periodFiles } from './period-files.ts';
 
 const servers = ['server1', 'server2'];
@@ -29,12 +33,15 @@ export function periodPlan(settings: Settings): Plan {
     sections: [
       { title: 'My setup', articleSection: section.setup, steps: [] },
       base,
-      time,
+      timeSection(servers, section.time),
       nfs,
       drbdInstall(settings),
       drbdSetup,
       nfsState,
-      heartbeat(settings),
+      heartbeatSection(servers, section.heartbeat, settings, {
+        haCfEnd: periodFiles.haCfEnd(hasSerialLine(settings)),
+        haresources: periodFiles.haresources,
+      }),
       tests,
       client(settings),
     ],
@@ -56,25 +63,10 @@ const base: PlanSection = {
   steps: [],
 };
 
-const time: PlanSection = {
-  title: 'Synchronising the system time',
-  articleSection: section.time,
-  steps: [packages(servers, ['ntp', 'ntpdate']), run(servers, 'Compare the time', ['date'])],
-};
-
 const nfs: PlanSection = {
   title: 'Installing the NFS server',
   articleSection: section.nfs,
-  steps: [
-    packages(servers, ['nfs-kernel-server']),
-    run(
-      servers,
-      'Remove the start links of NFS',
-      ['update-rc.d -f nfs-kernel-server remove', 'update-rc.d -f nfs-common remove'],
-      { why: 'heartbeat starts and controls NFS.' },
-    ),
-    file(servers, '/etc/exports', periodFiles.exports),
-  ],
+  steps: nfsSteps(servers, periodFiles.exports),
 };
 
 function drbdInstall(settings: Settings): PlanSection {
@@ -83,21 +75,8 @@ function drbdInstall(settings: Settings): PlanSection {
     articleSection: section.drbdInstall,
     steps: [
       packages(servers, ['kernel-headers-2.6.8-2-386', 'drbd0.7-module-source', 'drbd0.7-utils']),
-      run(servers, 'Build the module', [
-        'cd /usr/src/',
-        'tar xvfz drbd0.7.tar.gz',
-        'cd modules/drbd/drbd',
-        'make',
-        'make install',
-      ]),
-      file(
-        servers,
-        '/etc/drbd.conf',
-        periodFiles.drbdConf(
-          textSetting(settings, 'drbd.protocol'),
-          numberSetting(settings, 'drbd.resyncRate'),
-        ),
-      ),
+      buildModuleStep(servers),
+      drbdConfStep(servers, settings, periodFiles.drbdConf),
     ],
   };
 }
@@ -130,34 +109,8 @@ const drbdSetup: PlanSection = {
 const nfsState: PlanSection = {
   title: 'Some further NFS configuration',
   articleSection: section.nfsState,
-  steps: [...periodNfsState(['server1', 'server2'])],
+  steps: nfsStateSteps(['server1', 'server2']),
 };
-
-function heartbeat(settings: Settings): PlanSection {
-  return {
-    title: 'Installing and configuring heartbeat',
-    articleSection: section.heartbeat,
-    steps: [
-      packages(servers, ['heartbeat']),
-      file(
-        servers,
-        '/etc/heartbeat/ha.cf',
-        periodFiles.haCf({
-          keepalive: heartbeatTime(numberSetting(settings, 'keepalive')),
-          deadtime: heartbeatTime(numberSetting(settings, 'deadtime')),
-          ...differing(settings, 'warntime', 0),
-          ...differing(settings, 'initdead', 30),
-          ...(flagSetting(settings, 'autoFailback') ? {} : { auto_failback: 'off' }),
-          ...(hasSerialLine(settings) ? { baud: String(layout.baud), serial: layout.serialPort } : {}),
-        }),
-      ),
-      file(servers, '/etc/heartbeat/haresources', periodFiles.haresources),
-      file(servers, '/etc/heartbeat/authkeys', periodFiles.authkeys, { mode: 0o600 }),
-      run(servers, 'Let nobody else read the key', ['chmod 600 /etc/heartbeat/authkeys']),
-      run(servers, 'Start DRBD and heartbeat', ['/etc/init.d/drbd start', '/etc/init.d/heartbeat start']),
-    ],
-  };
-}
 
 const tests: PlanSection = {
   title: 'First tests',

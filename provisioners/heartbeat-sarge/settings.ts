@@ -1,17 +1,12 @@
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import {
-  autoFailbackSetting,
   brokenTimes,
-  deadtimeSetting,
-  initdeadSetting,
-  keepaliveSetting,
   probeIntervalSetting,
   protocolSetting,
   recommendedSetting,
   resyncRateSetting,
   sizeSetting,
-  warntimeSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import { brokenMedia, mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { brokenSafeguards, safeguarded, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
@@ -23,20 +18,12 @@ import {
   softMeaning,
   zeroOrMillisecondsBetween,
 } from '../parts/guest/setting-values.ts';
+import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
 import { layout } from './layout.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 
-const leftOut = ' The article does not set it; the period edition writes it only if you change it.';
-
 export const settings: readonly Setting[] = [
-  keepaliveSetting(2),
-  deadtimeSetting(10),
-  warntimeSetting(0, leftOut),
-  initdeadSetting(30, leftOut),
-  autoFailbackSetting(
-    true,
-    ' The period edition does not write the value on, which is the default of that heartbeat release.',
-  ),
+  ...heartbeatSettings,
   mediaSetting(
     'Connections that heartbeat uses. eth: the LAN, as in the article. eth+serial: also a serial line, so that a failure of the ' +
       'LAN does not cause a split brain.',

@@ -1,8 +1,10 @@
 import type { Topology } from '../../lab/machines/topology.ts';
-import type { Plan } from '../../lab/plans/plan.ts';
+import type { Plan, PlanStep } from '../../lab/plans/plan.ts';
 import type { Platform } from '../../lab/platforms/platform.ts';
 import type { Service, Settings, Stack } from '../../lab/stack.ts';
+import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { errataOf } from './errata.ts';
+import { file } from './guest/steps.ts';
 
 /** A cluster as an article describes it. Its plan is printed, not run. */
 export interface Article extends NonNullable<Stack['article']> {
@@ -35,4 +37,14 @@ export function withPeriodEdition(
     preferredActive: (edition) =>
       (edition === 'period' ? preferred : undefined) ?? stack.preferredActive(edition),
   };
+}
+
+/** Writes an article's drbd.conf, with the protocol and the resync rate of the settings. */
+export function drbdConfStep(
+  servers: readonly string[],
+  settings: Settings,
+  drbdConf: (protocol: string, rateMib: number) => string,
+): PlanStep {
+  const text = drbdConf(textSetting(settings, 'drbd.protocol'), numberSetting(settings, 'drbd.resyncRate'));
+  return file(servers, '/etc/drbd.conf', text);
 }

@@ -45,11 +45,6 @@ export function withSerialLine(machines: Topology, settings: Settings = {}): Top
   return { ...machines, serialLines: [{ between: [one, other] }] };
 }
 
-/** Returns the option of `haCf` for that cable. */
-export function serialOption(settings: Settings): { serial?: { device: string; baud: number } } {
-  return hasSerialLine(settings) ? { serial: { device: serialPort, baud: defaultBaud } } : {};
-}
-
 /** Returns the time that a heartbeat takes on the serial line, in seconds. */
 function transitSeconds(baud: number): number {
   return heartbeatBits / baud;

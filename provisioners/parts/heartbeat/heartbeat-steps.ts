@@ -1,13 +1,21 @@
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
-import { authKeys } from './heartbeat.ts';
-import type { HeartbeatTimes } from './heartbeat.ts';
+import { serversOf, type Topology } from '../../../lab/machines/topology.ts';
+import { authKeys, haCf, type HaCfOptions } from './heartbeat.ts';
 import { file, run, wait } from '../guest/steps.ts';
+import { defaultBaud, hasSerialLine, serialPort } from './heartbeat-media.ts';
+import { safeguardLines } from './safeguards.ts';
 
-/** Returns the settings that go into ha.cf. */
-export function timesOf(settings: Settings): { times: HeartbeatTimes; autoFailback: boolean } {
-  return {
+/** Returns ha.cf for the settings. @param media the network that heartbeat uses, and the speed of a serial line */
+export function haCfOf(
+  machines: Topology,
+  settings: Settings,
+  { baud = defaultBaud, ...network }: Pick<HaCfOptions, 'interfaces' | 'peer'> & { baud?: number },
+): string {
+  return haCf({
+    ...network,
+    ...(hasSerialLine(settings) ? { serial: { device: serialPort, baud } } : {}),
     times: {
       keepalive: numberSetting(settings, 'keepalive'),
       deadtime: numberSetting(settings, 'deadtime'),
@@ -15,7 +23,9 @@ export function timesOf(settings: Settings): { times: HeartbeatTimes; autoFailba
       initdead: numberSetting(settings, 'initdead'),
     },
     autoFailback: flagSetting(settings, 'autoFailback'),
-  };
+    nodes: serversOf(machines).map(({ name }) => name),
+    more: safeguardLines(settings, machines),
+  });
 }
 
 /** @throws TypeError when the caller made no secret authkeys: a known one would be worse than none */

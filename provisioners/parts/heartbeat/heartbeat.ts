@@ -6,8 +6,7 @@ export interface HeartbeatTimes {
   initdead: number;
 }
 
-/** ha.cf(5) of a cluster that manages resources itself (haresources), without Pacemaker. */
-export function haCf(options: {
+export interface HaCfOptions {
   times: HeartbeatTimes;
   /** NICs on which it broadcasts. */
   interfaces?: readonly string[];
@@ -18,7 +17,10 @@ export function haCf(options: {
   nodes: readonly string[];
   /** Further lines. */
   more?: readonly string[];
-}): string {
+}
+
+/** ha.cf(5) of a cluster that manages resources itself (haresources), without Pacemaker. */
+export function haCf(options: HaCfOptions): string {
   const { times, serial, interfaces = [], peer, more = [] } = options;
   return [
     'logfacility local0',

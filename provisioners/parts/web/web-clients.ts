@@ -1,9 +1,11 @@
-import type { Settings } from '../../../lab/stack.ts';
+import type { Setting, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientsReadEachOther } from '../cluster/clients.ts';
+import { contradiction } from '../cluster/cluster-settings.ts';
+import { secondsBetween } from '../guest/setting-values.ts';
 
 /** A web server that takes uploads, as the clients reach it. */
 export interface WebService {
@@ -12,6 +14,29 @@ export interface WebService {
   port: number;
   /** Path that takes uploads. */
   uploads: string;
+}
+
+export const httpTimeoutSetting: Setting = {
+  name: 'http.timeoutSeconds',
+  description:
+    'How long a client waits for a response, including the connection, before it gives up a request.',
+  unit: 's',
+  defaults: { period: 5, current: 5 },
+  schema: secondsBetween(0.5, 60),
+};
+
+/** A client has 1024 file descriptors. */
+const requestsUnderWay = 500;
+
+/** Checks that a client can keep all its requests open until they time out. */
+export function brokenHttpTimeout(values: Settings): string[] {
+  const underWay =
+    (1000 * numberSetting(values, 'http.timeoutSeconds')) / numberSetting(values, 'probe.intervalMs');
+  if (underWay <= requestsUnderWay) return [];
+  return [
+    contradiction(values, 'http.timeoutSeconds', 'probe.intervalMs') +
+      `a client would have more than ${requestsUnderWay} open requests`,
+  ];
 }
 
 /** Returns the shell command that sends one request from a node; it prints the answer as http-request.pl describes. */

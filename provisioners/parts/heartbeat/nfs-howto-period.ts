@@ -1,0 +1,94 @@
+import type { PlanSection, PlanStep } from '../../../lab/plans/plan.ts';
+import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { file, packages, run } from '../guest/steps.ts';
+import { heartbeatTime } from './heartbeat.ts';
+
+/** The commands and files that the articles of heartbeat-sarge and heartbeat-etch-iscsi have in common. */
+
+export function timeSection(servers: readonly string[], articleSection: string): PlanSection {
+  return {
+    title: 'Synchronising the system time',
+    articleSection,
+    steps: [packages(servers, ['ntp', 'ntpdate']), run(servers, 'Compare the time', ['date'])],
+  };
+}
+
+export function nfsSteps(servers: readonly string[], exports: string): PlanStep[] {
+  return [
+    packages(servers, ['nfs-kernel-server']),
+    run(
+      servers,
+      'Remove the start links of NFS',
+      ['update-rc.d -f nfs-kernel-server remove', 'update-rc.d -f nfs-common remove'],
+      { why: 'heartbeat starts and controls NFS.' },
+    ),
+    file(servers, '/etc/exports', exports),
+  ];
+}
+
+export function buildModuleStep(servers: readonly string[]): PlanStep {
+  return run(servers, 'Build the module', [
+    'cd /usr/src/',
+    'tar xvfz drbd0.7.tar.gz',
+    'cd modules/drbd/drbd',
+    'make',
+    'make install',
+  ]);
+}
+
+/** Puts the state of NFS on the replicated device, from an ext3 on /dev/drbd0. */
+export function nfsStateSteps(servers: readonly [first: string, second: string]): PlanStep[] {
+  const [first, second] = servers;
+  return [
+    run([...servers], 'Create /data', ['mkdir /data']),
+    run([first], 'Move /var/lib/nfs and create the export', [
+      'mount -t ext3 /dev/drbd0 /data',
+      'mv /var/lib/nfs/ /data/',
+      'ln -s /data/nfs/ /var/lib/nfs',
+      'mkdir /data/export',
+      'umount /data',
+    ]),
+    run([second], 'Point /var/lib/nfs at the same place', [
+      'rm -fr /var/lib/nfs/',
+      'ln -s /data/nfs/ /var/lib/nfs',
+    ]),
+  ];
+}
+
+/** @param files `haCfEnd` has the lines of ha.cf that follow the times: those on media and nodes */
+export function heartbeatSection(
+  servers: readonly string[],
+  articleSection: string,
+  settings: Settings,
+  files: { haCfEnd: readonly string[]; haresources: string },
+): PlanSection {
+  return {
+    title: 'Installing and configuring heartbeat',
+    articleSection,
+    steps: [
+      packages(servers, ['heartbeat']),
+      file(servers, '/etc/heartbeat/ha.cf', haCf(settings, files.haCfEnd)),
+      file(servers, '/etc/heartbeat/haresources', files.haresources),
+      file(servers, '/etc/heartbeat/authkeys', 'auth 3\n3 md5 somerandomstring\n', { mode: 0o600 }),
+      run(servers, 'Let nobody else read the key', ['chmod 600 /etc/heartbeat/authkeys']),
+      run(servers, 'Start DRBD and heartbeat', ['/etc/init.d/drbd start', '/etc/init.d/heartbeat start']),
+    ],
+  };
+}
+
+/** Directives that the articles lack follow those they have, and only if the setting differs from heartbeat's default. */
+function haCf(settings: Settings, end: readonly string[]): string {
+  const line = (name: string): string => `${name} ${heartbeatTime(numberSetting(settings, name))}`;
+  return [
+    'logfacility     local0',
+    line('keepalive'),
+    '#deadtime 30 # USE THIS!!!',
+    line('deadtime'),
+    ...(numberSetting(settings, 'warntime') === 0 ? [] : [line('warntime')]),
+    ...(numberSetting(settings, 'initdead') === 30 ? [] : [line('initdead')]),
+    ...(flagSetting(settings, 'autoFailback') ? [] : ['auto_failback off']),
+    ...end,
+    '',
+  ].join('\n');
+}
