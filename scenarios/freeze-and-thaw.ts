@@ -1,6 +1,6 @@
 import { freeze } from '../lab/faults/freeze.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { writersRecover } from './parts/recovery.ts';
+import { serverResumes } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const frozen = freeze();
@@ -21,16 +21,7 @@ export const freezeAndThaw: Scenario = {
         await stage.clientsWrite();
       },
     );
-    await stage.window(
-      { name: 'return', title: `${victim} resumes`, from: stage.peerOf(victim), cause: 'planned' },
-      async () => {
-        await stage.heal(frozen, victim);
-        await stage.observe(stage.detectionMs);
-        await stage.settled();
-        await stage.redundant();
-        await writersRecover(stage);
-      },
-    );
+    await serverResumes(stage, frozen, victim, `${victim} resumes`);
   },
 
   checks: usualChecks,

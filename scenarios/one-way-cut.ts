@@ -1,7 +1,7 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
-import { writersRecover } from './parts/recovery.ts';
+import { serverResumes } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const oneWayCut: Scenario = {
@@ -25,16 +25,7 @@ export const oneWayCut: Scenario = {
       await stage.observe(2 * stage.detectionMs);
       await stage.clientsWrite();
     });
-    await stage.window(
-      { name: 'return', title: `${standby} hears ${server} again`, from: standby, cause: 'planned' },
-      async () => {
-        await stage.heal(cut, server);
-        await stage.observe(stage.detectionMs);
-        await stage.settled();
-        await stage.redundant();
-        await writersRecover(stage);
-      },
-    );
+    await serverResumes(stage, cut, server, `${standby} hears ${server} again`);
   },
 
   checks: usualChecks,

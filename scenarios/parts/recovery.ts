@@ -28,6 +28,22 @@ export async function serverReturns(
   });
 }
 
+/** Heals a server that may still believe it is active, and measures the stall until only one server is. */
+export async function serverResumes(
+  stage: Stage,
+  fault: Fault,
+  server: string,
+  title: string,
+): Promise<void> {
+  await stage.window({ name: 'return', title, from: stage.peerOf(server), cause: 'planned' }, async () => {
+    await stage.heal(fault, server);
+    await stage.observe(stage.detectionMs);
+    await stage.settled();
+    await stage.redundant();
+    await writersRecover(stage);
+  });
+}
+
 /** Heals a cut between the servers, and measures the stall until one of them keeps the service. */
 export async function networkReturns(stage: Stage, cut: Fault, server: string, on = server): Promise<void> {
   await stage.window(
