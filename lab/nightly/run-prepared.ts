@@ -6,9 +6,11 @@ import { keepNight } from '../store/night-files.ts';
 import { openStore } from '../store/open-store.ts';
 import { holdLock } from '../util/file-lock.ts';
 import type { Progress } from '../util/progress.ts';
-import { confirmingTasks } from './confirming-tasks.ts';
+import { confirmations } from '../judgement/confirmations.ts';
+import { gatherNight } from '../judgement/gather-night.ts';
+import { readSources } from '../judgement/read-nights.ts';
 import { runNight, type NightWatch } from './engine.ts';
-import { labPrefix } from './lab-name.ts';
+import { labNameOf, labPrefix } from './lab-name.ts';
 import type { NightHost } from './night-host.ts';
 import type { Task } from './order.ts';
 import { durationsOf } from './plan-night.ts';
@@ -100,4 +102,24 @@ async function leftRunning({ listLabs }: NightHost, provider: Pick<Provider, 'na
     .filter(({ description, state }) => state === 'running' && description.provider === provider.name)
     .map(({ description }) => description.name)
     .filter((name) => name.startsWith(labPrefix));
+}
+
+/** Returns further repeats of cells whose result is not yet certain. */
+async function confirmingTasks(out: string, night: Night, rules: Rules): Promise<Task[]> {
+  const { sources } = await readSources(openStore(out));
+  return confirmations({ ...gatherNight(night.id, sources, rules), rules }).flatMap(
+    ({ cell: key, repeats }) => {
+      const cell = night.cells.find((each) => each.key === key);
+      if (cell === undefined) return [];
+      const last = Math.max(
+        cell.repeats,
+        ...night.attempts.flatMap((attempt) => (attempt.cell === key ? [attempt.repeat] : [])),
+      );
+      return Array.from({ length: repeats }, (_, i) => ({
+        cell,
+        repeat: last + 1 + i,
+        lab: labNameOf(cell),
+      }));
+    },
+  );
 }

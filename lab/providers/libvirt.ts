@@ -1,27 +1,16 @@
-import type { Box } from '../platforms/box.ts';
 import { kvmDevice } from '../host/capacity.ts';
 import { hasVirtualisation } from '../host/processor.ts';
-import type { PackageSource } from '../platforms/package-source.ts';
-import type { Platform } from '../platforms/platform.ts';
 import type { Provider } from '../provider.ts';
 import { libvirtHypervisor } from './libvirt/hypervisor.ts';
 import { proveAccelerator } from './qemu/accelerator.ts';
 import { ensureImage } from './qemu/image.ts';
-import { vagrantProvider } from './vagrant.ts';
+import { vagrantProvider, type BoxProviderOptions } from './vagrant.ts';
 import { boxOfNodes, sourceBox, thisBoxHost } from './vagrant/source-box.ts';
 import { finishedKernel } from '../host/findings.ts';
 import { cacheDirectory } from './qemu/paths.ts';
 
 /** libvirt through Vagrant and its plugin vagrant-libvirt. */
-export function libvirtProvider({
-  home,
-  boxFor,
-  packages,
-}: {
-  home: string;
-  boxFor: (platform: Platform) => Box | undefined;
-  packages?: PackageSource;
-}): Provider {
+export function libvirtProvider({ home, boxFor, packages }: BoxProviderOptions): Provider {
   return vagrantProvider({
     home,
     hypervisor: libvirtHypervisor(),

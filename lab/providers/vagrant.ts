@@ -7,6 +7,7 @@ import type { Platform } from '../platforms/platform.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, LabRequest, Provider } from '../provider.ts';
 import { together } from '../util/concurrent.ts';
+import type { PackageSource } from '../platforms/package-source.ts';
 import { providerCapabilities } from './capabilities.ts';
 import { forgetLab, rememberLab } from './vagrant/all-labs.ts';
 import type { Hypervisor, MachineId } from './vagrant/hypervisor.ts';
@@ -15,6 +16,13 @@ import { makeMachines } from './vagrant/make.ts';
 import { machineId, readState } from './vagrant/state.ts';
 import { destroyMachines, madeMachines } from './vagrant/unmake.ts';
 import { rememberStart } from '../host/started.ts';
+
+/** What the providers for libvirt and VirtualBox are opened with. */
+export interface BoxProviderOptions {
+  home: string;
+  boxFor: (platform: Platform) => Box | undefined;
+  packages?: PackageSource;
+}
 
 export interface VagrantProviderOptions {
   /** Folder that holds the labs' folders. */

@@ -1,23 +1,12 @@
-import type { Box } from '../platforms/box.ts';
-import type { PackageSource } from '../platforms/package-source.ts';
-import type { Platform } from '../platforms/platform.ts';
 import type { Provider } from '../provider.ts';
-import { vagrantProvider } from './vagrant.ts';
+import { vagrantProvider, type BoxProviderOptions } from './vagrant.ts';
 import { boxOfNodes } from './vagrant/source-box.ts';
 import type { Hypervisor } from './vagrant/hypervisor.ts';
 import { virtualboxHypervisor } from './virtualbox/hypervisor.ts';
 import { installedTools } from './virtualbox/tools.ts';
 
 /** VirtualBox through Vagrant. */
-export function virtualboxProvider({
-  home,
-  boxFor,
-  packages,
-}: {
-  home: string;
-  boxFor: (platform: Platform) => Box | undefined;
-  packages?: PackageSource;
-}): Provider {
+export function virtualboxProvider({ home, boxFor, packages }: BoxProviderOptions): Provider {
   return vagrantProvider({
     home,
     hypervisor: installedHypervisor(),

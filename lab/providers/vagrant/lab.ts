@@ -1,3 +1,4 @@
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RigError, UsageError, messageOf } from '../../util/errors.ts';
 import { consoleBytes, lastConsoleLines } from '../../machines/console-file.ts';
@@ -8,9 +9,9 @@ import type { Platform } from '../../platforms/platform.ts';
 import type { Lab } from '../../provider.ts';
 import type { Node, Topology } from '../../machines/topology.ts';
 import { waitFor } from '../../util/wait.ts';
+import { makeFolder } from '../../util/make-folder.ts';
 import { guestNetwork } from './guest-network.ts';
 import type { Hypervisor, MachineId } from './hypervisor.ts';
-import { keepSnapshot } from './snapshot.ts';
 import type { VagrantState } from './state.ts';
 
 export interface VagrantPlace {
@@ -192,4 +193,11 @@ function noSuchNode(nodes: readonly Node[], node: string): UsageError {
       nodes.map((each) => each.name),
     ),
   );
+}
+
+/** Notes in the lab's folder that the hypervisor has a snapshot of this name of every node. */
+async function keepSnapshot(directory: string, name: string): Promise<void> {
+  const folder = join(directory, 'snapshots', name);
+  await makeFolder(folder);
+  await writeFile(join(folder, 'complete'), `${new Date().toISOString()}\n`);
 }

@@ -1,7 +1,6 @@
 import { RigError, UsageError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Hypervisor, MachineId } from '../vagrant/hypervisor.ts';
-import { engineOf } from './engine.ts';
 import { knownInfo, pause, powerOff, powerOn, resume, stateOf, whileRefused } from './machines.ts';
 import { hasSnapshot, restoreSnapshot, takeSnapshot } from './snapshots.ts';
 import type { VirtualBoxTools } from './tools.ts';
@@ -56,3 +55,20 @@ function nicNumber({ node }: MachineId, nic: string): number {
   if (index < 0) throw new UsageError(`${node.name} has no ${nic}`, didYouMean(nic, names));
   return index + 2;
 }
+
+/**
+ * What runs a machine's instructions, from its VBox.log (HMR3Init in HM.cpp, NEMR3Init in NEMR3.cpp): `virtualbox` for VT-x
+ * and AMD-V, `virtualbox-nem` for the host's own hypervisor (as Hyper-V), `virtualbox-interpreted` without hardware
+ * virtualisation, `virtualbox-unknown` if the log does not show it.
+ */
+export function engineOf(log: string): string {
+  const found = engines.find(({ line }) => line.test(log));
+  return found === undefined ? 'virtualbox-unknown' : found.engine;
+}
+
+/** The order matters: a machine that falls back first logs what it tried. */
+const engines = [
+  { engine: 'virtualbox-interpreted', line: /^[\d:.]+ HM: HMR3Init: Falling back on IEM/m },
+  { engine: 'virtualbox-nem', line: /^[\d:.]+ NEM: NEMR3Init: (?:Active|Snail|Turtle)/m },
+  { engine: 'virtualbox', line: /^[\d:.]+ HM: HMR3Init: (?:VT-x|AMD-V)/m },
+] as const;

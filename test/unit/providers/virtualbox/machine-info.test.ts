@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { HostError, RigError } from '../../../../lab/util/errors.ts';
-import { engineOf } from '../../../../lab/providers/virtualbox/engine.ts';
+import { engineOf } from '../../../../lab/providers/virtualbox/hypervisor.ts';
 import {
   parseMachineInfo,
   parseMachineReadable,
