@@ -10,6 +10,19 @@ export type StandIn = z.infer<typeof StandIn>;
 const SettingLine = z.strictObject({ ...place, before: z.string(), after: z.string() });
 export type SettingLine = z.infer<typeof SettingLine>;
 
+/** A finding of the audit, which the run may or may not confirm. */
+const KeptFinding = z.strictObject({
+  id: z.string(),
+  ...place,
+  message: z.string(),
+  remedy: z.string(),
+  /** The servers, resources or values that it is about. */
+  about: z.array(z.string()).optional(),
+  /** The remedy as arguments of `--set`. */
+  set: z.array(z.string()).optional(),
+});
+export type KeptFinding = z.infer<typeof KeptFinding>;
+
 /** What a record keeps about a twin. */
 export const TwinFacts = z.strictObject({
   /** The folder or archive with the user's files. */
@@ -21,6 +34,12 @@ export const TwinFacts = z.strictObject({
   standIns: z.array(StandIn),
   /** The line of each setting, by its name. */
   lines: z.record(z.string(), SettingLine),
+  /** Without those that a changed setting may have remedied. Absent in older records. */
+  findings: z.array(KeptFinding).optional(),
+  /** The settings that differ from the files, as arguments of `--set`. */
+  set: z.array(z.string()).optional(),
+  /** The file of the user's own scenario. */
+  scenarioFile: z.string().optional(),
 });
 export type TwinFacts = z.infer<typeof TwinFacts>;
 

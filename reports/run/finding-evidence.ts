@@ -1,0 +1,262 @@
+import type { FindingId } from '../../lab/audit/catalogue.ts';
+import type { EventKind } from '../../lab/results/event-kinds.ts';
+import { overlapsOf } from '../../lab/results/overlaps.ts';
+import type { RunRecord, Tenure } from '../../lab/results/record.ts';
+import { isPrimary, reachesData, serversThat } from '../../lab/state/cluster-state.ts';
+import { historyOf, periodsOf, promotesOldData } from '../../lab/state/history.ts';
+
+const crashes = ['power-off', 'halt', 'reset'];
+/** A working cluster acts on what it has seen within this time. */
+const decidesMs = 10_000;
+
+/** Returns what a run shows, in the terms that findings predict. */
+export function factsOf(record: RunRecord) {
+  const { events, faults, tenures, clients, windows } = record;
+  const history = historyOf(record);
+  const all = (...kinds: EventKind[]) => events.filter(({ kind }) => kinds.includes(kind));
+  const held = (what: Tenure['of']): Tenure[] => tenures.filter(({ of }) => of === what);
+  const [split] = overlapsOf(held('replica'));
+  const isLost = clients.some(({ lost }) => (lost ?? 0) > 0);
+  const stale = isLost && split === undefined ? history.find(promotesOldData) : undefined;
+  const { node: taker = '', atMs: takenMs = 0 } = stale?.event ?? {};
+  const isAlone = history.findLast(
+    ({ event, state }) =>
+      event.atMs <= takenMs &&
+      (state.servers[taker]?.joining === 'alone' ||
+        (event.kind === 'replication-connected' && event.node === taker)),
+  )?.state.servers[taker]?.joining;
+  // Further services have addresses of their own.
+  const addresses = held('address');
+  const moves = addresses.flatMap((to, n) => {
+    const from = addresses.slice(0, n).findLast(({ subject }) => subject === to.subject);
+    return from === undefined || from.node === to.node ? [] : { from, to };
+  });
+  const [sole] = faults.length === 1 ? faults : [];
+  const [fromMs, toMs] = [sole?.injectedMs ?? 0, sole?.healedMs ?? record.durationMs];
+  const crashed = crashes.includes(sole?.name ?? '') ? sole?.node : undefined;
+  const during = (...kinds: EventKind[]) => all(...kinds).filter(({ atMs }) => atMs > fromMs && atMs < toMs);
+  return {
+    ...{ record, history, all, held, split, isLost, moves, sole, during, crashed },
+    isFenced: all('fence-asked', 'fence-failed', 'fenced', 'fence-confirmed').length > 0,
+    /** A server took over with old data, and writes were lost. `isAlone`: it had not seen its peer since its boot. */
+    stale: stale && { node: taker, server: stale.before.servers[taker], isAlone: isAlone === 'alone' },
+    /** The only fault took the active server down, and no other one got its address. */
+    isStranded:
+      addresses.some((each) => each.node === crashed && each.fromMs < fromMs) &&
+      !moves.some(({ to }) => to.fromMs < toMs),
+    isBlocked: all('resource-failed', 'takeover-failed', 'fence-failed', 'quorum-lost').length > 0,
+    /** For how long the clients waited while the only fault lasted. */
+    stalledMs: Math.min(toMs - fromMs, 1000 * (windows[0]?.stallSeconds ?? 0)),
+  };
+}
+type Facts = ReturnType<typeof factsOf>;
+
+/** Returns the harm as a clause if the run shows it, and the finding is its cause. */
+type Evidence = (facts: Facts, about: readonly string[]) => string | false | undefined;
+
+const has = ({ record }: Facts, id: FindingId): boolean =>
+  record.twin?.findings?.some((each) => each.id === id) === true;
+
+const lostByCrash = ({ isLost, split, stale, record: { faults } }: Facts, ...beside: string[]): boolean =>
+  isLost &&
+  (split ?? stale) === undefined &&
+  faults.some(({ name }) => crashes.includes(name)) &&
+  faults.every(({ name }) => [...crashes, ...beside].includes(name));
+
+const tookOverStale: Evidence = ({ stale }) =>
+  stale?.isAlone === false && `${stale.node} took over with old data`;
+const bootedAlone: Evidence = ({ stale }) =>
+  stale?.isAlone && `${stale.node} booted alone and served old data`;
+
+const survivorReset: Evidence = ({ crashed, during }) => {
+  const [first] = crashed === undefined ? [] : during('reset-itself', 'resource-failed');
+  return first?.kind === 'reset-itself' && first.node !== crashed && `${first.node ?? ''} reset itself too`;
+};
+
+const lockLost: Evidence = ({ record: { locks, faults }, moves, split }) =>
+  locks?.outcome === 'lost' &&
+  split === undefined &&
+  !faults.some(({ node }) => node === locks.holder) &&
+  moves.some(({ to }) => to.fromMs < (locks.lostMs ?? 0)) &&
+  'a file lock was lost at the failover';
+
+/** With several services, nothing shows whose daemon was killed. */
+const staysDown: Evidence = ({ record, sole, stalledMs, during }, about) =>
+  about.length > 0 &&
+  sole?.name === 'kill-daemon' &&
+  stalledMs > 6 * decidesMs &&
+  record.clients.every(({ service }) => service === undefined) &&
+  during('peer-dead', 'token-lost', 'became-master', 'resource-starting', 'resource-failed').length === 0 &&
+  'nothing restarted the service';
+
+/** Returns the address of a server that had no data for a while, because another one kept it. */
+function addressWithoutData({ held, split }: Facts): Tenure | undefined {
+  const holders = ({ fromMs }: Tenure, of: Tenure['of']): string[] =>
+    held(of).flatMap((each) => (each.fromMs <= fromMs && each.toMs > fromMs + decidesMs ? each.node : []));
+  return held('address').find(
+    (each) =>
+      split === undefined &&
+      holders(each, 'address').join() === each.node &&
+      holders(each, 'replica').some((node) => node !== each.node),
+  );
+}
+
+/** The other findings keep a twin from starting, or their cause is not in the twin. */
+export const evidence: Partial<Record<FindingId, Evidence>> = {
+  'no-fencing': ({ split, isFenced, all }, about) => {
+    const spared = all('fence-failed').find(({ subject = '' }) => about.includes(subject));
+    if (spared !== undefined) return `${spared.subject ?? ''} could not be fenced`;
+    return split !== undefined && !isFenced && 'both servers were active';
+  },
+  'fence-delay-eats-timeout': ({ record: { settings }, crashed = '', during }, about) =>
+    about.includes(crashed) &&
+    (settings['fence.failing'] ?? 'none') === 'none' &&
+    during('fence-failed', 'fence-confirmed')[0]?.kind === 'fence-failed' &&
+    `the fencing of ${crashed} timed out`,
+  // No server boots in two seconds.
+  'fence-race': ({ all }) =>
+    all('fenced').some((one, _, each) =>
+      each.some(
+        ({ node, atMs }) => node === one.subject && node !== one.node && Math.abs(atMs - one.atMs) < 2000,
+      ),
+    ) && 'the servers fenced each other',
+  'sbd-without-majority': survivorReset,
+  'watchdog-before-vote': survivorReset,
+  votes: ({ isStranded, crashed = '', during }) =>
+    isStranded &&
+    during('quorum-lost', 'fence-asked', 'fence-failed').at(-1)?.kind === 'quorum-lost' &&
+    `the cluster had no quorum without ${crashed}`,
+  'one-link': ({ record, sole, split, during }) =>
+    (sole?.name === 'link-cut' || record.scenario === 'cluster-link-cut') &&
+    during('peer-dead').length > 0 &&
+    (split !== undefined || during('fenced').length > 0) &&
+    'the servers lost each other when one link failed',
+  'clients-unwatched': ({ record, stalledMs, during }) =>
+    record.scenario === 'service-cable-cut' &&
+    stalledMs > decidesMs &&
+    during('peer-dead', 'resource-stopping', 'address-added').length === 0 &&
+    'the service stayed on a server that the clients could not reach',
+  'two-primaries': ({ split, history }) =>
+    split !== undefined &&
+    history.some(
+      ({ state }) =>
+        serversThat(state, ({ replicas }) =>
+          Object.values(replicas).some(({ primary, connection }) => primary && connection === 'Connected'),
+        ).length > 1 && Object.values(state.servers).every(({ faults }) => faults.length === 0),
+    ) &&
+    'both replicas were primary while they were connected',
+  'async-export': (facts) =>
+    lostByCrash(facts) &&
+    typeof facts.record.locks?.holder === 'string' &&
+    'a crash lost acknowledged writes',
+  // With an async export too, nothing shows which of the two lost the writes. That export loses them in any case.
+  'async-replication': (facts, about) =>
+    about.includes('A') &&
+    lostByCrash(facts, 'delay', 'rate') &&
+    !has(facts, 'async-export') &&
+    'a crash lost acknowledged writes',
+  'stale-takeover': tookOverStale,
+  'handler-never-called': tookOverStale,
+  // DRBD needs no force to promote a replica that does not know that it is old.
+  'forced-promotion': ({ stale }) =>
+    Object.values(stale?.server?.replicas ?? {}).some(({ volumes }) =>
+      Object.values(volumes).some(({ disk }) => disk === 'Outdated' || disk === 'Inconsistent'),
+    ) && `${stale?.node ?? ''} was promoted by force with old data`,
+  'boots-alone': bootedAlone,
+  'ignores-quorum': bootedAlone,
+  'policy-without-handler': ({ isStranded, during }, about) =>
+    isStranded &&
+    during('promoted').length === 0 &&
+    during('resource-failed', 'takeover-failed').some(({ subject = '' }) => about.includes(subject)) &&
+    'DRBD refused the promotion',
+  'handler-hangs': ({ history, record, all }) =>
+    all('halted-itself').length === 0 &&
+    periodsOf(history, 0, record.durationMs).some(
+      ({ fromMs, toMs, state }) =>
+        toMs - fromMs > decidesMs &&
+        serversThat(state, ({ replicas }) =>
+          Object.values(replicas).some((each) => each.primary && !reachesData(each)),
+        ).length > 0,
+    ) &&
+    'a server without data kept the service',
+  'discards-writes': ({ split, isLost, all }) =>
+    split !== undefined &&
+    isLost &&
+    all('resync-started', 'order').find(({ atMs }) => atMs > split.fromMs)?.kind === 'resync-started' &&
+    'DRBD discarded the writes to one server',
+  'not-tied-to-data': ({ record, history, all }, about) => {
+    const failed = all('resource-failed').find(({ node = '', subject = '', atMs }) => {
+      const start = all('resource-starting', 'resource-started').findLast(
+        (each) => each.node === node && each.subject === subject && each.atMs <= atMs,
+      );
+      const server = history.findLast(({ event }) => event.atMs <= (start?.atMs ?? 0))?.state.servers[node];
+      return about.includes(subject) && start?.kind === 'resource-starting' && server && !isPrimary(server);
+    });
+    return (
+      failed &&
+      !record.twin?.sharedDisk &&
+      `${failed.subject ?? ''} started on ${failed.node ?? ''} without its data`
+    );
+  },
+  'address-elsewhere': (facts, about) => {
+    const { node, subject = '' } = addressWithoutData(facts) ?? {};
+    return about.includes(subject) && !facts.isBlocked && `${node ?? ''} had the address without the service`;
+  },
+  'stop-keeps-disk': (facts) =>
+    (facts.record.scenario === 'planned-switchover' || facts.sole?.name === 'stop-service') &&
+    addressWithoutData(facts) &&
+    'the address moved without the disk',
+  'no-takeover': ({ isStranded, isBlocked, crashed = '', stalledMs, sole, during }, about) =>
+    isStranded &&
+    !isBlocked &&
+    about.includes(crashed) &&
+    (during('peer-dead', 'fenced', 'fence-confirmed').at(-1)?.atMs ?? Infinity) + decidesMs <
+      (sole?.injectedMs ?? 0) + stalledMs &&
+    `no other server took over from ${crashed}`,
+  'storage-follows-service': ({ record, moves, isBlocked, stalledMs }) =>
+    record.scenario === 'planned-switchover' &&
+    stalledMs > decidesMs &&
+    moves.length === 0 &&
+    !isBlocked &&
+    'the service stopped instead of moving',
+  'fails-back': ({ record: { faults }, moves, split, all }) => {
+    const back = moves.find(({ from, to }) => {
+      const earlier = faults.filter(({ injectedMs }) => (injectedMs ?? 0) < to.fromMs);
+      return (
+        moves.some((away) => away.to === from && away.from.node === to.node) &&
+        earlier.length > 0 &&
+        earlier.every(({ node, injectedMs }) => node === to.node && (injectedMs ?? 0) < from.fromMs) &&
+        from.toMs <= to.fromMs &&
+        !all('order', 'resource-failed', 'takeover-failed', 'fenced', 'reset-itself').some(
+          ({ kind, node, subject, atMs }) =>
+            atMs < to.fromMs && (kind === 'order' || (kind === 'fenced' ? subject : node) === from.node),
+        )
+      );
+    });
+    return back && split === undefined && `the service moved back when ${back.to.node} returned`;
+  },
+  'not-restarted': staysDown,
+  unwatched: staysDown,
+  'waits-for-lease': ({ record, all }, [id]) =>
+    record.faults.every(({ name }) => name === 'stop-service') &&
+    all('resource-stopping', 'resource-stopped', 'resource-failed')
+      .filter(({ subject }) => subject === id)
+      .some(
+        ({ kind, atMs }, n, each) =>
+          kind === 'resource-stopping' && (each[n + 1]?.atMs ?? 0) - atMs >= decidesMs,
+      ) &&
+    `${id ?? ''} waited for the lease when it stopped`,
+  'state-stays-behind': lockLost,
+  'server-scope': (facts, about) =>
+    Number(facts.record.settings['nfs.version']) > 4 && lockLost(facts, about),
+  'address-before-export': ({ record, all }, about) =>
+    record.clients.some(({ samples: { error, endMs } }) => {
+      const failedMs = endMs[error.findIndex((each) => each === 'ESTALE' || each === 'EACCES')] ?? 0;
+      // The first events of a run only report the state of each server.
+      const last = all('address-added', 'resource-started', 'resource-stopping').findLast(
+        ({ kind, subject = '', atMs }) =>
+          atMs > 1000 && atMs < failedMs && (kind === 'address-added' || about.includes(subject)),
+      );
+      return last !== undefined && last.kind !== 'resource-started';
+    }) && 'clients reached a server without the export',
+};

@@ -1,0 +1,98 @@
+import { isFindingId } from '../../lab/audit/catalogue.ts';
+import type { RunRecord } from '../../lab/results/record.ts';
+import { printable } from '../../lab/util/printable.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { hanging } from '../shared/terminal-text.ts';
+import { evidence, factsOf } from './finding-evidence.ts';
+
+/** A finding of the audit whose harm the run shows. */
+export interface ConfirmedFinding {
+  id: string;
+  /** E.g. `crm.txt:7`. */
+  place: string;
+  /** E.g. `the service moved back when z2 returned`. */
+  harm: string;
+  message: string;
+  remedy: string;
+  /** Repeats the run with the remedies of all confirmed findings. Only the last finding that `--set` can remedy has it. */
+  tryIt?: string;
+}
+
+export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
+  const { twin, scenario } = record;
+  if (twin?.findings === undefined) return [];
+  const facts = factsOf(record);
+  const confirmed = twin.findings.flatMap((each) => {
+    const harm = isFindingId(each.id) && evidence[each.id]?.(facts, each.about ?? []);
+    return typeof harm === 'string' ? { ...each, harm } : [];
+  });
+  const settings = new Set([twin, ...confirmed].flatMap(({ set = [] }) => set));
+  const words = [
+    twin.scenarioFile ?? scenario,
+    '--stack',
+    twin.path,
+    ...[...settings].flatMap((each) => ['--set', each]),
+  ];
+  const last = confirmed.findLastIndex(({ set = [] }) => set.length > 0);
+  return confirmed.map(({ id, file, line, harm, message, remedy }, n) => ({
+    ...{ id, place: `${file}:${line}`, harm, message, remedy },
+    ...(n === last && { tryIt: `lab scenario ${words.map(shellQuote).join(' ')}` }),
+  }));
+}
+
+/** The command comes last, and is not wrapped, so that it can be copied. */
+export function findingLines(record: RunRecord, width: number): string[] {
+  const found = confirmedFindings(record);
+  const indent = ' '.repeat(Math.max(0, ...found.map(({ place }) => printable(place).length)) + 2);
+  return [
+    ...found.flatMap(({ id, place, message, remedy }) => [
+      ...hanging(printable(place).padEnd(indent.length), `${id}: ${message}`, width),
+      ...hanging(indent, remedy, width),
+    ]),
+    ...found.flatMap(({ tryIt }) => (tryIt === undefined ? [] : `${indent}Try it: ${printable(tryIt)}`)),
+  ];
+}
+
+/** How to prevent two active servers, or a takeover with old data; empty if neither happened, or if a finding says it. */
+export function preventionSentence(record: RunRecord): string {
+  const { twin, settings } = record;
+  const { split, isFenced, stale } = factsOf(record);
+  const told = [
+    'no-fencing',
+    'stale-takeover',
+    'handler-never-called',
+    'forced-promotion',
+    'boots-alone',
+    'ignores-quorum',
+  ];
+  if (confirmedFindings(record).some(({ id }) => told.includes(id))) return '';
+  // Only a twin with that manager has its timer.
+  const manager = 'token' in settings ? 'pacemaker' : 'deadtime' in settings ? 'heartbeat' : 'keepalived';
+  const advice = advices[twin === undefined ? 'builtIn' : manager];
+  if (split !== undefined) return isFenced ? '' : advice.split;
+  if (stale === undefined) return '';
+  const isProtected =
+    twin !== undefined && (stale.isAlone || (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care');
+  return `${stale.node} took over with old data.${isProtected ? '' : ` ${advice.stale}`}`;
+}
+
+const advices = {
+  builtIn: {
+    split: 'Fencing prevents two active servers: --stack pacemaker-nfs',
+    stale: 'A fencing policy in DRBD prevents that: --stack pacemaker-nfs',
+  },
+  pacemaker: {
+    split:
+      'Fencing prevents two active servers. It needs stonith-enabled=true and a fence device for each server.',
+    stale: 'A fencing policy in DRBD prevents that: --set drbd.fencing=resource-only',
+  },
+  heartbeat: {
+    split: 'Fencing prevents two active servers. It needs stonith_host in ha.cf for each server.',
+    stale: 'A fencing policy in DRBD prevents that, with dopd and a second path for heartbeats.',
+  },
+  keepalived: {
+    split:
+      'keepalived cannot fence, so it cannot prevent two active servers. A longer advert_int rides out longer pauses.',
+    stale: 'keepalived cannot know that a replica is old, so monitor the connection of DRBD.',
+  },
+};
