@@ -20,6 +20,9 @@ export interface Scenario {
   readonly checks: readonly Check[];
 }
 
+/** Where each of the user's own scenarios was loaded from. */
+export const scenarioFiles = new WeakMap<Scenario, { path: string; changedMs: number }>();
+
 /**
  * What a scenario can do. Every call becomes an event of the record. Waits without a `timeoutMs` take the one from `patience`,
  * and end early if the cluster comes to rest in another state.

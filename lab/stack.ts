@@ -19,6 +19,8 @@ export interface Setting {
   unit?: string;
   /** Default of each edition; the article's value where it gives one. */
   defaults: Readonly<Record<Edition, SettingValue>>;
+  /** With an empty default, a cluster has this setting only if it is given. */
+  isOptional?: boolean;
   /** Accepts the text of `--set` or a YAML value. */
   schema: z.ZodType<SettingValue>;
 }
@@ -180,6 +182,8 @@ export interface Stack {
   readonly article?: { title: string; author: string; date: string; language: string };
   /** Present if it is the twin of a user's cluster. */
   twin?(settings: Settings): TwinFacts;
+  /** Audits the files of a twin once, after which `twin` has the findings. It does not fail. */
+  audit?(): Promise<void>;
   /** The pass mark, unless the user gives one for the run. */
   readonly maxStallSeconds?: number;
   readonly editions: readonly Edition[];

@@ -29,6 +29,8 @@ export const earlyAcknowledgement: Rule = (configuration) => [
       message: `DRBD uses protocol ${protocol.value}, so it does not wait for the disk of its peer.`,
       consequence: `The last acknowledged writes can be lost if ${/A/i.test(protocol.value) ? 'the active server crashes' : 'both servers lose power'}.`,
       remedy: 'Use protocol C between servers that take over from each other.',
+      about: [protocol.value.toUpperCase()],
+      set: ['drbd.protocol=C'],
     });
   }),
   ...optionSets(configuration).flatMap((options) => {

@@ -44,8 +44,9 @@ export const noFencing: Rule = (configuration, { rehearsals }) => {
     consequence: string,
     remedy: string,
     isSure = cib?.isPartial !== true,
+    more: Pick<Finding, 'about' | 'set'> = {},
   ): Finding[] => [
-    finding('no-fencing', isSure ? 'serious' : 'warning', at, { message, consequence, remedy }),
+    finding('no-fencing', isSure ? 'serious' : 'warning', at, { message, consequence, remedy, ...more }),
   ];
   const lacking = unfenceable(configuration).join(' and ');
   const waits = 'When it fails, the others wait for its fencing, and nothing takes over.';
@@ -67,7 +68,9 @@ export const noFencing: Rule = (configuration, { rehearsals }) => {
   const remedy = `Configure a fence device for each server, and set ${enabled?.name ?? 'stonith-enabled'}=true.`;
   const at = enabled?.at ?? { file: cib.source.file, line: 1 };
   if (enabled !== undefined && /^(?:off|no?|false|0)$/i.test(enabled.value))
-    return say(at, `Fencing is off (${enabled.name}=${enabled.value}).`, splitBrain, remedy, true);
+    return say(at, `Fencing is off (${enabled.name}=${enabled.value}).`, splitBrain, remedy, true, {
+      set: [`property.${enabled.name}=true`],
+    });
   const [device] = resourcesOf(configuration, 'fence');
   if (device === undefined && watchdogWaitOf(configuration) === undefined)
     return say(
@@ -76,7 +79,10 @@ export const noFencing: Rule = (configuration, { rehearsals }) => {
       'If this is the whole configuration, Pacemaker starts no resource.',
       remedy,
     );
-  if (lacking !== '') return say(device?.at ?? at, `No real device can fence ${lacking}.`, waits, realDevice);
+  if (lacking !== '')
+    return say(device?.at ?? at, `No real device can fence ${lacking}.`, waits, realDevice, !cib.isPartial, {
+      about: unfenceable(configuration),
+    });
   const spared = rehearsals?.each.find(
     ({ isFenced, loss }) => !isFenced && loss.some(({ resource }) => !resource.agent.startsWith('stonith:')),
   );
@@ -118,6 +124,7 @@ export const sameController: Rule = (configuration) => {
           consequence:
             'It belongs to one of them. When the other one fails, the wrong server is switched off.',
           remedy: 'Give each device the address of its own server.',
+          isLostInTwin: true,
         });
       }),
   );
@@ -156,6 +163,7 @@ export const fenceRace: Rule = (configuration) => {
       message: 'Each server fences the other without a delay.',
       consequence: 'When they lose each other, both can be switched off at once.',
       remedy: 'Set pcmk_delay_base on one device, or priority-fencing-delay.',
+      set: [`${second.id}.pcmk_delay_base=5s`],
     }),
   ];
 };
@@ -165,10 +173,10 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
   if (!fences(configuration)) return [];
   const isKnown = valueOf(versionsOf(configuration), 'Pacemaker') !== undefined;
   const isFixed = (release: string): boolean => isKnown && !isOlderThan(configuration, 'Pacemaker', release);
-  return resourcesOf(configuration, 'fence').flatMap(({ type, params }) => {
-    const timeout =
-      optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout') ??
-      propertyOf(properties, 'fencing-timeout');
+  const nodes = membersNamed(configuration).map(({ name }) => name);
+  return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
+    const own = optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout');
+    const timeout = own ?? propertyOf(properties, 'fencing-timeout');
     const seconds = secondsOf(timeout?.value ?? '60');
     // Pacemaker waits a fifth longer for the whole operation than for the agent.
     const delays = [
@@ -186,6 +194,12 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
             message: `${option.name}=${option.value} counts towards the fencing timeout of ${seconds} s${before}.`,
             consequence: 'Fencing times out before it is done, and nothing takes over.',
             remedy: `Make ${timeout?.name ?? 'stonith-timeout'} longer than the delay and the device together.`,
+            about: nodes.filter((node) =>
+              devicesAgainst(configuration, node, nodes).some((each) => each.id === id),
+            ),
+            set: [
+              `${own ? id : 'property'}.${timeout?.name ?? 'stonith-timeout'}=${secondsOf(option.value) + 60}s`,
+            ],
           })
         : [],
     );

@@ -16,6 +16,10 @@ export interface Finding extends Place {
   command?: string;
   /** The twin leaves out the cause, so it would pass. This is not printed. */
   isLostInTwin?: boolean;
+  /** The servers, resources or values that a run must show to confirm it. This is not printed. */
+  about?: string[];
+  /** The remedy as arguments of `--set` for the twin, the decisive one first. This is not printed. */
+  set?: string[];
   /** The reason that lab.yaml gives. Such a finding does not count for the exit code. */
   accepted?: string;
 }
@@ -26,7 +30,7 @@ export function finding(
   id: FindingId,
   severity: Finding['severity'],
   { file, line }: Place,
-  words: Pick<Finding, 'message' | 'consequence' | 'remedy' | 'isLostInTwin'>,
+  words: Pick<Finding, 'message' | 'consequence' | 'remedy' | 'isLostInTwin' | 'about' | 'set'>,
 ): Finding {
   return { id, severity, file, line, ...words };
 }

@@ -21,6 +21,8 @@ export const waitsForLease: Rule = (configuration) => {
       message: `${id} waits for the NFSv4 lease when it stops.`,
       consequence: `A planned move takes ${lease} s longer for each such export${total}. With a shorter stop timeout, the stop fails.`,
       remedy: 'Let the NFS server move with its state, and remove wait_for_leasetime_on_stop.',
+      about: [id],
+      set: [`${id}.wait_for_leasetime_on_stop=false`],
     }),
   );
 };
@@ -44,6 +46,7 @@ export const stateStaysBehind: Rule = (configuration) => {
             configuration.cib === undefined
               ? 'Link /var/lib/nfs to a folder on the replicated disk. If it is such a link, add it to these files.'
               : 'Start ocf:heartbeat:nfsserver after the file system, with nfs_shared_infodir on it.',
+          set: sharedState(configuration, server),
         }),
       ),
     ...(movesState(configuration, undefined) ? [] : ganesha).map(({ id, at }) =>
@@ -69,15 +72,28 @@ export const serverScope: Rule = (configuration) =>
         (valueOf(params, 'nfs_server_scope') ?? valueOf(configuration.nfsConf, 'nfsd.scope')) === undefined &&
         isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y'),
     )
-    .map(({ id, at }) =>
+    .map(({ id, agent, at }) =>
       finding('server-scope', 'note', at, {
         message: `${id} has no scope of its own, so each server reports its own host name as the scope.`,
         consequence:
           'Clients with NFSv4.1 or later then lose their locks at a failover, although the NFS state moves.',
         remedy:
           'Set nfs_server_scope, or scope in [nfsd] of nfs.conf, to any one name, unless nfs-server.service does that already.',
+        set: agent.startsWith('ocf:') ? [`${id}.nfs_server_scope=nfs`] : [],
       }),
     );
+
+/** Returns the settings that put the state of an NFS server on its file system, if its agent can do that. */
+function sharedState(configuration: Configuration, server: Resource): string[] {
+  const { id, agent, params } = server;
+  const mount = movingWith(configuration, server).find((each) => kindOf(each) === 'filesystem');
+  if (!mount || isCloned(server) || !agent.startsWith('ocf:') || optionOf(params, 'nfs_shared_infodir'))
+    return [];
+  return [
+    `${id}.nfs_shared_infodir=${valueOf(mount.params, 'directory') ?? ''}/nfsinfo`,
+    `${id}.nfs_server_scope=nfs`,
+  ];
+}
 
 function movesState(configuration: Configuration, infoFolder: string | undefined): boolean {
   const mounts = resourcesOf(configuration, 'filesystem').map(({ params }) => valueOf(params, 'directory'));
@@ -137,6 +153,7 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
           consequence: `${hasSafeOne ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
           remedy:
             'Start the address last, or keep port 2049 closed with portblock until the export is there.',
+          about: exports.map(({ id }) => id),
         },
       );
     });

@@ -1,5 +1,6 @@
 import type { Configuration, Resource } from '../own-cluster/cluster.ts';
 import { isCloned, isPromotable, kindOf, movingWith, serviceKinds } from '../own-cluster/resources.ts';
+import { valueOf } from '../own-cluster/source.ts';
 import { listed } from '../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
@@ -63,6 +64,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
         configuration.cib === undefined
           ? `Start it after ${data.id}, in the same line or script.`
           : `Colocate it with ${leader} with the score INFINITY, and order it after the ${isPromotable(data) ? 'promotion' : 'start'} of that.`,
+      about: ['drbd', 'filesystem'].includes(kindOf(data)) && !isPromotable(resource) ? [resource.id] : [],
     });
   });
 };
@@ -135,6 +137,7 @@ export const addressElsewhere: Rule = (configuration, answers) => {
         message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,
         consequence: 'Clients of this address then reach a server without the service.',
         remedy: 'Put it into the group of the service, or colocate it with that with the score INFINITY.',
+        about: [valueOf(resource.params, 'ip') ?? ''],
       }),
     );
   });

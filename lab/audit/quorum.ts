@@ -86,6 +86,7 @@ export const votes: Rule = (configuration) => {
           ? 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service, even with old data.'
           : `When ${tieBreaker === undefined ? 'one server' : 'that node'} fails, the other loses quorum and stops the service.`,
         remedy: `${tieBreaker === undefined ? 'Set' : 'Replace it with'} two_node: 1 in quorum, or add a quorum device.`,
+        set: ['two_node=1', ...(tieBreaker === undefined ? [] : ['auto_tie_breaker=0'])],
       }),
     );
   return found;
@@ -102,6 +103,7 @@ export const ignoresQuorum: Rule = (configuration) => {
       message: `Pacemaker ignores quorum, although ${total > 2 ? `there are ${total} votes` : 'two_node lets one server keep it'}.`,
       consequence: 'A server that is cut off, or boots alone, fences the others and starts the service.',
       remedy: 'Remove no-quorum-policy=ignore.',
+      set: ['property.no-quorum-policy=stop'],
     }),
   ];
 };

@@ -1,5 +1,5 @@
 import type { Configuration } from '../own-cluster/cluster.ts';
-import { managerOf } from '../own-cluster/resources.ts';
+import { managerOf, resourcesOf } from '../own-cluster/resources.ts';
 import { optionOf, valueOf, type Option } from '../own-cluster/source.ts';
 import { versionsOf } from '../own-cluster/versions.ts';
 import { finding, type Finding, type Rule } from './finding.ts';
@@ -27,6 +27,9 @@ export const protection: Rule = (configuration) =>
       managerOf(configuration) === 'heartbeat'
         ? 'drbd-peer-outdater, with dopd in ha.cf'
         : 'crm-fence-peer.sh, or crm-fence-peer.9.sh for DRBD 9';
+    const settable = (setting: string): string[] =>
+      configuration.cib === undefined ? [] : [`drbd.${setting}`];
+    const set = settable('fencing=resource-only');
     if (quorum !== undefined && quorum.value !== '1' && resource?.hosts.length === 2)
       return finding('quorum-of-two', 'serious', quorum.at, {
         message: `${resource.name} needs quorum, and has only two replicas.`,
@@ -39,12 +42,17 @@ export const protection: Rule = (configuration) =>
         consequence:
           'It cannot make sure that a lost peer is out of date, so it refuses the promotion or holds all writes.',
         remedy: `Add the handler ${script}.`,
+        about: resourcesOf(configuration, 'drbd').flatMap(({ id, type }) => [id, type]),
+        set: ['fence-peer', 'unfence-peer'].flatMap((name) =>
+          settable(`${name}=/usr/lib/drbd/crm-${name}.sh`),
+        ),
       });
     if (policy === undefined && handler !== undefined)
       return finding('handler-never-called', quorum === undefined ? 'serious' : 'note', handler.at, {
         message: 'DRBD has a fence-peer handler, but no fencing policy, so it never calls it.',
         consequence: quorum === undefined ? consequence : 'Its quorum protects the data without it.',
         remedy: quorum === undefined ? `Add ${addPolicy}.` : 'Remove the handler.',
+        set,
       });
     // keepalived has no handler, and no-fencing says so.
     if (
@@ -57,6 +65,7 @@ export const protection: Rule = (configuration) =>
       message: `${resource.name} has neither a fencing policy nor quorum.`,
       consequence: `If replication fails first, ${consequence.toLowerCase()}`,
       remedy: `Add ${addPolicy}. Use the handler ${script}.`,
+      set,
     });
   });
 
@@ -78,6 +87,7 @@ export const riskyOptions: Rule = (configuration) =>
           consequence:
             'After a split brain, DRBD can discard acknowledged writes before anybody has seen them.',
           remedy: 'Use disconnect or consensus, with after-sb-0pri discard-zero-changes, and decide by hand.',
+          set: [`drbd.${discards.name}=disconnect`],
         }),
       unfence?.value.includes('unfence-peer') === true &&
         finding('racy-unfencing', 'note', unfence.at, {
@@ -92,6 +102,7 @@ export const riskyOptions: Rule = (configuration) =>
           message: `DRBD waits only ${wait.value} s for its peer at boot.`,
           consequence: 'A server that boots alone then becomes active, even with old data.',
           remedy: 'Remove wfc-timeout, and let an operator decide.',
+          set: ['drbd.wfc-timeout=0'],
         }),
     ].filter((each) => typeof each === 'object');
   });

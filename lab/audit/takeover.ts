@@ -62,11 +62,12 @@ export const noTakeover: Rule = (configuration, answers) => {
         loss.some(({ resource, node }) => resource === one && node === holder.node),
       ),
     );
-  const troubles: { down: Resource[]; when: string; isMild?: boolean }[] = [
+  const troubles: { down: Resource[]; when: string; isMild?: boolean; failed?: string }[] = [
     { down: all.filter((each) => !started.has(each)), when: 'Pacemaker never starts' },
     ...rehearsals.map((each) => ({
       down: outcomeOf(each).down,
       when: `If ${each.node} fails, no other node starts`,
+      failed: each.node,
     })),
     ...rehearsals
       .filter(({ isHolder }) => isHolder)
@@ -77,7 +78,7 @@ export const noTakeover: Rule = (configuration, answers) => {
       })),
   ];
   const told = new Set<Resource>();
-  return troubles.flatMap(({ down: every, when, isMild }): Finding[] => {
+  return troubles.flatMap(({ down: every, when, isMild, failed }): Finding[] => {
     const down = every.filter((each) => !told.has(each));
     const [first] = down;
     if (first === undefined) return [];
@@ -100,6 +101,7 @@ export const noTakeover: Rule = (configuration, answers) => {
           cause === undefined
             ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
             : `The likely cause is ${cause.text}.`,
+        about: matters && failed !== undefined ? [failed] : [],
         isLostInTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
       }),
     ];
@@ -181,6 +183,7 @@ export const failsBack: Rule = (configuration, { rehearsals }) => {
         message: `The service moves back when ${haresources?.[0]?.node ?? ''} returns.`,
         consequence,
         remedy: 'Set auto_failback off.',
+        set: ['autoFailback=off'],
       }),
     ];
   return (rehearsals?.each ?? [])
@@ -194,11 +197,24 @@ export const failsBack: Rule = (configuration, { rehearsals }) => {
             consequence,
             remedy:
               'Set a resource-stickiness above the scores of its preferences, and clear those that a manual move has left.',
+            set: stickier(configuration, resource),
           }),
         ),
     )
     .slice(0, 1);
 };
+
+/** Returns the setting that makes a resource stickier than all preferences together. */
+function stickier({ cib }: Configuration, resource: Resource): string[] {
+  const score = descendantsOf(cib?.configuration, 'rsc_location')
+    .flatMap((each) => [each, ...each.children])
+    .reduce(
+      (sum, each) => sum + (Math.abs(Number(attribute(each, 'score').replace(/^\+?INFINITY/, '1e6'))) || 0),
+      100,
+    );
+  const owner = [resource, ...resource.parents].find(({ meta }) => optionOf(meta, 'resource-stickiness'));
+  return [`${owner?.id ?? 'rsc_defaults'}.resource-stickiness=${score < 1e6 ? score : 'INFINITY'}`];
+}
 
 export const notRestarted: Rule = (_, { rehearsals }) =>
   (rehearsals?.failures ?? [])
@@ -208,6 +224,8 @@ export const notRestarted: Rule = (_, { rehearsals }) =>
         message: `If ${id} fails, Pacemaker does not start it again.`,
         consequence: 'It stays down until somebody steps in.',
         remedy: 'Remove on-fail from its monitor, or set it to restart.',
+        about: [id],
+        set: [`${id}.monitor.on-fail=restart`],
       }),
     );
 
@@ -229,6 +247,7 @@ export const unwatched: Rule = (configuration) => {
         consequence,
         remedy:
           manager === 'heartbeat' ? 'Let mon or monit watch it, or use Pacemaker.' : 'Add a track_script.',
+        about: [id],
       }),
     );
   }
@@ -240,6 +259,8 @@ export const unwatched: Rule = (configuration) => {
           message: `${id} has no monitor.`,
           consequence,
           remedy: 'Add: op monitor interval=20s.',
+          about: [id],
+          set: [`${id}.monitor.interval=20s`],
         }),
       ),
     ...resourcesOf(configuration, 'drbd')

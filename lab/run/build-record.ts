@@ -6,7 +6,7 @@ import { readBacksOf } from '../writers/written-records.ts';
 import type { WriterData } from '../probe.ts';
 import type { Lab } from '../provider.ts';
 import { recordSchema, type ClientResult, type RunRecord, type Window } from '../results/record.ts';
-import type { Scenario } from '../scenario.ts';
+import { scenarioFiles, type Scenario } from '../scenario.ts';
 import type { ReadBackResult } from '../stack.ts';
 import { failingStretches, longestStall } from '../results/stall.ts';
 import { tenuresOf, withUncertainty } from '../analysis/service-holders.ts';
@@ -49,7 +49,11 @@ export function buildRecord(material: RunMaterial): RunRecord {
     (a, b) => a.atMs - b.atMs,
   );
   const empty = { ...emptyRecord(spec, scenario, material.broken), accelerator: lab.accelerator };
-  const kind = { stack: spec.stack, settings: spec.settings, record: { ...empty, host: material.hostFacts } };
+  const kind = {
+    stack: spec.stack,
+    settings: spec.settings,
+    record: { ...empty, host: material.hostFacts, faults: stage.faults },
+  };
   const history = historyOf({ events: seen, faults: stage.faults });
   const measured = stage.windows.map((window) =>
     explainByRetries(
@@ -104,6 +108,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
 /** Returns the record of a run that never began. */
 export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | null): RunRecord {
   const startedAt = new Date();
+  const [twin, file] = [spec.stack.twin?.(spec.settings), scenarioFiles.get(scenario)];
   return {
     schema: recordSchema,
     id: runId(startedAt, spec, scenario),
@@ -112,7 +117,7 @@ export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | 
     provider: spec.provider.name,
     accelerator: 'none',
     lab: null,
-    ...(spec.stack.twin === undefined ? {} : { twin: spec.stack.twin(spec.settings) }),
+    ...(twin && { twin: { ...twin, ...(file && { scenarioFile: file.path }) } }),
     scenario: scenario.name,
     title: scenario.title,
     verdict: 'unknown',

@@ -9,7 +9,10 @@ import type { OpenedWindow } from './stage.ts';
 export interface PredictedRun {
   stack: Stack;
   settings: Settings;
-  record: Pick<RunRecord, 'stack' | 'edition' | 'provider' | 'accelerator' | 'scenario' | 'host'>;
+  record: Pick<
+    RunRecord,
+    'stack' | 'edition' | 'provider' | 'accelerator' | 'scenario' | 'title' | 'host' | 'faults'
+  >;
 }
 
 /** Predicts the stall of a window from the settings and from earlier runs. */
@@ -26,7 +29,9 @@ export function predictWindow(
   );
   const stalls = usable.flatMap((other) =>
     other.windows.flatMap((measured) =>
-      measured.name === window.name ? stallOf(measured, timingOf(window, stack, other.settings)) : [],
+      measured.name === window.name && faultsUntil(other, measured) === faultsUntil(record, window)
+        ? stallOf(measured, timingOf(window, stack, other.settings))
+        : [],
     ),
   );
   return predict(timing, stalls, {
@@ -65,8 +70,13 @@ export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings)
 
 function isOfTheSameKind(other: RunRecord, record: PredictedRun['record']): boolean {
   const kind = (each: PredictedRun['record']): string =>
-    JSON.stringify([each.stack, each.edition, each.provider, hostClassOf(each), each.scenario]);
+    JSON.stringify([each.stack, each.edition, each.provider, hostClassOf(each), each.scenario, each.title]);
   return other.broken === null && other.verdict !== 'unknown' && kind(other) === kind(record);
+}
+
+/** Two files can give their scenarios the same name and title. */
+function faultsUntil({ faults }: PredictedRun['record'], { endMs }: { endMs: number }): string {
+  return faults.flatMap(({ name, injectedMs }) => ((injectedMs ?? Infinity) < endMs ? name : [])).join();
 }
 
 function differIn(a: Settings, b: Settings): string[] {

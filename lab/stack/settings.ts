@@ -32,10 +32,10 @@ export function resolveSettings(
   const choice = byName.get('recommended');
   const isAdvised = edition === 'current' && choice !== undefined && valueOf(choice) === true;
   const all: Settings = Object.fromEntries(
-    stack.settings.map((setting) => [
-      setting.name,
-      valueOf(setting, isAdvised ? stack.recommended : undefined),
-    ]),
+    stack.settings.flatMap((setting) => {
+      const value = valueOf(setting, isAdvised ? stack.recommended : undefined);
+      return setting.isOptional === true && value === '' ? [] : [[setting.name, value]];
+    }),
   );
   const settings = withoutImplied(all, isAdvised ? stack.recommended : undefined);
   const broken = stack.validate(settings);

@@ -1,4 +1,5 @@
 import type { Provider } from '../provider.ts';
+import type { TwinFacts } from '../results/twin-facts.ts';
 import type { FinishedRun, RunOptions } from '../run/run-once.ts';
 import type { LabSpec } from '../run/spec.ts';
 import type { ExitCode } from '../util/errors.ts';
@@ -7,6 +8,8 @@ import type { ExitCode } from '../util/errors.ts';
 export interface Job {
   /** `home` is where this run has its machines. */
   spec: Omit<LabSpec, 'stack' | 'provider'> & { stack: string };
+  /** The command has audited the twin, so that no worker has to. */
+  twin?: TwinFacts | undefined;
   provider: NonNullable<Provider['copyOptions']>;
   scenario: ScenarioSource;
   options: Omit<RunOptions, 'progress' | 'signal' | 'onRestored'>;

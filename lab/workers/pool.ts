@@ -54,6 +54,7 @@ export async function openPool({ home, program, sourceOf, keepsClusters }: PoolO
     const place = isFirst && keepsClusters ? {} : { home: newHome(), isTemporary: true };
     const job: Job = {
       spec: { ...rest, ...place, stack: stack.name },
+      twin: stack.twin?.(spec.settings),
       provider: provider.copyOptions ?? {},
       scenario: sourceOf(scenario),
       options,

@@ -1,20 +1,25 @@
+import { answersOn } from '../../lab/audit/ask/answers.ts';
+import { audit } from '../../lab/audit/audit.ts';
+import type { Finding } from '../../lab/audit/finding.ts';
 import type { Cluster } from '../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { placeText } from '../../lab/own-cluster/source.ts';
+import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import type { OwnPackages } from '../../lab/platforms/platform.ts';
-import { standInText, type StandIn } from '../../lab/results/twin-facts.ts';
+import { standInText, type StandIn, type TwinFacts } from '../../lab/results/twin-facts.ts';
 import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
 import { probeIntervalSetting, sizeSetting } from '../parts/cluster/cluster-settings.ts';
 import { completePlan } from '../parts/complete-plan.ts';
 import { versionsOf } from '../parts/guest/versions.ts';
+import { additionsOf } from './additions.ts';
 import { agentsSetting } from './corrections.ts';
 import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
 import { tunablesOf, withDefault } from './tunables.ts';
-import { settingLines } from './tuned-files.ts';
+import { changedTunables, settingLines } from './tuned-files.ts';
 
 /** Every twin has all of them. */
 const notedPackages = [
@@ -36,13 +41,15 @@ export interface TwinRequest {
   path: string;
   options: TwinOptions;
   packages?: OwnPackages | undefined;
+  /** Without them, the audit does not ask Pacemaker and Corosync. */
+  tools?: Tools;
 }
 
 /**
  * Returns the twin of a user's cluster: a stack that runs the user's own files.
  * @throws NoTwinError with what is missing or not supported
  */
-export function twinOf(cluster: Cluster, { name, path, options, packages }: TwinRequest): Stack {
+export function twinOf(cluster: Cluster, { name, path, options, packages, tools }: TwinRequest): Stack {
   const design = designOf(cluster, options, () => undefined);
   const {
     manager,
@@ -63,6 +70,8 @@ export function twinOf(cluster: Cluster, { name, path, options, packages }: Twin
     return [...found.values()];
   };
   const lines = settingLines(design.configuration);
+  let findings: Finding[] | undefined;
+  let audited: Promise<void> | undefined;
   const stack = stackOf({
     name,
     title,
@@ -72,6 +81,7 @@ export function twinOf(cluster: Cluster, { name, path, options, packages }: Twin
       ...(isShared && { sharedDisk: true }),
       standIns: standIns(values),
       lines,
+      ...(findings && auditFacts(findings, design, values)),
     }),
     settings: settingsOf(design),
     validate: (values) => [
@@ -103,6 +113,12 @@ export function twinOf(cluster: Cluster, { name, path, options, packages }: Twin
   };
   return {
     ...stack,
+    audit: () =>
+      (audited ??= Promise.all(
+        cluster.configurations.map(async (each) => (tools ? await answersOn(each, tools) : {})),
+      )
+        .catch(() => [])
+        .then((answers) => void (findings = audit(cluster, answers)))),
     versionsCommand: versionsOf(notedPackages),
     phases: (takeover, values) => stack.phases(takeover, values).map(withLine),
   };
@@ -122,5 +138,33 @@ function settingsOf({ configuration, used, storage }: Design): Setting[] {
     ),
     withDefault(probeIntervalSetting, used[0].usage.records === undefined ? 100 : 250),
     agentsSetting,
+    ...additionsOf(configuration),
   ];
+}
+
+/** Returns the settings that differ from the files, and the findings that they leave as they are. */
+function auditFacts(
+  findings: readonly Finding[],
+  design: Design,
+  values: Settings,
+): Pick<TwinFacts, 'findings' | 'set'> {
+  const changed = settingsOf(design).filter(
+    ({ name, defaults }) => name in values && values[name] !== defaults.current,
+  );
+  const places = changedTunables(design.configuration, values).flatMap(({ written }) =>
+    written.map(({ at }) => placeText(at)),
+  );
+  const optionIn = (setting = ''): string => setting.replace(/=.*/, '').replace(/.*\./, '');
+  const isOpen = (each: Finding): boolean =>
+    each.isLostInTwin !== true &&
+    !places.includes(placeText(each)) &&
+    !changed.some(({ name }) => optionIn(name) === optionIn(each.set?.[0]));
+  return {
+    set: changed.map(({ name }) => `${name}=${String(values[name])}`),
+    findings: findings.filter(isOpen).map(({ id, file, line, message, remedy, about, set }) => ({
+      ...{ id, file, line, message, remedy },
+      ...(about && { about }),
+      ...(set && { set }),
+    })),
+  };
 }

@@ -29,13 +29,13 @@ export interface Tunable {
   written: Option[];
 }
 
-const word = z.coerce
+export const word = z.coerce
   .string()
   .regex(/^[\w.,:/*%=+ -]+$/, 'expected letters, digits and . , : / * % = + - _')
   .transform((text) => (/^[1-9]\d{0,9}$/.test(text) ? Number(text) : text));
 
 /** The twin is built around these. */
-const structural =
+export const structural =
   /^(?:ip|nic|cidr_netmask|device|directory|fstype|drbd_resource|clientspec|fsid|path|lun|\w*iqn|implementation|host_list|pcmk_host_\w+|datadir|pgdata|pgport|nfsd_args|volgrpname|vgname|promotable|dc-version|cluster-(?:name|infrastructure)|last-lrm-refresh|have-watchdog|devices|sbd_device)$/;
 
 export function tunablesOf(configuration: Configuration): Tunable[] {

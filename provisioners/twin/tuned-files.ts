@@ -1,7 +1,16 @@
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
-import { wordPattern, type Option, type Source } from '../../lab/own-cluster/source.ts';
+import { drbdSections, withOptions } from '../../lab/own-cluster/formats/drbd-dialects.ts';
+import {
+  isOn,
+  statementsOf,
+  valueOf,
+  wordPattern,
+  type Option,
+  type Source,
+} from '../../lab/own-cluster/source.ts';
 import type { SettingLine } from '../../lab/results/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
+import { addedValues, corosyncSections } from './additions.ts';
 import { tunablesOf, type Tunable } from './tunables.ts';
 
 /** Returns those whose value is not that of the files, each with its new text. */
@@ -27,7 +36,7 @@ function around(line: string, { name, value }: Option): Pick<SettingLine, 'befor
   return before === undefined ? undefined : { before, after };
 }
 
-/** Returns a file with the values that settings have changed. All lines keep their numbers. */
+/** Returns a file with the values that settings have changed. Lines keep their numbers, unless an option is added. */
 export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
   const lines = source.text.split('\n');
   for (const { written, text } of changedTunables(configuration, settings))
@@ -37,7 +46,49 @@ export function tunedText(source: Source, configuration: Configuration, settings
         throw new TypeError(`${option.name} is not in line ${option.at.line} of ${source.file}`);
       lines[option.at.line - 1] = parts.before + text + parts.after;
     }
-  return lines.join('\n');
+  const text = lines.join('\n');
+  const added = addedValues(configuration, settings);
+  if (source.kind === 'drbd')
+    return addedToDrbd({ ...source, text }, configuration, new Map(added), settings);
+  if (source.kind === 'corosync') return added.reduce(addedToCorosync, text);
+  return source.kind === 'keepalived' ? added.reduce(addedToKeepalived, text) : text;
+}
+
+function addedToDrbd(
+  source: Source,
+  { cib, drbd }: Configuration,
+  added: Map<string, string>,
+  settings: Settings,
+): string {
+  const written = (name: string) =>
+    valueOf(
+      drbd?.resources.flatMap(({ options }) => options),
+      name,
+    );
+  const [had, has] = [written('fencing'), settings['drbd.fencing']].map(
+    (each = 'dont-care') => each !== 'dont-care',
+  );
+  // A new policy without its handlers would stop every takeover.
+  if (cib && !had && has && written('fence-peer') === undefined)
+    for (const name of drbdSections.handlers)
+      added.set(`drbd.${name}`, added.get(`drbd.${name}`) ?? `/usr/lib/drbd/crm-${name}.sh`);
+  if (![...added.keys()].some((name) => name.startsWith('drbd.'))) return source.text;
+  const lines = withOptions(statementsOf(source), (name) => added.get(`drbd.${name}`));
+  return lines.map(({ text }) => `${text}\n`).join('');
+}
+
+function addedToCorosync(text: string, [name, value]: [string, string]): string {
+  const section = Object.entries(corosyncSections).find(([, names]) => names.includes(name))?.[0];
+  if (section === undefined) return text;
+  return text.replace(new RegExp(`^[ \\t]*${section}\\s*\\{`, 'm'), `$&\n    ${name}: ${value}`);
+}
+
+function addedToKeepalived(text: string, [name, value]: [string, string]): string {
+  if (name.includes('.') || (name === 'nopreempt' && !isOn(value))) return text;
+  const line = name === 'nopreempt' ? name : `${name} ${value}`;
+  // keepalived ignores nopreempt and preempt_delay on a server that starts as MASTER.
+  const own = name.includes('preempt') ? text.replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP') : text;
+  return own.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/gm, `$&\n    ${line}\n`);
 }
 
 /** Returns the line of each setting that the files have. */

@@ -73,6 +73,12 @@ const survivorReset: Evidence = ({ crashed, during }) => {
   return first?.kind === 'reset-itself' && first.node !== crashed && `${first.node ?? ''} reset itself too`;
 };
 
+const notFenced: Evidence = ({ record: { settings }, crashed = '', during }, about) =>
+  about.includes(crashed) &&
+  (settings['fence.failing'] ?? 'none') === 'none' &&
+  during('fence-failed', 'fence-confirmed')[0]?.kind === 'fence-failed' &&
+  `the fencing of ${crashed} failed`;
+
 const lockLost: Evidence = ({ record: { locks, faults }, moves, split }) =>
   locks?.outcome === 'lost' &&
   split === undefined &&
@@ -103,16 +109,11 @@ function addressWithoutData({ held, split }: Facts): Tenure | undefined {
 
 /** The other findings keep a twin from starting, or their cause is not in the twin. */
 export const evidence: Partial<Record<FindingId, Evidence>> = {
-  'no-fencing': ({ split, isFenced, all }, about) => {
-    const spared = all('fence-failed').find(({ subject = '' }) => about.includes(subject));
-    if (spared !== undefined) return `${spared.subject ?? ''} could not be fenced`;
-    return split !== undefined && !isFenced && 'both servers were active';
-  },
-  'fence-delay-eats-timeout': ({ record: { settings }, crashed = '', during }, about) =>
-    about.includes(crashed) &&
-    (settings['fence.failing'] ?? 'none') === 'none' &&
-    during('fence-failed', 'fence-confirmed')[0]?.kind === 'fence-failed' &&
-    `the fencing of ${crashed} timed out`,
+  'no-fencing': (facts, about) =>
+    facts.split !== undefined
+      ? !facts.isFenced && 'both servers were active'
+      : facts.all('fence-asked').length === 0 && notFenced(facts, about),
+  'fence-delay-eats-timeout': notFenced,
   // No server boots in two seconds.
   'fence-race': ({ all }) =>
     all('fenced').some((one, _, each) =>
@@ -136,14 +137,9 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     stalledMs > decidesMs &&
     during('peer-dead', 'resource-stopping', 'address-added').length === 0 &&
     'the service stayed on a server that the clients could not reach',
-  'two-primaries': ({ split, history }) =>
+  'two-primaries': ({ split, all }) =>
     split !== undefined &&
-    history.some(
-      ({ state }) =>
-        serversThat(state, ({ replicas }) =>
-          Object.values(replicas).some(({ primary, connection }) => primary && connection === 'Connected'),
-        ).length > 1 && Object.values(state.servers).every(({ faults }) => faults.length === 0),
-    ) &&
+    all('replication-lost').every(({ atMs }) => atMs > split.toMs) &&
     'both replicas were primary while they were connected',
   'async-export': (facts) =>
     lostByCrash(facts) &&
@@ -184,19 +180,21 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     isLost &&
     all('resync-started', 'order').find(({ atMs }) => atMs > split.fromMs)?.kind === 'resync-started' &&
     'DRBD discarded the writes to one server',
-  'not-tied-to-data': ({ record, history, all }, about) => {
-    const failed = all('resource-failed').find(({ node = '', subject = '', atMs }) => {
-      const start = all('resource-starting', 'resource-started').findLast(
-        (each) => each.node === node && each.subject === subject && each.atMs <= atMs,
-      );
-      const server = history.findLast(({ event }) => event.atMs <= (start?.atMs ?? 0))?.state.servers[node];
-      return about.includes(subject) && start?.kind === 'resource-starting' && server && !isPrimary(server);
-    });
-    return (
-      failed &&
-      !record.twin?.sharedDisk &&
-      `${failed.subject ?? ''} started on ${failed.node ?? ''} without its data`
+  'not-tied-to-data': ({ history, all }, [id = '']) => {
+    const own = all('resource-starting', 'resource-started', 'resource-failed').filter(
+      ({ subject }) => subject === id,
     );
+    const { node } =
+      own.find(({ kind, node = '', atMs }, n) => {
+        const server = history.findLast(({ event }) => event.atMs <= atMs)?.state.servers[node];
+        return (
+          kind === 'resource-starting' &&
+          own[n + 1]?.kind === 'resource-failed' &&
+          server &&
+          !isPrimary(server)
+        );
+      }) ?? {};
+    return node !== undefined && `${id} failed to start on ${node} without its data`;
   },
   'address-elsewhere': (facts, about) => {
     const { node, subject = '' } = addressWithoutData(facts) ?? {};

@@ -84,6 +84,8 @@ export function defineAudit(program: Program, context: CliContext): void {
       const found = audit(cluster, answers).map(({ isLostInTwin, ...each }) => {
         const command =
           each.severity === 'note' || isLostInTwin === true ? undefined : run(catalogue[each.id].scenario);
+        delete each.about;
+        delete each.set;
         return command === undefined ? each : { ...each, command };
       });
       const accepted = [path === context.cwd ? undefined : own, config].flatMap((each) =>

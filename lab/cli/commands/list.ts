@@ -164,7 +164,8 @@ function faultRows({ name, summary, options }: NamedFault): Row[] {
 }
 
 function settingRows(stack: Stack): Row[] {
-  return stack.settings.map(({ name, unit, defaults, description }) => ({
+  const listed = stack.settings.filter(({ isOptional, defaults }) => !isOptional || defaults.current !== '');
+  return listed.map(({ name, unit, defaults, description }) => ({
     name,
     unit: unit ?? '',
     current: defaults.current,

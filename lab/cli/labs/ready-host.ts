@@ -22,6 +22,7 @@ import { standInText } from '../../results/twin-facts.ts';
  */
 export async function readyHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
   await rememberHome(context, spec.home);
+  await spec.stack.audit?.();
   for (const each of spec.stack.twin?.(spec.settings).standIns ?? [])
     progress.note(`stand-in: ${standInText(each)}`);
   if (spec.provider.name !== 'qemu') {

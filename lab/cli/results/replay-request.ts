@@ -5,6 +5,7 @@ import type { Repeat } from '../../run/fault-delay.ts';
 import { labDirectory, labsHome, readDescription } from '../../run/lab-folder.ts';
 import type { Scenario } from '../../scenario.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
 import type { CliContext } from '../context.ts';
 import { providerSettings, readConfig } from '../labs/config.ts';
 import type { RequestedLab } from '../labs/request.ts';
@@ -33,21 +34,23 @@ export async function replayOf(
   record: RunRecord,
   file: string | undefined,
 ): Promise<Replay> {
-  const { id, stack, edition, settings, blow, accelerator } = record;
-  const again = `lab scenario ${file ?? record.scenario} --stack ${stack} --time virtual --seed ${blow?.seed ?? 1}`;
+  const { id, stack, edition, settings, blow, accelerator, twin } = record;
+  const builtIn = scenarios.find(({ name }) => name === record.scenario);
+  const path = shellQuote(file ?? twin?.scenarioFile ?? builtIn?.name ?? './my-scenario.ts');
+  const again = `lab scenario ${path} --stack ${shellQuote(twin?.path ?? stack)} --time virtual --seed ${blow?.seed ?? 1}`;
   if (accelerator !== 'virtual')
     throw new UsageError(
       `${id} was not recorded in virtual time, so it cannot be repeated exactly`,
       `record a run that can: ${again}`,
     );
-  const scenario =
-    file === undefined
-      ? scenarios.find(({ name }) => name === record.scenario)
-      : await scenarioFrom(file, context.cwd);
+  const found = file === undefined ? builtIn : await scenarioFrom(file, context.cwd);
+  // Older runs of a scenario.yaml have the name of the file, and the moment of the first fault follows from the name.
+  const isOlder = record.scenario === 'scenario' && /\bscenario\.ya?ml$/i.test(file ?? '');
+  const scenario = found && isOlder ? { ...found, name: record.scenario } : found;
   if (scenario?.name !== record.scenario)
     throw new UsageError(
       `${id} is a run of ${record.scenario}, which is ${file === undefined ? 'not built in' : `not in ${file}`}`,
-      `name its file: lab replay ${id} ./my-scenario.ts`,
+      `name its file: lab replay ${id} ${shellQuote(twin?.scenarioFile ?? './my-scenario.ts')}`,
     );
   const name = options.name ?? record.lab?.name ?? stack;
   const home = labsHome(context.cwd);

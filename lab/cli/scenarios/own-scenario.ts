@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { nearest } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { capabilities } from '../../provider.ts';
-import type { Scenario } from '../../scenario.ts';
+import { scenarioFiles, type Scenario } from '../../scenario.ts';
 import type { ScenarioSource } from '../../workers/job.ts';
 import { checkedExport, isPath, ownExports } from './own-file.ts';
 import { oneOf, strictShape } from '../../util/strict-schema.ts';
@@ -95,14 +95,12 @@ export async function loadScenario(
       `${file}: there is a built-in scenario called ${scenario.name}`,
       'choose another name',
     );
-  files.set(scenario, { path: file, changedMs: statSync(file).mtimeMs });
+  scenarioFiles.set(scenario, { path: file, changedMs: statSync(file).mtimeMs });
   return scenario;
 }
 
-const files = new WeakMap<Scenario, NonNullable<ScenarioSource['file']>>();
-
 /** What another process needs to find the same scenario. */
 export function sourceOf(scenario: Scenario): ScenarioSource {
-  const file = files.get(scenario);
+  const file = scenarioFiles.get(scenario);
   return { name: scenario.name, ...(file && { file }) };
 }

@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { Document, isSeq, type YAMLMap } from 'yaml';
 import { z } from 'zod';
 import { actionNames, scenarioOf } from '../../hunt/scenario.ts';
@@ -9,10 +9,11 @@ import { didYouMean } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { strictShape } from '../../util/strict-schema.ts';
 import { readYaml, yamlComplaint } from '../../util/yaml.ts';
+import { scenarios } from '../registry.ts';
 
 const StepsFile = strictShape({ title: z.string().min(1).optional(), steps: z.array(Step).min(1).max(50) });
 
-/** Reads a scenario that is written as steps in YAML. It has the name of its file. @throws UsageError with the line of a mistake */
+/** Reads a scenario that is written as steps in YAML. @throws UsageError with the line of a mistake */
 export async function readStepsFile(file: string): Promise<Scenario> {
   const { value, lineOf } = readYaml((await readConfigFile(file, file)) ?? '', file);
   const parsed = StepsFile.safeParse(value);
@@ -26,11 +27,16 @@ export async function readStepsFile(file: string): Promise<Scenario> {
         `${lineOf(['steps', n, 'do'])}: unknown action ${inQuotes(action)}`,
         didYouMean(action, actionNames),
       );
-  const name = basename(file)
-    .replace(/\.ya?ml$/, '')
-    .toLowerCase()
-    .replace(/[^a-z0-9]+/g, '-');
-  return scenarioOf({ name, ...parsed.data });
+  return scenarioOf({ name: nameOf(file), ...parsed.data });
+}
+
+/** Returns the name of the file, or for scenario.yaml that of its folder, if a scenario may have it. */
+function nameOf(file: string): string {
+  const [own = '', folder = ''] = [basename(file).replace(/\.ya?ml$/, ''), basename(dirname(file))].map(
+    (each) => each.toLowerCase().replace(/[^a-z0-9]+/g, '-'),
+  );
+  const isFree = /^\w.{0,40}$/.test(folder) && !scenarios.some(({ name }) => name === folder);
+  return own === 'scenario' && isFree ? folder : own;
 }
 
 /** Returns the text of such a file, with each step in one line. */

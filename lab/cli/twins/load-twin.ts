@@ -18,7 +18,7 @@ export async function loadTwin(path: string, context: CliContext): Promise<Stack
 
 /** The lab.yaml among the files gives the defaults; that of the working folder comes before it. */
 export async function twinFrom(
-  { cluster, own, config }: OpenedCluster,
+  { cluster, own, config, tools }: OpenedCluster,
   path: string,
   cwd: string,
 ): Promise<Stack> {
@@ -34,6 +34,7 @@ export async function twinFrom(
     name,
     path,
     options: { ...own?.twin, ...config.twin },
+    tools,
     packages: await ownPackages(config, cwd),
   });
   const given = own === undefined ? {} : checkedSettings(twin, own.settings ?? {}, own.lineOf, ['settings']);

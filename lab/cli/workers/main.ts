@@ -5,14 +5,14 @@ import { loadScenario, sourceOf } from '../scenarios/own-scenario.ts';
 import { stackFrom } from '../scenarios/own-stack.ts';
 
 // A worker of `--jobs`. It loads the user's own files again, and refuses them if they are not what the command began with.
-await work(async ({ spec, scenario: { name, file } }, signal) => {
+await work(async ({ spec, twin, scenario: { name, file } }, signal) => {
   const { env, stdin, stdout, stderr } = process;
   const context = { cwd: process.cwd(), env, stdin, stdout, stderr, signal, exitWith: () => undefined };
   const { stack, ownStack } = await stackFrom(spec.ownStack?.file ?? spec.stack, context);
   if (ownStack?.plan !== spec.ownStack?.plan) throw changed(ownStack?.file);
   const scenario = file === undefined ? scenarioNamed(name) : await loadScenario(file.path);
   if (sourceOf(scenario).file?.changedMs !== file?.changedMs) throw changed(file?.path);
-  return { stack, scenario };
+  return { stack: { ...stack, ...(twin && { twin: () => twin }) }, scenario };
 });
 process.exit();
 

@@ -1,5 +1,5 @@
 import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
-import { optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
+import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
 import type { MonitorEvent, Settings } from '../../../lab/stack.ts';
@@ -50,7 +50,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
   // RFC 5798, 6.1: three intervals, and a skew of less than one more.
   const [least, most] = [2 * interval, 4 * interval];
   const from = `advert_int=${interval}: the standby takes over after three missing advertisements, and a skew by its priority`;
-  const preemptSeconds = Number(valueOf(options, 'preempt_delay') ?? 0);
+  const preemptSeconds = Number(settings['preempt_delay'] ?? valueOf(options, 'preempt_delay') ?? 0);
   const [start, stop] = ['systemctl start keepalived', 'systemctl stop keepalived'];
   const peerOf = (node: string): string => layout.nodes.find((each) => each !== node) ?? node;
   const revive = (node: string): Order => order(node, `${node} is a part of the cluster again`, start);
@@ -90,7 +90,10 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     },
     detectionMs: 1000 * most,
     heartbeatIntervalMs: 1000 * interval,
-    failsBack: optionOf(options, 'nopreempt') === undefined || valueOf(options, 'state') === 'MASTER',
+    failsBack:
+      optionOf(options, 'nopreempt') === undefined
+        ? !isOn(String(settings['nopreempt']))
+        : valueOf(options, 'state') === 'MASTER',
     joinSeconds: most + preemptSeconds,
     waits: {
       quietMs: 1000 * most + drbdSilenceMs,

@@ -1,3 +1,4 @@
+import { metaAttributes } from '../../../lab/audit/known-options.ts';
 import { olderNames, setsOf } from '../../../lab/own-cluster/formats/cib-pairs.ts';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
@@ -11,6 +12,7 @@ import {
   type Element,
 } from '../../../lab/own-cluster/tools/element.ts';
 import type { Settings } from '../../../lab/stack.ts';
+import { addedValues } from '../additions.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
@@ -73,6 +75,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
     section,
     new Map(changedTunables(layout.configuration, settings).map(({ setting, text }) => [setting.name, text])),
   );
+  for (const [name, value] of addedValues(layout.configuration, settings)) add(section, name, value);
   for (const primitive of descendantsOf(configuration, 'primitive')) {
     const resource = cib.resources.find(({ id }) => id === attribute(primitive, 'id'));
     if (resource !== undefined) adaptAgent(layout, resource, primitive);
@@ -122,16 +125,44 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
 
 type Section = (tag: string) => Element;
 
-function tune(section: Section, changed: ReadonlyMap<string, string>): void {
-  const owners = [
+/** Returns the elements that have settings, each with the first part of their names. */
+function ownersOf(section: Section): (readonly [string, Element])[] {
+  return [
     ['property', section('crm_config')] as const,
     ...['rsc_defaults', 'op_defaults'].map((tag) => [tag, section(tag)] as const),
     ...descendantsOf(section('resources'), 'primitive', 'group', 'clone', 'master').map(
       (each) => [attribute(each, 'id'), each] as const,
     ),
   ];
+}
+
+/** Adds a property, a meta attribute, a parameter, or an option of an operation. */
+function add(section: Section, setting: string, value: string): void {
+  const [id, owner] = ownersOf(section).findLast(([each]) => setting.startsWith(`${each}.`)) ?? [];
+  if (id === undefined || owner === undefined) return;
+  const [name = '', key] = setting.slice(id.length + 1).split('.');
+  if (key === undefined) {
+    const tag = metaAttributes.includes(name) ? 'meta_attributes' : 'instance_attributes';
+    setPairs(owner, { [name]: value }, id === 'property' ? 'cluster_property_set' : tag);
+    return;
+  }
+  const [action = '', role] = name.split('-');
+  const own = descendantsOf(owner, 'op').filter(
+    (each) => operationName(id, attribute(each, 'name'), attribute(each, 'role')) === `${id}.${name}`,
+  );
+  for (const each of own) each.attributes[key] = value;
+  if (own.length > 0) return;
+  // Two monitors of a resource must not have the same interval.
+  const interval = action !== 'monitor' ? '0' : role === undefined ? '20s' : '19s';
+  if (childrenOf(owner, 'operations').length === 0) owner.children.push(element('operations', {}));
+  childrenOf(owner, 'operations')[0]?.children.push(
+    element('op', { id: `lab-${id}-${name}`, name: action, interval, ...(role && { role }), [key]: value }),
+  );
+}
+
+function tune(section: Section, changed: ReadonlyMap<string, string>): void {
   const pending = new Map(changed);
-  for (const [id, owner] of owners) {
+  for (const [id, owner] of ownersOf(section)) {
     const set = (of: Element, key: string, name: string): void => {
       const value = changed.get(name);
       if (value !== undefined) of.attributes[key] = value;

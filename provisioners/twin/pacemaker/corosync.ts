@@ -4,6 +4,7 @@ import { versionsOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
+import { corosyncSections } from '../additions.ts';
 import type { Layout } from '../layout.ts';
 import { entryName, type Server } from '../servers.ts';
 import { defaultTokenMs, quorumDeviceDefaults } from '../tunables.ts';
@@ -44,17 +45,6 @@ export function nodeIdOf({ servers }: Layout, server: Server): number {
   return Number(valueOf(server.entry, 'nodeid') ?? servers.indexOf(server) + 1);
 }
 
-const timers = [
-  'consensus',
-  'join',
-  'token_coefficient',
-  'hold',
-  'token_retransmit',
-  'token_retransmits_before_loss_const',
-  'heartbeat_failures_allowed',
-  'max_network_delay',
-];
-
 /** Returns the corosync.conf of a server: the user's, or else a new one with the user's addresses and timers. */
 export function corosyncConfOf(layout: Layout, { configuration }: Server, settings: Settings): string {
   const source = configuration.sources.find(({ kind }) => kind === 'corosync');
@@ -92,7 +82,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
     quorum: own ?? usual,
     logFile: '/var/log/corosync/corosync.log',
     facility: 'daemon',
-  }).replace('totem {', `$&${lines(timers)}`);
+  }).replace('totem {', `$&${lines(corosyncSections.totem)}`);
 }
 
 /** The twin has no certificates. A changed timeout that the file does not have is added. */

@@ -1,6 +1,7 @@
 import type { Window } from '../../../lab/results/record.ts';
 import { shortSeconds } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/counted.ts';
+import { ordinaryWriteSeconds } from './parts.ts';
 
 /** How a stall compares with its prediction. */
 export type Standing =
@@ -8,7 +9,8 @@ export type Standing =
 
 /** A stall that is still open has a minimum length only, so it can be above the band but never below or within it. */
 export function standingOf({ prediction, stallSeconds, stalls, worst }: Window): Standing {
-  if (prediction === null || stallSeconds === null) return 'not predicted';
+  if (prediction === null || stallSeconds === null || stallSeconds < ordinaryWriteSeconds)
+    return 'not predicted';
   const { floorSeconds, band } = prediction;
   if (band !== null && stallSeconds > band.toSeconds) return 'above the band';
   if (stalls.some((stall) => stall.client === worst && stall.open)) return 'open';
@@ -38,7 +40,7 @@ export function predictionLine({ prediction }: Window): string {
 /** The prediction, what it is made of, and how the stall compares with it. */
 export function predictionSentences(window: Window): string[] {
   const { prediction, stallSeconds } = window;
-  if (prediction === null || stallSeconds === null) return [];
+  if (prediction === null || stallSeconds === null || stallSeconds < ordinaryWriteSeconds) return [];
   const { floorSeconds, expectedSeconds, band, basis, terms } = prediction;
   const floor =
     floorSeconds > 0

@@ -38,6 +38,18 @@ describe('a scenario in YAML', () => {
       ]);
     }));
 
+  it('has the name of its folder if it is called scenario.yaml, unless that name is taken', () =>
+    inFolder(async (cwd) => {
+      for (const [folder, name] of [
+        ['One Returns', 'one-returns'],
+        ['hard-halt', 'scenario'],
+      ] as const) {
+        mkdirSync(join(cwd, folder));
+        writeFileSync(join(cwd, folder, 'scenario.yaml'), stepsFileText(steps));
+        expect(await readStepsFile(join(cwd, folder, 'scenario.yaml'))).to.include({ name });
+      }
+    }));
+
   it('holds the manager back through the reset of a slow start', async () => {
     const { stage, calls } = fakeStage();
     await scenarioOf({ name: 'a', steps: [{ do: 'slow-start', on: 'standby' }] }).run(stage);

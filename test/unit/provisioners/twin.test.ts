@@ -78,6 +78,55 @@ describe('a twin', () => {
     expect(stack.detectionMs(settings)).to.equal(20_000);
   });
 
+  it('has an option that its files lack only if it is set', async () => {
+    const added = {
+      'property.stonith-timeout': '99s',
+      'files.migration-threshold': 3,
+      'files.stop.timeout': '77s',
+      wait_for_all: '0',
+      'drbd.ko-count': 3,
+    };
+    const [stack, usual] = await twin('pacemaker-postgres');
+    expect(usual).not.to.have.any.keys(Object.keys(added));
+    const plan = stack.plan('current', resolveSettings(stack, 'current', added), { authkeys: 'x' });
+    const files = plan.sections.flatMap(({ steps }) =>
+      steps.flatMap((step) => (step.kind === 'file' ? step.content : [])),
+    );
+    expect(files.join(''))
+      .to.include('name="stonith-timeout" value="99s"')
+      .and.include('name="migration-threshold" value="3"')
+      .and.match(/name="stop"[^>]* timeout="77s"/)
+      .and.match(/quorum \{\s+wait_for_all: 0/)
+      .and.match(/net \{[^}]*ko-count 3;/);
+  });
+
+  it('takes no misspelt option and no password', async () => {
+    const [stack] = await twin('pacemaker-postgres');
+    for (const name of ['files.migration-treshold', 'database.monitor_password'])
+      expect(() => resolveSettings(stack, 'current', { [name]: 'x' })).to.throw('has no setting');
+    expect(stack.settings.filter(({ name }) => name.includes('passw'))).to.deep.equal([]);
+  });
+
+  it('keeps the findings that no setting has remedied, and asks the tools once', async () => {
+    let asked = 0;
+    const tools = () => Promise.reject(new Error(`attempt ${++asked}`));
+    const stack = twinOf(await exampleCluster('pacemaker-postgres'), {
+      name: 'a',
+      path: 'a',
+      options: {},
+      tools,
+    });
+    await stack.audit?.();
+    const once = asked;
+    await stack.audit?.();
+    expect(asked).to.equal(once);
+    const facts = (set: Settings) => stack.twin?.(resolveSettings(stack, 'current', set));
+    const [remedy = ''] = facts({})?.findings?.find(({ id }) => id === 'unwatched')?.set ?? [];
+    const remedied = facts({ [remedy.replace(/=.*/, '')]: '20s' });
+    expect(remedied?.set).to.deep.equal([remedy]);
+    expect(remedied?.findings?.map(({ id }) => id)).not.to.include('unwatched');
+  });
+
   it('has not come to rest before the timers of its files are over', async () => {
     const [stack, settings] = await twin('pacemaker-postgres');
     const [monitor = ''] = Object.keys(settings).filter((name) => /\.monitor.*\.interval$/.test(name));

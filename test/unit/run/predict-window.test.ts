@@ -3,6 +3,7 @@ import type { Timing } from '../../../lab/stack/prediction.ts';
 import type { Prediction, RunRecord } from '../../../lab/results/record.ts';
 import { predictWindow } from '../../../lab/run/predict-window.ts';
 import type { OpenedWindow } from '../../../lab/run/stage.ts';
+import { predictionSentences, standingOf } from '../../../reports/run/explain/prediction.ts';
 import { fakeStack } from '../../fakes/stack.ts';
 import { recordWithOpenStall } from '../../fixtures/bad-records.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
@@ -13,7 +14,7 @@ const window: OpenedWindow = {
   cause: 'node-lost',
   from: 'nfs01',
   startMs: 0,
-  endMs: 1,
+  endMs: exampleRecord().windows[0]?.endMs ?? 0,
   takeover: { cause: 'node-lost', from: 'nfs01', to: 'nfs02', emulated: true },
 };
 
@@ -56,6 +57,13 @@ describe('what a window is predicted from', () => {
     expect(expectedSeconds).to.be.below(28.412 - 19);
   });
 
+  it('is not compared with a window without a stall', () => {
+    const measured = exampleRecord().windows[0] ?? expect.fail('no window');
+    const quick = { ...measured, prediction: predicted([exampleRecord()]), stallSeconds: 0.002 };
+    expect([standingOf(quick), predictionSentences(quick)]).to.deep.equal(['not predicted', []]);
+    expect(standingOf({ ...quick, stallSeconds: 2 })).to.equal('below the floor');
+  });
+
   it('has no floor where the server goes on serving while its peer takes it for lost', () => {
     expect(predicted([]).floorSeconds).to.be.greaterThan(5);
     const { floorSeconds, terms } = predicted([], { servesOn: true });
@@ -66,6 +74,8 @@ describe('what a window is predicted from', () => {
     ['another stack', { stack: 'pacemaker-centos7' }],
     ['another edition', { edition: 'period' }],
     ['another scenario', { scenario: 'link-flap' }],
+    ['another file with the same name', { title: 'The standby reboots' }],
+    ['another file with the same name and title', { faults: [] }],
     ['another accelerator', { accelerator: 'kvm' }],
     ['another provider', { provider: 'libvirt' }],
     ['another processor', { host: { ...exampleRecord().host, cpu: 'another' } }],

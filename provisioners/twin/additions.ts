@@ -1,0 +1,89 @@
+import { metaAttributes } from '../../lab/audit/known-options.ts';
+import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
+import { drbdSections } from '../../lab/own-cluster/formats/drbd-dialects.ts';
+import { withoutSecrets } from '../../lab/own-cluster/input/secrets.ts';
+import { isPromotable, kindOf } from '../../lab/own-cluster/resources.ts';
+import { optionOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
+import type { Setting, Settings } from '../../lab/stack.ts';
+import { operationName, structural, tunablesOf, withDefault, word } from './tunables.ts';
+
+/** The options of corosync.conf that can be added, by section. */
+export const corosyncSections = {
+  totem:
+    'consensus join token_coefficient hold token_retransmit token_retransmits_before_loss_const heartbeat_failures_allowed max_network_delay'.split(
+      ' ',
+    ),
+  quorum: ['two_node', 'wait_for_all', 'auto_tie_breaker', 'last_man_standing'],
+};
+
+/** A large cluster has thousands of them. */
+const known = new WeakMap<Configuration, Setting[]>();
+
+/** Returns a setting for each option that the programs know and the files lack. */
+export function additionsOf(configuration: Configuration): Setting[] {
+  if (!known.has(configuration)) known.set(configuration, lackingIn(configuration));
+  return known.get(configuration) ?? [];
+}
+
+function lackingIn(configuration: Configuration): Setting[] {
+  const { cib, corosync, drbd, keepalived } = configuration;
+  const lacking = (prefix: string, names: readonly string[], written?: readonly Option[]): string[] =>
+    names
+      .filter((name) => optionOf(written, name) === undefined && (name === 'fsid' || !structural.test(name)))
+      // Records keep all settings.
+      .filter((name) => withoutSecrets(`${name}=x`) === `${name}=x`)
+      .map((name) => prefix + name);
+  const ofResource = (resource: Resource): string[] => {
+    const { id, agent, params, meta, operations, parents } = resource;
+    const kind = kindOf(resource);
+    const actions = [
+      ...operations.map((each) => operationName(id, valueOf(each, 'name'), valueOf(each, 'role'))),
+      ...[
+        'start',
+        'stop',
+        ...(isPromotable(resource) ? ['promote', 'demote', 'monitor-Promoted'] : ['monitor']),
+      ].map((name) => operationName(id, name)),
+    ];
+    const ofFence = ['delay', 'pcmk_delay_base', 'pcmk_delay_max', 'pcmk_reboot_timeout', 'pcmk_off_timeout'];
+    return [
+      // The twin replaces other agents, and drops their parameters.
+      ...lacking(
+        `${id}.`,
+        kind === 'fence' ? ofFence : kind === 'other' ? [] : (cib?.knownParams[agent] ?? []),
+        params,
+      ),
+      ...[{ id, meta }, ...parents].flatMap((each) => lacking(`${each.id}.`, metaAttributes, each.meta)),
+      ...actions.flatMap((each) =>
+        lacking(`${each}.`, ['timeout', 'on-fail', ...(each.includes('.monitor') ? ['interval'] : [])]),
+      ),
+    ];
+  };
+  const names = new Set([
+    ...lacking('property.', cib?.knownProperties ?? [], cib?.properties),
+    ...(cib === undefined ? [] : [...lacking('rsc_defaults.', metaAttributes), ...corosyncSections.totem]),
+    ...(cib?.resources ?? []).flatMap(ofResource),
+    ...(optionOf(corosync?.options, 'quorum.provider') === undefined ? [] : corosyncSections.quorum),
+    ...(drbd?.resources[0] === undefined ? [] : lacking('drbd.', Object.values(drbdSections).flat())),
+    ...lacking(
+      '',
+      keepalived ? ['nopreempt', 'preempt_delay', 'advert_int'] : [],
+      keepalived?.instances[0]?.options,
+    ),
+  ]);
+  for (const { setting } of tunablesOf(configuration)) names.delete(setting.name);
+  return [...names].map((name) => ({
+    ...withDefault({ name, description: 'Your files do not set it.', schema: schemaOf(name) }, ''),
+    isOptional: true,
+  }));
+}
+
+/** Returns the names and values of those that are set. */
+export function addedValues(configuration: Configuration, settings: Settings): [string, string][] {
+  return additionsOf(configuration).flatMap(({ name }) =>
+    name in settings ? [[name, String(settings[name])]] : [],
+  );
+}
+
+/** A sweep divides its values at commas. */
+const single = word.refine((value) => !String(value).includes(','), 'expected one value');
+const schemaOf = (name: string): Setting['schema'] => (name.endsWith('options') ? word : single);
