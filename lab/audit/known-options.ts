@@ -1,6 +1,6 @@
 /** Names that no tool lists. From Pacemaker Explained 1.1 to 3.0, corosync.conf(5), votequorum(5), corosync-qdevice(8) and ha.cf(5). */
 
-const words = (text: string): string[] => text.trim().split(/\s+/);
+export const words = (text: string): string[] => text.trim().split(/\s+/);
 
 export const metaAttributes = words(`
   priority critical target-role is-managed maintenance resource-stickiness requires migration-threshold failure-timeout multiple-active

@@ -1,6 +1,5 @@
-import { metaAttributes } from '../../lab/audit/known-options.ts';
+import { metaAttributes, words } from '../../lab/audit/known-options.ts';
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
-import { drbdSections } from '../../lab/own-cluster/formats/drbd-dialects.ts';
 import { withoutSecrets } from '../../lab/own-cluster/input/secrets.ts';
 import { isPromotable, kindOf } from '../../lab/own-cluster/resources.ts';
 import { optionOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
@@ -9,12 +8,22 @@ import { operationName, structural, tunablesOf, withDefault, word } from './tuna
 
 /** The options of corosync.conf that can be added, by section. */
 export const corosyncSections = {
-  totem:
-    'consensus join token_coefficient hold token_retransmit token_retransmits_before_loss_const heartbeat_failures_allowed max_network_delay'.split(
-      ' ',
-    ),
-  quorum: ['two_node', 'wait_for_all', 'auto_tie_breaker', 'last_man_standing'],
+  totem: words(`consensus join token_coefficient hold token_retransmit token_retransmits_before_loss_const
+    heartbeat_failures_allowed max_network_delay`),
+  quorum: words('two_node wait_for_all auto_tie_breaker last_man_standing'),
 };
+
+/** The same for DRBD 8.4. */
+export const drbdSections = {
+  net: words('protocol timeout ko-count ping-int ping-timeout after-sb-0pri after-sb-1pri after-sb-2pri'),
+  disk: words('fencing on-io-error disk-timeout resync-rate c-min-rate c-max-rate'),
+  handlers: words('fence-peer unfence-peer'),
+  startup: words('wfc-timeout degr-wfc-timeout'),
+};
+
+export function sectionOf(sections: Record<string, string[]>, name: string): string | undefined {
+  return Object.keys(sections).find((section) => sections[section]?.includes(name));
+}
 
 /** A large cluster has thousands of them. */
 const known = new WeakMap<Configuration, Setting[]>();
@@ -36,39 +45,32 @@ function lackingIn(configuration: Configuration): Setting[] {
   const ofResource = (resource: Resource): string[] => {
     const { id, agent, params, meta, operations, parents } = resource;
     const kind = kindOf(resource);
+    const usual = words(
+      `start stop ${isPromotable(resource) ? 'promote demote monitor-Promoted' : 'monitor'}`,
+    );
     const actions = [
       ...operations.map((each) => operationName(id, valueOf(each, 'name'), valueOf(each, 'role'))),
-      ...[
-        'start',
-        'stop',
-        ...(isPromotable(resource) ? ['promote', 'demote', 'monitor-Promoted'] : ['monitor']),
-      ].map((name) => operationName(id, name)),
+      ...usual.map((name) => operationName(id, name)),
     ];
-    const ofFence = ['delay', 'pcmk_delay_base', 'pcmk_delay_max', 'pcmk_reboot_timeout', 'pcmk_off_timeout'];
+    const ofFence = words('delay pcmk_delay_base pcmk_delay_max pcmk_reboot_timeout pcmk_off_timeout');
+    // The twin replaces other agents, and drops their parameters.
+    const ofAgent = kind === 'other' ? [] : (cib?.knownParams[agent] ?? []);
     return [
-      // The twin replaces other agents, and drops their parameters.
-      ...lacking(
-        `${id}.`,
-        kind === 'fence' ? ofFence : kind === 'other' ? [] : (cib?.knownParams[agent] ?? []),
-        params,
-      ),
+      ...lacking(`${id}.`, kind === 'fence' ? ofFence : ofAgent, params),
       ...[{ id, meta }, ...parents].flatMap((each) => lacking(`${each.id}.`, metaAttributes, each.meta)),
       ...actions.flatMap((each) =>
         lacking(`${each}.`, ['timeout', 'on-fail', ...(each.includes('.monitor') ? ['interval'] : [])]),
       ),
     ];
   };
+  const vrrp = keepalived?.instances[0];
   const names = new Set([
     ...lacking('property.', cib?.knownProperties ?? [], cib?.properties),
     ...(cib === undefined ? [] : [...lacking('rsc_defaults.', metaAttributes), ...corosyncSections.totem]),
     ...(cib?.resources ?? []).flatMap(ofResource),
     ...(optionOf(corosync?.options, 'quorum.provider') === undefined ? [] : corosyncSections.quorum),
     ...(drbd?.resources[0] === undefined ? [] : lacking('drbd.', Object.values(drbdSections).flat())),
-    ...lacking(
-      '',
-      keepalived ? ['nopreempt', 'preempt_delay', 'advert_int'] : [],
-      keepalived?.instances[0]?.options,
-    ),
+    ...(vrrp === undefined ? [] : lacking('', words('nopreempt preempt_delay advert_int'), vrrp.options)),
   ]);
   for (const { setting } of tunablesOf(configuration)) names.delete(setting.name);
   return [...names].map((name) => ({

@@ -148,9 +148,9 @@ function auditFacts(
   design: Design,
   values: Settings,
 ): Pick<TwinFacts, 'findings' | 'set'> {
-  const changed = settingsOf(design).filter(
-    ({ name, defaults }) => name in values && values[name] !== defaults.current,
-  );
+  const all = settingsOf(design);
+  const exists = (setting: string): boolean => all.some(({ name }) => setting.startsWith(`${name}=`));
+  const changed = all.filter(({ name, defaults }) => name in values && values[name] !== defaults.current);
   const places = changedTunables(design.configuration, values).flatMap(({ written }) =>
     written.map(({ at }) => placeText(at)),
   );
@@ -164,7 +164,7 @@ function auditFacts(
     findings: findings.filter(isOpen).map(({ id, file, line, message, remedy, about, set }) => ({
       ...{ id, file, line, message, remedy },
       ...(about && { about }),
-      ...(set && { set }),
+      ...(set?.every(exists) && { set }),
     })),
   };
 }

@@ -1,5 +1,5 @@
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
-import { drbdSections, withOptions } from '../../lab/own-cluster/formats/drbd-dialects.ts';
+import { withSections } from '../../lab/own-cluster/formats/drbd-dialects.ts';
 import {
   isOn,
   statementsOf,
@@ -10,7 +10,7 @@ import {
 } from '../../lab/own-cluster/source.ts';
 import type { SettingLine } from '../../lab/results/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { addedValues, corosyncSections } from './additions.ts';
+import { addedValues, corosyncSections, drbdSections, sectionOf } from './additions.ts';
 import { tunablesOf, type Tunable } from './tunables.ts';
 
 /** Returns those whose value is not that of the files, each with its new text. */
@@ -72,13 +72,18 @@ function addedToDrbd(
   if (cib && !had && has && written('fence-peer') === undefined)
     for (const name of drbdSections.handlers)
       added.set(`drbd.${name}`, added.get(`drbd.${name}`) ?? `/usr/lib/drbd/crm-${name}.sh`);
-  if (![...added.keys()].some((name) => name.startsWith('drbd.'))) return source.text;
-  const lines = withOptions(statementsOf(source), (name) => added.get(`drbd.${name}`));
+  const sections = [...added].flatMap(([setting, value]) => {
+    const [, name = ''] = /^drbd\.(.*)/.exec(setting) ?? [];
+    const section = sectionOf(drbdSections, name);
+    return section ? `${section} { ${name} ${section === 'handlers' ? `"${value}"` : value}; }` : [];
+  });
+  if (sections.length === 0) return source.text;
+  const lines = withSections(statementsOf(source), sections.join(' '));
   return lines.map(({ text }) => `${text}\n`).join('');
 }
 
 function addedToCorosync(text: string, [name, value]: [string, string]): string {
-  const section = Object.entries(corosyncSections).find(([, names]) => names.includes(name))?.[0];
+  const section = sectionOf(corosyncSections, name);
   if (section === undefined) return text;
   return text.replace(new RegExp(`^[ \\t]*${section}\\s*\\{`, 'm'), `$&\n    ${name}: ${value}`);
 }

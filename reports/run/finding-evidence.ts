@@ -57,6 +57,10 @@ type Evidence = (facts: Facts, about: readonly string[]) => string | false | und
 const has = ({ record }: Facts, id: FindingId): boolean =>
   record.twin?.findings?.some((each) => each.id === id) === true;
 
+/** The files are not to blame for what a setting of the run has changed. */
+const isChanged = ({ record }: Facts, settings: RegExp): boolean =>
+  record.twin?.set?.some((each) => settings.test(each)) === true;
+
 const lostByCrash = ({ isLost, split, stale, record: { faults } }: Facts, ...beside: string[]): boolean =>
   isLost &&
   (split ?? stale) === undefined &&
@@ -111,16 +115,20 @@ function addressWithoutData({ held, split }: Facts): Tenure | undefined {
 export const evidence: Partial<Record<FindingId, Evidence>> = {
   'no-fencing': (facts, about) =>
     facts.split !== undefined
-      ? !facts.isFenced && 'both servers were active'
+      ? !facts.isFenced && !isChanged(facts, /-enabled=/) && 'both servers were active'
       : facts.all('fence-asked').length === 0 && notFenced(facts, about),
   'fence-delay-eats-timeout': notFenced,
   // No server boots in two seconds.
-  'fence-race': ({ all }) =>
-    all('fenced').some((one, _, each) =>
-      each.some(
-        ({ node, atMs }) => node === one.subject && node !== one.node && Math.abs(atMs - one.atMs) < 2000,
-      ),
-    ) && 'the servers fenced each other',
+  'fence-race': (facts) =>
+    !isChanged(facts, /delay\w*=/) &&
+    facts
+      .all('fenced')
+      .some((one, _, each) =>
+        each.some(
+          ({ node, atMs }) => node === one.subject && node !== one.node && Math.abs(atMs - one.atMs) < 2000,
+        ),
+      ) &&
+    'the servers fenced each other',
   'sbd-without-majority': survivorReset,
   'watchdog-before-vote': survivorReset,
   votes: ({ isStranded, crashed = '', during }) =>

@@ -57,15 +57,9 @@ export function findingLines(record: RunRecord, width: number): string[] {
 export function preventionSentence(record: RunRecord): string {
   const { twin, settings } = record;
   const { split, isFenced, stale } = factsOf(record);
-  const told = [
-    'no-fencing',
-    'stale-takeover',
-    'handler-never-called',
-    'forced-promotion',
-    'boots-alone',
-    'ignores-quorum',
-  ];
-  if (confirmedFindings(record).some(({ id }) => told.includes(id))) return '';
+  const told =
+    /^(?:no-fencing|stale-takeover|handler-never-called|forced-promotion|boots-alone|ignores-quorum)$/;
+  if (confirmedFindings(record).some(({ id }) => told.test(id))) return '';
   // Only a twin with that manager has its timer.
   const manager = 'token' in settings ? 'pacemaker' : 'deadtime' in settings ? 'heartbeat' : 'keepalived';
   const advice = advices[twin === undefined ? 'builtIn' : manager];

@@ -44,34 +44,13 @@ export function spelledFor84(lines: readonly Line[]): Line[] {
   return printed(rewritten(parsed(withoutSyncer(lines)), translate));
 }
 
-/** The usual options of DRBD 8.4, by section. */
-export const drbdSections = {
-  net: 'protocol timeout ko-count ping-int ping-timeout connect-int after-sb-0pri after-sb-1pri after-sb-2pri'.split(
-    ' ',
-  ),
-  disk: ['fencing', 'on-io-error', 'disk-timeout', 'resync-rate', 'c-min-rate', 'c-max-rate'],
-  handlers: ['fence-peer', 'unfence-peer'],
-  startup: ['wfc-timeout', 'degr-wfc-timeout'],
-};
-
-/** Returns the lines with each of those options that has a value in every resource. */
-export function withOptions(lines: readonly Line[], valueOf: (name: string) => string | undefined): Line[] {
-  const added = (at: Place): Statement[] =>
-    Object.entries(drbdSections).flatMap(([section, names]) =>
-      names.flatMap((name) => {
-        const value = valueOf(name);
-        if (value === undefined) return [];
-        const words = [name, section === 'handlers' ? `"${value}"` : value];
-        return { words: [section], inner: [{ words, at }], at };
-      }),
-    );
-  return printed(
-    parsed(lines).map((each) =>
-      each.words[0] === 'resource'
-        ? { ...each, inner: merged([...(each.inner ?? []), ...added(each.at)]) }
-        : each,
-    ),
-  );
+/** Returns the lines with these sections in every resource, e.g. `net { timeout 30; }`. */
+export function withSections(lines: readonly Line[], text: string): Line[] {
+  const extended = (resource: Statement): Statement => ({
+    ...resource,
+    inner: merged([...(resource.inner ?? []), ...parsed([{ text, at: resource.at }])]),
+  });
+  return printed(parsed(lines).map((each) => (each.words[0] === 'resource' ? extended(each) : each)));
 }
 
 function parsed(lines: readonly Line[]): Statement[] {

@@ -333,6 +333,12 @@ describe('a finding of the audit', () => {
     ).to.deep.equal([]);
   });
 
+  it('is not blamed for a split brain if the run switched fencing off', () => {
+    const { twin: own } = audited(split, { id: 'no-fencing' });
+    const set = ['property.stonith-enabled=false'];
+    expect(confirmedFindings({ ...split, twin: { ...twin, ...own, set } })).to.deep.equal([]);
+  });
+
   it('has one command with the file of the scenario, the settings of the run and the remedy', () => {
     const record = audited(
       failback,
