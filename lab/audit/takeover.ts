@@ -186,22 +186,21 @@ export const failsBack: Rule = (configuration, { rehearsals }) => {
         set: ['autoFailback=off'],
       }),
     ];
-  return (rehearsals?.each ?? [])
-    .filter((each) => outcomeOf(each).down.length === 0)
-    .flatMap((each) =>
-      outcomeOf(each)
-        .back.slice(0, 1)
-        .map((resource) =>
-          finding('fails-back', 'warning', resource.at, {
-            message: `${wholeOf(resource)} moves back when ${each.node} returns.`,
-            consequence,
-            remedy:
-              'Set a resource-stickiness above the scores of its preferences, and clear those that a manual move has left.',
-            set: stickier(configuration, resource),
-          }),
-        ),
-    )
-    .slice(0, 1);
+  const outcomes = (rehearsals?.each ?? [])
+    .map((each) => ({ node: each.node, ...outcomeOf(each) }))
+    .filter(({ down }) => down.length === 0);
+  const [resource] = outcomes.flatMap(({ back }) => back);
+  if (resource === undefined) return [];
+  const nodes = outcomes.flatMap(({ node, back }) => (back.includes(resource) ? node : []));
+  return [
+    finding('fails-back', 'warning', resource.at, {
+      message: `${wholeOf(resource)} moves back when ${nodes.join(' or ')} returns.`,
+      consequence,
+      remedy:
+        'Set a resource-stickiness above the scores of its preferences, and clear those that a manual move has left.',
+      set: stickier(configuration, resource),
+    }),
+  ];
 };
 
 /** Returns the setting that makes a resource stickier than all preferences together. */
