@@ -5,7 +5,7 @@ import type { RunRecord } from '../results/record.ts';
 
 /**
  * No write to a file system or disk failed. Clients may have to wait for the cluster, but most programs do not survive an error.
- * ENOSPC is expected if the scenario filled the disk, and failed HTTP requests are part of the outage.
+ * ENOSPC is expected if the scenario filled the disk, and failed requests to a web server or a database are part of the outage.
  */
 export const noFailedOperation: Check = {
   name: 'no-failed-operation',
@@ -16,9 +16,9 @@ export const noFailedOperation: Check = {
       lock: locks?.outcome ?? null,
       diskWasFull: faults.some(({ name }) => name === 'disk-full'),
     };
-    const found = clients.map(({ name, errors }) => ({
+    const found = clients.map(({ name, errors, workload }) => ({
       client: name,
-      errors: Object.entries(harmfulErrors(errors, facts)),
+      errors: Object.entries(harmfulErrors(errors, { ...facts, workload })),
     }));
     const failed = found.filter(({ errors }) => errors.length > 0);
     if (failed.length === 0) return { verdict: 'pass', message: 'no write failed that could have waited' };

@@ -40,7 +40,8 @@ export function failedByNow(run: RunSummary, budgets: readonly number[]): string
   const { errors, lock } = run;
   const stalls = [run.stallSeconds, ...run.windows.map(({ stallSeconds }) => stallSeconds)];
   // A summary does not tell whether the scenario filled the disk.
-  const harm = harmfulErrors(errors, { lock, diskWasFull: true });
+  const workload = 'smb.mount' in run.settings ? 'smb-append' : undefined;
+  const harm = harmfulErrors(errors, { lock, diskWasFull: true, workload });
   return [
     ...new Set([
       ...failedChecks(run),

@@ -152,6 +152,8 @@ export const ClientResult = z.strictObject({
   name: z.string(),
   /** The service that it uses, if there are several. */
   service: z.string().optional(),
+  /** The kind of its writer, e.g. `nfs-append` or `sql-insert`. Absent in older records. */
+  workload: z.string().optional(),
   /** The longest stall after the first fault; null if no write was acknowledged. */
   stallSeconds: z.number().nonnegative().nullable(),
   /** Writes that were started. */
@@ -333,6 +335,8 @@ export const RunRecord = z.strictObject({
   verdict: Verdict,
   /** Why the run could not be judged. The first line is the reason. */
   broken: z.string().nullable(),
+  /** Present if the process that ran it died. That says nothing about the cluster. */
+  workerDied: z.literal(true).optional(),
   /** When the clock of the run was 0. */
   startedAt: z.string(),
   durationMs: z.number().nonnegative(),

@@ -78,6 +78,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
       return {
         ...clientResult(writer, material.readBacks, windows),
         ...(service && { service: service.title }),
+        workload: (service?.workload ?? spec.stack.workload(spec.settings)).kind,
       };
     }),
     faults: stage.faults,

@@ -3,11 +3,15 @@ import { noNfsLock } from '../../../../lab/writers/nfs-lock.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import type { CheckCases } from '../check-cases.ts';
 
-function withErrors(errors: Record<string, number>, changes: Partial<RunRecord> = {}): RunRecord {
+function withErrors(
+  errors: Record<string, number>,
+  changes: Partial<RunRecord> = {},
+  workload?: string,
+): RunRecord {
   const record = exampleRecord(changes);
   return {
     ...record,
-    clients: record.clients.map((client, i) => (i === 0 ? { ...client, errors } : client)),
+    clients: record.clients.map((client, i) => (i === 0 ? { ...client, errors, workload } : client)),
   };
 }
 
@@ -27,8 +31,20 @@ export const cases: CheckCases = {
       what: 'HTTP requests that failed during the outage',
       record: withErrors({ HTTP503: 3, ETIMEDOUT: 502, EHOSTUNREACH: 295 }, { locks: noNfsLock }),
     },
+    {
+      what: 'lost connections to a database, also beside a service with NFS',
+      record: withErrors({ ECONNRESET: 1, ECONNREFUSED: 30 }, {}, 'sql-insert'),
+    },
   ],
   condemns: [
+    {
+      what: 'a database that refused a commit',
+      record: withErrors({ EIO: 1 }, { locks: noNfsLock }, 'sql-insert'),
+    },
+    {
+      what: 'a soft mount of SMB that gave up',
+      record: withErrors({ EHOSTDOWN: 4 }, { locks: noNfsLock }, 'smb-append'),
+    },
     {
       what: 'a soft mount that gave up',
       record: withErrors(
