@@ -14,6 +14,8 @@ export type EventKind =
   | 'both-active'
   | 'broken'
   | 'not-recovered'
+  | 'never-at-rest' // the cluster kept changing after the scenario
+  | 'moved-unmeasured' // the service moved after the writers had stopped
   | 'whole-again' // a health check that failed at the end of the scenario passed soon after
   | 'replica-not-read' // a replica that should have the records could not be read
   | 'replicas-not-compared'

@@ -23,8 +23,11 @@ export interface ClusterWatch {
   /** Returns how often a server has booted in this run. */
   bootsOf(server: string): number;
   nowMs(): number;
-  /** Returns when the cluster will have come to rest if nothing more happens; Infinity if it is at work, or if that is not known. */
-  restMs(deadlineMs: number): number;
+  /**
+   * Returns when the cluster will have come to rest if nothing more happens; Infinity if it is at work, or if that is not known.
+   * @param repeatsSinceMs what it has done since then starts no timer
+   */
+  restMs(deadlineMs: number, repeatsSinceMs?: number): number;
   /** Waits for the next event, but at most until that time. @throws InterruptedError */
   next(untilMs: number, signal: AbortSignal): Promise<void>;
 }
@@ -85,9 +88,10 @@ export function watchCluster(
     },
     bootsOf: (server) => boots.filter((each) => each === server).length,
     nowMs: () => journal.nowMs(),
-    restMs: (deadlineMs) => {
+    restMs: (deadlineMs, repeatsSinceMs = Infinity) => {
       if (looping() !== undefined) return at.changedMs;
-      return waits === undefined || !isComplete() ? Infinity : restMsOf(state, at, waits, deadlineMs);
+      const times = { ...at, changedMs: Math.min(at.changedMs, repeatsSinceMs) };
+      return waits === undefined || !isComplete() ? Infinity : restMsOf(state, times, waits, deadlineMs);
     },
     next: async (untilMs, signal) => {
       const waiter = new AbortController();

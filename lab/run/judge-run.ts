@@ -5,6 +5,7 @@ import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import type { CheckResult, RunRecord } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
+import { cameToRest, unrestIn } from '../results/unrest.ts';
 import { judgeServices, ofService } from './judge-services.ts';
 import { replicasIdentical } from '../checks/replicas-identical.ts';
 
@@ -39,7 +40,10 @@ export function judgeRun(
     ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
     ...(record.twin?.sharedDisk === true ? [replicasIdentical] : []),
   ];
-  const ofRun = [...crash, ...own, ...others, ...further].filter((each) => !isNamedIn(inapplicable, each));
+  const unrest = isNamedIn(own, { name: cameToRest }) ? [] : unrestIn(record);
+  const ofRun = [...crash, ...own, ...others, ...unrest, ...further].filter(
+    (each) => !isNamedIn(inapplicable, each),
+  );
   const results = [...ofRun, ...judgeServices(record, ofRun)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }

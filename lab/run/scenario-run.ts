@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { StartWriter } from '../probe.ts';
 import type { Lab } from '../provider.ts';
 import type { RunRecord } from '../results/record.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario, Stage } from '../scenario.ts';
 import type { ReadBackResult } from '../stack.ts';
 import { openStore } from '../store/open-store.ts';
 import { unlessBroken } from '../util/concurrent.ts';
@@ -22,6 +22,7 @@ import { labDirectory, markDirty, readDescription } from './lab-folder.ts';
 import { newSession } from './session.ts';
 import type { LabSpec } from './spec.ts';
 import { openStage, type OpenStage } from './stage.ts';
+import { holdings, isMoving } from './stage-rest.ts';
 import { unsupported } from '../stack/provider-support.ts';
 import { bringUp } from './up.ts';
 
@@ -85,7 +86,6 @@ export async function runOnLab(
   } catch (error) {
     if (!(error instanceof RigError) || signal.aborted) throw error;
     const broken = `the lab did not come up: ${error.message}`;
-    progress.note(broken);
     const record = { ...emptyRecord(spec, scenario, broken), files: [...failedLogs.keys()] };
     return await keepRecord(record, options, failedLogs);
   }
@@ -138,24 +138,40 @@ async function measure(
     opened = openStage({ spec, lab, journal, witnesses, writers, noteCrashes, progress, signal: inner });
     if (delay !== null) opened.stage = delayFirstFault(opened.stage, delay, journal, inner);
     const recovered = await perform(scenario, opened, journal, progress);
-    const { waiting } = opened;
+    const { waiting, stage, finishMove } = opened;
     const { expectedActive } = opened.result;
+    const wasMoving = isMoving(waiting);
+    let isAtRest = !wasMoving || (await finishMove());
+    if (wasMoving && isAtRest) await clientsReturn(stage, progress);
     const data = await session.stopWriters();
+    let held = holdings(waiting.watch.state);
+    const hasMoved = (): boolean => isMoving(waiting) || holdings(waiting.watch.state) !== held;
     await progress.step('check the file lock', () =>
-      session.checkLock(recovered ? lockAnswerMs : lockAnswerWithoutServerMs, inner),
+      session.checkLock(recovered && isAtRest ? lockAnswerMs : lockAnswerWithoutServerMs, inner),
     );
-    await progress.step('read back every acknowledged write', async () => {
-      try {
-        found.readBacks = await stack.readBack(lab, data, settings, inner);
-      } catch (error) {
-        if (recovered || !(error instanceof LabError) || inner.aborted) throw error;
-        progress.note(`cannot read back: ${error.message}`);
-      }
-    });
+    const readBack = (): Promise<void> =>
+      progress.step('read back every acknowledged write', async () => {
+        try {
+          found.readBacks = await stack.readBack(lab, data, settings, inner);
+        } catch (error) {
+          if ((recovered && !hasMoved()) || !(error instanceof LabError) || inner.aborted) throw error;
+          progress.note(`cannot read back: ${error.message}`);
+        }
+      });
+    await readBack();
+    // The last command of a scenario may take effect only now. Waiting for that would delay every run.
+    if (isAtRest && hasMoved()) {
+      const text =
+        'the service moved after the writers had stopped, so that stall was not measured; end the scenario with stage.rest()';
+      journal.note({ source: 'lab', kind: 'moved-unmeasured', text });
+      isAtRest = await finishMove();
+      held = holdings(waiting.watch.state);
+      await readBack();
+    }
     await progress.step('read the final state', async () => {
       const replicas = comparisonOf(found.readBacks, journal);
       [found.final, found.versions] = await Promise.all([
-        gatherFinalState(spec, lab, { expectedActive, replicas, journal, waiting }),
+        isAtRest ? gatherFinalState(spec, lab, { expectedActive, replicas, journal, waiting }) : null,
         readVersions(lab, stack.versionsCommand),
       ]);
     });
@@ -215,13 +231,17 @@ async function perform(
     progress.note(`the cluster did not recover: ${error.message}`);
   }
   await healAll({ waitUntilHealed: true });
+  await clientsReturn(stage, progress);
+  return false;
+}
+
+async function clientsReturn(stage: Stage, progress: Progress): Promise<void> {
   try {
     await stage.clientsWrite();
   } catch (error) {
     if (!(error instanceof NotRecoveredError)) throw error;
-    progress.note(`clients are still blocked after all faults were healed: ${error.message}`);
+    progress.note(`clients are still blocked: ${error.message}`);
   }
-  return false;
 }
 
 function judged(record: RunRecord, scenario: Scenario, journal: Journal): RunRecord {

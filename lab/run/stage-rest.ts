@@ -1,4 +1,4 @@
-import { isActive, serversThat, type ClusterState } from '../state/cluster-state.ts';
+import { isActive, isPrimary, serversThat, type ClusterState } from '../state/cluster-state.ts';
 import type { Waiting } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
 import type { StageFaults } from './stage-faults.ts';
@@ -13,15 +13,37 @@ function isWhole(state: ClusterState): boolean {
   return isIdle && isRedundant(state) && serversThat(state, isActive).length === 1;
 }
 
-/** Waits until the cluster does nothing more. A fault that a boot has ended is no reason to wait, nor an excuse for its server. */
+/** Returns true if the service is being stopped or started, or is away and may still return. A standby that starts its replica does not count. */
+export function isMoving({ watch }: Waiting): boolean {
+  const active = serversThat(watch.state, isActive);
+  // heartbeat does not report the end of every takeover. Until its server is active, it counts as a service that is away.
+  const busy = serversThat(
+    watch.state,
+    (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),
+  );
+  return (
+    watch.isComplete && (active.length === 0 || busy.length > 0) && watch.nowMs() < watch.restMs(Infinity)
+  );
+}
+
+/** Returns a text that changes whenever a replica or an address of the service moves. */
+export function holdings({ servers }: ClusterState): string {
+  return JSON.stringify(Object.values(servers).map((server) => [isPrimary(server), server.addresses]));
+}
+
+/**
+ * Waits until the cluster does nothing more. A fault that a boot has ended is no reason to wait, nor an excuse for its server. A link
+ * that flaps never lets it be quiet, so then only a state that is new counts.
+ * @returns false if it was still changing when the time was up
+ */
 export async function untilRest(
   { watch, signal }: Waiting,
   timeoutMs: number,
   noteEnded: StageFaults['noteEnded'],
-): Promise<void> {
+): Promise<boolean> {
   const deadlineMs = watch.nowMs() + timeoutMs;
-  const endMs = (): number =>
-    Math.min(deadlineMs, isWhole(watch.state) ? watch.changedMs + wholeForMs : watch.restMs(deadlineMs));
+  const known = new Set<string>();
+  let repeatsSinceMs = Infinity;
   const checkedBoots = new Map<string, number>();
   for (;;) {
     for (const node of serversThat(watch.state, ({ joining, watched }) => watched && joining === null)) {
@@ -29,7 +51,16 @@ export async function untilRest(
       if (boots > (checkedBoots.get(node) ?? 0)) await noteEnded(node);
       checkedBoots.set(node, boots);
     }
-    if (watch.nowMs() >= endMs()) return;
-    await watch.next(endMs(), signal);
+    const state = JSON.stringify(watch.state, (key, value: unknown) => (key === 'behindSinceMs' ? 0 : value));
+    const flaps = Object.values(watch.state.servers).some(({ faults }) => faults.includes('flap'));
+    if (flaps && !known.has(state)) repeatsSinceMs = watch.nowMs();
+    known.add(state);
+    const restMs = isWhole(watch.state)
+      ? watch.changedMs + wholeForMs
+      : watch.restMs(deadlineMs, flaps ? repeatsSinceMs : Infinity);
+    if (watch.nowMs() >= restMs) return true;
+    // Not every manager reports the end of each action, so one that began long ago may be over.
+    if (watch.nowMs() >= deadlineMs) return watch.changedMs < deadlineMs - timeoutMs / 2;
+    await watch.next(Math.min(restMs, deadlineMs), signal);
   }
 }

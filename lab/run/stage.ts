@@ -36,6 +36,8 @@ export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEnded'> {
   stage: Stage;
   result: StageResult;
   waiting: Waiting;
+  /** Waits until a move that the scenario has left unfinished is over. Returns false if the cluster never comes to rest. */
+  finishMove: () => Promise<boolean>;
 }
 
 export interface StageParts extends FaultParts {
@@ -151,7 +153,17 @@ export function openStage(parts: StageParts): OpenStage {
       ),
     window,
   };
-  return { stage, result, waiting, healAll, noteEnded };
+  const finishMove = (): Promise<boolean> =>
+    log.step('wait until the service has stopped moving', async () => {
+      if (await untilRest(waiting, patience.failbackMs, noteEnded)) return true;
+      const seconds = Math.round(patience.failbackMs / 1000);
+      log.note(
+        `the cluster was still changing ${seconds} s after the scenario, so its final state was not judged`,
+        'never-at-rest',
+      );
+      return false;
+    });
+  return { stage, result, waiting, healAll, noteEnded, finishMove };
 }
 
 function ignoreBlockedClients(error: unknown): void {

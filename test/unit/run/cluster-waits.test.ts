@@ -155,6 +155,26 @@ describe('a wait for the cluster', () => {
     ).to.equal(91);
   });
 
+  it('is at rest under a flapping link once the cluster only repeats itself', async () => {
+    const stack = { patience: () => ({ takeoverMs: 1_100_000, redundancyMs: 1, failbackMs: 1 }) };
+    const flaps = Array.from({ length: 100 }, (_, n) => [
+      { ...event(10 * n + 2, 'nfs01', 'fault-struck', 'flap'), source: 'lab' as const },
+      drbd(10 * n + 3, 'nfs01', 'connection:Connecting'),
+      drbd(10 * n + 8, 'nfs01', 'connection:Connected'),
+    ]).flat();
+    const restsAt = async (fault: string, ...more: TimelineEvent[]) =>
+      (
+        await run(
+          [...healthy, event(1, 'nfs01', 'fault-injected', fault), ...flaps, ...more],
+          (stage) => stage.rest(),
+          { stack },
+        )
+      ).seconds;
+    expect(await restsAt('flap')).to.be.within(60, 80);
+    expect(await restsAt('flap', event(55, 'nfs02', 'peer-dead', 'nfs01'))).to.be.within(115, 135);
+    expect(await restsAt('port-cut')).to.be.above(1000);
+  });
+
   it('knows at rest that a server has halted itself, which only its console shows', async () => {
     const onConsole = { ...event(5, 'nfs01', 'node-lost', 'nfs01'), source: 'console' as const };
     const power = (stage: Stage) => stage.rest().then(() => stage.state().servers['nfs01']?.power);
