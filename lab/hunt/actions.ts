@@ -54,7 +54,7 @@ export function actionsFor({ sharedDisk, fences, sbd }: Anatomy): string[] {
 }
 
 /** Returns true if an action makes sense after these steps, at this moment. */
-export function fits(action: Step, before: readonly Step[], { down, state }: Moment): boolean {
+export function fits(action: Step, before: readonly Step[], { down, servers }: Moment): boolean {
   const targets: Role[] = action.on === 'both' ? ['active', 'standby'] : [action.on];
   const lastHeal = before.findLastIndex((each) => each.do === 'heal' && each.on === action.on);
   const open = before.filter(
@@ -65,16 +65,11 @@ export function fits(action: Step, before: readonly Step[], { down, state }: Mom
   );
   if (action.do === 'heal') return open.length > 0;
   if (action.do === 'reattach')
-    return (
-      state
-        .replace(/, just before.*/, '')
-        .split(' | ')
-        [action.on === 'active' ? 0 : 1]?.includes('no disk') === true && open.length === 0
-    );
+    return targets.every((role) => servers.diskless.includes(role)) && open.length === 0;
   // A manager that does not run cannot be stopped, nor take a command.
   const ofManager = ['stop-service', 'kill-daemon', 'slow-start'];
   if ([...ofManager, 'move'].includes(action.do) && open.some((each) => ofManager.includes(each.do)))
     return false;
-  if (action.do === 'move' && !state.startsWith('active | standby')) return false;
+  if (action.do === 'move' && !servers.situations.includes('whole')) return false;
   return targets.every((role) => !down.includes(role)) && !open.some((each) => each.do === action.do);
 }

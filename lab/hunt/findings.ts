@@ -37,7 +37,7 @@ export async function shrunk(finding: Finding, run: (steps: Step[]) => Promise<O
     // A cause that only names the actions changes with them.
     const isSame =
       harm?.kind === finding.harm.kind &&
-      (harm.cause === finding.harm.cause || finding.harm.cause.startsWith('after '));
+      (harm.causeId === finding.harm.causeId || finding.harm.causeId === undefined);
     return isSame ? { ...finding, harm, steps, timeline } : undefined;
   };
   // The search only extends tries without a harm, so the last step is needed.

@@ -1,13 +1,18 @@
 import { faultsProven } from '../checks/faults-proven.ts';
 import { digestOf } from '../results/digest.ts';
+import { Situation, causes, type CauseId } from '../results/hunt-ids.ts';
 import { roles, type Role, type Step } from '../results/hunt-steps.ts';
 import { harms, type Harm, type Moment, type Outcome } from '../results/hunt.ts';
 import type { RunRecord } from '../results/record.ts';
+import { cameToRest } from '../results/unrest.ts';
 import {
   couldServe,
+  defectOf,
   isBehind,
   isCurrent,
   isPrimary,
+  lacksDisk,
+  roleOf,
   serversInWords,
   serversThat,
   stateInWords,
@@ -33,7 +38,10 @@ const checkOf: Record<Harm['kind'], string> = {
 const onlyWhenOwed: readonly Harm['kind'][] = ['failed-writes', 'lost-lock'];
 
 const failureIn = ({ checks }: RunRecord, kind: Harm['kind']): string | undefined =>
-  checks.find(({ name, verdict }) => name === checkOf[kind] && verdict === 'fail')?.message;
+  checks.find(
+    ({ name, verdict }) =>
+      verdict === 'fail' && (name === checkOf[kind] || (name === cameToRest && kind === 'needs-operator')),
+  )?.message;
 
 /** A step comes this long after or before an event. */
 const nearSeconds = 0.05;
@@ -60,6 +68,7 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   return {
     run: record.id,
     digest: digestOf(record),
+    recordSchema: record.schema,
     ...(harm && { harm }),
     ...(doubt !== undefined && { doubt }),
     ...((harm ?? doubt) === undefined && excused !== '' && { excused }),
@@ -110,12 +119,12 @@ function harmOf(
     (each) => failure(each) !== undefined && counts(each) && (isRepaired || each !== 'needs-operator'),
   );
   if (kind === undefined) return undefined;
-  const cause =
-    failure('two-active') === undefined ? causeOf(record, history, kind) : 'both servers were active';
+  const causeId = failure('two-active') === undefined ? causeOf(record, history, kind) : 'both-active';
   // Without a known cause, only tries with the same actions are taken for the same finding.
   return {
     kind,
-    cause: cause ?? `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
+    cause: causeId ? causes[causeId] : `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
+    ...(causeId && { causeId }),
     message: (kind === 'lost-writes' ? lossOf(record) : undefined) ?? failure(kind) ?? '',
   };
 }
@@ -132,37 +141,33 @@ function causeOf(
   { events }: RunRecord,
   history: readonly StateChange[],
   kind: Harm['kind'],
-): string | undefined {
-  const causes = history.flatMap((change) => {
+): CauseId | undefined {
+  const seen = history.flatMap((change): CauseId | CauseId[] => {
     const { event, state } = change;
     const { kind: what, node = '', atMs } = event;
     if (promotesOldData(change)) {
       const hasBooted = history.some(
         (each) => each.event.atMs < atMs && each.state.servers[node]?.power === 'booting',
       );
-      if (kind === 'lost-writes')
-        return hasBooted
-          ? 'a server booted alone and served its old data'
-          : 'a standby with old data took over';
+      if (kind === 'lost-writes') return hasBooted ? 'booted-alone' : 'stale-takeover';
     }
     if (kind !== 'no-service' && kind !== 'needs-operator') return [];
-    if (what === 'fence-failed') return 'fencing failed';
-    if (what === 'resource-failed') return 'a resource failed';
-    if (what === 'quorum-lost' && serversThat(state, isPrimary).length === 0)
-      return 'the remaining server had no quorum';
+    if (what === 'fence-failed') return 'fencing-failed';
+    if (what === 'resource-failed') return 'resource-failed';
+    if (what === 'quorum-lost' && serversThat(state, isPrimary).length === 0) return 'no-quorum';
     return [];
   });
   const logged = loggedCauses.find(([pattern]) => events.some(({ text }) => pattern.test(text)));
-  return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? causes[0];
+  return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? seen[0];
 }
 
 /** Why a cluster needs an operator, if no state shows it. */
 const loggedCauses = [
-  [/Split-Brain detected but unresolved/, 'the replicas refuse each other after a split brain'],
-  [/We were allegedly just fenced/, 'a fenced server came back too soon, and Pacemaker exited'],
+  [/Split-Brain detected but unresolved/, 'split-brain'],
+  [/We were allegedly just fenced/, 'back-too-soon'],
   // From the stack of a blocked thread.
-  [/^drbd_khelper\+/, 'a handler of DRBD hung'],
-  [/Giving up resources due to failure/, 'heartbeat gave up a takeover, and did not try again'],
+  [/^drbd_khelper\+/, 'handler-hung'],
+  [/Giving up resources due to failure/, 'takeover-given-up'],
 ] as const;
 
 /** Returns the moments just before and after each change of state that followed the last step, and one after all of them. */
@@ -178,9 +183,11 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
       roles.filter((role) =>
         [state.servers[names[role]]].some((server) => server !== undefined && test(server)),
       );
+    const pair = roles.flatMap((role) => state.servers[names[role]] ?? []);
     return {
       when,
       state: wordsFor(state) + remark,
+      servers: { words: wordsFor(state), situations: situationsOf(pair), diskless: those(lacksDisk) },
       isAtRest,
       down: those(({ power }) => power !== 'up'),
       behind: those((server) => !isCurrent(server, Infinity)),
@@ -224,6 +231,28 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
     }),
   ];
 }
+
+/** @param pair the server that was active at the start, and the other one */
+function situationsOf(pair: readonly ServerState[]): Situation[] {
+  const up = pair.filter(({ power }) => power === 'up');
+  const [parts, defects] = [up.map(roleOf), up.map(defectOf)];
+  const holds: Record<Situation, boolean> = {
+    whole: parts[0] === 'active' && parts[1] === 'standby' && up.slice(0, 1).every(isUntroubled),
+    takeover: parts.includes('primary'),
+    resync: defects.includes('resyncing'),
+    fencing: pair.some(({ fencing }) => fencing !== null),
+    boot: parts.includes('joining') || pair.some(({ power }) => power === 'booting'),
+    'old-data':
+      defects.includes('old data') ||
+      defects.includes('no disk') ||
+      pair.some((each) => each.power !== 'up' && isBehind(each, Infinity)),
+    'both-down': pair.every(({ power }) => power === 'down'),
+  };
+  return Situation.options.filter((each) => holds[each]);
+}
+
+const isUntroubled = (server: ServerState): boolean =>
+  defectOf(server) === undefined && !server.declaredDead && server.fencing === null && !server.lostQuorum;
 
 function situationOf(server: ServerState): string {
   const { power, joining, declaredDead, fencing, lostQuorum } = server;

@@ -1,14 +1,15 @@
+import type { CauseId } from '../results/hunt-ids.ts';
 import type { Harm } from '../results/hunt.ts';
 import type { RunRecord } from '../results/record.ts';
 
 type Settings = RunRecord['settings'];
 
 /** For each cause, the values that should prevent it. A twin has only those settings that its files have. */
-const known: readonly { cause: RegExp; values: Settings }[] = [
-  { cause: /booted alone/, values: { 'drbd.wfc-timeout': 0, 'drbd.degr-wfc-timeout': 0 } },
-  { cause: /both servers were active|split brain/, values: { 'property.stonith-enabled': 'true' } },
-  { cause: /fencing failed/, values: { 'property.stonith-timeout': 300 } },
-  { cause: /came back too soon/, values: { 'corosync.bootDelay': true } },
+const known: readonly { causes: CauseId[]; values: Settings }[] = [
+  { causes: ['booted-alone'], values: { 'drbd.wfc-timeout': 0, 'drbd.degr-wfc-timeout': 0 } },
+  { causes: ['both-active', 'split-brain'], values: { 'property.stonith-enabled': 'true' } },
+  { causes: ['fencing-failed'], values: { 'property.stonith-timeout': 300 } },
+  { causes: ['back-too-soon'], values: { 'corosync.bootDelay': true } },
 ];
 
 /** Returns the settings with which findings are worth another run, as name=value. */
@@ -19,7 +20,9 @@ export function remediesFor(
 ): string[] {
   if (recommended !== undefined) return settings['recommended'] === true ? [] : ['recommended=on'];
   const values = [
-    ...known.filter(({ cause }) => harms.some((harm) => cause.test(harm.cause))).map((each) => each.values),
+    ...known
+      .filter(({ causes }) => harms.some(({ causeId }) => causeId && causes.includes(causeId)))
+      .map((each) => each.values),
     ...(harms.some(({ kind }) => kind === 'lost-writes') ? [{ 'drbd.protocol': 'C' }] : []),
   ];
   return values

@@ -12,7 +12,7 @@ import type { EventKind } from '../results/event-kinds.ts';
 import { stepInWords, type Role, type Step } from '../results/hunt-steps.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { withoutFaultTargets, type Order } from '../stack/fault-targets.ts';
-import { serversThat, stateInWords, type ClusterState } from '../state/cluster-state.ts';
+import { lacksDisk, serversThat, type ClusterState } from '../state/cluster-state.ts';
 import { CommandError, NotRecoveredError, RigError, TimeoutError, messageOf } from '../util/errors.ts';
 import { faultsWindow, goneDuringStep, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
@@ -175,9 +175,8 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   });
   await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
     await heal(stage.servers);
-    for (const [node, server] of Object.entries(stage.state().servers))
-      if (stateInWords(server).endsWith('no disk'))
-        await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
+    for (const node of serversThat(stage.state(), lacksDisk))
+      await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
     // Whoever repairs a disk also tells the manager. Failures on other servers stay, and are a finding.
     const repaired = steps.flatMap((step) => (step.do.startsWith('disk-') ? targetsOf(step, servers) : []));
     for (const node of serversThat(stage.state(), ({ failed }) => failed))

@@ -6,7 +6,14 @@ import { actions, fits } from './actions.ts';
 const mostSteps = 4;
 /** One try in so many is chosen at random. */
 const randomEvery = 5;
-const healthy: Moment = { when: {}, state: 'active | standby', isAtRest: true, down: [], behind: [] };
+const healthy: Moment = {
+  when: {},
+  state: 'active | standby',
+  servers: { words: 'active | standby', situations: ['whole'], diskless: [] },
+  isAtRest: true,
+  down: [],
+  behind: [],
+};
 
 type Planned = Omit<Try, 'outcome'>;
 export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom'>;
@@ -82,7 +89,7 @@ function nextTry(
           steps.length === 0
             ? 5.5 - n / 4 + Math.max(0, planned.length - 20) / 3
             : danger(action, moment) + Number(moment.isAtRest) - steps.length / 2;
-        return { steps: all, state: moment.state, score };
+        return { steps: all, state: moment.state, servers: moment.servers, score };
       }),
     ),
   );
@@ -90,7 +97,7 @@ function nextTry(
   const highest = candidates.reduce((most, { score }) => Math.max(most, score), -Infinity);
   const choices = isLucky ? candidates : candidates.filter(({ score }) => score === highest);
   const best = choices[Math.floor(choices.length * drawn(seed, String(planned.length)))];
-  return best && { steps: best.steps, state: best.state };
+  return best && { steps: best.steps, state: best.state, servers: best.servers };
 }
 
 /** Where only one server has every write, take that one away, or start the other one without it. */

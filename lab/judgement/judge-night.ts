@@ -82,7 +82,7 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
     before: series[0]?.before ?? [],
     shift: stalls.shift,
     phase: stalls.phase,
-    suspects,
+    suspects: suspects.map(({ text }) => text),
   };
 }
 

@@ -1,32 +1,48 @@
 import type { RunRecord } from '../results/record.ts';
 import { withImplied } from '../results/implied-settings.ts';
 import type { RunSummary } from '../results/run-summary.ts';
-import { ofHost, ofObserver } from '../results/summarise.ts';
+import { ofHost, ofObserver, ofProvisioning } from '../results/summarise.ts';
 import { figuresOf, type CellFigures, type NightRuns } from './night-figures.ts';
 
 /** Returns the versions in the record of a run; undefined if it is missing. */
 export type VersionsOf = (run: string) => RunRecord['versions'] | undefined;
 
-const newWriter = "lab's NFS writer: it now bypasses the cache of the client, and sees every lost write";
+/** A difference between two runs. `of` is set if it is no change of the cluster's settings or software. */
+interface Suspect {
+  text: string;
+  of?: 'writer' | 'observer' | 'provisioning' | undefined;
+}
+
+const newWriter: Suspect = {
+  text: "lab's NFS writer: it now bypasses the cache of the client, and sees every lost write",
+  of: 'writer',
+};
+const ofLab: Partial<Record<string, Suspect['of']>> = {
+  [ofObserver]: 'observer',
+  [ofProvisioning]: 'provisioning',
+};
 
 /** Lists what differs from the newest accepted run: settings, the provider, the writer, packages. */
-export function suspectsOf({ runs, unknown, history }: CellFigures, versionsOf: VersionsOf): string[] {
+export function suspectsOf({ runs, unknown, history }: CellFigures, versionsOf: VersionsOf): Suspect[] {
   const now = runs.at(-1) ?? unknown.at(-1);
   const before = history.at(-1);
   if (now === undefined || before === undefined) return [];
   return [
-    ...changes(withImplied(before.settings), withImplied(now.settings)).map((change) => `setting ${change}`),
-    ...(before.provider === now.provider ? [] : [`provider: ${before.provider} -> ${now.provider}`]),
+    ...changes(withImplied(before.settings), withImplied(now.settings)).map(([name, values]) => ({
+      text: `setting ${name}: ${values}`,
+    })),
+    ...(before.provider === now.provider
+      ? []
+      : [{ text: `provider: ${before.provider} -> ${now.provider}` }]),
     ...(before.unseenLoss > 0 && now.unseenLoss === 0 ? [newWriter] : []),
     ...packageChanges(before, now, versionsOf),
   ];
 }
 
 /** Returns what has changed in `lab` itself, if nothing else has. Provisioning a cluster again changes no software. */
-export function onlyChangeOfLab(suspects: readonly string[]): string | undefined {
-  const changed = suspects.filter((each) => !each.startsWith('cluster provisioned'));
-  if (changed.length === 0 || changed.some((each) => each !== newWriter && !each.startsWith(ofObserver)))
-    return undefined;
+export function onlyChangeOfLab(suspects: readonly Suspect[]): string | undefined {
+  const changed = suspects.filter(({ of }) => of !== 'provisioning');
+  if (changed.length === 0 || changed.some(({ of }) => of === undefined)) return undefined;
   return changed.includes(newWriter)
     ? 'the new NFS writer of lab'
     : 'a new version of lab, which moves the moment of the fault';
@@ -42,36 +58,35 @@ export function runsWithOtherVersions(asked: NightRuns): string[] {
   return [...new Set(wanted)];
 }
 
-function packageChanges(before: RunSummary, now: RunSummary, versionsOf: VersionsOf): string[] {
+function packageChanges(before: RunSummary, now: RunSummary, versionsOf: VersionsOf): Suspect[] {
   if (before.versionsDigest === now.versionsDigest) return [];
   const [older, newer] = [versionsOf(before.id), versionsOf(now.id)];
   if (older === undefined || newer === undefined)
-    return [`packages, compared with ${before.id}; the records with the details are missing`];
-  const byChange = new Map<string, string[]>();
-  for (const node of new Set([...Object.keys(older), ...Object.keys(newer)]))
-    for (const change of changes(older[node] ?? {}, newer[node] ?? {}))
-      byChange.set(change, [...(byChange.get(change) ?? []), node]);
-  return [...byChange].map(([change, nodes]) => {
-    const [name, versions] = split(change);
-    return nodes.includes(ofHost) ? change : `package ${name} on ${nodes.join(', ')}: ${versions}`;
+    return [{ text: `packages, compared with ${before.id}; the records with the details are missing` }];
+  const all = [...new Set([...Object.keys(older), ...Object.keys(newer)])].flatMap((node) =>
+    changes(older[node] ?? {}, newer[node] ?? {}).map(([name, values]) => ({ node, name, values })),
+  );
+  return all.flatMap((change): Suspect | Suspect[] => {
+    const { name, values } = change;
+    const same = all.filter((each) => each.name === name && each.values === values);
+    if (same[0] !== change) return [];
+    const nodes = same.map(({ node }) => node);
+    return nodes.includes(ofHost)
+      ? { text: `${name}: ${values}`, of: ofLab[name] }
+      : { text: `package ${name} on ${nodes.join(', ')}: ${values}` };
   });
 }
 
 type Values = Readonly<Record<string, string | number | boolean>>;
 
-/** `deadtime: 10 -> 30`, or `none` for a missing value. */
-function changes(before: Values, now: Values): string[] {
+/** Returns each name with its values, e.g. `10 -> 30`; a missing value is `none`. */
+function changes(before: Values, now: Values): [string, string][] {
   return [...new Set([...Object.keys(before), ...Object.keys(now)])]
     .filter((name) => before[name] !== now[name])
     .sort()
-    .map((name) => `${name}: ${shown(before[name])} -> ${shown(now[name])}`);
+    .map((name) => [name, `${shown(before[name])} -> ${shown(now[name])}`]);
 }
 
 function shown(value: string | number | boolean | undefined): string {
   return value === undefined ? 'none' : String(value);
-}
-
-function split(change: string): [string, string] {
-  const at = change.indexOf(': ');
-  return [change.slice(0, at), change.slice(at + 2)];
 }

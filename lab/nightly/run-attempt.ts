@@ -3,14 +3,14 @@ import type { Provider } from '../provider.ts';
 import { hostClassOf } from '../results/host-class.ts';
 import type { Night } from '../results/night.ts';
 import { worstOf, type RunRecord } from '../results/record.ts';
-import { cameUp, cannotComeUp, runUnattended, waitForLab } from '../run/run-once.ts';
+import { cameUp, cannotComeUp, runUnattended } from '../run/run-once.ts';
 import { down } from '../run/run.ts';
 import type { LabSpec } from '../run/spec.ts';
 import type { Stack } from '../stack.ts';
 import { earlierRuns } from '../store/earlier-runs.ts';
 import type { Durations } from '../util/durations.ts';
 import { messageOf } from '../util/errors.ts';
-import type { Progress } from '../util/progress.ts';
+import type { Progress, StepId } from '../util/progress.ts';
 import type { AttemptResult, NightWork } from './engine.ts';
 import { durationKeys } from './estimate.ts';
 import type { PlannedCell } from './matrix.ts';
@@ -50,11 +50,11 @@ export function attemptRunner(runner: AttemptRunner): Pick<NightWork, 'runOne' |
         maxStallSeconds: night.maxStallSeconds,
         isTemporary: true,
       };
-      const steps: string[] = [];
+      const steps: (StepId | undefined)[] = [];
       let startedMs = hostClock.nowMs();
-      const noteStep = (title: string): void => {
-        if (steps.at(-1) === waitForLab) startedMs = hostClock.nowMs();
-        steps.push(title);
+      const noteStep = (id: StepId | undefined): void => {
+        if (steps.at(-1) === 'wait-for-lab') startedMs = hostClock.nowMs();
+        steps.push(id);
       };
       const record = await runUnattended(
         spec,
@@ -88,32 +88,32 @@ export function attemptRunner(runner: AttemptRunner): Pick<NightWork, 'runOne' |
   };
 }
 
-/** Also tells the title of each step that begins. */
-function listening(progress: Progress, begins: (title: string) => void): Progress {
+/** Also reports the id of each step that begins. */
+function listening(progress: Progress, begins: (id: StepId | undefined) => void): Progress {
   return {
     note: (text) => {
       progress.note(text);
     },
-    step: (title, work) => {
-      begins(title);
-      return progress.step(title, (inner) => work(listening(inner, begins)));
+    step: (title, work, id) => {
+      begins(id);
+      return progress.step(title, (inner) => work(listening(inner, begins)), id);
     },
   };
 }
 
 /**
  * Remembers how long an attempt took in addition to the run itself: restoring the lab, or provisioning it first.
- * @param steps titles of its steps
+ * @param steps ids of its steps
  * @param around what it took if nothing was provisioned is remembered under this key
  */
 export function rememberTimes(
   durations: Durations,
   stack: Pick<Stack, 'name'>,
-  steps: readonly string[],
+  steps: readonly (StepId | undefined)[],
   besideMs: number,
   around = durationKeys.around(stack.name),
 ): void {
-  if (!steps.includes(`provision ${stack.name}`)) durations.remember(around, Math.max(0, besideMs));
+  if (!steps.includes('provision')) durations.remember(around, Math.max(0, besideMs));
   else
     durations.remember(
       durationKeys.provision(stack.name),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { Servers, causeIds, withCauseId, withServers } from './hunt-ids.ts';
 import { Step, roles } from './hunt-steps.ts';
 
 /** The worst comes first. */
@@ -14,20 +15,24 @@ export const harms = [
   'needs-operator',
 ] as const;
 
-const Harm = z.object({
+const StoredHarm = z.object({
   kind: z.enum(harms),
-  /** The first thing that went wrong, in words. Findings are grouped by it. */
+  /** The first thing that went wrong, in words. */
   cause: z.string(),
+  /** Absent if the cause is not known. The words then name the actions. */
+  causeId: z.enum(causeIds).optional(),
   /** What the check says. */
   message: z.string(),
 });
+const Harm = StoredHarm.transform(withCauseId);
 export type Harm = z.infer<typeof Harm>;
 
 /** A moment after the last step of a try, at which another step could follow. */
-const Moment = z.object({
+const StoredMoment = z.object({
   when: Step.pick({ after: true, wait: true }),
-  /** Of both servers, in a few words. */
+  /** Of both servers, in a few words, and what comes next if that is imminent. */
   state: z.string(),
+  servers: Servers.optional(),
   /** The cluster does nothing more. */
   isAtRest: z.boolean(),
   /** Those that do not run. */
@@ -35,12 +40,15 @@ const Moment = z.object({
   /** Those that lack an acknowledged write. */
   behind: z.array(z.enum(roles)),
 });
+const Moment = StoredMoment.transform(withServers);
 export type Moment = z.infer<typeof Moment>;
 
 /** What a hunt keeps of a run. */
 export const Outcome = z.object({
   run: z.string(),
   digest: z.string(),
+  /** The version of its record. Digests of different versions cannot be compared. Absent in older hunts. */
+  recordSchema: z.number().optional(),
   harm: Harm.optional(),
   /** Why the run says nothing about the cluster. */
   doubt: z.string().optional(),
@@ -55,7 +63,9 @@ export const Outcome = z.object({
 export type Outcome = z.infer<typeof Outcome>;
 
 /** `state` is that in which its last step was meant to come. */
-const Try = z.object({ steps: z.array(Step), state: z.string(), outcome: Outcome });
+const Try = z
+  .object({ steps: z.array(Step), state: z.string(), servers: Servers.optional(), outcome: Outcome })
+  .transform(withServers);
 export type Try = z.infer<typeof Try>;
 
 const Finding = z.object({
@@ -104,7 +114,7 @@ export const Hunt = z.object({
 });
 export type Hunt = z.infer<typeof Hunt>;
 
-export const causeKey = ({ kind, cause }: Harm): string => `${kind}: ${cause}`;
+export const causeKey = ({ kind, cause, causeId }: Harm): string => `${kind}: ${causeId ?? cause}`;
 
 /** The scenario of every try has this name, whatever its steps are. */
 export const tryName = 'try';

@@ -18,9 +18,12 @@ export function missingNumbers({ missing, examples, lost, damaged }: ReadBack, m
   return `${all.slice(0, most).join(', ')}${isComplete ? '' : ' ...'}`;
 }
 
+/** Returns the id under which a client reads records back. */
+export const clientReader = (name: string): string => `client ${name}`;
+
 /** Returns the read-backs that count: not that of the writer's own client, nor that of an outdated replica. */
 export function independentReads({ name, readBacks }: ClientResult): ReadBack[] {
-  return readBacks.filter(({ reader, cutOff }) => reader !== `client ${name}` && cutOff !== true);
+  return readBacks.filter(({ reader, cutOff }) => reader !== clientReader(name) && cutOff !== true);
 }
 
 /** Returns why acknowledged writes of a client may be lost without being counted; undefined if all were checked. */

@@ -63,6 +63,7 @@ function phasesOf({ phases }: Pick<RunRecord, 'phases'>): PhaseSummary[] {
 /** Where `versionsBehind` has the versions of the host, beside those of the nodes. */
 export const ofHost = 'the host';
 export const ofObserver = "lab's way of observing";
+export const ofProvisioning = 'cluster provisioned';
 
 /**
  * The versions of all nodes, and in virtual time all else on which every figure depends: QEMU, the build of the system image, and the
@@ -81,7 +82,7 @@ export function versionsBehind({
       QEMU: host['qemu'] ?? 'unknown',
       'system image': `${host['image'] ?? 'unknown'}-${host['imageBuild'] ?? 'unknown'}`,
       ...(host['observer'] !== undefined && { [ofObserver]: host['observer'] }),
-      'cluster provisioned': lab?.createdAt ?? 'unknown',
+      [ofProvisioning]: lab?.createdAt ?? 'unknown',
     },
   };
 }

@@ -100,13 +100,7 @@ export function cameUp({ broken, accelerator }: Pick<RunRecord, 'broken' | 'acce
   return broken === null || accelerator !== 'none';
 }
 
-/** The step in which a run waits for another one to restore or provision its lab. */
-export const waitForLab = 'wait for the cluster, which another worker prepares';
-
-/** How the reason begins if the process of a run died. */
-export const lostWorker = 'the worker of this run';
-
 /** True if the lab did not come up for a reason that other runs on it would meet, too. */
-export function cannotComeUp(record: Pick<RunRecord, 'broken' | 'accelerator'>): boolean {
-  return !cameUp(record) && record.broken?.startsWith(lostWorker) !== true;
+export function cannotComeUp(record: Pick<RunRecord, 'broken' | 'accelerator' | 'workerDied'>): boolean {
+  return !cameUp(record) && record.workerDied !== true;
 }

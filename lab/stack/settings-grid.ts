@@ -76,8 +76,10 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
       cells.push({ at, settings });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      const told =
-        error.hint !== undefined && error.message.includes('has no setting') ? `; ${error.hint}` : '';
+      const isKnown = Object.keys(combination).every((name) =>
+        stack.settings.some((each) => each.name === name),
+      );
+      const told = error.hint === undefined || isKnown ? '' : `; ${error.hint}`;
       refused.push(`${cellName(combination)}: ${error.message}${told}`);
     }
   if (refused.length > 0)

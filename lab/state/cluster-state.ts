@@ -148,26 +148,28 @@ export function couldServe(server: ServerState, atMs: number): boolean {
   return isCurrent(server, atMs) && (isPrimary(server) || !server.faults.includes('stop-service'));
 }
 
+/** Returns true if DRBD has lost a disk on a server that runs, and does not get it back without an operator. */
+export function lacksDisk(server: ServerState): boolean {
+  const volumes = Object.values(server.replicas).flatMap((replica) => Object.values(replica.volumes));
+  const isDetached = volumes.some(({ disk }) => disk === 'Diskless' || disk === 'Failed');
+  return isDetached && server.power === 'up' && server.joining === null && !isResyncing(server);
+}
+
+export function roleOf(server: ServerState): 'active' | 'primary' | 'standby' | 'joining' {
+  if (isPrimary(server)) return server.serves ? 'active' : 'primary';
+  return server.joining === null ? 'standby' : 'joining';
+}
+
+/** Returns what is wrong with the replicas of a server that runs. */
+export function defectOf(server: ServerState): 'resyncing' | 'no disk' | 'old data' | undefined {
+  if (isResyncing(server)) return 'resyncing';
+  if (lacksDisk(server)) return 'no disk';
+  return roleOf(server) === 'standby' && !isCurrent(server, Infinity) ? 'old data' : undefined;
+}
+
 /** Returns the state of a server in a word or two. */
 export function stateInWords(server: ServerState): string {
-  if (server.power !== 'up') return server.power;
-  const replicas = Object.values(server.replicas);
-  const role = isActive(server)
-    ? 'active'
-    : isPrimary(server)
-      ? 'primary'
-      : server.joining === null
-        ? 'standby'
-        : 'joining';
-  if (isResyncing(server)) return `${role}, resyncing`;
-  if (
-    replicas.some(({ volumes }) =>
-      Object.values(volumes).some(({ disk = '' }) => /^(?:Diskless|Failed)$/.test(disk)),
-    ) &&
-    server.joining === null
-  )
-    return `${role}, no disk`;
-  return role === 'standby' && !isCurrent(server, Infinity) ? 'standby, old data' : role;
+  return server.power === 'up' ? [roleOf(server), defectOf(server)].filter(Boolean).join(', ') : server.power;
 }
 
 export function serversInWords({ servers }: ClusterState): string {

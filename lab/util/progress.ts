@@ -1,7 +1,10 @@
+/** Identifies the steps whose time is not that of a run. */
+export type StepId = 'provision' | 'wait-for-lab';
+
 /** Where the engine reports its progress. It prints nothing itself. */
 export interface Progress {
   /** Runs the work as a step that is shown with its duration. Steps nest. */
-  step<T>(title: string, work: (progress: Progress) => Promise<T>): Promise<T>;
+  step<T>(title: string, work: (progress: Progress) => Promise<T>, id?: StepId): Promise<T>;
   /** Prints one line inside the current step. */
   note(text: string): void;
 }

@@ -2,6 +2,7 @@ import type { Provider } from '../provider.ts';
 import type { FinishedRun, RunOptions } from '../run/run-once.ts';
 import type { LabSpec } from '../run/spec.ts';
 import type { ExitCode } from '../util/errors.ts';
+import type { StepId } from '../util/progress.ts';
 
 /** One run, as data that another process can take. */
 export interface Job {
@@ -26,7 +27,7 @@ export interface ScenarioSource {
 
 /** What a worker tells the command. Steps are numbered from 1; 0 is the run itself. */
 export type Report =
-  | { kind: 'step'; id: number; inside: number; title: string }
+  | { kind: 'step'; id: number; inside: number; title: string; stepId?: StepId | undefined }
   | { kind: 'step-ended'; id: number; failed: boolean }
   | { kind: 'note'; inside: number; text: string }
   | { kind: 'shared' }

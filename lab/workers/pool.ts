@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { emptyRecord } from '../run/build-record.ts';
 import { drawFaultDelay } from '../run/fault-delay.ts';
-import { lostWorker, waitForLab, type FinishedRun, type runOnce } from '../run/run-once.ts';
+import type { FinishedRun, runOnce } from '../run/run-once.ts';
 import { down } from '../run/run.ts';
 import { keepRecord } from '../run/scenario-run.ts';
 import type { LabSpec } from '../run/spec.ts';
@@ -70,10 +70,10 @@ export async function openPool({ home, program, sourceOf, keepsClusters }: PoolO
     try {
       const end = await runInWorker(job, { program, progress, signal, onShared });
       if (!('died' in end)) return end;
-      const broken = `${lostWorker} ${end.died}`;
+      const broken = `the worker of this run ${end.died}`;
       progress.note(broken);
       const blow = all.repeat === undefined ? null : drawFaultDelay(spec, scenario.name, all.repeat);
-      return await keepRecord({ ...emptyRecord(spec, scenario, broken), blow }, all);
+      return await keepRecord({ ...emptyRecord(spec, scenario, broken), blow, workerDied: true }, all);
     } finally {
       // Also after a worker that was killed.
       const cleaning =
@@ -93,7 +93,11 @@ export async function openPool({ home, program, sourceOf, keepsClusters }: PoolO
       for (;;) {
         while (cluster.building !== undefined) {
           const { building } = cluster;
-          await options.progress.step(waitForLab, () => building);
+          await options.progress.step(
+            'wait for the cluster, which another worker prepares',
+            () => building,
+            'wait-for-lab',
+          );
         }
         const work = attempt(cluster, spec, scenario, options);
         running.add(work);

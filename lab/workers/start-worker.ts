@@ -97,7 +97,10 @@ function shownSteps(progress: Progress): { show: (report: StepReport) => void; e
       }
       const outer = open.get(report.inside)?.inner ?? progress;
       if (report.kind === 'note') outer.note(report.text);
-      else shown.push(outer.step(report.title, (inner) => begin(report.id, inner)).catch(() => undefined));
+      else
+        shown.push(
+          outer.step(report.title, (inner) => begin(report.id, inner), report.stepId).catch(() => undefined),
+        );
     },
     end: () => {
       for (const { end } of [...open.values()].reverse()) end(true);

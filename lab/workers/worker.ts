@@ -75,10 +75,10 @@ function tellFailure(error: unknown): Promise<unknown> {
 function relayed(nextId: () => number): Progress {
   const progressOf = (inside: number): Progress => ({
     note: (text) => void tell({ kind: 'note', inside, text }),
-    step: async (title, inner) => {
+    step: async (title, inner, stepId) => {
       const id = nextId();
       let failed = true;
-      void tell({ kind: 'step', id, inside, title });
+      void tell({ kind: 'step', id, inside, title, stepId });
       try {
         const value = await inner(progressOf(id));
         failed = false;

@@ -1,5 +1,6 @@
 import { clientsOf } from '../../lab/machines/topology.ts';
 import type { WriterData } from '../../lab/probe.ts';
+import { clientReader } from '../../lab/results/missing-writes.ts';
 import type { ReadBackResult } from '../../lab/stack.ts';
 import type { Clients, ClusterModel, Reachable, Service, Volume } from './cluster-model.ts';
 import { compareReplicas } from './compare-replicas.ts';
@@ -78,7 +79,7 @@ async function readByClients(
     clientsOf(lab.topology).map(async ({ name }, reader) => {
       const others = writers.filter(({ client }) => client !== name || writers.length === 1);
       const { stdout } = await lab.machine(name).exec(read(others, reader), { timeoutMs: 180_000, signal });
-      return parseEncoded(stdout, `client ${name}`, others);
+      return parseEncoded(stdout, clientReader(name), others);
     }),
   );
   return texts.flat();

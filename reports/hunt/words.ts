@@ -1,3 +1,4 @@
+import type { Situation } from '../../lab/results/hunt-ids.ts';
 import type { Finding, Harm, Hunt } from '../../lab/results/hunt.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { spoken } from '../../lab/util/duration.ts';
@@ -14,19 +15,13 @@ const labels: Record<Harm['kind'], string> = {
   'needs-operator': 'The cluster needs an operator',
 };
 
-export function headlineOf({ kind, cause }: Harm): string {
-  return kind === 'two-active'
-    ? labels[kind]
-    : `${labels[kind]}${cause.startsWith('after ') ? '' : ':'} ${cause}`;
+export function headlineOf({ kind, cause, causeId }: Harm): string {
+  return kind === 'two-active' ? labels[kind] : `${labels[kind]}${causeId === undefined ? '' : ':'} ${cause}`;
 }
 
 export function summaryOf({ tries, findings, seconds, isComplete }: Hunt): string {
   const states = new Set(
-    tries.flatMap(({ state, outcome }) =>
-      [state, ...outcome.moments.map((each) => each.state)].map((each) =>
-        each.replace(/, just before.*/, ''),
-      ),
-    ),
+    tries.flatMap((each) => [each, ...each.outcome.moments].map(({ servers }) => servers.words)),
   );
   return `${counted(tries.length, 'try', 'tries')} in ${spoken(seconds)} reached ${counted(states.size, 'state')} of the cluster. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}`;
 }
@@ -54,13 +49,13 @@ export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: Fin
   ];
 }
 
-const situations: readonly [string, RegExp][] = [
-  ['during a takeover', /primary/],
-  ['during a resync', /resyncing/],
-  ['during fencing', /being fenced/],
-  ['while a server boots or joins', /booting|joining/],
-  ['while a replica has old data', /old data|no disk/],
-  ['while both servers are down', /down.*down/],
+const situations: readonly [string, Situation][] = [
+  ['during a takeover', 'takeover'],
+  ['during a resync', 'resync'],
+  ['during fencing', 'fencing'],
+  ['while a server boots or joins', 'boot'],
+  ['while a replica has old data', 'old-data'],
+  ['while both servers are down', 'both-down'],
 ];
 
 /** Returns what the search has not done or not counted, so that "no finding" is not taken for more than it is. */
@@ -70,7 +65,7 @@ export function gapsOf({ tries, actions }: Hunt): string[] {
     (action) => !taken.some(({ steps }) => steps.some((step) => step.do === action)),
   );
   const unseen = situations
-    .filter(([, pattern]) => !taken.some(({ state }) => pattern.test(state)))
+    .filter(([, id]) => !taken.some(({ servers }) => servers.situations.includes(id)))
     .map(([words]) => words);
   const excused = tries.flatMap(({ outcome }, n) => (outcome.excused === undefined ? [] : `try ${n + 1}`));
   return [

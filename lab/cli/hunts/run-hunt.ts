@@ -74,8 +74,15 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   const advised = await rig.advise(hunt.findings.map(({ harm }) => harm));
   await all(
     hunt.findings.flatMap((finding, n) => [
-      run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(({ run: id, digest }) => {
-        finding.replay = { run: id, isIdentical: digest === hunt.runs[keyOf('', finding.steps)]?.digest };
+      run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(async (replay) => {
+        const first = hunt.runs[keyOf('', finding.steps)];
+        // A run of another release has another digest, so it is repeated.
+        const other =
+          first?.recordSchema === replay.recordSchema
+            ? first
+            : await run(`repeat finding ${n + 1}`, finding.steps, 'again');
+        if (other?.recordSchema === replay.recordSchema)
+          finding.replay = { run: replay.run, isIdentical: replay.digest === other?.digest };
       }),
       advised &&
         run(

@@ -3,7 +3,7 @@ import { moment, shortSeconds } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/counted.ts';
 import { timeLabel, timeTicks } from '../../shared/chart-axis.ts';
 import { overlapsOf } from '../../../lab/results/overlaps.ts';
-import { stateInWords } from '../../../lab/state/cluster-state.ts';
+import { defectOf, isActive, stateInWords } from '../../../lab/state/cluster-state.ts';
 import { historyOf, periodsOf } from '../../../lab/state/history.ts';
 import { h } from '../../shared/html.ts';
 import type { Content, Html } from '../../shared/html.ts';
@@ -72,9 +72,9 @@ export function serverLanes(record: RunRecord, endMs: number): Html[] {
       const className =
         server.power !== 'up'
           ? 'off'
-          : text.includes(',')
+          : defectOf(server) !== undefined
             ? 'degraded'
-            : text === 'active'
+            : isActive(server)
               ? 'active'
               : 'tenure';
       if (last?.text === text) last.toMs = toMs;

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { readStepsFile, stepsFileText } from '../../../lab/cli/scenarios/steps-file.ts';
 import { findingsIn } from '../../../lab/hunt/findings.ts';
 import { scenarioOf } from '../../../lab/hunt/scenario.ts';
+import { withServers } from '../../../lab/results/hunt-ids.ts';
 import type { Step } from '../../../lab/results/hunt-steps.ts';
 import type { Hunt } from '../../../lab/results/hunt.ts';
 import { initialState, type ServerState } from '../../../lab/state/cluster-state.ts';
@@ -179,7 +180,7 @@ describe('lab hunt --merge', () => {
   async function merge(cwd: string, ...shards: Partial<Hunt>[]) {
     const folders = shards.map((changes, n) => {
       const tries = changes.tries ?? [
-        { steps: steps.slice(0, 1), state: 'active | standby', outcome: simulated([]) },
+        withServers({ steps: steps.slice(0, 1), state: 'active | standby', outcome: simulated([]) }),
       ];
       const hunt = {
         schema: 1,
@@ -207,7 +208,7 @@ describe('lab hunt --merge', () => {
 
   it('reports a cause once, with its file, a page and JUnit', () =>
     inFolder(async (cwd) => {
-      const tries = [{ steps, state: 'active | standby, old data', outcome: simulated(steps) }];
+      const tries = [withServers({ steps, state: 'active | standby, old data', outcome: simulated(steps) })];
       const { code, stdout } = await merge(cwd, { tries }, { tries });
       expect(stdout)
         .to.include('1. Acknowledged writes are lost: a standby with old data took over')
@@ -231,7 +232,9 @@ describe('lab hunt --merge', () => {
 
   it('names a try whose failed writes are no finding', () =>
     inFolder(async (cwd) => {
-      const tries = [{ steps, state: '', outcome: { ...simulated([]), excused: 'sv01 got EIO' } }];
+      const tries = [
+        withServers({ steps, state: '', outcome: { ...simulated([]), excused: 'sv01 got EIO' } }),
+      ];
       const { code, stdout } = await merge(cwd, {}, { tries });
       expect(stdout).to.include('Writes failed or a lock was lost in try 2.');
       expect(readFileSync(join(cwd, /Report: (.*)/.exec(stdout)?.[1] ?? ''), 'utf8')).to.include(
@@ -240,7 +243,7 @@ describe('lab hunt --merge', () => {
       expect(code).to.equal(0);
     }));
 
-  const broken = [{ steps, state: '', outcome: { ...simulated([]), doubt: 'no room' } }];
+  const broken = [withServers({ steps, state: '', outcome: { ...simulated([]), doubt: 'no room' } })];
   for (const [what, shards, expected] of [
     ['a shard is missing', [{}], 2],
     ['a try could not be judged', [{}, { tries: broken }], 2],

@@ -3,6 +3,7 @@ import { judge } from '../../../lab/check.ts';
 import { fenceDevice } from '../../../lab/faults/fence-device.ts';
 import { goneDuringStep, servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../lab/hunt/checks.ts';
 import { outcomeOf } from '../../../lab/hunt/outcome.ts';
+import { withServers } from '../../../lab/results/hunt-ids.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { TimeoutError } from '../../../lab/util/errors.ts';
@@ -59,6 +60,33 @@ const outcome = (...given: Parameters<typeof recordOf>) =>
   outcomeOf(recordOf(...given), [{ do: 'power-off', on: 'active' }]);
 
 describe('the outcome of a try', () => {
+  it('has the same facts about each moment as the migration finds in its words', () => {
+    const diskless = [
+      event(2, 'nfs01', 'fault-injected', 'disk-error'),
+      rests,
+      drbd(13, 'nfs01', 'disk:Diskless'),
+    ];
+    const fenced = [
+      ...crash,
+      event(13, 'nfs02', 'fence-asked', 'nfs01'),
+      event(14, 'nfs02', 'fault-injected', 'power-off'),
+    ];
+    const moments = [[...crash, ...takeover], diskless, fenced].flatMap(
+      (events) => outcome(events, [9, 22, 59]).moments,
+    );
+    for (const { state, servers } of moments)
+      expect(servers, state).to.deep.equal(withServers({ state }).servers);
+    expect(moments.flatMap(({ servers }) => [...servers.situations, ...servers.diskless])).to.include.members(
+      ['whole', 'takeover', 'fencing', 'old-data', 'both-down', 'active'],
+    );
+  });
+
+  it('needs an operator if the cluster never comes to rest', () => {
+    expect(outcome([...crash, ...takeover], [9, 22, 59], { failed: ['came-to-rest'] }).harm?.kind).to.equal(
+      'needs-operator',
+    );
+  });
+
   it('has no harm after a takeover, but moments around each change and after all of them', () => {
     const { harm, doubt, moments } = outcome([...crash, ...takeover], [9, 22, 59]);
     expect([harm, doubt]).to.deep.equal([undefined, undefined]);
@@ -129,6 +157,7 @@ describe('the outcome of a try', () => {
     expect(outcome([...cut, ...crash, ...takeover], [59], { failed }).harm).to.deep.equal({
       kind: 'lost-writes',
       cause: 'a standby with old data took over',
+      causeId: 'stale-takeover',
       message: 'missing or damaged writes: 3 of sv01',
     });
     expect(outcome([rests], [59], { failed: [...failed, 'never-two-active'] }).harm?.cause).to.equal(

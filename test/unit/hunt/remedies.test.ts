@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 import { remediesFor } from '../../../lab/hunt/remedies.ts';
 import { inFolder, runLab } from '../cli/run-lab.ts';
-import { causes } from './simulated-cluster.ts';
 
 describe('the remedies of a hunt', () => {
   const twin = {
@@ -11,19 +10,24 @@ describe('the remedies of a hunt', () => {
     'property.stonith-timeout': 20,
     'corosync.bootDelay': false,
   };
-  for (const [kind, cause, expected] of [
-    ['lost-writes', causes.alone, ['drbd.wfc-timeout=0', 'drbd.protocol=C']],
-    ['two-active', causes.split, ['property.stonith-enabled=true']],
-    ['no-service', 'fencing failed', ['property.stonith-timeout=300']],
-    ['needs-operator', 'a fenced server came back too soon', ['corosync.bootDelay=true']],
-    ['no-service', 'a resource failed', []],
+  for (const [kind, causeId, expected] of [
+    ['lost-writes', 'booted-alone', ['drbd.wfc-timeout=0', 'drbd.protocol=C']],
+    ['two-active', 'both-active', ['property.stonith-enabled=true']],
+    ['no-service', 'fencing-failed', ['property.stonith-timeout=300']],
+    ['needs-operator', 'back-too-soon', ['corosync.bootDelay=true']],
+    ['no-service', 'resource-failed', []],
+    ['no-service', undefined, []],
   ] as const)
-    it(`are values of the user's files if ${cause}`, () => {
-      expect(remediesFor({}, twin, [{ kind, cause, message: '' }])).to.deep.equal(expected);
+    it(`are values of the user's files for the cause ${causeId ?? 'that has only words'}`, () => {
+      expect(remediesFor({}, twin, [{ kind, cause: 'fencing failed', causeId, message: '' }])).to.deep.equal(
+        expected,
+      );
     });
 
   it('leave out what the cluster has already', () => {
-    const harms = [{ kind: 'lost-writes' as const, cause: causes.alone, message: '' }];
+    const harms = [
+      { kind: 'lost-writes' as const, cause: '', causeId: 'booted-alone' as const, message: '' },
+    ];
     expect(remediesFor({}, { 'drbd.wfc-timeout': '0', 'drbd.protocol': 'C' }, harms)).to.deep.equal([]);
     expect(
       [true, false].map((recommended) => remediesFor({ recommended: {} }, { recommended }, harms)),

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect } from 'chai';
 import { saveHunt } from '../../../lab/cli/hunts/hunt-folder.ts';
 import { runHunt, type HuntRig } from '../../../lab/cli/hunts/run-hunt.ts';
+import { withServers } from '../../../lab/results/hunt-ids.ts';
 import type { Step } from '../../../lab/results/hunt-steps.ts';
 import type { Hunt } from '../../../lab/results/hunt.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -37,7 +38,7 @@ const rig = {
 describe('a hunt that is resumed', () => {
   it('keeps the findings of tries that it does not choose again', async () => {
     const steps: Step[] = [{ do: 'partition', on: 'active' }];
-    const hunt = stored({ tries: [{ steps, state: '', outcome: simulated(steps) }] });
+    const hunt = stored({ tries: [withServers({ steps, state: '', outcome: simulated(steps) })] });
     expect(await failureOf(runHunt(hunt, rig))).to.have.property('message', 'stop');
     expect(hunt.findings.map(({ harm }) => harm.cause)).to.deep.equal([causes.split]);
   });
@@ -50,6 +51,33 @@ describe('a hunt that is resumed', () => {
     expect(judged.tries).to.have.length(1);
     const broken = stored({ runs: { [key]: { ...simulated([]), doubt: 'no room' } } });
     expect(await failureOf(runHunt(broken, rig))).to.have.property('message', 'stop');
+  });
+
+  it('compares a replay only with a run of the same release', async () => {
+    const steps: Step[] = [{ do: 'partition', on: 'active' }];
+    const keyOf = (variant: string): string =>
+      createHash('sha256')
+        .update(`["${variant}",[[null,null,"partition","active",null]]]`)
+        .digest('hex')
+        .slice(0, 12);
+    const old = { ...simulated(steps), digest: 'old' };
+    const today = (digest: string) => ({ ...old, digest, recordSchema: 10 });
+    const replayWith = (runs: Hunt['runs']) =>
+      inFolder(async (folder) => {
+        const hunt = stored({
+          limit: { tries: 0 },
+          tries: [withServers({ steps, state: '', outcome: old })],
+          runs: { [keyOf('')]: old, ...runs },
+        });
+        const stopped = await runHunt(hunt, { ...rig, folder }).catch(() => 'runs again');
+        results.push(stopped ?? hunt.findings[0]?.replay?.isIdentical);
+      });
+    const results: unknown[] = [];
+    await replayWith({ [keyOf('finding-1')]: old });
+    await replayWith({ [keyOf('finding-1')]: today('new') });
+    await replayWith({ [keyOf('finding-1')]: today('new'), [keyOf('again')]: today('new') });
+    await replayWith({ [keyOf('finding-1')]: today('new'), [keyOf('again')]: today('other') });
+    expect(results).to.deep.equal([true, 'runs again', true, false]);
   });
 
   for (const [changes, words, message] of [

@@ -8,6 +8,7 @@ import type { Step } from '../../../lab/results/hunt-steps.ts';
 import type { Try } from '../../../lab/results/hunt.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeAnatomy } from '../../fakes/stage.ts';
+import { withServers } from '../../../lab/results/hunt-ids.ts';
 import { causes, simulated } from './simulated-cluster.ts';
 
 const setup: Setup = { seed: 7, actions: actionsFor(fakeAnatomy), lag: 4, shard: { index: 1, of: 1 } };
@@ -81,7 +82,13 @@ describe('the search of a hunt, on a simulated cluster', () => {
   });
 
   it('attaches only a disk that was dropped, and has been repaired', () => {
-    const moment = { when: {}, state: 'active, no disk | standby', isAtRest: true, down: [], behind: [] };
+    const moment = withServers({
+      when: {},
+      state: 'active, no disk | standby',
+      isAtRest: true,
+      down: [],
+      behind: [],
+    });
     const steps: Step[] = [
       { do: 'disk-error', on: 'active' },
       { do: 'heal', on: 'active' },
@@ -120,7 +127,7 @@ describe('a finding', () => {
     { do: 'link-cut', on: 'standby' },
     crash,
   ];
-  const tryOf = (steps: Step[]): Try => ({ steps, state: '', outcome: simulated(steps) });
+  const tryOf = (steps: Step[]): Try => withServers({ steps, state: '', outcome: simulated(steps) });
 
   it('stands for all tries with its cause, and has the shortest steps', () => {
     const findings = findingsIn(

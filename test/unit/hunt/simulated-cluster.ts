@@ -1,3 +1,4 @@
+import { withCauseId, withServers } from '../../../lab/results/hunt-ids.ts';
 import type { Role, Step } from '../../../lab/results/hunt-steps.ts';
 import type { Harm, Outcome } from '../../../lab/results/hunt.ts';
 
@@ -27,7 +28,9 @@ export function simulated(steps: readonly Step[], { isSafe = false } = {}): Outc
     else if ((step.wait ?? 0) < 15) cause ??= causes.stale;
   }
   const harm: Harm | undefined =
-    cause === undefined || isSafe ? undefined : { kind: 'lost-writes', cause, message: 'some are missing' };
+    cause === undefined || isSafe
+      ? undefined
+      : withCauseId<Harm>({ kind: 'lost-writes', cause, message: 'some are missing' });
   const state = both
     .map((role) => `${down.has(role) ? 'down' : role}${behind.has(role) ? ', old data' : ''}`)
     .join(' | ');
@@ -37,7 +40,7 @@ export function simulated(steps: readonly Step[], { isSafe = false } = {}): Outc
     digest: '',
     isMissed: false,
     timeline: [],
-    moments: harm ? [] : [moment],
+    moments: harm ? [] : [withServers(moment)],
     ...(harm && { harm }),
   };
 }

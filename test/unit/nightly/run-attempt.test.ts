@@ -55,7 +55,7 @@ describe('the times of a night', () => {
 
   it('are those around a run, where nothing was provisioned', () => {
     const kept = durations();
-    rememberTimes(kept, { name: 'a' }, ['restore the frozen lab', 'provision b'], 9000);
+    rememberTimes(kept, { name: 'a' }, [undefined, 'wait-for-lab'], 9000);
     expect(kept.learnt).to.deep.equal({ 'nightly > around a run of a': 9000 });
   });
 
@@ -69,7 +69,7 @@ describe('the times of a night', () => {
 
   it('are else those of provisioning, without what is around each run', () => {
     const kept = durations({ 'nightly > around a run of a': 9000 });
-    rememberTimes(kept, { name: 'a' }, ['provision a'], 90_000);
+    rememberTimes(kept, { name: 'a' }, ['provision'], 90_000);
     expect(kept.learnt).to.deep.equal({ 'nightly > provision a': 81_000 });
   });
 });

@@ -80,7 +80,7 @@ describe('a sweep', () => {
     await rig({
       run: () => {
         runs += 1;
-        return Promise.resolve({ ...brokenRecord(), accelerator: 'none', broken });
+        return Promise.resolve({ ...brokenRecord(), accelerator: 'none', broken, workerDied: true });
       },
     }).run();
     expect(runs).to.equal(4);

@@ -1,0 +1,58 @@
+import { z } from 'zod';
+import { roles } from './hunt-steps.ts';
+
+/** The known causes of a finding, by id. */
+export const causes = {
+  'both-active': 'both servers were active',
+  'booted-alone': 'a server booted alone and served its old data',
+  'stale-takeover': 'a standby with old data took over',
+  'fencing-failed': 'fencing failed',
+  'resource-failed': 'a resource failed',
+  'no-quorum': 'the remaining server had no quorum',
+  'split-brain': 'the replicas refuse each other after a split brain',
+  'back-too-soon': 'a fenced server came back too soon, and Pacemaker exited',
+  'handler-hung': 'a handler of DRBD hung',
+  'takeover-given-up': 'heartbeat gave up a takeover, and did not try again',
+} as const;
+export type CauseId = keyof typeof causes;
+export const causeIds = Object.keys(causes) as CauseId[];
+
+/** What a step can meet. `whole`: the first server is active, and the second one is a standby. */
+export const Situation = z.enum(['whole', 'takeover', 'resync', 'fencing', 'boot', 'old-data', 'both-down']);
+export type Situation = z.infer<typeof Situation>;
+
+/** The state of both servers. */
+export const Servers = z.object({
+  /** In a few words, which also tell states apart. */
+  words: z.string(),
+  situations: z.array(Situation),
+  /** Those whose disk DRBD has detached. */
+  diskless: z.array(z.enum(roles)),
+});
+export type Servers = z.infer<typeof Servers>;
+
+const inOldWords: Record<Situation, RegExp> = {
+  whole: /^active \| standby/,
+  takeover: /primary/,
+  resync: /resyncing/,
+  fencing: /being fenced/,
+  boot: /booting|joining/,
+  'old-data': /old data|no disk/,
+  'both-down': /down.*down/,
+};
+
+/** Migrates a try or a moment of an older hunt, which has the state only in words. */
+export function withServers<T extends { state: string; servers?: Servers | undefined }>(
+  stored: T,
+): T & { servers: Servers } {
+  const words = stored.state.replace(/, just before.*/, '');
+  const situations = Situation.options.filter((each) => inOldWords[each].test(words));
+  const diskless = roles.filter((_, n) => words.split(' | ')[n]?.includes('no disk'));
+  return { ...stored, servers: stored.servers ?? { words, situations, diskless } };
+}
+
+/** Migrates a harm of an older hunt, which has the cause only in words. */
+export function withCauseId<T extends { cause: string; causeId?: CauseId | undefined }>(stored: T): T {
+  const causeId = stored.causeId ?? causeIds.find((id) => causes[id] === stored.cause);
+  return causeId === undefined ? stored : { ...stored, causeId };
+}
