@@ -68,7 +68,18 @@ export interface WaitStep extends StepBase {
   /** Shell command that ends with status 0 when it is there; what it prints is the state seen. */
   until: string;
   timeoutMs: number;
+  /** Printed plans only have the time limit. */
+  hopeless?: Hopeless;
 }
+
+/** After each look in vain, returns the reason if waiting is of no use any more. */
+export type Hopeless = (look: {
+  /** What `until` has printed, and for how long it has been the same. */
+  seen: string;
+  sameForMs: number;
+  /** Returns the output of a command, if it succeeds. Use it only at a sign of trouble: it changes all later times of a cluster. */
+  ask: (command: string) => Promise<string | undefined>;
+}) => Promise<{ reason: string; resource?: string } | undefined>;
 
 export type PlanStep = PackagesStep | FileStep | RunStep | WaitStep;
 

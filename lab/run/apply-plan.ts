@@ -1,13 +1,14 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { hasVirtualTime } from '../util/lab-clock.ts';
-import type { Machine } from '../machines/machine.ts';
-import type { Plan, PlanStep } from '../plans/plan.ts';
+import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
+import type { ExecResult, Machine } from '../machines/machine.ts';
+import type { Plan, PlanStep, WaitStep } from '../plans/plan.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab } from '../provider.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import type { Secrets } from '../stack.ts';
 import { together } from '../util/concurrent.ts';
-import { waitFor } from '../util/wait.ts';
+import { RigError, StartError, TimeoutError, messageOf } from '../util/errors.ts';
+import { waitFor, type Seen } from '../util/wait.ts';
 
 const secretBytes = 16;
 
@@ -34,27 +35,34 @@ function randomSecret(): string {
 
 /**
  * Does what the plan says, step after step; a step runs on its nodes at once, and where it fails on one it ends on all.
- * @throws CommandError or TimeoutError of the first step that failed, as a part of the progress step that names it
+ * @param onTrouble called when a wait loses its node, or sees that something has failed
+ * @throws StartError or another RigError of the first step that failed, as a part of the progress step that names it
  */
 export async function applyPlan(
   lab: Lab,
   plan: Plan,
   progress: Progress,
   signal: AbortSignal,
+  onTrouble: () => void = () => undefined,
 ): Promise<void> {
   for (const section of plan.sections)
     await progress.step(section.title, async (inner) => {
       for (const step of section.steps)
         await inner.step(`${step.title} (${step.nodes.join(', ')})`, async () => {
           await together(
-            step.nodes.map((node) => (inner) => applyStep(lab.machine(node), step, inner)),
+            step.nodes.map((node) => (inner) => applyStep(lab.machine(node), step, inner, onTrouble)),
             signal,
           );
         });
     });
 }
 
-async function applyStep(machine: Machine, step: PlanStep, signal: AbortSignal): Promise<void> {
+async function applyStep(
+  machine: Machine,
+  step: PlanStep,
+  signal: AbortSignal,
+  onTrouble: () => void,
+): Promise<void> {
   switch (step.kind) {
     case 'packages':
       await machine.exec('sh -s', { input: installCommand(step.packages), timeoutMs: 600_000, signal });
@@ -62,30 +70,61 @@ async function applyStep(machine: Machine, step: PlanStep, signal: AbortSignal):
     case 'file':
       await machine.upload(step.path, step.content, step.mode);
       return;
-    case 'run':
-      await machine.exec('sh -e -s', {
-        input: `${step.commands.join('\n')}\n`,
-        timeoutMs: step.timeoutMs,
-        signal,
-      });
+    case 'run': {
+      const failure = (output: string): never => {
+        throw new StartError(`the step "${step.title}" failed on ${machine.name}`, output);
+      };
+      const options = { input: `${step.commands.join('\n')}\n`, timeoutMs: step.timeoutMs, signal };
+      const { status, stdout, stderr } = await machine
+        .exec('sh -e -s', { ...options, allowFailure: true })
+        .catch((error: unknown) =>
+          error instanceof RigError ? failure(error.message) : Promise.reject(error as Error),
+        );
+      if (status !== 0) failure(stderr || stdout);
       return;
+    }
     case 'wait':
-      await waitFor(
-        `${step.awaited} on ${machine.name}`,
-        async () => {
-          const look = await machine.exec('sh -s', {
-            input: step.until,
-            allowFailure: true,
-            timeoutMs: 30_000,
-            signal,
-          });
-          return look.status === 0
-            ? { done: true, value: true }
-            : { done: false, state: (look.stdout + look.stderr).trim() };
-        },
-        { timeoutMs: step.timeoutMs, everyMs: 300, signal },
-      );
+      await applyWait(machine, step, signal, onTrouble);
   }
+}
+
+async function applyWait(
+  machine: Machine,
+  step: WaitStep,
+  signal: AbortSignal,
+  onTrouble: () => void,
+): Promise<void> {
+  const awaited = `${step.awaited} on ${machine.name}`;
+  let [seen, sinceMs] = ['', labClock.nowMs()];
+  const exec = (input: string): Promise<ExecResult> =>
+    machine
+      .exec('sh -s', { input, allowFailure: true, timeoutMs: 30_000, signal })
+      .catch((error: unknown) => {
+        onTrouble();
+        seen ||= messageOf(error);
+        throw error;
+      });
+  const ask = async (command: string): Promise<string | undefined> => {
+    onTrouble();
+    const { status, stdout } = await exec(command);
+    return status === 0 ? stdout : undefined;
+  };
+  const look = async (): Promise<Seen<StartError | undefined>> => {
+    const { status, stdout, stderr } = await exec(step.until);
+    if (status === 0) return { done: true, value: undefined };
+    if (seen !== stdout + stderr) [seen, sinceMs] = [stdout + stderr, labClock.nowMs()];
+    const end = await step.hopeless?.({ seen, sameForMs: labClock.nowMs() - sinceMs, ask });
+    return end === undefined
+      ? { done: false, state: seen }
+      : { done: true, value: new StartError(end.reason, seen, end.resource) };
+  };
+  const failure = await waitFor(awaited, look, { timeoutMs: step.timeoutMs, everyMs: 300, signal }).catch(
+    (error: unknown) => {
+      if (!(error instanceof TimeoutError)) throw error;
+      return new StartError(`waited ${step.timeoutMs / 1000} s for ${awaited}`, seen);
+    },
+  );
+  if (failure !== undefined) throw failure;
 }
 
 /** Installs what is missing; on an image that holds all of it, nothing is fetched. */

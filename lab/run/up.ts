@@ -16,6 +16,7 @@ import { problemsOf } from '../results/health.ts';
 import type { Health } from '../stack.ts';
 import { unlessBroken } from '../util/concurrent.ts';
 import { waitFor } from '../util/wait.ts';
+import { explained, watchStart, type StartWatch } from './failed-start.ts';
 import { keepLogs } from './final-state.ts';
 import { applyPlan, secretsOf } from './apply-plan.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
@@ -85,9 +86,9 @@ export async function bringUp(
         try {
           return outcome(lab, 'restored', await untilHealthy(spec, lab, false, progress, signal));
         } catch (error) {
-          await keepFailedLogs(spec, lab, error, progress, signal, onFailedLogs);
+          const failure = await withLogs(spec, lab, error, progress, signal, onFailedLogs);
           lab.close();
-          throw error;
+          throw failure;
         }
       }
       progress.note('provisioning it again');
@@ -118,13 +119,21 @@ async function provision(
   await removeDescription(directory);
   await spec.provider.destroy(spec.name, { purge: false });
   let opened: Lab | undefined;
+  let watch: StartWatch | undefined;
   try {
     const lab = (opened = await spec.provider.up(requestOf(spec), progress, signal));
     const plan = spec.stack.plan(spec.edition, spec.settings, secretsOf(spec.stack.secretNames));
-    await progress.step(`provision ${spec.stack.name}`, (inner) =>
-      unlessBroken(lab.broken, signal, (meanwhile) => applyPlan(lab, plan, inner, meanwhile)),
+    const { looping, follow, stop } = (watch = watchStart(lab));
+    await progress.step(
+      `provision ${spec.stack.name}`,
+      (inner) =>
+        unlessBroken(Promise.race([lab.broken, looping]), signal, (meanwhile) =>
+          applyPlan(lab, plan, inner, meanwhile, follow),
+        ),
+      'provision',
     );
     const health = await untilHealthy(spec, lab, true, progress, signal);
+    stop();
     // The first fault may come within seconds. A node that loses power would lose what was just installed.
     await Promise.all(
       lab.machines.map((machine) => machine.exec('sync', { timeoutMs: syncLimitMs, signal })),
@@ -145,31 +154,38 @@ async function provision(
     await markClean(directory);
     return { lab, health };
   } catch (error) {
-    if (opened !== undefined) await keepFailedLogs(spec, opened, error, progress, signal, onFailedLogs);
+    const failure = opened && (await withLogs(spec, opened, error, progress, signal, onFailedLogs, watch));
+    watch?.stop();
     opened?.close();
     // Vagrant can continue with machines that were created, but not with a lab that was partly provisioned.
     if (opened !== undefined || !spec.provider.resumesUp)
       await spec.provider.destroy(spec.name, { purge: true }).catch((left: unknown) => {
         progress.note(`cannot remove the unfinished lab: ${messageOf(left)}`);
       });
-    throw error;
+    throw failure ?? error;
   }
 }
 
-async function keepFailedLogs(
+/** Saves the logs of a lab that did not become healthy, and returns the error with what they say. */
+async function withLogs(
   spec: LabSpec,
   lab: Lab,
   error: unknown,
   progress: Progress,
   signal: AbortSignal,
   onFailedLogs: UpOptions['onFailedLogs'],
-): Promise<void> {
-  if (onFailedLogs === undefined || !(error instanceof LabError) || signal.aborted) return;
+  watch = watchStart(lab),
+): Promise<unknown> {
+  if (!(error instanceof LabError) || signal.aborted) return error;
+  let failure = error;
   try {
-    await onFailedLogs(await keepLogs(lab, spec.stack.logFiles));
+    const files = await keepLogs(lab, spec.stack.logFiles);
+    failure = explained(error, files, watch);
+    await onFailedLogs?.(files);
   } catch (lost) {
     progress.note(`cannot save its logs: ${messageOf(lost)}`);
   }
+  return failure;
 }
 
 /** Restores the lab from its snapshot. Returns undefined, with a note, if that fails twice: a machine may just have died. */

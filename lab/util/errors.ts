@@ -73,6 +73,20 @@ export class TimeoutError extends RigError {
   }
 }
 
+/** The cluster did not start. */
+export class StartError extends RigError {
+  /** What the last command printed, which may be a long status. */
+  readonly output: string;
+  /** The resource that the cluster manager could not start. */
+  readonly resource: string | undefined;
+
+  constructor(message: string, output = '', resource?: string) {
+    super(message);
+    this.output = output;
+    this.resource = resource;
+  }
+}
+
 /**
  * The cluster did not recover in time: its clients stay blocked, or the service does not come back. This is a result for the
  * checks to judge, not a failure of the test setup.

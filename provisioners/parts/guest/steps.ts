@@ -32,7 +32,7 @@ export function wait(
   nodes: readonly string[],
   awaited: string,
   until: string,
-  extra: Extra & { timeoutMs?: number } = {},
+  extra: Extra & Partial<Pick<WaitStep, 'timeoutMs' | 'hopeless'>> = {},
 ): WaitStep {
   const { timeoutMs = 120_000, ...rest } = extra;
   return { kind: 'wait', title: `Wait for ${awaited}`, nodes, awaited, until, timeoutMs, ...rest };

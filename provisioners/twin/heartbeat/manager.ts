@@ -1,4 +1,6 @@
-import { valueOf } from '../../../lab/own-cluster/source.ts';
+import { placeText, valueOf } from '../../../lab/own-cluster/source.ts';
+import type { Hopeless } from '../../../lab/plans/plan.ts';
+import { parseLog } from '../../../lab/results/log-lines.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { brokenTimes } from '../../parts/cluster/cluster-settings.ts';
 import { wait } from '../../parts/guest/steps.ts';
@@ -7,6 +9,31 @@ import type { Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { serverNamed } from '../servers.ts';
 import { hasFenceDevice, heartbeatSteps } from './steps.ts';
+
+/**
+ * 30 s after a failure, heartbeat goes standby (ResourceManager). It mostly hands over only the foreign resources, and then never starts
+ * its own again. Otherwise they may return from the peer, so a second attempt is awaited.
+ */
+export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeless {
+  return async ({ seen, ask }) => {
+    if (/heartbeat not started/i.test(seen)) return { reason: `heartbeat refuses to start on ${node}` };
+    if (!seen.includes('ResourceManager')) return undefined;
+    const log = await ask(
+      "grep -E 'Acquiring resource group|Giving up resources|wants to go standby' /var/log/syslog",
+    );
+    const lines = parseLog(node, log ?? '');
+    const isOver = lines.at(-1)?.text.endsWith('standby [foreign]') === true;
+    const [first, last] = [lines.find(({ text }) => text.includes('Giving up')), lines.at(isOver ? -2 : -1)];
+    if (last?.text.includes('Giving up') !== true || (!isOver && last.atMs - (first?.atMs ?? 0) < 30_000))
+      return undefined;
+    const failed = group.find(({ id }) => last.text.endsWith(` ${id}`));
+    const what = failed === undefined ? 'the resources' : `${failed.type} (${placeText(failed.at)})`;
+    return {
+      reason: `heartbeat cannot start ${what} on ${node}`,
+      ...(failed && { resource: failed.type }),
+    };
+  };
+}
 
 export function heartbeatManager(layout: Layout): ManagerDesign {
   const { configuration, servers, group, address, storage } = layout;
@@ -35,6 +62,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
           `${serves} || { grep -E 'ERROR|CRIT' /var/log/syslog | tail; false; }`,
           {
             timeoutMs: 120_000 + 1000 * numberSetting(settings, 'initdead'),
+            hopeless: givenUp(layout, preferred.node),
           },
         ),
       ],

@@ -1,5 +1,6 @@
 import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import { optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
+import type { Hopeless } from '../../../lab/plans/plan.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
 import type { MonitorEvent, Settings } from '../../../lab/stack.ts';
@@ -12,7 +13,7 @@ import { condition } from '../../parts/guest/conditions.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
 import { run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
-import type { Layout } from '../layout.ts';
+import { foldersOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { keepalivedSteps, masterOf } from './steps.ts';
 
@@ -35,13 +36,31 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
       steps: [
         ...keepalivedSteps(layout, settings),
         run([preferred.node], 'Start keepalived', [startUnit('keepalived.service')]),
-        wait([preferred.node], 'the service to run', `${serves} || { tail ${clusterLog}; false; }`),
+        wait([preferred.node], 'the service to run', `${serves} || { tail ${clusterLog}; false; }`, {
+          hopeless: givenUp(layout, preferred.node),
+        }),
         run(layout.nodes, 'Start it on the other server', [startUnit('keepalived.service')]),
       ],
     }),
     started: (resource) => endings[kindOf(resource)] ?? [['connection-accepted'], ['service-holder']],
     model: (settings) => modelOf(layout, settings),
   };
+}
+
+/** keepalived runs its scripts once when it becomes master. Units and programs that they have started may still be on their way. */
+export function givenUp(layout: Layout, node: string): Hopeless {
+  const command = [
+    `[ -n "$(ip -o address show to ${layout.networks.service})" ]`,
+    '! ps -e -o unit=,comm= | grep -v " keepalived$" | grep -q "^keepalived.service"',
+    '[ -z "$(systemctl list-jobs --no-legend; systemctl list-units --no-legend --state=activating)" ]',
+    `{ ${['systemctl is-failed -q "*.service"', ...foldersOf(layout).map((folder) => `! grep -q ' ${folder} ' /proc/mounts`)].join(' || ')}; }`,
+  ].join(' && ');
+  return async ({ sameForMs, ask }) =>
+    sameForMs >= 20_000 && (await ask(command)) !== undefined
+      ? {
+          reason: `${node} is the master, but the scripts of keepalived have ended without starting the service`,
+        }
+      : undefined;
 }
 
 function modelOf(layout: Layout, settings: Settings): Manager {

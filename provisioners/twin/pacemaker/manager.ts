@@ -16,6 +16,7 @@ import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { cibOf, firstPlace, leaderOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
+import { givenUp } from './given-up.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { preferenceOf, stickinessOf } from './preference.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
@@ -23,6 +24,7 @@ import { hasVoteCommand, supportHealth } from './health.ts';
 import { refusedBySbd, sbdSteps, sbdTargets } from './sbd.ts';
 
 const cibFile = '/root/lab-cib.xml';
+const startSeconds = 180;
 
 /** The configuration was read with Pacemaker 2.1, and has elements that 3.0 only accepts after an upgrade. */
 const upgrade = [
@@ -54,7 +56,11 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
           `cibadmin --replace --scope configuration --xml-file ${cibFile}`,
         ]),
         wait(first, 'the service to run', `${serves} || { sleep 2; crm_mon -1r; ss -ltn; false; }`, {
-          timeoutMs: 180_000,
+          timeoutMs: 1000 * startSeconds,
+          hopeless: givenUp(
+            layout,
+            timesOf(settings, /\.failure-timeout$/).some((each) => each > 0 && each < startSeconds),
+          ),
         }),
         wait(first, 'Pacemaker to be idle', idleCommand),
         run(first, 'Check that every resource could start', [noFailedStartCommand]),

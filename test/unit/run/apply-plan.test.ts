@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect } from 'chai';
-import { CommandError, InterruptedError, TimeoutError } from '../../../lab/util/errors.ts';
+import { InterruptedError, StartError } from '../../../lab/util/errors.ts';
 import type { Plan, PlanStep } from '../../../lab/plans/plan.ts';
 import { applyPlan, secretsOf } from '../../../lab/run/apply-plan.ts';
 import { pause } from '../../../lab/util/wait.ts';
@@ -63,8 +63,8 @@ describe('applying a plan', () => {
     const error = await failureOf(
       applyPlan(lab, planOf(run('First', 'one'), run('Last', 'two')), heardProgress(), never),
     );
-    expect(error).to.be.instanceOf(CommandError);
-    expect(error.message).to.include('no such device');
+    expect(error).to.be.instanceOf(StartError).and.include({ output: 'no such device' });
+    expect(error.message).to.include('"First" failed on nfs01');
     expect(interrupted).to.equal(true);
     expect(machine('nfs01').executed).to.have.length(1);
   });
@@ -84,8 +84,8 @@ describe('applying a plan', () => {
     expect(looks).to.equal(2);
     looks = -1000;
     const error = await failureOf(applyPlan(lab, planOf({ ...wait, timeoutMs: 20 }), heardProgress(), never));
-    expect(error).to.be.instanceOf(TimeoutError);
-    expect(error.message).to.include('DRBD to be Connected on nfs01').and.include('WFConnection');
+    expect(error).to.be.instanceOf(StartError).and.include({ output: 'WFConnection\n' });
+    expect(error.message).to.include('DRBD to be Connected on nfs01');
   });
 
   it('is interrupted', async () => {

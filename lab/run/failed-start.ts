@@ -1,0 +1,110 @@
+import { serversOf } from '../machines/topology.ts';
+import type { Lab } from '../provider.ts';
+import { parseLog, reasonsIn, reportsTrouble, type LogLine } from '../results/log-lines.ts';
+import { counted } from '../util/counted.ts';
+import { StartError, TimeoutError, type LabError } from '../util/errors.ts';
+import { labClock } from '../util/lab-clock.ts';
+import { withoutSecrets } from '../util/secrets.ts';
+import { pause } from '../util/wait.ts';
+import { resetsInLoop } from './cluster-watch.ts';
+
+const statusFile = 'last-status.txt';
+const mostLines = 4;
+
+/** Observes the servers of a cluster that has trouble starting. */
+export interface StartWatch {
+  /** Begins to follow their logs, because a server that is reset loses its last lines. A start without trouble is left undisturbed. */
+  follow: () => void;
+  /** Rejects when the servers keep being reset. */
+  readonly looping: Promise<never>;
+  readonly servers: ReadonlyMap<string, { resets: number; log: string }>;
+  stop: () => void;
+}
+
+export function watchStart(lab: Lab): StartWatch {
+  const beganMs = labClock.nowMs();
+  const over = new AbortController();
+  const { signal } = over;
+  const servers = new Map(serversOf(lab.topology).map(({ name }) => [name, { resets: 0, log: '' }]));
+  let giveUp: (error: StartError) => void = () => undefined;
+  let resets = 0;
+  const follow = async ([name, server]: [string, { resets: number; log: string }]): Promise<void> => {
+    const machine = lab.machine(name);
+    const onOutput = (_: string, chunk: Buffer): unknown => (server.log += chunk.toString());
+    for (let seenMs = beganMs; !signal.aborted;)
+      try {
+        const { stdout } = await machine.exec('cat /proc/uptime', { signal, timeoutMs: 5000 });
+        const hasBooted = labClock.nowMs() - 1000 * parseFloat(stdout) > seenMs;
+        seenMs = labClock.nowMs();
+        server.resets += Number(hasBooted);
+        if (hasBooted && ++resets >= resetsInLoop) giveUp(new StartError('the servers keep being reset'));
+        await machine.exec('echo; tail -n +1 -F /var/log/syslog', { signal, onOutput, timeoutMs: 600_000 });
+      } catch {
+        // The server is booting.
+      } finally {
+        await pause(1000, signal);
+      }
+  };
+  let following: Promise<unknown> | undefined;
+  return {
+    follow: () => void (following ??= Promise.allSettled([...servers].map(follow))),
+    looping: new Promise((_, reject) => (giveUp = reject)),
+    servers,
+    stop: over.abort.bind(over),
+  };
+}
+
+/** Returns the error in a few lines, with what the servers have logged. Adds the last status to the files, which are their logs. */
+export function explained(error: LabError, files: Map<string, string>, watch: StartWatch): LabError {
+  if (!(error instanceof StartError || error instanceof TimeoutError)) return error;
+  const { output = '', resource } = error instanceof StartError ? error : {};
+  const printed = withoutSecrets(output).split('\n').filter(Boolean);
+  if (printed.length > mostLines) files.set(statusFile, `${printed.join('\n')}\n`);
+  for (const [node, { log }] of watch.servers)
+    if (log !== '') files.set(`nodes/${node}/syslog-across-boots`, log);
+  const logged = [...watch.servers.keys()].flatMap((node) => {
+    const own = [...files].flatMap(([path, log]) => (path.includes(`/${node}/`) ? log.split('\n') : []));
+    return parseLog(node, [...new Set(own)].join('\n'));
+  });
+  const quotes = quotesOf(
+    logged.sort((a, b) => a.atMs - b.atMs),
+    resource,
+  );
+  const complaints = quotes.length > 0 ? [] : printed.filter((text) => reportsTrouble({ text }));
+  const shown = printed.length > mostLines ? complaints.slice(0, mostLines) : printed;
+  const lines = [
+    ...shown,
+    ...[...watch.servers].flatMap(([node, { resets }]) =>
+      resets === 0 ? [] : `${node} was reset ${counted(resets, 'time')}.`,
+    ),
+    ...(quotes.length === 0 ? ['lab found no error in the logs of the servers.'] : quotes),
+    ...(files.has(statusFile) ? [`The full output is in ${statusFile}, beside the logs.`] : []),
+  ];
+  return new StartError([error.message, ...lines].join('\n  '));
+}
+
+/** What is logged at the first start of every cluster. */
+const usual =
+  /^pacemaker-based|^nfsdcld|^lockd|wfc-timeout|No Previous generation|waiting for quorum device|\[KNET/;
+
+function quotesOf(lines: readonly LogLine[], resource: string | undefined): string[] {
+  const hasQuorum = lines.some(({ text }) => text.includes('Quorum acquired'));
+  const telling = lines.filter((line, n) => {
+    if (!reportsTrouble(line) || usual.test(line.text)) return false;
+    if (/No quorum|Waiting for all cluster members/.test(line.text)) return !hasQuorum;
+    // An agent also complains when a probe finds its resource stopped, as it should be.
+    const id = /^\S+\((\S+)\): /.exec(line.text)?.[1] ?? /(\S+)_monitor_0@/.exec(line.text)?.[1];
+    const result =
+      id &&
+      lines.find(
+        ({ node, text }, i) =>
+          i >= n - 1 && node === line.node && text.includes('Result of') && text.includes(` for ${id} on `),
+      );
+    return !/Result of probe .*: (?:not running|ok)/.test(result ? result.text : line.text);
+  });
+  // A cluster manager repeats the words of an agent in several ways.
+  return reasonsIn(telling, Infinity, resource)
+    .filter(({ text }, n, all) => !all.slice(0, n).some((earlier) => text.includes(earlier.text)))
+    .slice(0, mostLines)
+    .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);
+}

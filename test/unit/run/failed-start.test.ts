@@ -1,0 +1,114 @@
+import { readFileSync } from 'node:fs';
+import { expect } from 'chai';
+import type { Hopeless, PlanStep } from '../../../lab/plans/plan.ts';
+import { labDirectory, withLock } from '../../../lab/run/lab-folder.ts';
+import { bringUp } from '../../../lab/run/up.ts';
+import { RigError } from '../../../lab/util/errors.ts';
+import { silent } from '../../../lab/util/progress.ts';
+import { run, wait } from '../../../provisioners/parts/guest/steps.ts';
+import { failureOf } from '../../fakes/failure.ts';
+import { fakeLab, type FakeShell } from '../../fakes/lab.ts';
+import { fakeSpec, fakeStack } from '../../fakes/stack.ts';
+
+/** What a server logged until Pacemaker found that exportfs lacks fsid. */
+const noFsid = readFileSync(new URL('../../fixtures/no-fsid-syslog.txt', import.meta.url), 'utf8');
+const status = { status: 1, stdout: 'a line of crm_mon\n'.repeat(20) };
+const serviceRuns = (hopeless?: Hopeless, timeoutMs = 20_000): PlanStep =>
+  wait(['nfs01'], 'the service to run', 'look', { timeoutMs, ...(hopeless && { hopeless }) });
+
+async function start(step: PlanStep, shell: FakeShell) {
+  const fake = fakeLab(shell);
+  const plan = { ...fakeStack().plan('current', {}, {}), sections: [{ title: 'a', steps: [step] }] };
+  const { spec, remove } = fakeSpec(fake.lab, fakeStack({ plan: () => plan, logFiles: ['/var/log/syslog'] }));
+  let files: ReadonlyMap<string, string> = new Map();
+  const onFailedLogs = (kept: typeof files) => Promise.resolve(void (files = kept));
+  const lines = await withLock(labDirectory(spec.home, spec.name), 'test', () =>
+    bringUp(spec, silent, new AbortController().signal, { onFailedLogs }),
+  ).then(
+    () => [],
+    async (error: unknown) => (await failureOf(Promise.reject(error as Error))).message.split('\n  '),
+  );
+  remove();
+  return { lines, files, commands: fake.machine('nfs01').executed.map(({ command }) => command) };
+}
+
+const logging =
+  (log: string, otherwise: object = status): FakeShell =>
+  (node, command) =>
+    command.includes('tail -c') ? { stdout: node === 'nfs01' ? log : '' } : otherwise;
+
+describe('a cluster that does not start', () => {
+  it('quotes the reason once, leaves out what every start logs, and keeps the status in a file', async () => {
+    const hopeless = () => Promise.resolve({ reason: 'Pacemaker cannot start share', resource: 'share' });
+    const { lines, files } = await start(serviceRuns(hopeless), logging(noFsid));
+    expect(lines.slice(0, 2)).to.deep.equal([
+      'Pacemaker cannot start share',
+      'nfs01 logged: exportfs(share): fsid: required parameter not set',
+    ]);
+    expect(lines.slice(2).join()).to.not.match(/fsid|find device|mountd|cib\.xml|quorum|crm_mon/i);
+    expect(lines.length).to.be.below(7);
+    expect(files.get('last-status.txt')).to.equal(status.stdout);
+  });
+
+  it('names no cause if the logs are those of a healthy start', async () => {
+    const healthy = noFsid.slice(0, noFsid.lastIndexOf('\n', noFsid.indexOf('exportfs(share)')));
+    expect((await start(serviceRuns(undefined, 20), logging(healthy))).lines.slice(0, 2)).to.deep.equal([
+      'waited 0.02 s for the service to run on nfs01',
+      'lab found no error in the logs of the servers.',
+    ]);
+  });
+
+  it('shows the short answer of a daemon that rejects its file, without secrets', async () => {
+    const refused = { status: 1, stderr: 'line 4: auth_pass hunter2 is too short\n' };
+    const { lines } = await start(run(['nfs01'], 'Start keepalived', ['start']), logging('', refused));
+    expect(lines.slice(0, 2)).to.deep.equal([
+      'the step "Start keepalived" failed on nfs01',
+      'line 4: auth_pass replaced-by-lab is too short',
+    ]);
+  });
+
+  it('quotes the logs also if a server is reset during a command', async () => {
+    const { lines } = await start(run(['nfs01'], 'Load it', ['load']), (node, command, options) =>
+      command === 'sh -e -s'
+        ? Promise.reject(new RigError('the connection was lost'))
+        : logging(noFsid)(node, command, options),
+    );
+    expect(lines.slice(1, 3)).to.deep.equal([
+      'the connection was lost',
+      'nfs01 logged: exportfs(share): fsid: required parameter not set',
+    ]);
+  });
+
+  /** nfs01 is reset so often, and loses its log each time. Then the service runs. */
+  const resetting = (times: number): FakeShell => {
+    let boots = 0;
+    return (node, command, { onOutput }) => {
+      if (command.includes('uptime')) return { stdout: node === 'nfs01' && ++boots <= times ? '0.0' : '999' };
+      if (command.includes('tail -n') && node === 'nfs01') onOutput?.('stdout', Buffer.from(`\n${noFsid}`));
+      if (command === 'sh -s' && boots <= times) throw new RigError('the connection was lost');
+      return {};
+    };
+  };
+
+  it('gives up on servers that keep being reset, and has what they logged before', async () => {
+    const { lines } = await start(serviceRuns(), resetting(9));
+    expect(lines.slice(0, 3)).to.deep.equal([
+      'the servers keep being reset',
+      'nfs01 was reset 3 times.',
+      'nfs01 logged: exportfs(share): fsid: required parameter not set',
+    ]);
+  });
+
+  it('waits for a server that is reset once', async () => {
+    expect((await start(serviceRuns(), resetting(1))).lines).to.deep.equal([]);
+  });
+
+  it('sends no further command to a cluster that only takes its time', async () => {
+    let looks = 0;
+    const step = serviceRuns(() => Promise.resolve(undefined));
+    const { commands } = await start(step, (_, command) =>
+      command === 'sh -s' && ++looks < 2 ? status : {},
+    );
+    expect(commands).to.deep.equal(['sh -s', 'sh -s', 'sync']);
+  });
+});
