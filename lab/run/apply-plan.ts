@@ -9,6 +9,7 @@ import type { Secrets } from '../stack.ts';
 import { together } from '../util/concurrent.ts';
 import { RigError, StartError, TimeoutError, messageOf } from '../util/errors.ts';
 import { waitFor, type Seen } from '../util/wait.ts';
+import type { StartWatch } from './failed-start.ts';
 
 const secretBytes = 16;
 
@@ -35,7 +36,7 @@ function randomSecret(): string {
 
 /**
  * Does what the plan says, step after step; a step runs on its nodes at once, and where it fails on one it ends on all.
- * @param onTrouble called when a wait loses its node, or sees that something has failed
+ * @param watch follows the logs once a wait loses its node, or sees that something has failed
  * @throws StartError or another RigError of the first step that failed, as a part of the progress step that names it
  */
 export async function applyPlan(
@@ -43,16 +44,18 @@ export async function applyPlan(
   plan: Plan,
   progress: Progress,
   signal: AbortSignal,
-  onTrouble: () => void = () => undefined,
+  watch: Pick<StartWatch, 'follow' | 'commandMs'> = { follow: () => undefined, commandMs: 0 },
 ): Promise<void> {
   for (const section of plan.sections)
     await progress.step(section.title, async (inner) => {
       for (const step of section.steps)
         await inner.step(`${step.title} (${step.nodes.join(', ')})`, async () => {
+          const beganMs = labClock.nowMs();
           await together(
-            step.nodes.map((node) => (inner) => applyStep(lab.machine(node), step, inner, onTrouble)),
+            step.nodes.map((node) => (inner) => applyStep(lab.machine(node), step, inner, watch.follow)),
             signal,
           );
+          if (step.kind === 'run') watch.commandMs = beganMs;
         });
     });
 }

@@ -1,7 +1,6 @@
 import { serversOf } from '../machines/topology.ts';
 import type { Lab } from '../provider.ts';
 import { parseLog, reasonsIn, reportsTrouble, type LogLine } from '../results/log-lines.ts';
-import { counted } from '../util/counted.ts';
 import { StartError, TimeoutError, type LabError } from '../util/errors.ts';
 import { labClock } from '../util/lab-clock.ts';
 import { withoutSecrets } from '../util/secrets.ts';
@@ -18,6 +17,10 @@ export interface StartWatch {
   /** Rejects when the servers keep being reset. */
   readonly looping: Promise<never>;
   readonly servers: ReadonlyMap<string, { resets: number; log: string }>;
+  /** When the last command began that succeeded. What was logged before it is not about the failure. */
+  commandMs: number;
+  /** Returns that time on the clock of the nodes. */
+  commandOnNodesMs: () => Promise<number>;
   stop: () => void;
 }
 
@@ -50,12 +53,24 @@ export function watchStart(lab: Lab): StartWatch {
     follow: () => void (following ??= Promise.allSettled([...servers].map(follow))),
     looping: new Promise((_, reject) => (giveUp = reject)),
     servers,
+    commandMs: -Infinity,
+    async commandOnNodesMs() {
+      const date = await lab.machines
+        .find(({ name }) => !servers.has(name))
+        ?.exec('date +%s%3N')
+        .catch(() => undefined);
+      return (Number(date?.stdout) || 0) - (labClock.nowMs() - this.commandMs);
+    },
     stop: over.abort.bind(over),
   };
 }
 
 /** Returns the error in a few lines, with what the servers have logged. Adds the last status to the files, which are their logs. */
-export function explained(error: LabError, files: Map<string, string>, watch: StartWatch): LabError {
+export async function explained(
+  error: LabError,
+  files: Map<string, string>,
+  watch: StartWatch,
+): Promise<LabError> {
   if (!(error instanceof StartError || error instanceof TimeoutError)) return error;
   const { output = '', resource } = error instanceof StartError ? error : {};
   const printed = withoutSecrets(output).split('\n').filter(Boolean);
@@ -66,8 +81,9 @@ export function explained(error: LabError, files: Map<string, string>, watch: St
     const own = [...files].flatMap(([path, log]) => (path.includes(`/${node}/`) ? log.split('\n') : []));
     return parseLog(node, [...new Set(own)].join('\n'));
   });
+  const sinceMs = await watch.commandOnNodesMs();
   const quotes = quotesOf(
-    logged.sort((a, b) => a.atMs - b.atMs),
+    logged.filter(({ atMs }) => atMs >= sinceMs).sort((a, b) => a.atMs - b.atMs),
     resource,
   );
   const complaints = quotes.length > 0 ? [] : printed.filter((text) => reportsTrouble({ text }));
@@ -75,9 +91,9 @@ export function explained(error: LabError, files: Map<string, string>, watch: St
   const lines = [
     ...shown,
     ...[...watch.servers].flatMap(([node, { resets }]) =>
-      resets === 0 ? [] : `${node} was reset ${counted(resets, 'time')}.`,
+      resets === 0 ? [] : `${node} was reset ${resets === 1 ? 'once' : `${resets} times`}.`,
     ),
-    ...(quotes.length === 0 ? ['lab found no error in the logs of the servers.'] : quotes),
+    ...(quotes.length === 0 ? ['lab found no error in what the servers logged meanwhile.'] : quotes),
     ...(files.has(statusFile) ? [`The full output is in ${statusFile}, beside the logs.`] : []),
   ];
   return new StartError([error.message, ...lines].join('\n  '));
@@ -85,12 +101,17 @@ export function explained(error: LabError, files: Map<string, string>, watch: St
 
 /** What is logged at the first start of every cluster. */
 const usual =
-  /^pacemaker-based|^nfsdcld|^lockd|wfc-timeout|No Previous generation|waiting for quorum device|\[KNET/;
+  /^pacemaker-based|^logd|^nfsdcld|^lockd|wfc-timeout|Consider setting|stonith-enabled|STONITH resources|need STONITH|crm_verify -L|mountd is not running|rmtab backup|No Previous generation|waiting for quorum device|\[KNET/;
 
 function quotesOf(lines: readonly LogLine[], resource: string | undefined): string[] {
   const hasQuorum = lines.some(({ text }) => text.includes('Quorum acquired'));
+  // If it is known what has failed, nothing counts that was logged before it was first tried.
+  const tried = (pattern: RegExp): number =>
+    lines.findIndex(({ text }) => pattern.exec(text)?.[1] === resource);
+  const started = tried(/(?:execution of start operation for |Running \S*\/)(\S+) /);
+  const from = started >= 0 ? started : tried(/execution of probe operation for (\S+) /);
   const telling = lines.filter((line, n) => {
-    if (!reportsTrouble(line) || usual.test(line.text)) return false;
+    if (n < from || !reportsTrouble(line) || usual.test(line.text)) return false;
     if (/No quorum|Waiting for all cluster members/.test(line.text)) return !hasQuorum;
     // An agent also complains when a probe finds its resource stopped, as it should be.
     const id = /^\S+\((\S+)\): /.exec(line.text)?.[1] ?? /(\S+)_monitor_0@/.exec(line.text)?.[1];
@@ -102,8 +123,11 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
       );
     return !/Result of probe .*: (?:not running|ok)/.test(result ? result.text : line.text);
   });
-  // A cluster manager repeats the words of an agent in several ways.
-  return reasonsIn(telling, Infinity, resource)
+  // A cluster manager repeats the words of an agent in several ways, and adds their consequences.
+  const reasons = reasonsIn(telling, Infinity, resource);
+  const hasOwnWords = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
+  return reasons
+    .filter(({ program }) => !hasOwnWords || !/^(?:pacemaker|corosync)/.test(program))
     .filter(({ text }, n, all) => !all.slice(0, n).some((earlier) => text.includes(earlier.text)))
     .slice(0, mostLines)
     .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);

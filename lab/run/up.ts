@@ -123,17 +123,17 @@ async function provision(
   try {
     const lab = (opened = await spec.provider.up(requestOf(spec), progress, signal));
     const plan = spec.stack.plan(spec.edition, spec.settings, secretsOf(spec.stack.secretNames));
-    const { looping, follow, stop } = (watch = watchStart(lab));
+    const starting = (watch = watchStart(lab));
     await progress.step(
       `provision ${spec.stack.name}`,
       (inner) =>
-        unlessBroken(Promise.race([lab.broken, looping]), signal, (meanwhile) =>
-          applyPlan(lab, plan, inner, meanwhile, follow),
+        unlessBroken(Promise.race([lab.broken, starting.looping]), signal, (meanwhile) =>
+          applyPlan(lab, plan, inner, meanwhile, starting),
         ),
       'provision',
     );
     const health = await untilHealthy(spec, lab, true, progress, signal);
-    stop();
+    starting.stop();
     // The first fault may come within seconds. A node that loses power would lose what was just installed.
     await Promise.all(
       lab.machines.map((machine) => machine.exec('sync', { timeoutMs: syncLimitMs, signal })),
@@ -180,7 +180,7 @@ async function withLogs(
   let failure = error;
   try {
     const files = await keepLogs(lab, spec.stack.logFiles);
-    failure = explained(error, files, watch);
+    failure = await explained(error, files, watch);
     await onFailedLogs?.(files);
   } catch (lost) {
     progress.note(`cannot save its logs: ${messageOf(lost)}`);

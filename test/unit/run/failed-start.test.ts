@@ -16,9 +16,12 @@ const status = { status: 1, stdout: 'a line of crm_mon\n'.repeat(20) };
 const serviceRuns = (hopeless?: Hopeless, timeoutMs = 20_000): PlanStep =>
   wait(['nfs01'], 'the service to run', 'look', { timeoutMs, ...(hopeless && { hopeless }) });
 
-async function start(step: PlanStep, shell: FakeShell) {
+async function start(step: PlanStep, shell: FakeShell, before: PlanStep[] = []) {
   const fake = fakeLab(shell);
-  const plan = { ...fakeStack().plan('current', {}, {}), sections: [{ title: 'a', steps: [step] }] };
+  const plan = {
+    ...fakeStack().plan('current', {}, {}),
+    sections: [{ title: 'a', steps: [...before, step] }],
+  };
   const { spec, remove } = fakeSpec(fake.lab, fakeStack({ plan: () => plan, logFiles: ['/var/log/syslog'] }));
   let files: ReadonlyMap<string, string> = new Map();
   const onFailedLogs = (kept: typeof files) => Promise.resolve(void (files = kept));
@@ -40,13 +43,15 @@ const logging =
 describe('a cluster that does not start', () => {
   it('quotes the reason once, leaves out what every start logs, and keeps the status in a file', async () => {
     const hopeless = () => Promise.resolve({ reason: 'Pacemaker cannot start share', resource: 'share' });
-    const { lines, files } = await start(serviceRuns(hopeless), logging(noFsid));
-    expect(lines.slice(0, 2)).to.deep.equal([
+    const { lines, files } = await start(
+      serviceRuns(hopeless),
+      logging(`2035-01-01T00:00:01+00:00 nfs1 other[1]: cannot do something else\n${noFsid}`),
+    );
+    expect(lines).to.deep.equal([
       'Pacemaker cannot start share',
       'nfs01 logged: exportfs(share): fsid: required parameter not set',
+      'The full output is in last-status.txt, beside the logs.',
     ]);
-    expect(lines.slice(2).join()).to.not.match(/fsid|find device|mountd|cib\.xml|quorum|crm_mon/i);
-    expect(lines.length).to.be.below(7);
     expect(files.get('last-status.txt')).to.equal(status.stdout);
   });
 
@@ -54,8 +59,21 @@ describe('a cluster that does not start', () => {
     const healthy = noFsid.slice(0, noFsid.lastIndexOf('\n', noFsid.indexOf('exportfs(share)')));
     expect((await start(serviceRuns(undefined, 20), logging(healthy))).lines.slice(0, 2)).to.deep.equal([
       'waited 0.02 s for the service to run on nfs01',
-      'lab found no error in the logs of the servers.',
+      'lab found no error in what the servers logged meanwhile.',
     ]);
+  });
+
+  it('leaves out what was logged before the last command that succeeded', async () => {
+    const log =
+      '2035-01-01T00:00:05+00:00 a tgtd[1]: Failed to initialize RDMA\n2035-01-01T00:00:21+00:00 a nginx[2]: invalid port\n';
+    const answers: Record<string, object> = {
+      'sh -e -s': {},
+      'date +%s%3N': { stdout: `${Date.parse('2035-01-01T00:00:20Z')}\n` },
+    };
+    const shell: FakeShell = (node, command, options) =>
+      answers[command] ?? logging(log)(node, command, options);
+    const { lines } = await start(serviceRuns(undefined, 20), shell, [run(['nfs01'], 'Load it', ['load'])]);
+    expect(lines.slice(1, -1)).to.deep.equal(['nfs01 logged: nginx: invalid port']);
   });
 
   it('shows the short answer of a daemon that rejects its file, without secrets', async () => {
