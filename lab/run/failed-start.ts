@@ -1,6 +1,6 @@
 import { serversOf } from '../machines/topology.ts';
 import type { Lab } from '../provider.ts';
-import { parseLog, reasonsIn, reportsTrouble, type LogLine } from '../results/log-lines.ts';
+import { parseLog, reasonsIn, reportsTrouble, syslogLine, type LogLine } from '../results/log-lines.ts';
 import { StartError, TimeoutError, type LabError } from '../util/errors.ts';
 import { labClock } from '../util/lab-clock.ts';
 import { withoutSecrets } from '../util/secrets.ts';
@@ -86,8 +86,10 @@ export async function explained(
     logged.filter(({ atMs }) => atMs >= sinceMs).sort((a, b) => a.atMs - b.atMs),
     resource,
   );
-  const complaints = quotes.length > 0 ? [] : printed.filter((text) => reportsTrouble({ text }));
-  const shown = printed.length > mostLines ? complaints.slice(0, mostLines) : printed;
+  // Lines of a log are quoted below.
+  const own = printed.filter((text) => syslogLine(text) === undefined);
+  const complaints = quotes.length > 0 ? [] : own.filter((text) => reportsTrouble({ text }));
+  const shown = printed.length > mostLines ? complaints.slice(0, mostLines) : own;
   const lines = [
     ...shown,
     ...[...watch.servers].flatMap(([node, { resets }]) =>

@@ -76,6 +76,12 @@ describe('a cluster that does not start', () => {
     expect(lines.slice(1, -1)).to.deep.equal(['nfs01 logged: nginx: invalid port']);
   });
 
+  it('quotes a line once if the step has printed it too', async () => {
+    const log = '2035-01-01T00:00:21+00:00 a nginx[2]: invalid port\n';
+    const { lines } = await start(serviceRuns(undefined, 20), logging(log, { status: 1, stdout: log }));
+    expect(lines.slice(1)).to.deep.equal(['nfs01 logged: nginx: invalid port']);
+  });
+
   it('shows the short answer of a daemon that rejects its file, without secrets', async () => {
     const refused = { status: 1, stderr: 'line 4: auth_pass hunter2 is too short\n' };
     const { lines } = await start(run(['nfs01'], 'Start keepalived', ['start']), logging('', refused));
