@@ -17,10 +17,10 @@ export interface Outcome {
   stderr: string;
 }
 
-export function startLab(args: readonly string[], input?: string) {
+export function startLab(args: readonly string[], input?: string, env: Record<string, string> = {}) {
   return execa(process.execPath, [join(packageFolder, 'bin', 'lab.js'), ...args], {
     cwd: workFolder,
-    env: { LAB_PROVIDER: 'qemu', NO_COLOR: '1' },
+    env: { LAB_PROVIDER: 'qemu', NO_COLOR: '1', ...env },
     reject: false,
     ...(input === undefined ? { stdin: 'ignore' } : { input }),
     timeout: 25 * 60_000,

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { digestOf } from '../../lab/results/digest.ts';
 import { RunRecord } from '../../lab/results/record.ts';
 import type { RunComparison } from '../../reports/compare/runs.ts';
-import { lab } from '../e2e/rig.ts';
+import { lab, startLab } from '../e2e/rig.ts';
 import {
   expectUnchanged,
   onShared,
@@ -70,5 +70,13 @@ describe('a scenario in virtual time', () => {
       expect(status, stderr).to.equal(0);
       expect((JSON.parse(stdout) as { parting: unknown }).parting).to.equal('identical');
     });
+  });
+
+  it('is identical when lab is slow to hear that a server was fenced [long]', async () => {
+    const fenced = join(import.meta.dirname, 'fenced.ts');
+    const { id } = await run(fenced, 7);
+    const env = { NODE_OPTIONS: `--import ${new URL('hears-late.js', import.meta.url).href}` };
+    const { stdout, stderr } = await startLab(['replay', id, fenced, '--json'], undefined, env);
+    expect((JSON.parse(stdout) as { parting: unknown }).parting, stderr).to.equal('identical');
   });
 });

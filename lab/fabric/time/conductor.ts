@@ -194,6 +194,7 @@ export function startConductor({
         for (let last; last !== changes;) {
           last = changes;
           await pollAgain();
+          await settled(); // A socket reports its close only after the turn that read its end.
         }
         continue;
       }

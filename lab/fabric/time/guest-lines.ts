@@ -115,7 +115,8 @@ function serialLine(
   return new Duplex({
     read: () => undefined,
     write: (chunk: Buffer, _encoding, done) => {
-      for (let at = 0; at < chunk.length; at += pieceBytes)
+      // Once the machine has ended, it would be kept for the next one.
+      for (let at = 0; at < chunk.length && socket.readable; at += pieceBytes)
         conductor().send(
           node,
           { port, bytes: chunk.subarray(at, at + pieceBytes), taken: () => undefined },

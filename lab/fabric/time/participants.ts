@@ -15,7 +15,7 @@ export interface Participant {
 
 export interface Participants extends Audience {
   join(): Participant;
-  /** Something was said to a participant: all of them wake up after this round. */
+  /** Something was said to a participant: all of them wake up before the next round begins. */
   tell(): void;
   /** Pauses the clock during this work. */
   whileStill<T>(work: () => Promise<T>): Promise<T>;
@@ -36,25 +36,28 @@ export function createParticipants({
   changed: () => void;
 }): Participants {
   const participants = new Map<Participant, Sleep | undefined>();
-  let wasTold = false;
+  /** Those who may not have read everything. One that works may have sent its request to sleep already. */
+  const told = new Set<Participant>();
   let works = 0;
   const wake = (participant: Participant): void => {
     const sleep = participants.get(participant);
     if (sleep === undefined) return;
     participants.set(participant, undefined);
+    told.delete(participant);
     sleep.wake();
   };
   const afterRound = (nowNs: number): void => {
     // A participant may also wake up for something that happens on the host.
     publish();
     for (const [participant, sleep] of participants)
-      if (sleep !== undefined && (wasTold || sleep.untilNs <= nowNs)) wake(participant);
-    wasTold = false;
+      if (sleep !== undefined && (told.has(participant) || sleep.untilNs <= nowNs)) wake(participant);
   };
   return {
     untilNs: () => {
       if (works > 0 || participants.size === 0) return undefined;
       let untilNs = Infinity;
+      // News also comes between rounds, e.g. that a server was fenced. The host must not decide in which round the answer arrives.
+      for (const participant of told) wake(participant);
       for (const sleep of participants.values()) {
         if (sleep === undefined) return undefined;
         untilNs = Math.min(untilNs, sleep.untilNs);
@@ -67,8 +70,6 @@ export function createParticipants({
       const participant: Participant = {
         sleep: (untilMs, isPaced) =>
           new Promise((resolve) => {
-            // What it was told while it worked need not wake it.
-            if (participants.size === 1) wasTold = false;
             participants.set(participant, { untilNs: Math.ceil(untilMs * 1e6), isPaced, wake: resolve });
             changed();
           }),
@@ -79,6 +80,7 @@ export function createParticipants({
         leave: () => {
           wake(participant);
           participants.delete(participant);
+          told.delete(participant);
           changed();
         },
       };
@@ -89,7 +91,7 @@ export function createParticipants({
     },
     tell: () => {
       publish();
-      wasTold = true;
+      for (const participant of participants.keys()) told.add(participant);
     },
     whileStill: async (work) => {
       works++;

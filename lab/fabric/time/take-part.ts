@@ -54,9 +54,9 @@ async function untilIdle(): Promise<void> {
 }
 
 async function settle(): Promise<void> {
-  // This turn of the event loop may have polled the sockets before the fabric wrote to them. Only the next one reads all of it.
-  await turned();
-  for (let turns = 0; turns === 0 || isBusy(); turns++) await (turns < patientTurns ? turned() : pause(1));
+  // This turn of the event loop may have polled the sockets before the fabric wrote to them. Only the next one reads all of it,
+  // and a socket reports its close only after the turn that read its end.
+  for (let turns = 0; turns < 3 || isBusy(); turns++) await (turns < patientTurns ? turned() : pause(1));
   settling = undefined;
 }
 

@@ -105,7 +105,8 @@ describe('the conductor of virtual time', () => {
       for (let turns = 0; turns < turnsBetween; turns++) await turn();
       const beforeMs = conductor.clock.nowMs();
       const passed = audience.until((beforeMs + 1) * 1e6, conductor);
-      await turn();
+      // The first turn may have polled too early, the second reads the end of a socket, and its close is reported after that.
+      for (let turns = 0; turns < 3; turns++) await turn();
       expect(conductor.clock.nowMs(), `${turnsBetween} turns between them`).to.equal(beforeMs);
       await passed;
       for (let turns = 0; turns < 5; turns++) await turn();

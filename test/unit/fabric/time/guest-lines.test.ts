@@ -59,6 +59,16 @@ describe('the lines of guests in virtual time', () => {
     ]);
   });
 
+  it('keep nothing for the next boot that is sent while a machine ends', async () => {
+    const { lines, sent } = create();
+    const [ours, guest] = await socketPair();
+    const line = lines.open({ node: 'a', port: 0, isNic: false }, ours);
+    ours.on('end', () => line.write('hang up'));
+    guest.end();
+    await once(ours, 'close');
+    expect(sent).to.deep.equal([]);
+  });
+
   it('end with the machine, after what it said last', async () => {
     const { lines } = create();
     const [ours, guest] = await socketPair();

@@ -56,6 +56,20 @@ describe('the participants of virtual time', () => {
     expect(log).to.deep.equal(['publish', 'one', 'other']);
   });
 
+  for (const when of ['while it sleeps', 'before its request to sleep has arrived'])
+    it(`let no round begin until one of them has read what it was told ${when}`, async () => {
+      const { participants, log } = create();
+      const one = participants.join();
+      if (when !== 'while it sleeps') participants.tell();
+      void one.sleep(10, false).then(() => log.push('wakes'));
+      if (when === 'while it sleeps') participants.tell();
+      expect(participants.untilNs(0)).to.equal(undefined);
+      await settled();
+      expect(log).to.include('wakes');
+      void one.sleep(10, false);
+      expect(participants.untilNs(0)).to.equal(10e6);
+    });
+
   it('let time stand still during work of the fabric, also if it fails', async () => {
     const { participants } = create();
     void participants.join().sleep(10, false);

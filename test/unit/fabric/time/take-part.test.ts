@@ -63,7 +63,7 @@ describe('a process that takes part in virtual time', () => {
       expect(labClock.nowMs()).to.be.at.least(untilMs);
     }));
 
-  it('reads what has come on other sockets before it lets the clock run again', () =>
+  it('reads what has come on other sockets, and their end, before it lets the clock run again', () =>
     inFolder(async (folder) => {
       writeFileSync(join(folder, 'clock'), Buffer.alloc(8));
       const server = createServer().listen(join(folder, 'socket'));
@@ -72,9 +72,10 @@ describe('a process that takes part in virtual time', () => {
         const [far] = (await once(server, 'connection')) as [Socket];
         return { near, far };
       };
-      const [control, guest] = [await pair(), await pair()];
+      const [control, guest, rebooted] = [await pair(), await pair(), await pair()];
       const order: string[] = [];
       guest.near.on('data', () => order.push('output of a guest'));
+      rebooted.near.resume().on('close', () => order.push('end of a guest'));
       let part: Part | undefined;
       const secondSleep = new Promise<void>((resolve) => {
         const sleep = async (): Promise<void> => {
@@ -86,15 +87,16 @@ describe('a process that takes part in virtual time', () => {
           control.far.write('frame');
           await once(control.near, 'data');
           guest.far.write('output');
+          rebooted.far.destroy();
         };
         part = takePart(join(folder, 'clock'), { sleep, wake: () => Promise.resolve() });
       });
       await within('the test', 5000, secondSleep, hostClock).finally(() => {
         part?.leave();
-        for (const { near, far } of [control, guest]) for (const end of [near, far]) end.destroy();
+        for (const { near, far } of [control, guest, rebooted]) for (const end of [near, far]) end.destroy();
         server.close();
       });
-      expect(order).to.deep.equal(['sleep', 'output of a guest', 'sleep']);
+      expect(order).to.deep.equal(['sleep', 'output of a guest', 'end of a guest', 'sleep']);
     }));
 
   it('lets time stand still while the host works for it', () =>
