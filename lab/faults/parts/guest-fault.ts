@@ -66,7 +66,9 @@ export function guestFault(
 
     // Without the signal: an interrupted run still has to heal its faults.
     heal: async ({ lab, node }) => {
-      await lab.machine(node).exec(healScript(id), { timeoutMs: 120_000 });
+      // A boot has removed the script that heals it.
+      const again = outlastsBoot === true ? ` && {\n${heal}\n}` : '';
+      await lab.machine(node).exec(healScript(id) + again, { timeoutMs: 120_000 });
     },
 
     ended: async ({ lab, node, signal }) => {

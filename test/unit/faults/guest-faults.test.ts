@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'chai';
 import { hostClock } from '../../../lab/util/lab-clock.ts';
 import { RigError, TimeoutError } from '../../../lab/util/errors.ts';
@@ -13,6 +14,7 @@ import { memoryPressure } from '../../../lab/faults/memory-pressure.ts';
 import { portCut } from '../../../lab/faults/port-cut.ts';
 import { stopService } from '../../../lab/faults/stop-service.ts';
 import { failureOf } from '../../fakes/failure.ts';
+import { inFolder } from '../cli/run-lab.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 
 const never = new AbortController().signal;
@@ -256,6 +258,14 @@ describe('a fault in a node that nobody has healed', () => {
     const { lab } = fakeLab(() => ({ stdout: 'S\n' }));
     expect(await fault.ended?.({ ...context, lab })).to.match(/has ended without an operator$/);
   });
+
+  it('can still be healed after a reboot if it is stored on a disk', () =>
+    inFolder(async (folder) => {
+      const [fault, file] = [diskFull(folder), join(folder, '.lab-disk-full')];
+      writeFileSync(file, '');
+      await fault.heal(await injected(fault, { rebooted: true }));
+      expect(existsSync(file)).to.equal(false);
+    }));
 
   it('is active in the same boot, and after a reboot if it is stored on a disk', async () => {
     const [dead, full] = [kill('no-such-daemon'), diskFull('/data')];
