@@ -153,7 +153,7 @@ async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health
  */
 const records = `records() (
   set -e
-  folder=$(mktemp -d)
+  folder=$(mktemp -d -p /dev/shm)
   copy=$(mktemp -p /dev/shm)
   trap 'umount "$folder" 2>/dev/null || :; rm -f "$copy"; rmdir "$folder"' EXIT
   dd if="$1" of="$copy" bs=1M status=none

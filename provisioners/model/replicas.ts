@@ -139,7 +139,8 @@ const changesMib = 64;
 /**
  * Runs a script on a snapshot (dm-snapshot) of a server's replica, and returns what it prints. The script starts in the root of the
  * file system, if there is one, and finds the device in `$snapshot`. A journal is replayed as it would be if this replica were taken for
- * the service, and the replica stays as it is. The active server's file system must be frozen.
+ * the service, and the replica stays as it is. The active server's file system must be frozen. Temporary files are in memory,
+ * because the root file system may be full.
  */
 export async function onReplica(
   lab: Reachable,
@@ -155,10 +156,10 @@ export async function onReplica(
       [
         'set -e',
         'name=lab-replica-$$; snapshot=/dev/mapper/$name; original=; changes=; file=',
-        'folder=$(mktemp -d)',
+        'export TMPDIR=/dev/shm; folder=$(mktemp -d)',
         `trap 'cd /; umount "$folder" 2>/dev/null || :; dmsetup remove --retry $name 2>/dev/null || :; for loop in $original $changes; do losetup -d $loop; done; rm -f "$file"; rmdir "$folder"' EXIT`,
         `original=$(losetup -f --show -r${offset} ${dataImage})`,
-        'file=$(mktemp -p /dev/shm)',
+        'file=$(mktemp)',
         `truncate -s ${changesMib}M "$file"`,
         'changes=$(losetup -f --show "$file")',
         'rm "$file"',

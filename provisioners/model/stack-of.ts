@@ -6,6 +6,7 @@ import { drbdEvents } from '../parts/cluster/drbd-events.ts';
 import { common } from '../parts/cluster/machines.ts';
 import { parseKernelLine } from '../parts/guest/kernel-log.ts';
 import { followLogs } from '../parts/guest/logging.ts';
+import { withReservedSpace } from '../parts/guest/reserve-space.ts';
 import { systemOf } from '../parts/guest/system.ts';
 import { versionsOf } from '../parts/guest/versions.ts';
 import type { ClusterModel, Reachable } from './cluster-model.ts';
@@ -44,6 +45,8 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     },
   ] = services;
   const furtherAddresses = services.flatMap(({ addresses }) => addresses).slice(1);
+  const drbdFiles = new Set(volumes.map(({ resource }) => `/etc/drbd.d/${resource}.res`));
+  const logFiles = ['/var/log/syslog', common.kernelLog, ...manager.files, ...drbdFiles, ...files];
   return {
     secretNames: [],
     ...described,
@@ -51,7 +54,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     errata: [],
     topology: (_edition, settings) => topology(settings),
     platform: (_edition, settings) => platform ?? systemOf(settings),
-    plan: (_edition, settings, secrets) => plan(settings, secrets),
+    plan: (_edition, settings, secrets) => withReservedSpace(plan(settings, secrets), logFiles),
     anatomy: (edition, settings) => (edition === 'current' ? targetsOf(cluster(settings)) : undefined),
     service: () => ({
       address,
@@ -89,13 +92,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
       'chrony',
       'rsyslog',
     ]),
-    logFiles: [
-      '/var/log/syslog',
-      common.kernelLog,
-      ...manager.files,
-      ...new Set(volumes.map(({ resource }) => `/etc/drbd.d/${resource}.res`)),
-      ...files,
-    ],
+    logFiles,
   };
 }
 

@@ -110,8 +110,9 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
       ...(source === undefined ? [] : services.map((each) => `ip route add ${each} dev eth1 src ${source}`)),
     ]),
     ...hostsOf(layout).map(({ name, addresses, routed }, s) => [
-      // hostname(1) refuses an underscore.
-      `echo ${servers[s]?.host ?? name} | tee /etc/hostname >/proc/sys/kernel/hostname`,
+      // hostname(1) refuses an underscore. The file is written only once, because a later boot may find the disk full.
+      `echo ${servers[s]?.host ?? name} >/proc/sys/kernel/hostname`,
+      '[ "$(uname -n)" = "$(cat /etc/hostname)" ] || uname -n >/etc/hostname',
       ...renamed(networks.all.map(({ nic }) => nic)),
       ...networks.all.flatMap(({ nic, prefix, aliases }, n) =>
         up(nic, prefix, [addresses[n] ?? '', ...(aliases[s] ?? [])]),

@@ -10,6 +10,7 @@ import { plainWord } from './input.ts';
 import type { Layout } from './layout.ts';
 
 const iqn = 'iqn.2020-01.example.lab:shared';
+const nameFile = '/etc/iscsi/initiatorname.iscsi';
 
 export function storageHelper({ networks }: Layout): string | undefined {
   return networks.helpers.find(({ job }) => job === 'storage')?.name;
@@ -64,9 +65,10 @@ export function sharedDisks(
   return {
     steps: bootScriptSteps('target', new Map([[helper.name, serve]]), 'multi-user.target'),
     attach: (node) => [
-      `echo InitiatorName=iqn.2020-01.example.lab:${node} >/etc/iscsi/initiatorname.iscsi`,
+      // These files are written only once, because a later boot may find the root file system full.
+      `grep -qs lab:${node} ${nameFile} || echo InitiatorName=iqn.2020-01.example.lab:${node} >${nameFile}`,
       'systemctl start iscsid.service',
-      `iscsiadm -m node -T ${iqn} -p ${portal.address} -o new`,
+      `[ -d /etc/iscsi/nodes/${iqn} ] || iscsiadm -m node -T ${iqn} -p ${portal.address} -o new`,
       loginCommand(portal),
       // The user's paths may be the names that Linux gives to other LUNs, so they lead to devices of their own.
       ...disks.flatMap(({ name, mib }, n) => [

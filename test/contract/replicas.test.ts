@@ -1,4 +1,6 @@
 import { expect } from 'chai';
+import { diskFull } from '../../lab/faults/disk-full.ts';
+import { waitFor } from '../../lab/util/wait.ts';
 import { onReplica } from '../../provisioners/model/replicas.ts';
 import { lab, restoreLab } from './rig.ts';
 
@@ -58,5 +60,29 @@ describe('a replica whose server died, on a real lab', () => {
 
   it('would not show it with the journal left alone', async () => {
     expect(await look('-t ext4 -o ro,noload')).to.equal('missing\n');
+  });
+
+  it('is read while the root file system is full, which harms neither the disk of DRBD nor the logs', async () => {
+    const here = await lab();
+    const full = diskFull('/');
+    const context = { lab: here, node, consoleFromByte: 0, signal, tell: () => undefined };
+    await full.inject(context);
+    try {
+      await full.proven(context);
+      await here.machine('nfs01').exec('dd if=/dev/zero of=/data/new bs=1M count=2 conv=fsync; rm /data/new');
+      await here.machine(node).exec("seq -f 'line %g of the test' 500 | logger");
+      await waitFor(
+        'the last line to be logged',
+        async () => {
+          const { stdout } = await here.machine(node).exec('cat /proc/drbd; tail /var/log/syslog');
+          const done = stdout.includes('line 500 of') && stdout.includes('ds:UpToDate/UpToDate');
+          return done ? { done, value: true } : { done, state: stdout };
+        },
+        { timeoutMs: 10_000 },
+      );
+      expect(await look('-t ext4')).to.equal(written);
+    } finally {
+      await full.heal(context);
+    }
   });
 });

@@ -33,6 +33,14 @@ async function planOf(files: Files, ...set: string[]) {
 }
 
 describe('the plan of a twin', () => {
+  it('has boot scripts that need no free block of the root file system after their first run', async () => {
+    const file = await planOf(filesOf('shared-disk'));
+    const lines = `${file('z1', 'lab/network.sh')}${file('z1', 'lab/disks.sh')}`.split('\n');
+    const writing = lines.filter((line) => /(>|tee )\/etc\/| -o new/.test(line));
+    expect(writing).to.have.length(3);
+    for (const line of writing) expect(line).to.include(' || ');
+  });
+
   it("has the user's files as they are, but for the peer of ucast", async () => {
     const file = await planOf(nfs);
     for (const [name, text] of Object.entries(nfs)) expect(file('north', `/${name}`), name).to.equal(text);

@@ -5,7 +5,7 @@ import { shellQuote } from '../../../lab/util/shell-quote.ts';
 /** Runs commands on `$copy`, a copy of the image whose journal is replayed as the kernel does at mount (e2fsck(8)). */
 function onCopy(image: string, commands: readonly string[]): string {
   return [
-    'copy=$(mktemp)',
+    'copy=$(mktemp -p /dev/shm)',
     `dd if=${shellQuote(image)} of="$copy" bs=1M conv=sparse status=none`,
     'e2fsck -E journal_only -p "$copy" >/dev/null 2>&1 || :',
     ...commands,

@@ -70,7 +70,7 @@ export function databaseUsage(layout: Layout, clients: Client[], resource: Resou
       path: dataFolderOf(layout, resource),
       fromReplica: (place, writers) =>
         [
-          `out=/tmp/lab-records-$$; ${dump[engine](place, '$out', postgresPrograms(layout))} >&2`,
+          `out=$TMPDIR/lab-records-$$; ${dump[engine](place, '$out', postgresPrograms(layout))} >&2`,
           'rows=$(base64 -w0 $out); rm $out',
           ...writers.map(() => 'echo "$rows"'),
         ].join('\n'),

@@ -3,7 +3,7 @@ import { withImplied } from '../../../lab/results/implied-settings.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Stack } from '../../../lab/stack.ts';
 import { Topology } from '../../../lab/machines/topology.ts';
-import { planOf } from '../plans/plan-of.ts';
+import { commandsOf, planOf } from '../plans/plan-of.ts';
 import { acceptsEverySetting } from './every-setting.ts';
 import { explainsTakeovers } from './explains-takeovers.ts';
 
@@ -70,6 +70,14 @@ export function keepsTheContract(stack: Stack): void {
         explainsTakeovers(stack, resolveSettings(stack, edition, {}));
       });
     }
+
+    it('reserves space for its disks and for every log that a run keeps', () => {
+      const commands = commandsOf(planOf('current', {}, stack))
+        .slice(-4)
+        .join('\n');
+      const logs = stack.logFiles.filter((path) => path.startsWith('/var/log/'));
+      for (const part of ['losetup', 'fallocate', ...logs]) expect(commands).to.include(part);
+    });
 
     it('installs only packages that the image of its platform has', () => {
       const image = stack.platform('current').image?.packages ?? [];

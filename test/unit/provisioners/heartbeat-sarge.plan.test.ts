@@ -130,7 +130,7 @@ describe('the plan of heartbeat-sarge', () => {
       const at = (part: string): number => commands.findIndex((command) => command.includes(part));
       expect(at('systemctl disable --no-reload nfs-server.service')).to.be.within(0, at('restart heartbeat'));
       expect(at('mv /var/lib/nfs')).to.be.within(0, at('restart heartbeat'));
-      expect(at('mountpoint -q /data || mount /data')).to.equal(commands.length - 1);
+      expect(at('mountpoint -q /data || mount /data')).to.equal(at('losetup -nO BACK-FILE') - 1);
     });
 
     it('mounts with the version and the options asked for', () => {

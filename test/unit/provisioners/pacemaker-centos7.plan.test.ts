@@ -116,7 +116,7 @@ describe('the plan of pacemaker-centos7', () => {
   });
 
   it('mounts as the article, with the version that its clients end up with', () => {
-    expect(commandsOf(plan).at(-1)).to.contain(
+    expect(commandsOf(plan).join('\n')).to.contain(
       'mount -t nfs nfsvip:/drbd/nfs/nfsroot /mnt -o rw,rsize=8192,wsize=8192,soft,intr,timeo=20,retrans=3,vers=3',
     );
   });

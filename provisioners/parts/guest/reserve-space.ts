@@ -1,0 +1,16 @@
+import type { Plan } from '../../../lab/plans/plan.ts';
+import { run } from './steps.ts';
+
+/** Adds the step that allocates what `lab` will write to the root file system. A disk that would leave less than 256 MiB stays sparse. */
+export function withReservedSpace(plan: Plan, keptFiles: readonly string[]): Plan {
+  const logs = keptFiles.filter((path) => path.startsWith('/var/log/')).join(' ');
+  const commands = [
+    'for disk in $(losetup -nO BACK-FILE); do',
+    `  bytes=$(stat -c %s $disk); [ $(($(stat -f -c '%a * %S' $disk) - bytes >> 20)) -lt 256 ] || fallocate -l $bytes $disk`,
+    'done',
+    `for log in ${logs}; do [ ! -d \${log%/*} ] || { touch $log; fallocate --keep-size -l 16M $log; }; done`,
+  ];
+  const nodes = plan.nodes.map(({ name }) => name);
+  const steps = [run(nodes, 'Reserve space for the disks and the logs', commands, { forMeasuring: true })];
+  return { ...plan, sections: [...plan.sections, { title: 'In case the root file system fills up', steps }] };
+}
