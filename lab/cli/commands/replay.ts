@@ -3,6 +3,7 @@ import { partingOf } from '../../../reports/compare/parting.ts';
 import { partingLines } from '../../../reports/compare/text.ts';
 import { moment } from '../../../reports/shared/figures.ts';
 import type { RunRecord } from '../../results/record.ts';
+import { observerVersion } from '../../run/host-facts.ts';
 import { runUntil } from '../../run/run-once.ts';
 import { UsageError } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
@@ -18,6 +19,9 @@ import { readRunOrLatest } from '../results/records.ts';
 import { replayOf, type Replay } from '../results/replay-request.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
 import { progressOf } from '../terminal/progress.ts';
+
+const byAnotherRelease =
+  'was recorded by a release of lab that ran other commands in the machines, so the times of the replay may differ';
 
 export function defineReplay(program: Program, context: CliContext): void {
   program
@@ -51,7 +55,9 @@ export function defineReplay(program: Program, context: CliContext): void {
       const untilMs = options.until === undefined ? undefined : momentOf(record, options.until);
       if (untilMs !== undefined && options.pcap === true)
         throw new UsageError('--pcap cannot be used with --until', 'a complete replay saves the traffic');
-      if (!replay.isSameLab)
+      if (record.host['observer'] !== String(observerVersion))
+        tell(context, `note: ${record.id} ${byAnotherRelease}`);
+      else if (!replay.isSameLab)
         tell(
           context,
           `note: the cluster of ${record.id} is gone; the run will only be the same if this host still has the same build of the system image`,

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RunRecord } from '../../../lab/results/record.ts';
+import { observerVersion } from '../../../lab/run/host-facts.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
@@ -89,6 +90,26 @@ describe('lab replay refuses', () => {
       expect(stderr).to.contain('there are no runs in');
       expect(code).to.equal(64);
     }));
+});
+
+describe('lab replay', () => {
+  for (const [observer, warns] of [
+    [observerVersion - 1, true],
+    [observerVersion, false],
+  ] as const)
+    it(`${warns ? 'says' : 'does not say'} that a run of ${warns ? 'an earlier' : 'this'} release may differ`, () =>
+      inFolder(async (folder) => {
+        const run = exampleRecord({
+          accelerator: 'virtual',
+          settings: {},
+          host: { observer: `${observer}` },
+        });
+        const directory = join(folder, 'lab-results', run.id);
+        await mkdir(directory, { recursive: true });
+        await writeFile(join(directory, 'record.json'), JSON.stringify(run));
+        const { stderr } = await runLab(folder, ['replay']);
+        expect(stderr.includes('ran other commands in the machines'), stderr).to.equal(warns);
+      }));
 });
 
 function asPattern(text: string | RegExp): RegExp {
