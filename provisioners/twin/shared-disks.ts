@@ -68,7 +68,7 @@ export function sharedDisks(
       // These files are written only once, because a later boot may find the root file system full.
       `grep -qs lab:${node} ${nameFile} || echo InitiatorName=iqn.2020-01.example.lab:${node} >${nameFile}`,
       'systemctl start iscsid.service',
-      `[ -d /etc/iscsi/nodes/${iqn} ] || iscsiadm -m node -T ${iqn} -p ${portal.address} -o new`,
+      `iscsiadm -m node 2>&1 | grep -q ${iqn} || iscsiadm -m node -T ${iqn} -p ${portal.address} -o new`,
       loginCommand(portal),
       // The user's paths may be the names that Linux gives to other LUNs, so they lead to devices of their own.
       ...disks.flatMap(({ name, mib }, n) => [
