@@ -20,7 +20,7 @@ export const mayImport = {
   // what they are made of
   'lab/util': '',
   'lab/results': 'lab/util',
-  'lab/state': 'lab/results',
+  'lab/state': 'lab/results lab/util',
   'lab/machines': 'lab/util',
   'lab/platforms': 'lab/util',
   'lab/plans': 'lab/util',
@@ -46,7 +46,7 @@ export const mayImport = {
     'lab/fabric lab/machines lab/plans lab/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   scenarios: 'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/state lab/util',
   'lab/faults': 'lab/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
-  'lab/checks': 'lab/check.ts lab/results lab/state',
+  'lab/checks': 'lab/check.ts lab/results lab/state lab/util',
   'lab/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack.ts lab/util',
   'lab/providers':
     'lab/fabric lab/host lab/machines lab/platforms lab/provider.ts lab/util ' +

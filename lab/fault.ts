@@ -40,6 +40,8 @@ export interface Fault {
   readonly ttlMs?: number;
   /** Healing it takes a node that runs. A server that the cluster has stopped meanwhile is switched on first. */
   readonly healsInside?: true;
+  /** It only slows something down, and breaks nothing. */
+  readonly onlySlows?: boolean;
   /** Injects the fault, and returns without waiting for its effect. */
   inject(context: FaultContext): Promise<void>;
   /** Waits for evidence from outside the node that the fault took effect. @throws TimeoutError if there is none */

@@ -3,6 +3,7 @@ import type { Check } from './check.ts';
 import type { Fault } from './fault.ts';
 import type { Capability, Lab } from './provider.ts';
 import type { Edition } from './plans/plan.ts';
+import type { Sign } from './results/event-details.ts';
 import type { EventKind } from './results/event-kinds.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import type { Patience, Settings, Stack } from './stack.ts';
@@ -19,6 +20,9 @@ export interface Scenario {
   run(stage: Stage): Promise<void>;
   readonly checks: readonly Check[];
 }
+
+/** Where each of the user's own scenarios was loaded from. */
+export const scenarioFiles = new WeakMap<Scenario, { path: string; changedMs: number }>();
 
 /**
  * What a scenario can do. Every call becomes an event of the record. Waits without a `timeoutMs` take the one from `patience`,
@@ -144,6 +148,8 @@ export interface AwaitedState {
   /** What is awaited, in words. */
   what: string;
   state: (state: ClusterState) => boolean;
+  /** Marks the step in the record. */
+  shows?: Sign;
 }
 
 /** A command that is repeated on a node until its output matches. */

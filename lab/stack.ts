@@ -5,7 +5,7 @@ import type { Platform } from './platforms/platform.ts';
 import type { Timing } from './stack/prediction.ts';
 import type { WriterData } from './probe.ts';
 import type { Capability, Lab } from './provider.ts';
-import type { Advice, FinalState, Window } from './results/record.ts';
+import type { Phase, Advice, FinalState, Window } from './results/record.ts';
 import type { TimelineEvent } from './results/timeline.ts';
 import type { Topology } from './machines/topology.ts';
 import type { TwinFacts } from './results/twin-facts.ts';
@@ -19,6 +19,8 @@ export interface Setting {
   unit?: string;
   /** Default of each edition; the article's value where it gives one. */
   defaults: Readonly<Record<Edition, SettingValue>>;
+  /** With an empty default, a cluster has this setting only if it is given. */
+  isOptional?: boolean;
   /** Accepts the text of `--set` or a YAML value. */
   schema: z.ZodType<SettingValue>;
 }
@@ -47,6 +49,9 @@ export interface PhaseMarker {
   /** @param client the one whose stall is cut */
   matches(event: Omit<TimelineEvent, 'kind'> & { kind: string }, client?: string): boolean;
   governedBy?: string;
+  /** The name of the setting in `governedBy`. */
+  setting?: string | undefined;
+  timer?: Phase['timer'];
   /** How it could be shortened, as far as the documentation of what governs it says so. */
   shorten?: Advice[];
 }
@@ -180,6 +185,8 @@ export interface Stack {
   readonly article?: { title: string; author: string; date: string; language: string };
   /** Present if it is the twin of a user's cluster. */
   twin?(settings: Settings): TwinFacts;
+  /** Audits the files of a twin once, after which `twin` has the findings. It does not fail. */
+  audit?(): Promise<void>;
   /** The pass mark, unless the user gives one for the run. */
   readonly maxStallSeconds?: number;
   readonly editions: readonly Edition[];

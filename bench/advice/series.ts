@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { mean, sum } from 'simple-statistics';
 import { z } from 'zod';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
+import { olderPhase } from '../../lab/results/older-details.ts';
 import { ClientResult, RunRecord } from '../../lab/results/record.ts';
 import type { Trial } from '../../lab/results/trials.ts';
 
@@ -41,7 +42,13 @@ export function writeSeries(series: Series, records: readonly RunRecord[]): void
 
 export function readSeries(series: Series): SmallRecord[] {
   const lines = readFileSync(fileOf(series), 'utf8').trim().split('\n');
-  return lines.map((line) => SmallRecord.parse(JSON.parse(line)));
+  return lines.map((line) => {
+    const record = SmallRecord.parse(JSON.parse(line));
+    return {
+      ...record,
+      windows: record.windows.map((each) => ({ ...each, phases: each.phases.map(olderPhase) })),
+    };
+  });
 }
 
 export const measures: Record<Trial['measure'], (record: SmallRecord) => number> = {

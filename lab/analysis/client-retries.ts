@@ -3,7 +3,7 @@ import type { Stall } from '../results/stall.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 
 /** Events that show a client trying to reach the service. */
-const retryKinds: ReadonlySet<string> = new Set([
+export const retryKinds: ReadonlySet<string> = new Set([
   'retransmission',
   'request-unanswered',
   'connection-attempt',

@@ -93,9 +93,16 @@ function endsWithStall(name: string): boolean {
   return known !== undefined && known.ends === undefined;
 }
 
-function facts({ governedBy, shorten }: Omit<PhaseMarker, 'matches'>): Omit<PhaseMarker, 'name' | 'matches'> {
+function facts({
+  governedBy,
+  setting,
+  timer,
+  shorten,
+}: Omit<PhaseMarker, 'matches'>): Omit<PhaseMarker, 'name' | 'matches'> {
   return {
     ...(governedBy === undefined ? {} : { governedBy }),
+    ...(setting !== undefined && { setting }),
+    ...(timer && { timer }),
     ...(shorten === undefined ? {} : { shorten }),
   };
 }

@@ -1,4 +1,4 @@
-import { clientTimers, resetByServer } from '../results/client-timers.ts';
+import { clientTimers } from '../results/client-timers.ts';
 import type { Window } from '../results/record.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 
@@ -18,14 +18,13 @@ const sameCauseMs = 100;
 export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'phases'>>(
   window: W,
   events: readonly TimelineEvent[],
+  mountTimeo = 600,
 ): W {
   const stall = window.stalls.find(({ client }) => client === window.worst);
   if (stall === undefined) return window;
   const phases = window.phases.map((phase) => {
-    const { name, endMs, governedBy = '' } = phase;
-    const timeo = /^timeo=(\d+)/.exec(governedBy)?.[1];
-    if (name !== 'reconnect' || endMs === null || (timeo === undefined && governedBy !== resetByServer))
-      return phase;
+    const { endMs, timer } = phase;
+    if (endMs === null || (timer !== 'timeo' && timer !== 'reset')) return phase;
     const segments = events.filter(
       ({ kind, subject, atMs }) =>
         segmentKinds.has(kind) && subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
@@ -36,7 +35,12 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     const cause = segments[first];
     // The client was connected before the service was back.
     if (cause === undefined || cause.atMs < (phase.startMs ?? Infinity)) return phase;
-    return { ...phase, governedBy: timerOf(cause, segments[first - 1], timeo) ?? governedBy };
+    const governedBy = timerOf(
+      cause,
+      segments[first - 1],
+      timer === 'timeo' ? String(mountTimeo) : undefined,
+    );
+    return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
   });
   return { ...window, phases };
 }

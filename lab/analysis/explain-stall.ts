@@ -8,7 +8,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { StateChange } from '../state/history.ts';
 import { cutIntoPhases, told } from './cut-into-phases.ts';
 import { withFailedResource } from './failed-resource.ts';
-import { stretchesOf, type Stretch } from './obstacles.ts';
+import { stretchesOf, type Stretch } from '../state/obstacles.ts';
 
 /** A part of a stall in which the cluster is at its usual work. It is `open` if no write ends it. */
 export interface Episode extends Stall {

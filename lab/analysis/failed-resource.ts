@@ -2,15 +2,12 @@ import { phaseFacts } from '../results/phases.ts';
 import type { Stall } from '../results/stall.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import type { PhaseMarker } from '../stack.ts';
-import { phase } from '../stack/phase-marker.ts';
-import { failedMonitorsOf } from '../state/incidents.ts';
 
 /** If one of these comes first, a failed monitor is a side effect of the stall. */
 const otherCauses = ['token-lost', 'peer-dead', 'replication-lost', 'resource-stopping', 'fenced'];
 
 /**
- * Corrects the phases of a stall in which Pacemaker acted because a monitor failed. It then restarts the resource, moves it, or fences
- * a server that cannot stop it.
+ * Corrects the phases of a stall in which Pacemaker acted because a monitor failed. It then restarts the resource, or moves it.
  */
 export function withFailedResource(
   markers: readonly PhaseMarker[],
@@ -18,30 +15,15 @@ export function withFailedResource(
   events: readonly TimelineEvent[],
 ): readonly PhaseMarker[] {
   const during = events.filter(({ atMs }) => atMs >= startMs && atMs <= endMs);
-  const [failure] = failedMonitorsOf({ events: during });
+  const failure = during.find(({ shows }) => shows === 'monitor-failed');
   const reaction = during.find(({ kind }) => otherCauses.includes(kind));
   if (failure === undefined || reaction?.kind !== 'resource-stopping' || reaction.atMs < failure.atMs)
     return markers;
   const monitor: PhaseMarker = {
     name: 'monitor',
     governedBy: 'the interval and timeout of the monitor',
-    matches: ({ kind, atMs }) => kind === 'log' && atMs === failure.atMs,
+    matches: (event) => event === failure,
   };
-  const stop = during.find(
-    ({ kind, text }) => kind === 'resource-failed' && / (?:stop|demote) operation /.test(text),
-  );
-  // With SBD, no power switch reports the fencing.
-  const fencing = during.find(
-    ({ kind, subject }) => (kind === 'fenced' || kind === 'fence-confirmed') && subject === stop?.node,
-  );
-  if (stop !== undefined && fencing !== undefined)
-    return [
-      monitor,
-      { name: 'failed-stop', matches: (event) => event === stop },
-      phase('fence', { ends: [[fencing.kind]] }),
-      phase('decide', { ends: [['resource-starting']] }),
-      ...markers.filter(({ name }) => !beforeStart.includes(name)),
-    ];
   const starts = during.filter(({ kind }) => kind === 'resource-started');
   if (open || starts.length === 0) return markers;
   if (starts.some(({ node }) => node !== reaction.node)) return [monitor, ...markers];
@@ -60,6 +42,3 @@ export function withFailedResource(
     ...markers.filter(({ name }) => phaseFacts(name)?.ofClient === true).map(onSameServer),
   ];
 }
-
-/** The usual phases until a new server begins to start the service. */
-const beforeStart = ['detect', 'fence', 'decide', 'held-up', 'unexport', 'unmount', 'release'];

@@ -18,7 +18,7 @@ export function outagePhases({ outageMs, outageEnds = 'fault-lifted', waitsFor }
     'service-started': [phase('server-boot'), phase('form', { governedBy: waitsFor }), phase('start')],
     'service-restarted': [phase('restart')],
   };
-  return [...until[outageEnds], phase('reconnect', { governedBy: 'the back-off of TCP' })];
+  return [...until[outageEnds], phase('reconnect', { governedBy: 'the back-off of TCP', timer: 'retry' })];
 }
 
 /** Returns the phases of a stall that lasted until the server stopped waiting for its peer's replica; none for other stalls. */

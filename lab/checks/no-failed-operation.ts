@@ -1,11 +1,11 @@
 import type { Check, Judgement } from '../check.ts';
-import { worstFirst } from '../check.ts';
 import { harmfulErrors } from '../results/client-errors.ts';
-import type { RunRecord } from '../results/record.ts';
+import type { ClientResult, RunRecord } from '../results/record.ts';
+import { sumByName } from '../util/statistics.ts';
 
 /**
  * No write to a file system or disk failed. Clients may have to wait for the cluster, but most programs do not survive an error.
- * ENOSPC is expected if the scenario filled the disk, and failed HTTP requests are part of the outage.
+ * ENOSPC is expected if the scenario filled the disk, and failed requests to a web server or a database are part of the outage.
  */
 export const noFailedOperation: Check = {
   name: 'no-failed-operation',
@@ -16,20 +16,17 @@ export const noFailedOperation: Check = {
       lock: locks?.outcome ?? null,
       diskWasFull: faults.some(({ name }) => name === 'disk-full'),
     };
-    const found = clients.map(({ name, errors }) => ({
-      client: name,
-      errors: Object.entries(harmfulErrors(errors, facts)),
-    }));
-    const failed = found.filter(({ errors }) => errors.length > 0);
+    const harmful = ({ errors, workload }: ClientResult): ClientResult['errors'] =>
+      harmfulErrors(errors, { ...facts, workload });
+    const failed = clients.filter((client) => Object.keys(harmful(client)).length > 0);
     if (failed.length === 0) return { verdict: 'pass', message: 'no write failed that could have waited' };
-    const names = new Set(failed.flatMap(({ errors }) => errors.map(([name]) => name)));
-    const { message } = worstFirst(
-      failed.map(({ client, errors }) => ({
-        verdict: 'fail',
-        message: `${client} got ${errors.map(([name, count]) => `${name} for ${count}`).join(' and ')} of its writes`,
-      })),
-    );
-    return { verdict: 'fail', message: [message, ...causesOf(names, record)].join('. ') };
+    const errors = sumByName(failed.map(harmful));
+    const counts = Object.entries(errors).map(([name, count]) => `${name} for ${count}`);
+    const message = `${failed.map(({ name }) => name).join(' and ')} got ${counts.join(' and ')} of ${failed.length === 1 ? 'its' : 'their'} writes`;
+    return {
+      verdict: 'fail',
+      message: [message, ...causesOf(new Set(Object.keys(errors)), record)].join('. '),
+    };
   },
 };
 

@@ -1,6 +1,6 @@
 import type { Check, Judgement } from '../check.ts';
 import type { RunRecord } from '../results/record.ts';
-import { incidentsOf } from '../state/incidents.ts';
+import { happeningsOf, isTrouble } from '../state/story/happenings.ts';
 
 /** At the end the service is on the server that the settings define, and only there. */
 export const serviceOnExpectedNode: Check = {
@@ -54,6 +54,6 @@ function untestedTakeover({ faults, tenures, events }: RunRecord): Judgement | u
 function missedTakeover(server: string, record: RunRecord): string | undefined {
   const reachable = record.tenures.filter(({ of }) => of !== 'replica');
   if (reachable.length === 0 || reachable.some(({ node }) => node === server)) return undefined;
-  const [first] = incidentsOf(record);
+  const first = happeningsOf(record).happenings.find(isTrouble);
   return `${server} did not take over${first === undefined ? '' : `: ${first.text}`}`;
 }

@@ -12,7 +12,10 @@ export const stallWithinBudget: Check = {
     const outside = stallsOutside(record);
     return worstFirst([
       ...record.windows.flatMap((window) => judgeWindow(window, clients, outside)),
-      ...outside.filter((stall) => stall.window === null).map(judgeOutside),
+      ...outside
+        .filter((stall) => stall.window === null)
+        .slice(0, 1)
+        .map(judgeOutside),
     ]);
   },
 };
@@ -34,7 +37,7 @@ function judgeWindow(
 ): Judgement[] {
   const { name, stalls, budget, without } = window;
   const allowedFor = ({ budget: own = budget }: Window['stalls'][number]): string =>
-    `the budget of ${seconds(own.seconds)} (${termsOf(own.terms)})`;
+    `the budget of ${seconds(own.seconds)}`;
   const silent = clients.filter(
     (client) => client !== without && !stalls.some((stall) => stall.client === client),
   );
@@ -44,30 +47,35 @@ function judgeWindow(
   if (stalls.length === 0 && silent.length === 0)
     return [{ verdict: 'unknown', message: `no stall was measured in ${name}` }];
 
-  const bad = stalls.flatMap((stall): Judgement[] => {
-    const over = stall.seconds - (stall.budget ?? budget).seconds;
-    const allowed = allowedFor(stall);
-    const excess = over > 0 ? `${seconds(over)} over` : 'within';
-    if (stall.open) {
-      const whole = outside.find((each) => each.window === name && each.client === stall.client);
-      const later =
-        whole === undefined || whole.open ? '' : `; it wrote again after ${seconds(whole.seconds)}`;
+  const excessOf = (stall: Window['stalls'][number]): number =>
+    stall.seconds - (stall.budget ?? budget).seconds;
+  // The client that is furthest over its budget speaks for all.
+  const bad = stalls
+    .toSorted((a, b) => excessOf(b) - excessOf(a))
+    .flatMap((stall): Judgement[] => {
+      const over = excessOf(stall);
+      const allowed = allowedFor(stall);
+      const excess = over > 0 ? `${seconds(over)} over` : 'within';
+      if (stall.open) {
+        const whole = outside.find((each) => each.window === name && each.client === stall.client);
+        const later =
+          whole === undefined || whole.open ? '' : `; it wrote again after ${seconds(whole.seconds)}`;
+        return [
+          {
+            verdict: 'fail',
+            message: `${stall.client} was still blocked at the end of ${name}, after ${seconds(stall.seconds)}, ${excess} ${allowed}${later}`,
+          },
+        ];
+      }
+      if (over <= 0) return [];
       return [
         {
           verdict: 'fail',
-          message: `${stall.client} was still blocked at the end of ${name}, after ${seconds(stall.seconds)}, ${excess} ${allowed}${later}`,
+          message: `${stall.client} stalled for ${seconds(stall.seconds)} in ${name}, ${excess} ${allowed}`,
         },
       ];
-    }
-    if (over <= 0) return [];
-    return [
-      {
-        verdict: 'fail',
-        message: `${stall.client} stalled for ${seconds(stall.seconds)} in ${name}, ${excess} ${allowed}`,
-      },
-    ];
-  });
-  if (bad.length > 0 || unmeasured.length > 0) return [...bad, ...unmeasured];
+    });
+  if (bad.length > 0 || unmeasured.length > 0) return [...bad.slice(0, 1), ...unmeasured];
   const longest = stalls.reduce((a, b) => (b.seconds > a.seconds ? b : a));
   return [
     {
@@ -75,10 +83,6 @@ function judgeWindow(
       message: `the longest stall in ${name} was ${seconds(longest.seconds)} (${longest.client}), within ${allowedFor(longest)}`,
     },
   ];
-}
-
-function termsOf(terms: Window['budget']['terms']): string {
-  return terms.map((term) => `${term.name} ${term.seconds}`).join(' + ');
 }
 
 function seconds(value: number): string {

@@ -19,7 +19,7 @@ export function fenceDevice(
   const lines = devices.map((device) => fenceBehaviourLine(device, behaviour));
   const wanted = fenceBehaviourLine('', behaviour).trim().split(' ');
   const command = `${fenceAgentPath} --action=behaviour --name=${shellQuote(devices[0] ?? '*')}`;
-  return guestFault(
+  const fault = guestFault(
     {
       name: 'fence-device',
       title: `${behaviour.fails === true ? 'failure' : 'delay'} of ${devices[0] === '*' ? 'the fence device' : devices.join(' and ')}`,
@@ -41,4 +41,5 @@ export function fenceDevice(
     },
     bounds,
   );
+  return { ...fault, onlySlows: behaviour.fails !== true };
 }

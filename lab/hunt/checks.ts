@@ -11,18 +11,12 @@ const blockedMs = 10_000;
 
 /** Returns when the last step had ended; undefined if it never came. */
 export function stepsEndedMs({ events }: RunRecord): number | undefined {
-  return events.find(({ kind, text }) => kind === 'step' && text === 'wait for the cluster to come to rest')
-    ?.atMs;
+  return events.find(({ shows }) => shows === 'rest')?.atMs;
 }
-
-export const goneDuringStep = 'a sign that the server went down during the step';
 
 /** Returns true if the try went on without a step, because its server went down. */
 export function skippedStep(record: RunRecord): boolean {
-  return (
-    stepsEndedMs(record) !== undefined &&
-    record.events.some(({ kind, text }) => kind === 'step' && text === `wait for ${goneDuringStep}`)
-  );
+  return stepsEndedMs(record) !== undefined && record.events.some(({ shows }) => shows === 'step-skipped');
 }
 
 export const stepsTaken: Check = {
@@ -60,8 +54,8 @@ export const servedWhenOwed: Check = {
       };
     // A fence device that only takes its time is no excuse.
     const isOnlySlow = record.events.every(
-      ({ kind, subject, text }) =>
-        kind !== 'fault-injected' || subject !== 'fence-device' || text.startsWith('delay of '),
+      ({ kind, subject, shows }) =>
+        kind !== 'fault-injected' || subject !== 'fence-device' || shows === 'only-slow',
     );
     const faultsOf = ({ faults }: ServerState): string[] =>
       faults.filter((name) => name !== 'fence-device' || !isOnlySlow);

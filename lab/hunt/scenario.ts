@@ -12,9 +12,9 @@ import type { EventKind } from '../results/event-kinds.ts';
 import { stepInWords, type Role, type Step } from '../results/hunt-steps.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { withoutFaultTargets, type Order } from '../stack/fault-targets.ts';
-import { serversThat, stateInWords, type ClusterState } from '../state/cluster-state.ts';
+import { lacksDisk, serversThat, type ClusterState } from '../state/cluster-state.ts';
 import { CommandError, NotRecoveredError, RigError, TimeoutError, messageOf } from '../util/errors.ts';
-import { faultsWindow, goneDuringStep, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
+import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 
 /** The actions that are no fault. */
@@ -175,9 +175,8 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   });
   await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
     await heal(stage.servers);
-    for (const [node, server] of Object.entries(stage.state().servers))
-      if (stateInWords(server).endsWith('no disk'))
-        await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
+    for (const node of serversThat(stage.state(), lacksDisk))
+      await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
     // Whoever repairs a disk also tells the manager. Failures on other servers stay, and are a finding.
     const repaired = steps.flatMap((step) => (step.do.startsWith('disk-') ? targetsOf(step, servers) : []));
     for (const node of serversThat(stage.state(), ({ failed }) => failed))
@@ -201,9 +200,14 @@ async function unlessGone(stage: Stage, node: string, error: unknown): Promise<v
   if (!(error instanceof RigError)) throw error;
   const isGone = ({ servers: { [node]: server } }: ClusterState): boolean =>
     server?.downBy === null && (server.power === 'down' || server.power === 'booting');
-  await stage.until({ what: goneDuringStep, state: isGone }, { timeoutMs: 10_000 }).catch(() => {
-    throw error;
-  });
+  await stage
+    .until(
+      { what: 'a sign that the server went down during the step', state: isGone, shows: 'step-skipped' },
+      { timeoutMs: 10_000 },
+    )
+    .catch(() => {
+      throw error;
+    });
 }
 
 /** A manager that the repair has just started refuses commands for a while. */

@@ -1,3 +1,5 @@
+import type { Phase } from './record.ts';
+
 /** The timers that can end the wait of an NFS client, as the phase `reconnect` names them. */
 export const clientTimers = {
   retransmission: 'the back-off of TCP; portblock would avoid it',
@@ -12,6 +14,5 @@ export const clientTimers = {
 export const resetByServer = 'the new server, which resets the TCP connections of the clients';
 
 /** Whether the client came back at a time of its own, and not as soon as the service did. */
-export function isClientTimer(governedBy = ''): boolean {
-  return /back-off of TCP|^timeo=/.test(governedBy) || governedBy === clientTimers.refused;
-}
+export const isClientTimer = ({ timer }: Partial<Phase> = {}): boolean =>
+  timer === 'retry' || timer === 'timeo';

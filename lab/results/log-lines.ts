@@ -4,6 +4,7 @@ import { withoutSecrets } from '../util/secrets.ts';
 export interface LogLine {
   atMs: number;
   node?: string | undefined;
+  source?: string;
   text: string;
 }
 
@@ -31,31 +32,52 @@ export function parseLog(node: string, log: string): LogLine[] {
     const parsed = syslogLine(line);
     if (parsed === undefined) return [];
     const text = parsed.text.replace(/^\[ *\d+(?:\.\d+)?\]:? +/, '').trim();
-    return { atMs: parsed.guestMs, node, text: parsed.tag === 'kernel' ? text : `${parsed.tag}: ${text}` };
+    const where = { atMs: parsed.guestMs, node };
+    return parsed.tag === 'kernel'
+      ? { ...where, source: 'kernel', text }
+      : { ...where, text: `${parsed.tag}: ${text}` };
   });
 }
 
 /** The words with which any program reports trouble. */
-const trouble =
-  /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|fail(?:s|ed|ure|ing)?|timed[ _]out|timeout|expired|cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown option|missing|not (?:found|set|running|installed|configured)|no such|no space|busy|in use|held|blocked|waiting for|kill(?:ed|ing)|abort\w*|corrupt\w*|read-only|split-brain|is down|fault|(?:higher|lower|effective) priority)\b|\boutput \[/i;
-
-/** Lines that have such a word, and only repeat another line or appear on every healthy cluster. */
-const noise = new RegExp(
-  [
-    /^(?:chronyd|rsyslogd|sshd|cron|dbus-daemon|systemd-\w+|\(udev-worker\)|lab-\w+)\b/i,
-    /\b(?:Calculated transition|Transition \d+|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node)/,
-    /\b(?:Actions:|Unexpected result|is implicit|unexpectedly down|Stonith\/shutdown of|empty value in mapping)/,
-    /\b(?:no active links|Failed to receive the leave|Watchdog not enabled|missing a recovery key|Blind faith)/,
-    /\b(?:Logging daemon is disabled|Core dumps could be lost|No STONITH device|Shared disks are not protected)/,
-    /^(?:Kernel c|C)ommand line:|^(?:ACPI|acpi|pci|PCI|tsc|x86|audit|clocksource|Modules linked)|module verification/,
-    /helper command: |^(?:block )?drbd\S* ?\S*: (?:\w+\( |sock_|short read|meta connection|error receiving)|hung_task_timeout/,
-  ]
-    .map(({ source }) => source)
-    .join('|'),
+const trouble = anyOf(
+  /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|fail(?:s|ed|ure|ing)?|fault|abort\w*|kill(?:ed|ing))\b/,
+  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad)\b/,
+  /\b(?:missing|not (?:found|set|running|installed|configured)|no such|no space|is down|dead|corrupt\w*|read-only)\b/,
+  /\b(?:timed[ _]out|timeout|expired|busy|in use|held|locked|blocked|waiting for|split-brain)\b/,
+  /\b(?:higher|lower|effective) priority|\boutput \[/,
 );
+
+const noise = anyOf(
+  // Programs that have nothing to do with the cluster, and what every boot logs.
+  /^(?:chronyd|rsyslogd|sshd|cron|dbus-daemon|systemd-\w+|\(udev-worker\)|lab-\w+)\b/,
+  /^(?:Kernel )?command line:|^(?:acpi|pci|tsc|x86|audit|clocksource|Modules linked)|module verification/,
+  // What healthy clusters log too.
+  /no active links|Watchdog not enabled|missing a recovery key|Blind faith|empty value in mapping|No pkts missing/,
+  /Logging daemon is disabled|Core dumps could be lost|Consider setting|No STONITH device|disks are not protected/,
+  /is not a TTY|loop_device_mapping|nfs-idmapd is not running|INFO: Running (?:start|stop) for/,
+  // What only repeats an event or another line.
+  /\btransition \d|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node|Actions:(?!.*blocked)/,
+  /Result of \w+ operation (?:[^(]*$|.*(?:Timed Out|inactive))|Unexpected result \(|is implicit|is unclean$/,
+  /unexpectedly down|Stonith\/shutdown of|Failed to receive the leave|hung_task_timeout/,
+  /Called drbdadm|Exit code \d+$|Command output: *$|helper command: /,
+  /^(?:block )?drbd\S* ?\S*: (?:\w+\( |sock_|short read|meta connection|error receiving)/,
+);
+
+function anyOf(...patterns: RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'), 'i');
+}
+
+/** The lines of these programs begin like this, with or without their name. */
+const ofManager = /^(?:pacemaker|corosync|heartbeat|ResourceManager|Keepalived|notice|warning|error)/;
 
 export function reportsTrouble({ text }: Pick<LogLine, 'text'>): boolean {
   return trouble.test(text) && !noise.test(text);
+}
+
+/** Tells whether a line is from an agent or a service, whose progress may explain a wait. */
+export function reportsProgress({ source, text }: LogLine): boolean {
+  return source !== 'kernel' && !ofManager.test(text) && !text.startsWith('systemd: ') && !noise.test(text);
 }
 
 export interface Reason {
@@ -63,6 +85,8 @@ export interface Reason {
   /** Empty for the kernel. */
   program: string;
   text: string;
+  /** Otherwise it reports progress. */
+  isTrouble: boolean;
   /** How often it was logged, with whatever numbers. */
   times: number;
 }
@@ -73,21 +97,40 @@ export const shapeOf = (text: string): string => text.replace(/\d+/g, '0');
 /**
  * Returns the distinct lines that best explain a failure, without secrets. A cluster manager mostly passes on what an agent, a unit or
  * the kernel has reported, so its lines come last.
- * @param resource lines that name it come first
+ * @param resource the lines of its agent come first; without any about trouble, its last ones count
  */
 export function reasonsIn(lines: readonly LogLine[], most: number, resource?: string): Reason[] {
   const found = new Map<string, Reason & { rank: number }>();
-  for (const { node = '', text: line } of lines.filter(reportsTrouble)) {
-    const [, program = '', text = line] = /^(?!notice|warning|error)([^\s:]+): (.*)$/s.exec(line) ?? [];
-    const bare = withoutSecrets(text.replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, ''));
-    const isManager = /^(?:pacemaker|corosync|heartbeat|ResourceManager|notice|warning|error)/.test(line);
-    const rank = (isManager ? 2 : 0) + (resource !== undefined && line.includes(resource) ? 0 : 1);
-    const reason = found.get(shapeOf(bare)) ?? { node, program, text: bare.slice(0, 240), times: 0, rank };
+  const progress = resource === undefined ? [] : lines.filter(reportsProgress).reverse();
+  for (const line of new Set([...lines.filter(reportsTrouble), ...progress])) {
+    const { node = '', source } = line;
+    const named = source === 'kernel' ? null : /^(?!notice|warning|error)([^\s:]+): (.*)$/s.exec(line.text);
+    const [, program = '', words = line.text] = named ?? [];
+    const text = withoutSecrets(
+      words.replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '').replaceAll('#012', '; '),
+    );
+    const isOwn = resource !== undefined && isOf(resource, program, text);
+    const ofTrouble = isOwn ? 0 : ofManager.test(line.text) ? 4 : source === 'kernel' ? 2 : 1;
+    const isTrouble = reportsTrouble(line);
+    const rank = isTrouble ? ofTrouble : isOwn ? 3 : 5;
+    const reason = found.get(shapeOf(text)) ?? {
+      node,
+      program,
+      text: text.length > 200 ? `${text.slice(0, 200)}…` : text,
+      isTrouble,
+      times: 0,
+      rank,
+    };
     if (reason.node === node && reason.program === program) reason.times += 1;
-    found.set(shapeOf(bare), reason);
+    found.set(shapeOf(text), reason);
   }
-  return [...found.values()]
-    .sort((a, b) => a.rank - b.rank)
-    .slice(0, most)
-    .map(({ node, program, text, times }) => ({ node, program, text, times }));
+  const all = [...found.values()].sort((a, b) => a.rank - b.rank);
+  // Progress only counts if no agent or service has reported trouble.
+  return all.filter(({ isTrouble }) => isTrouble || (all[0]?.rank ?? 0) > 1).slice(0, most);
+}
+
+/** Tells whether the agent of a resource wrote a line, or Pacemaker passed on its output. */
+export function isOf(resource: string, program: string, text: string): boolean {
+  const isOutput = text.startsWith(`${resource}_`) && text.includes(' output [');
+  return isOutput || program.split(/[()]/).includes(resource);
 }

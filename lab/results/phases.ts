@@ -11,6 +11,8 @@ export interface PhaseFacts {
   endsWhen: string;
   /** The same with names: `{node}` is where it happened, `{subject}` what the event is about. */
   happens?: string;
+  /** Why clients wait in it, as a clause that can follow "because". */
+  because?: string;
   /** Number of its colour, 1 to 8. Phases that follow each other have different ones. */
   colour: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
   /** The first of these events ends it. Absent where it lasts until the client writes again. */
@@ -19,8 +21,6 @@ export interface PhaseFacts {
   settings?: readonly string[];
   /** The service is back, and the client is not yet. */
   ofClient?: true;
-  /** Its length comes from the fault or the data, so no advice is missing where no setting governs it. */
-  notTunable?: true;
 }
 
 const served: readonly Ending[] = [['serving'], ['vm-serving'], ['connection-accepted']];
@@ -51,11 +51,13 @@ const table = {
     ends: [['resource-starting', 'drbd']],
   },
 
-  // a resource fails (lab/analysis/failed-resource.ts)
+  // something fails (lab/analysis/proven-phases.ts)
+  replica: { label: 'wait for the replica', endsWhen: 'DRBD gives up its peer', colour: 3, ends: [] },
+  'failed-start': { label: 'failed start', endsWhen: 'the start has failed', colour: 6, ends: [] },
   monitor: { label: 'wait for a monitor', endsWhen: 'the cluster manager reacts', colour: 2, ends: [] },
   'failed-stop': {
     label: 'failed stop',
-    endsWhen: 'the cluster manager resorts to fencing',
+    endsWhen: 'the stop has failed',
     colour: 4,
     ends: [],
   },
@@ -182,7 +184,6 @@ const table = {
     endsWhen: 'the outage is over',
     colour: 1,
     ends: [['fault-lifted'], ['replication-lost']],
-    notTunable: true,
   },
   'server-boot': {
     label: 'boot server',
@@ -206,48 +207,49 @@ const table = {
     ends: served,
   },
 
-  // no server can take over (lab/analysis/obstacles.ts); `server-boot` and `form` belong here, too
+  // no server can take over (lab/state/obstacles.ts); `server-boot` and `form` belong here, too
   'no-server': {
     label: 'no server is up',
+    because: 'no server has power',
     endsWhen: 'a server gets power',
     colour: 8,
     ends: [],
-    notTunable: true,
   },
   'wait-for-peer': {
     label: 'wait for the other server',
-    endsWhen: 'the server has found its peer, or stops waiting',
+    because: 'a server that has booted waits for its peer',
+    endsWhen: 'the wait for the other server ends',
     colour: 7,
     ends: [],
-    notTunable: true,
   },
   connect: { label: 'connect replicas', endsWhen: 'the replicas are connected', colour: 2, ends: [] },
   'no-data': {
     label: 'no current data',
+    because: 'no running server has current data',
     endsWhen: 'a server with current data is back',
     colour: 5,
     ends: [],
-    notTunable: true,
   },
   'no-quorum': {
     label: 'no quorum',
+    because: 'no server has quorum',
     endsWhen: 'a server has quorum again',
     colour: 2,
     ends: [],
-    notTunable: true,
   },
   'fence-failed': {
     label: 'fencing fails',
+    because: 'fencing fails',
     endsWhen: 'the lost server is fenced, or is back',
     colour: 5,
     ends: [],
-    notTunable: true,
   },
   unexplained: { label: 'unexplained time', endsWhen: 'something is observed again', colour: 8, ends: [] },
 
   // the client finds its way back
   arp: {
     label: 'stale ARP entry',
+    because: 'the clients keep the MAC address of the old server',
     endsWhen: 'the client learns the new MAC address',
     colour: 8,
     ends: [['address-announcer'], ['address-asked']],
@@ -271,7 +273,6 @@ const table = {
     endsWhen: 'the client writes again',
     colour: 7,
     ofClient: true,
-    notTunable: true,
   },
   write: { label: 'slow write', endsWhen: 'the write is acknowledged', colour: 6, ofClient: true },
 
@@ -288,7 +289,7 @@ const table = {
     ofClient: true,
   },
 
-  open: { label: 'still waiting', endsWhen: 'the window ends', colour: 8, notTunable: true },
+  open: { label: 'still waiting', endsWhen: 'the window ends', colour: 8 },
 } as const satisfies Record<string, PhaseFacts>;
 
 export type PhaseName = keyof typeof table;

@@ -4,17 +4,12 @@ const Version1 = z.looseObject({
   schema: z.literal(1),
   windows: z.array(z.looseObject({})),
 });
-const Version2 = z.looseObject({ schema: z.literal(2) });
 const Version3 = z.looseObject({ schema: z.literal(3), load: z.looseObject({}).nullable() });
-const Version4 = z.looseObject({ schema: z.literal(4) });
-const Version5 = z.looseObject({ schema: z.literal(5) });
-const Version6 = z.looseObject({ schema: z.literal(6) });
 const Version7 = z.looseObject({
   schema: z.literal(7),
   settings: z.looseObject({}),
   locks: z.looseObject({ outcome: z.string() }).nullable(),
 });
-const Version8 = z.looseObject({ schema: z.literal(8) });
 
 /** The NFS writer of these versions wrote through the client's cache, which sent a page of 32 records again with each new one. */
 const hiddenByCache = 31;
@@ -32,12 +27,29 @@ const hiddenByCache = 31;
  * 6 to 7: `twin` is optional.
  * 7 to 8: `unseenLoss` marks the earlier NFS writer; `missing`, `problem` and `uncertaintyMs` of tenures are optional.
  * 8 to 9: `service` of clients, `budget` of stalls and `twin.sharedDisk` are optional.
+ * 9 to 10: `logs` and `twin.findings` are optional; events get their further fields in older-details.ts.
  */
 export function withNewerFields(json: unknown): unknown {
-  return [version2, version3, version4, version5, version6, version7, version8, version9].reduce(
-    (record, migrate) => migrate(record),
-    json,
-  );
+  const migrations = [
+    version2,
+    raise(3, { locks: null }),
+    version4,
+    raise(5),
+    raise(6, { lab: null }),
+    raise(7),
+    version8,
+    raise(9),
+    raise(10),
+  ];
+  return migrations.reduce((record, migrate) => migrate(record), json);
+}
+
+/** Returns the migration to a version that at most adds fields to the record itself. */
+function raise(schema: number, added = {}): (json: unknown) => unknown {
+  return (json) => {
+    const old = z.looseObject({ schema: z.literal(schema - 1) }).safeParse(json);
+    return old.success ? { ...old.data, schema, ...added } : json;
+  };
 }
 
 function version2(json: unknown): unknown {
@@ -47,31 +59,11 @@ function version2(json: unknown): unknown {
   return { ...old.data, schema: 2, windows, blow: null, load: null };
 }
 
-function version3(json: unknown): unknown {
-  const old = Version2.safeParse(json);
-  return old.success ? { ...old.data, schema: 3, locks: null } : json;
-}
-
 function version4(json: unknown): unknown {
   const old = Version3.safeParse(json);
   if (!old.success) return json;
   const load = old.data.load === null ? null : { ...old.data.load, others: null };
   return { ...old.data, schema: 4, load };
-}
-
-function version5(json: unknown): unknown {
-  const old = Version4.safeParse(json);
-  return old.success ? { ...old.data, schema: 5 } : json;
-}
-
-function version6(json: unknown): unknown {
-  const old = Version5.safeParse(json);
-  return old.success ? { ...old.data, schema: 6, lab: null } : json;
-}
-
-function version7(json: unknown): unknown {
-  const old = Version6.safeParse(json);
-  return old.success ? { ...old.data, schema: 7 } : json;
 }
 
 function version8(json: unknown): unknown {
@@ -80,9 +72,4 @@ function version8(json: unknown): unknown {
   const { locks, settings } = old.data;
   const isNfs = locks === null ? 'nfs.mountOptions' in settings : locks.outcome !== 'none';
   return { ...old.data, schema: 8, ...(isNfs ? { unseenLoss: hiddenByCache } : {}) };
-}
-
-function version9(json: unknown): unknown {
-  const old = Version8.safeParse(json);
-  return old.success ? { ...old.data, schema: 9 } : json;
 }

@@ -1,12 +1,13 @@
 import { z } from 'zod';
 import { reasonOf } from '../util/strict-schema.ts';
 import { RigError } from '../util/errors.ts';
+import { withNewerDetails } from './older-details.ts';
 import { withNewerFields } from './record-migrations.ts';
 import { TimelineEvent } from './timeline.ts';
 import { TwinFacts } from './twin-facts.ts';
 
 /** Version of the record's schema. A reader refuses newer ones and reads older ones. */
-export const recordSchema = 9;
+export const recordSchema = 10;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
@@ -40,6 +41,10 @@ export const Phase = z.strictObject({
   uncertaintyMs: z.number().nonnegative(),
   /** The setting that governs its length, e.g. `deadtime=10`. */
   governedBy: z.string().optional(),
+  /** The name of that setting. */
+  setting: z.string().optional(),
+  /** What brings the client back: its own `retry`, that or the `timeo` of its NFS mount, or a `reset` by the server. */
+  timer: z.enum(['retry', 'timeo', 'reset']).optional(),
   /** Absent if no way is known. */
   shorten: z.array(Advice).optional(),
 });
@@ -152,6 +157,8 @@ export const ClientResult = z.strictObject({
   name: z.string(),
   /** The service that it uses, if there are several. */
   service: z.string().optional(),
+  /** The kind of its writer, e.g. `nfs-append` or `sql-insert`. Absent in older records. */
+  workload: z.string().optional(),
   /** The longest stall after the first fault; null if no write was acknowledged. */
   stallSeconds: z.number().nonnegative().nullable(),
   /** Writes that were started. */
@@ -308,7 +315,13 @@ export const NfsLock = z.strictObject({
 export type NfsLock = z.infer<typeof NfsLock>;
 
 /** The result of one check. Its message has the values. */
-export const CheckResult = z.strictObject({ name: z.string(), verdict: Verdict, message: z.string() });
+export const CheckResult = z.strictObject({
+  name: z.string(),
+  verdict: Verdict,
+  message: z.string(),
+  /** The service whose checks it sums up. */
+  service: z.string().optional(),
+});
 export type CheckResult = z.infer<typeof CheckResult>;
 
 /** Everything that is known about a run. Checks and reports read nothing else. */
@@ -333,6 +346,8 @@ export const RunRecord = z.strictObject({
   verdict: Verdict,
   /** Why the run could not be judged. The first line is the reason. */
   broken: z.string().nullable(),
+  /** Present if the process that ran it died. That says nothing about the cluster. */
+  workerDied: z.literal(true).optional(),
   /** When the clock of the run was 0. */
   startedAt: z.string(),
   durationMs: z.number().nonnegative(),
@@ -355,6 +370,8 @@ export const RunRecord = z.strictObject({
   final: FinalState.nullable(),
   checks: z.array(CheckResult),
   events: z.array(TimelineEvent),
+  /** Further lines of the logs that a report may quote. Older records get them from the files beside them. */
+  logs: z.array(TimelineEvent).optional(),
   /** How well the clock of each node is known. */
   clocks: z.array(z.strictObject({ node: z.string(), readings: z.int(), uncertaintyMs: z.number() })),
   /** For each node, the versions of its system, kernel, modules and packages. */
@@ -399,5 +416,6 @@ export function recordOf(json: unknown, origin: string): RunRecord {
     );
   const parsed = RunRecord.safeParse(withNewerFields(json));
   if (!parsed.success) throw new RigError(`${origin}: not a valid record: ${reasonOf(parsed.error)}`);
-  return parsed.data;
+  const isOlder = version.success && version.data.schema < 10;
+  return isOlder ? withNewerDetails(parsed.data) : parsed.data;
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Sign } from './event-details.ts';
 import type { EventKind } from './event-kinds.ts';
 
 /** Something that happened during the run. */
@@ -18,5 +19,23 @@ export const TimelineEvent = z.strictObject({
   mac: z.string().optional(),
   /** What was seen. */
   text: z.string(),
+  /** What it shows beyond its kind, e.g. `monitor-failed` or `split-brain`. */
+  shows: (z.string() as unknown as z.ZodType<Sign>).optional(),
+  /** The resource, script or device that a line names. */
+  resource: z.string().optional(),
+  /** The server that a line names. */
+  server: z.string().optional(),
+  /** Of a resource: `start`, `stop`, `promote` or `demote`. Of fencing: `reboot` or `off`. */
+  action: z.string().optional(),
+  /** A time limit has ended it. */
+  timedOut: z.boolean().optional(),
+  /** That limit, or for how long a peer was silent. */
+  ms: z.number().optional(),
+  /** The state that DRBD reported: `change`, `object`, `connection`, `volume`, `disk`, `peer-disk`, `replication`, `suspended`. */
+  drbd: z.record(z.string(), z.string()).optional(),
+  /** What an operator did, in words. */
+  title: z.string().optional(),
+  /** The operator's command. */
+  command: z.string().optional(),
 });
 export type TimelineEvent = z.infer<typeof TimelineEvent>;

@@ -1,16 +1,19 @@
 import { randomBytes } from 'node:crypto';
 import { explainStall } from '../analysis/explain-stall.ts';
 import { markersOf } from '../analysis/window-markers.ts';
+import { withProvenPhases } from '../analysis/proven-phases.ts';
+import { isLog, runLogsOf } from '../results/run-logs.ts';
 import { historyOf, type StateChange } from '../state/history.ts';
 import { readBacksOf } from '../writers/written-records.ts';
 import type { WriterData } from '../probe.ts';
 import type { Lab } from '../provider.ts';
 import { recordSchema, type ClientResult, type RunRecord, type Window } from '../results/record.ts';
-import type { Scenario } from '../scenario.ts';
+import { scenarioFiles, type Scenario } from '../scenario.ts';
 import type { ReadBackResult } from '../stack.ts';
 import { failingStretches, longestStall } from '../results/stall.ts';
 import { tenuresOf, withUncertainty } from '../analysis/service-holders.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
+import { timeoOf } from '../results/tuning.ts';
 import { idTime } from '../util/id-time.ts';
 import { round, type Journal } from './journal.ts';
 import { withStaleArp } from '../analysis/stale-arp.ts';
@@ -38,6 +41,8 @@ export interface RunMaterial {
   earlier: readonly RunRecord[];
   hostFacts: Record<string, string>;
   stage: StageResult;
+  /** The texts of the files that are kept, by path. */
+  logs: ReadonlyMap<string, string>;
   files: string[];
 }
 
@@ -49,12 +54,16 @@ export function buildRecord(material: RunMaterial): RunRecord {
     (a, b) => a.atMs - b.atMs,
   );
   const empty = { ...emptyRecord(spec, scenario, material.broken), accelerator: lab.accelerator };
-  const kind = { stack: spec.stack, settings: spec.settings, record: { ...empty, host: material.hostFacts } };
-  const history = historyOf({ events: seen, faults: stage.faults });
+  const kind = {
+    stack: spec.stack,
+    settings: spec.settings,
+    record: { ...empty, host: material.hostFacts, faults: stage.faults },
+  };
+  const history = historyOf({ events: seen });
   const measured = stage.windows.map((window) =>
     explainByRetries(
       {
-        ...withDecidingTimer(measureWindow(window, material, seen, history), seen),
+        ...withDecidingTimer(measureWindow(window, material, seen, history), seen, timeoOf(spec.settings)),
         prediction: predictWindow(window, kind, material.earlier),
       },
       seen,
@@ -64,7 +73,8 @@ export function buildRecord(material: RunMaterial): RunRecord {
   const events = [...seen, ...measured.flatMap(({ retries }) => retries)].sort((a, b) => a.atMs - b.atMs);
   const first = windows[0];
   for (const fault of stage.faults) fault.proof.push(...noticed(fault, events));
-  return {
+  const kept = [...material.logs].filter(([file]) => isLog(file));
+  return withProvenPhases({
     ...empty,
     id: runId(journal.startedAt, spec, scenario),
     blow: material.blow,
@@ -78,6 +88,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
       return {
         ...clientResult(writer, material.readBacks, windows),
         ...(service && { service: service.title }),
+        workload: (service?.workload ?? spec.stack.workload(spec.settings)).kind,
       };
     }),
     faults: stage.faults,
@@ -88,6 +99,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
     ),
     final: material.final,
     events,
+    logs: runLogsOf({ events, durationMs }, [...kept, ...journal.lines]),
     clocks: lab.machines.map((machine) => ({
       node: machine.name,
       readings: machine.wallClock.count,
@@ -98,12 +110,13 @@ export function buildRecord(material: RunMaterial): RunRecord {
     load: material.load,
     locks: material.locks,
     files: material.files,
-  };
+  });
 }
 
 /** Returns the record of a run that never began. */
 export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | null): RunRecord {
   const startedAt = new Date();
+  const [twin, file] = [spec.stack.twin?.(spec.settings), scenarioFiles.get(scenario)];
   return {
     schema: recordSchema,
     id: runId(startedAt, spec, scenario),
@@ -112,7 +125,7 @@ export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | 
     provider: spec.provider.name,
     accelerator: 'none',
     lab: null,
-    ...(spec.stack.twin === undefined ? {} : { twin: spec.stack.twin(spec.settings) }),
+    ...(twin && { twin: { ...twin, ...(file && { scenarioFile: file.path }) } }),
     scenario: scenario.name,
     title: scenario.title,
     verdict: 'unknown',

@@ -1,4 +1,5 @@
 import { labClock } from '../util/lab-clock.ts';
+import { withDetails } from '../results/event-details.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 
 type Undated = Omit<TimelineEvent, 'atMs' | 'uncertaintyMs'>;
@@ -15,6 +16,8 @@ export interface Journal {
   readonly startedAt: Date;
   /** Their times are computed on each read, because the clocks of the nodes become better known until the end. */
   readonly events: TimelineEvent[];
+  /** Lines of the monitors that are no events. A server that loses power may not have stored them. */
+  readonly lines: [folder: string, line: string][];
   nowMs(): number;
   /** Records an event with a time of `labClock` (default: now). Drops and counts it if there are too many. */
   note(event: Undated, hostMs?: number, uncertaintyMs?: number): void;
@@ -39,7 +42,8 @@ export function startJournal(): Journal {
     const { hostMs, uncertaintyMs } = when();
     return { ...event, atMs: round(hostMs - zeroMs), uncertaintyMs: round(uncertaintyMs) };
   };
-  const noteDatedBy: Journal['noteDatedBy'] = (event, when) => {
+  const noteDatedBy: Journal['noteDatedBy'] = (plain, when) => {
+    const event = withDetails(plain);
     if (noted.length >= eventLimit) dropped += 1;
     else noted.push({ event, when });
     for (const listener of listeners) listener(dated({ event, when }));
@@ -50,6 +54,7 @@ export function startJournal(): Journal {
     get events() {
       return noted.map(dated);
     },
+    lines: [],
     listen: (listener) => void listeners.push(listener),
     nowMs: () => labClock.nowMs() - zeroMs,
     note: (event, hostMs = labClock.nowMs(), uncertaintyMs = 0) => {

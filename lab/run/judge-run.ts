@@ -3,9 +3,11 @@ import { locksKept } from '../checks/locks-kept.ts';
 import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
+import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 import type { CheckResult, RunRecord } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
-import { judgeServices, ofService } from './judge-services.ts';
+import { cameToRest, unrestIn } from '../results/unrest.ts';
+import { judgeServices } from './judge-services.ts';
 import { replicasIdentical } from '../checks/replicas-identical.ts';
 
 /** What no cluster may do to its clients, whatever the scenario. */
@@ -13,7 +15,7 @@ const always = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
  * Returns the record with its checks and verdict.
- * @param checks those of the scenario; without them, the record keeps the results that it has
+ * @param checks those of the scenario; without them, the record keeps its results, except for that of the budget
  * @param further results that do not follow from the record
  */
 export function judgeRun(
@@ -25,7 +27,11 @@ export function judgeRun(
     those.some((each) => each.name === name);
   const own =
     checks === undefined
-      ? record.checks.filter((each) => !isNamedIn(always, each) && !each.name.startsWith(ofService))
+      ? record.checks
+          .filter((each) => !isNamedIn(always, each) && each.service === undefined)
+          .flatMap((each) =>
+            each.name === stallWithinBudget.name ? judge(record, [stallWithinBudget]) : each,
+          )
       : judge(record, checks);
   const others = judge(
     record,
@@ -39,7 +45,10 @@ export function judgeRun(
     ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
     ...(record.twin?.sharedDisk === true ? [replicasIdentical] : []),
   ];
-  const ofRun = [...crash, ...own, ...others, ...further].filter((each) => !isNamedIn(inapplicable, each));
+  const unrest = isNamedIn(own, { name: cameToRest }) ? [] : unrestIn(record);
+  const ofRun = [...crash, ...own, ...others, ...unrest, ...further].filter(
+    (each) => !isNamedIn(inapplicable, each),
+  );
   const results = [...ofRun, ...judgeServices(record, ofRun)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }

@@ -4,9 +4,6 @@ import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 
-/** The start of the names of these results. */
-export const ofService = 'service ';
-
 const ofClients: readonly Check[] = [stallWithinBudget, noAcknowledgedWriteLost, noFailedOperation];
 
 /**
@@ -30,7 +27,8 @@ export function judgeServices(record: RunRecord, results: readonly CheckResult[]
       : `${clients.reduce((sum, { lost, damaged }) => sum + (lost ?? 0) + (damaged ?? 0), 0)} writes lost`;
     const wrong = own.flatMap(({ name, verdict }) => (verdict === 'pass' ? [] : `; see ${name}`));
     return {
-      name: ofService + title,
+      name: `service ${title}`,
+      service: title,
       verdict: overall(own, record.broken),
       message: `${names.join(' and ')}: longest stall ${longest.toFixed(1)} s, ${loss}${wrong.join('')}`,
     };

@@ -85,7 +85,12 @@ function noteSighting(
   }
   const at = (kind: EventKind, text: string, subject?: string, mac?: string): void => {
     const about = { ...(subject === undefined ? {} : { subject }), ...(mac === undefined ? {} : { mac }) };
-    journal.note({ source, node: sighting.node, kind, text, ...about }, sighting.atMs, uncertaintyMs);
+    const action = sighting.kind === 'fencing' && kind === 'fenced' && { action: sighting.action };
+    journal.note(
+      { source, node: sighting.node, kind, text, ...about, ...action },
+      sighting.atMs,
+      uncertaintyMs,
+    );
   };
   switch (sighting.kind) {
     case 'holder':

@@ -63,7 +63,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     if (before !== undefined) await order(before);
     await log.step(`${title}: ${command}`, async () => {
       await lab.machine(node).exec(command, { timeoutMs, signal });
-      log.note(`${title}: ${command}`, 'order', node);
+      log.note(`${title}: ${command}`, 'order', node, undefined, { title, command });
     });
   };
 

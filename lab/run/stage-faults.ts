@@ -63,7 +63,10 @@ export function stageFaults(
     const { fault, context } = entry;
     if (fault.healsInside) await ensureRuns(context.node);
     const askedMs = labClock.nowMs();
-    log.noteSince(askedMs, await healUnlessHealed(entry, signal), 'fault-lifted', context.node, fault.name);
+    const byCluster = await healUnlessHealed(entry, signal);
+    const text = byCluster ?? `${fault.title} on ${context.node} ends`;
+    const details = byCluster === undefined ? {} : ({ shows: 'ended-by-cluster' } as const);
+    log.noteSince(askedMs, text, 'fault-lifted', context.node, fault.name, details);
     await fault.healed(context);
     noteHealed(entry, `${fault.title} on ${context.node} is healed`);
     await witnesses.rejoin(context.node);
@@ -110,7 +113,13 @@ export function stageFaults(
     active.push(entry);
     witnesses.leave(node);
     writers.find(({ client }) => client === node)?.leave();
-    log.note(`${fault.title} on ${node}`, 'fault-injected', node, fault.name);
+    log.note(
+      `${fault.title} on ${node}`,
+      'fault-injected',
+      node,
+      fault.name,
+      fault.onlySlows === true ? { shows: 'only-slow' } : {},
+    );
     return entry;
   };
 
@@ -168,16 +177,15 @@ export function stageFaults(
   };
 }
 
-/** Heals a fault unless the cluster has healed it, e.g. by fencing the node, and returns a sentence about it. */
+/** Heals a fault unless the cluster has healed it, e.g. by fencing the node, and then returns how. */
 async function healUnlessHealed(
   { fault, context, injectedMs }: ActiveFault,
   signal: AbortSignal,
-): Promise<string> {
+): Promise<string | undefined> {
   const now = { ...context, signal };
   const byCluster = await fault.liftedByCluster?.(now, injectedMs);
-  if (byCluster !== undefined) return byCluster;
-  await fault.heal(now);
-  return `${fault.title} on ${context.node} ends`;
+  if (byCluster === undefined) await fault.heal(now);
+  return byCluster;
 }
 
 function timesNow(journal: Journal): [ms: number, at: string] {

@@ -1,4 +1,5 @@
 import { labClock } from '../util/lab-clock.ts';
+import type { Details, Sign } from '../results/event-details.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 import { InterruptedError } from '../util/errors.ts';
 import type { Progress } from '../util/progress.ts';
@@ -7,19 +8,27 @@ import type { Journal } from './journal.ts';
 /** Records what a scenario does as events, and shows it as progress. */
 export interface StageLog {
   /** Runs a step. @throws InterruptedError if the run was interrupted before */
-  step<T>(text: string, work: () => Promise<T>): Promise<T>;
+  step<T>(text: string, work: () => Promise<T>, shows?: Sign): Promise<T>;
   /** How many steps are under way. */
   running(): number;
-  note(text: string, kind?: EventKind, node?: string, subject?: string): void;
+  note(text: string, kind?: EventKind, node?: string, subject?: string, details?: Details): void;
   /** Shows something on the terminal that does not belong into the record. */
   warn(text: string): void;
   /** Records something that a node did between `askedMs`, on the host's monotonic clock, and now. */
-  noteSince(askedMs: number, text: string, kind: EventKind, node: string, subject: string): void;
+  noteSince(
+    askedMs: number,
+    text: string,
+    kind: EventKind,
+    node: string,
+    subject: string,
+    details?: Details,
+  ): void;
 }
 
 export function stageLog(journal: Journal, progress: Progress, signal: AbortSignal): StageLog {
-  const note: StageLog['note'] = (text, kind = 'step', node, subject) => {
+  const note: StageLog['note'] = (text, kind = 'step', node, subject, details) => {
     journal.note({
+      ...details,
       source: 'lab',
       kind,
       text,
@@ -34,15 +43,15 @@ export function stageLog(journal: Journal, progress: Progress, signal: AbortSign
     warn: (text) => {
       progress.note(text);
     },
-    step: async (text, work) => {
+    step: async (text, work, shows) => {
       if (signal.aborted) throw new InterruptedError();
-      note(text);
+      note(text, 'step', undefined, undefined, shows && { shows });
       running += 1;
       return await progress.step(text, work).finally(() => (running -= 1));
     },
-    noteSince: (askedMs, text, kind, node, subject) => {
+    noteSince: (askedMs, text, kind, node, subject, details) => {
       const halfMs = (labClock.nowMs() - askedMs) / 2;
-      journal.note({ source: 'lab', kind, text, node, subject }, askedMs + halfMs, halfMs);
+      journal.note({ source: 'lab', kind, text, node, subject, ...details }, askedMs + halfMs, halfMs);
     },
   };
 }

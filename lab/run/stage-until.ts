@@ -1,7 +1,7 @@
 import type { TimelineEvent } from '../results/timeline.ts';
 import type { AwaitedEvent, AwaitedState, Stage } from '../scenario.ts';
 import { serversInWords } from '../state/cluster-state.ts';
-import { NotRecoveredError, TimeoutError } from '../util/errors.ts';
+import { EventMissedError, NotRecoveredError, TimeoutError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
 import { atRest, type Waiting } from './cluster-waits.ts';
 import type { Journal } from './journal.ts';
@@ -34,25 +34,31 @@ export function stageUntil(
 
   const until: Stage['until'] = (awaited, { timeoutMs = usualTimeoutMs, afterMs = 0 } = {}) => {
     const what = 'what' in awaited ? awaited.what : eventInWords(awaited);
-    return log.step(`wait for ${what}`, async () => {
-      const deadlineMs = watch.nowMs() + timeoutMs;
-      const find = (): number | undefined => ('what' in awaited ? reached(awaited) : take(awaited));
-      let atMs = find();
-      for (; atMs === undefined; atMs = find()) {
-        const restMs = isAlone() ? watch.restMs(deadlineMs) : Infinity;
-        if (watch.nowMs() >= deadlineMs)
-          throw new NotRecoveredError(new TimeoutError(what, timeoutMs, serversInWords(watch.state)).message);
-        if (watch.nowMs() >= restMs) throw atRest(what, serversInWords(watch.state), watch);
-        await watch.next(Math.min(deadlineMs, restMs), signal);
-      }
-      const leftMs = atMs + afterMs - watch.nowMs();
-      if (leftMs > 0) await pause(leftMs, signal);
-      else if (leftMs < -lateMs)
-        log.note(
-          `the scenario continues ${Math.round(afterMs - leftMs)} ms after ${what}, instead of ${afterMs} ms`,
-        );
-      return structuredClone(watch.state);
-    });
+    const InVain = 'what' in awaited ? NotRecoveredError : EventMissedError;
+    return log.step(
+      `wait for ${what}`,
+      async () => {
+        const deadlineMs = watch.nowMs() + timeoutMs;
+        const find = (): number | undefined => ('what' in awaited ? reached(awaited) : take(awaited));
+        let atMs = find();
+        for (; atMs === undefined; atMs = find()) {
+          const restMs = isAlone() ? watch.restMs(deadlineMs) : Infinity;
+          if (watch.nowMs() >= deadlineMs)
+            throw new InVain(new TimeoutError(what, timeoutMs, serversInWords(watch.state)).message);
+          if (watch.nowMs() >= restMs)
+            throw new InVain(atRest(what, serversInWords(watch.state), watch).message);
+          await watch.next(Math.min(deadlineMs, restMs), signal);
+        }
+        const leftMs = atMs + afterMs - watch.nowMs();
+        if (leftMs > 0) await pause(leftMs, signal);
+        else if (leftMs < -lateMs)
+          log.note(
+            `the scenario continues ${Math.round(afterMs - leftMs)} ms after ${what}, instead of ${afterMs} ms`,
+          );
+        return structuredClone(watch.state);
+      },
+      'what' in awaited ? awaited.shows : undefined,
+    );
   };
   return { until, forget: () => (unused = []) };
 }

@@ -2,7 +2,7 @@ import type { FaultResult } from '../results/record.ts';
 import type { Stage, WindowRequest } from '../scenario.ts';
 import type { Takeover } from '../stack.ts';
 import { serversOf } from '../machines/topology.ts';
-import { ClientsBlockedError, NotRecoveredError, UsageError } from '../util/errors.ts';
+import { ClientsBlockedError, EventMissedError, NotRecoveredError, UsageError } from '../util/errors.ts';
 import type { Progress } from '../util/progress.ts';
 import { round } from './journal.ts';
 import type { LabSpec } from './spec.ts';
@@ -36,6 +36,8 @@ export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEnded'> {
   stage: Stage;
   result: StageResult;
   waiting: Waiting;
+  /** Waits until a move that the scenario has left unfinished is over. Returns false if the cluster never comes to rest. */
+  finishMove: () => Promise<boolean>;
 }
 
 export interface StageParts extends FaultParts {
@@ -109,7 +111,8 @@ export function openStage(parts: StageParts): OpenStage {
     } catch (error) {
       // The service may still come back, so the stall is measured to its end.
       if (error instanceof NotRecoveredError && !(error instanceof ClientsBlockedError)) {
-        log.note(`the cluster has not recovered: ${error.message}`);
+        const details = error instanceof EventMissedError ? ({ shows: 'event-missed' } as const) : {};
+        log.note(`the cluster has not recovered: ${error.message}`, 'step', undefined, undefined, details);
         await ofWriters.clientsWrite().catch(ignoreBlockedClients);
       }
       throw error;
@@ -146,12 +149,24 @@ export function openStage(parts: StageParts): OpenStage {
     until,
     state: () => structuredClone(watch.state),
     rest: () =>
-      log.step('wait for the cluster to come to rest', () =>
-        untilRest(waiting, patience.takeoverMs, noteEnded).then(parts.noteCrashes),
+      log.step(
+        'wait for the cluster to come to rest',
+        () => untilRest(waiting, patience.takeoverMs, noteEnded).then(parts.noteCrashes),
+        'rest',
       ),
     window,
   };
-  return { stage, result, waiting, healAll, noteEnded };
+  const finishMove = (): Promise<boolean> =>
+    log.step('wait until the service has stopped moving', async () => {
+      if (await untilRest(waiting, patience.failbackMs, noteEnded)) return true;
+      const seconds = Math.round(patience.failbackMs / 1000);
+      log.note(
+        `the cluster was still changing ${seconds} s after the scenario, so its final state was not judged`,
+        'never-at-rest',
+      );
+      return false;
+    });
+  return { stage, result, waiting, healAll, noteEnded, finishMove };
 }
 
 function ignoreBlockedClients(error: unknown): void {

@@ -23,6 +23,7 @@ export interface Witnesses {
   stop(options?: { hurry: boolean }): Promise<void>;
 }
 
+const mostLines = 100_000;
 const calibrateEveryMs = 2000;
 /** Uncertainty of an event without a time of its own, which is dated by its arrival. */
 const arrivalUncertaintyMs = 50;
@@ -198,7 +199,10 @@ function noteLine(journal: Journal, machine: Machine, monitor: Monitor, line: st
     });
     return;
   }
-  if (meaning === undefined) return;
+  if (meaning === undefined) {
+    if (journal.lines.length < mostLines) journal.lines.push([`nodes/${machine.name}`, line]);
+    return;
+  }
   const { guestMs, ...event } = { ...meaning, kind: meaning.kind as EventKind };
   const arrival = { hostMs, uncertaintyMs: arrivalUncertaintyMs };
   journal.noteDatedBy({ ...event, node: machine.name }, () =>

@@ -1,7 +1,7 @@
 import { phases, type Ending, type PhaseName } from '../results/phases.ts';
 import type { PhaseMarker, Settings } from '../stack.ts';
 
-interface MarkerOptions extends Pick<PhaseMarker, 'shorten'> {
+interface MarkerOptions extends Pick<PhaseMarker, 'shorten' | 'setting' | 'timer'> {
   /** The node on which its events count; any node where it is absent. */
   on?: string;
   /** What they have to be about, for endings that do not name that themselves. */
@@ -16,8 +16,12 @@ interface MarkerOptions extends Pick<PhaseMarker, 'shorten'> {
 
 /** A phase of the table, as a stack uses it. */
 export function phase(name: PhaseName, options: MarkerOptions = {}): PhaseMarker {
-  const { on, about, ends = phases[name].ends ?? [], settings, shorten } = options;
-  const governedBy = options.governedBy ?? settingText(name, settings);
+  const { on, about, ends = phases[name].ends ?? [], settings = {}, shorten, timer } = options;
+  const usual = options.governedBy === undefined ? phases[name].settings : undefined;
+  const { setting = usual?.find((each) => Object.hasOwn(settings, each)) } = options;
+  const value = settings[setting ?? ''];
+  const text = typeof value === 'boolean' ? (value ? 'on' : 'off') : value;
+  const { governedBy = setting && `${setting}=${text ?? ''}` } = options;
   return {
     name,
     matches: (event) =>
@@ -27,14 +31,8 @@ export function phase(name: PhaseName, options: MarkerOptions = {}): PhaseMarker
           event.kind === kind && (subject === undefined || event.subject === subject),
       ),
     ...(governedBy === undefined ? {} : { governedBy }),
+    ...(setting !== undefined && { setting }),
+    ...(timer && { timer }),
     ...(shorten === undefined || shorten.length === 0 ? {} : { shorten }),
   };
-}
-
-/** `deadtime=10`; undefined where the stack has no setting that governs the phase. */
-function settingText(name: PhaseName, settings: Settings = {}): string | undefined {
-  const setting = phases[name].settings?.find((each) => Object.hasOwn(settings, each));
-  if (setting === undefined) return undefined;
-  const value = settings[setting];
-  return `${setting}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : (value ?? '')}`;
 }

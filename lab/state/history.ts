@@ -12,8 +12,7 @@ export interface StateChange {
 }
 
 /** Returns every change of state in a run; none if its stack does not report the roles of DRBD. */
-export function historyOf(record: Pick<RunRecord, 'events' | 'faults'>): StateChange[] {
-  const events = eventsOf(record);
+export function historyOf({ events }: Pick<RunRecord, 'events'>): StateChange[] {
   const servers = events.flatMap(({ kind, node }) =>
     kind === 'promoted' || kind === 'demoted' ? (node ?? []) : [],
   );
@@ -23,32 +22,6 @@ export function historyOf(record: Pick<RunRecord, 'events' | 'faults'>): StateCh
     state = nextState(before, event);
     return state === before ? [] : [{ event, before, state }];
   });
-}
-
-/** Returns the events as this release would have recorded them. Older ones took failed fencing for a line of the log. */
-export function eventsOf({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): TimelineEvent[] {
-  const knowsFailures = events.some(({ kind }) => kind === 'fence-failed');
-  return events.map((event) => {
-    const subject = knowsFailures
-      ? undefined
-      : /error: Operation '(?:reboot|off)' targeting (\S+)/.exec(event.text)?.[1];
-    return subject === undefined ? withFaultName(event, faults) : { ...event, kind: 'fence-failed', subject };
-  });
-}
-
-/** In older records, the events of a fault do not name it. */
-function withFaultName(event: TimelineEvent, faults: RunRecord['faults']): TimelineEvent {
-  const { kind, node, atMs, subject } = event;
-  if (subject !== undefined || !['fault-injected', 'fault-lifted', 'fault-healed'].includes(kind))
-    return event;
-  const distanceMs = ({ injectedMs, healedMs }: RunRecord['faults'][number]): number => {
-    const ms = (kind === 'fault-injected' ? injectedMs : healedMs) ?? Infinity;
-    return kind === 'fault-lifted' && ms < atMs ? Infinity : Math.abs(ms - atMs);
-  };
-  const [fault] = faults
-    .filter((each) => each.node === node && distanceMs(each) < Infinity)
-    .sort((a, b) => distanceMs(a) - distanceMs(b));
-  return fault === undefined ? event : { ...event, subject: fault.name };
 }
 
 /** A time in which the state did not change. */

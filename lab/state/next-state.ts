@@ -141,19 +141,17 @@ const ofSubject: Partial<Record<string, Change>> = {
     // The server may have come back meanwhile.
     server.fencing = server.declaredDead ? 'failed' : null;
   },
-  fenced: (server, { text }) => {
+  fenced: (server, { action }) => {
     Object.assign(server, { fencing: null, declaredDead: true });
-    losePower(server, text.endsWith('(off)') || server.faults.includes('power-off') ? 'down' : 'booting');
+    losePower(server, action === 'off' || server.faults.includes('power-off') ? 'down' : 'booting');
   },
   'powered-on': (server) =>
     server.power === 'down' && !server.faults.includes('power-off') && (server.power = 'booting'),
 };
 
-/** The text of DRBD's events is a line of `drbdsetup events2`, in records of every version. */
-function noteVolume(server: ServerState, { source, kind, subject = '', text }: TimelineEvent): void {
+function noteVolume(server: ServerState, { source, kind, subject = '', drbd = {} }: TimelineEvent): void {
   if (server.power === 'down') return;
-  const [action, object] = text.split(' ');
-  const field = (name: string): string | undefined => new RegExp(` ${name}:(\\S+)`).exec(text)?.[1];
+  const { change, object, connection, volume, disk, 'peer-disk': peerDisk, replication } = drbd;
   const known = Object.hasOwn(server.replicas, subject) ? server.replicas[subject] : undefined;
   const replica: ReplicaState = known ?? {
     primary: false,
@@ -169,12 +167,10 @@ function noteVolume(server: ServerState, { source, kind, subject = '', text }: T
   // A shared disk has no peer to lose.
   if (source === 'kernel') replica.connection = 'Connected';
   if (object === 'connection')
-    replica.connection = action === 'destroy' ? 'Off' : (field('connection') ?? replica.connection);
-  const volume = String(Number(field('volume')));
-  if (volume === 'NaN') return;
+    replica.connection = change === 'destroy' ? 'Off' : (connection ?? replica.connection);
+  if (volume === undefined || !/^\d+$/.test(volume)) return;
   // DRBD drops its disk whenever it is stopped. The data stays, as it does without power.
-  if (action === 'destroy' && object === 'device') replica.volumes[volume] = {};
-  const [disk, peerDisk, replication] = ['disk', 'peer-disk', 'replication'].map(field);
+  if (change === 'destroy' && object === 'device') replica.volumes[volume] = {};
   replica.volumes[volume] = {
     ...replica.volumes[volume],
     ...(disk !== undefined && { disk }),

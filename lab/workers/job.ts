@@ -1,12 +1,16 @@
 import type { Provider } from '../provider.ts';
+import type { TwinFacts } from '../results/twin-facts.ts';
 import type { FinishedRun, RunOptions } from '../run/run-once.ts';
 import type { LabSpec } from '../run/spec.ts';
 import type { ExitCode } from '../util/errors.ts';
+import type { StepId } from '../util/progress.ts';
 
 /** One run, as data that another process can take. */
 export interface Job {
   /** `home` is where this run has its machines. */
   spec: Omit<LabSpec, 'stack' | 'provider'> & { stack: string };
+  /** The command has audited the twin, so that no worker has to. */
+  twin?: TwinFacts | undefined;
   provider: NonNullable<Provider['copyOptions']>;
   scenario: ScenarioSource;
   options: Omit<RunOptions, 'progress' | 'signal' | 'onRestored'>;
@@ -26,7 +30,7 @@ export interface ScenarioSource {
 
 /** What a worker tells the command. Steps are numbered from 1; 0 is the run itself. */
 export type Report =
-  | { kind: 'step'; id: number; inside: number; title: string }
+  | { kind: 'step'; id: number; inside: number; title: string; stepId?: StepId | undefined }
   | { kind: 'step-ended'; id: number; failed: boolean }
   | { kind: 'note'; inside: number; text: string }
   | { kind: 'shared' }

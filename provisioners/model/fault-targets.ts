@@ -33,12 +33,12 @@ export function targetsOf({ manager, volumes: [volume], sharedDisk, services }: 
       backingDisk: dataDisk,
       stateCommand: 'cat /proc/drbd',
       silenceMs,
-      reattach: (node) => order(node, `${node} takes its disk back`, `drbdadm attach ${resource}`),
+      reattach: (node) => order(node, `${node} reattaches its disk`, `drbdadm attach ${resource}`),
       // DRBD 8.4 User's Guide, "Manual split brain recovery". A survivor that still waits for its peer needs no connect.
       discard: (victim, survivor) => [
         order(
           victim,
-          `${victim} throws away what it alone has`,
+          `${victim} discards its changes`,
           `drbdadm secondary ${resource} && { drbdadm disconnect ${resource} || :; } && drbdadm connect --discard-my-data ${resource}`,
         ),
         order(

@@ -29,13 +29,13 @@ export interface Tunable {
   written: Option[];
 }
 
-const word = z.coerce
+export const word = z.coerce
   .string()
   .regex(/^[\w.,:/*%=+ -]+$/, 'expected letters, digits and . , : / * % = + - _')
   .transform((text) => (/^[1-9]\d{0,9}$/.test(text) ? Number(text) : text));
 
 /** The twin is built around these. */
-const structural =
+export const structural =
   /^(?:ip|nic|cidr_netmask|device|directory|fstype|drbd_resource|clientspec|fsid|path|lun|\w*iqn|implementation|host_list|pcmk_host_\w+|datadir|pgdata|pgport|nfsd_args|volgrpname|vgname|promotable|dc-version|cluster-(?:name|infrastructure)|last-lrm-refresh|have-watchdog|devices|sbd_device)$/;
 
 export function tunablesOf(configuration: Configuration): Tunable[] {
@@ -91,11 +91,13 @@ function ofKeepalived({ keepalived }: Configuration): Tunable[] {
   const written = (keepalived?.instances ?? []).flatMap(
     ({ options }) => optionOf(options, 'advert_int') ?? [],
   );
-  return plain(
-    'advert_int',
-    'Seconds between two advertisements of VRRP; the standby takes over after three.',
-    ...written,
+  const ofChecks = (keepalived?.checks ?? []).flatMap(({ name, options }) =>
+    options
+      .filter((each) => ['interval', 'timeout', 'fall', 'rise'].includes(each.name))
+      .flatMap((each) => plain(`${name}.${each.name}`, 'An option of a vrrp_script.', each)),
   );
+  const description = 'Seconds between two advertisements of VRRP; the standby takes over after three.';
+  return [...plain('advert_int', description, ...written), ...ofChecks];
 }
 
 /** Since Corosync 3.1. */

@@ -1,4 +1,4 @@
-import { digestOf, eventKey } from '../../lab/results/digest.ts';
+import { digestOf, eventKey, observedIn } from '../../lab/results/digest.ts';
 import { tryName } from '../../lab/results/hunt.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 
@@ -21,7 +21,7 @@ export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical'
   const mayBeSame = a.scenario === b.scenario || [a.scenario, b.scenario].includes(tryName);
   if (a.stack !== b.stack || !mayBeSame) return null;
   if (digestOf(a) === digestOf(b)) return 'identical';
-  const [ofA, ofB] = [a, b].map(({ events }) => events.map((event) => ({ event, key: eventKey(event) })));
+  const [ofA, ofB] = [a, b].map((run) => observedIn(run).map((event) => ({ event, key: eventKey(event) })));
   for (let i = 0; ; i++) {
     const [one, other] = [ofA?.[i], ofB?.[i]];
     if (one === undefined && other === undefined) break;

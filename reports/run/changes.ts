@@ -1,5 +1,5 @@
 import { longestLockWait, type LockWait } from '../../lab/results/lock-wait.ts';
-import { phaseFacts, phaseLabel } from '../../lab/results/phases.ts';
+import { phaseLabel } from '../../lab/results/phases.ts';
 import type { ClientResult, Phase, RunRecord, Window } from '../../lab/results/record.ts';
 import { trialOf, type Trial } from '../../lab/results/trials.ts';
 import {
@@ -49,7 +49,7 @@ export interface Change {
   lines?: string[];
 }
 
-/** Phases that no setting shortens, by label. */
+/** Phases for which there is no advice, by label. */
 export interface Ungoverned {
   phases: string[];
   seconds: number;
@@ -79,7 +79,7 @@ export function changesOf(record: Changeable): Change[] {
       const gain = gainOf(phase, window, record);
       if (gain !== undefined) add(tuned(gain, phase, window.name));
       else if (!isTimer(phase) && isNoticeable(phase, window))
-        for (const advice of adviceIn(phase))
+        for (const advice of phase.shorten ?? [])
           add({
             ...untuned,
             ...aboutPhase(phase),
@@ -107,20 +107,10 @@ function errorChanges({ clients = [], settings, windows }: Changeable): Change[]
   return [{ ...tuned({ tuning, savesSeconds: 0 }, phase, null), savesSeconds: null }];
 }
 
-/** Returns the phases that no setting shortens, or that are short already. */
+/** Returns the phases for which there is no advice. */
 export function ungovernedIn(record: Changeable): Ungoverned {
-  const free = record.windows.flatMap((window) =>
-    phasesOf(window).filter(
-      (phase) =>
-        phaseFacts(phase.name)?.notTunable !== true &&
-        !(
-          isInterrupted(window) &&
-          (phase.governedBy !== undefined || ['detect', 'fence'].includes(phase.name))
-        ) &&
-        gainOf(phase, window, record) === undefined &&
-        (isTimer(phase) || adviceIn(phase).length === 0),
-    ),
-  );
+  const advised = changesOf(record).map(({ phase }) => phase);
+  const free = record.windows.flatMap(phasesOf).filter(({ name }) => !advised.includes(phaseLabel(name)));
   return {
     phases: [...new Set(free.map(({ name }) => phaseLabel(name)))],
     seconds: sum(free.map(({ seconds }) => seconds ?? 0)),
@@ -151,13 +141,8 @@ function isNoticeable({ name, seconds }: Phase, window: Window): boolean {
 }
 
 /** Advice on these settings is calculated: older records have none, or some that does not hold. */
-const isTimer = ({ governedBy = '' }: Phase): boolean =>
-  /^(?:deadtime|token|autoFailback|fencing)=/.test(governedBy);
-
-/** The advice of a record on any other phase. */
-function adviceIn({ shorten = [] }: Phase): NonNullable<Phase['shorten']> {
-  return shorten.filter(({ change }) => !/^(?:no setting|nothing of its own)/.test(change));
-}
+const isTimer = ({ setting = '' }: Phase): boolean =>
+  ['deadtime', 'token', 'autoFailback', 'fencing'].includes(setting);
 
 interface Gain {
   tuning: Tuning;

@@ -43,7 +43,7 @@ export function savedByDetection(
   const detectSeconds = Math.min(detect.seconds ?? 0, presentSeconds);
   const reconnect = window.phases.findLast(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;
-  const retries = isClientTimer(reconnect?.governedBy) ? retriesIn(window, events) : [];
+  const retries = isClientTimer(reconnect) ? retriesIn(window, events) : [];
   const startMs = window.stalls.find(({ client }) => client === window.worst)?.startMs ?? window.startMs;
   // The stall began after the fault, with the first write that was due.
   const lateSeconds = Math.min(Math.max(0, startMs - window.startMs) / 1000, leastSeconds);

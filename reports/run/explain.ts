@@ -2,6 +2,9 @@ import { isClientTimer } from '../../lab/results/client-timers.ts';
 import { timeoOf } from '../../lab/results/tuning.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
+import { confirmedFindings, preventionSentence, type ConfirmedFinding } from './findings.ts';
+import { rowsOf, storiesOf, type Story } from './story.ts';
+import { outagesOf } from '../../lab/state/story/outages.ts';
 import { changesOf, ungovernedIn } from './changes.ts';
 import type { Change, Ungoverned } from './changes.ts';
 import { adviceSentences, lateHeartbeats } from './explain/advice.ts';
@@ -12,18 +15,10 @@ import { hostSentences } from './explain/host.ts';
 import { networkSentences } from './explain/network.ts';
 import { lockPartsOf, partsOf } from './explain/parts.ts';
 import type { ExplainedPart } from './explain/parts.ts';
-import { predictionSentences } from './explain/prediction.ts';
+import { isSurprising, predictionSentences } from './explain/prediction.ts';
 import { throughoutSentences } from './explain/throughout.ts';
-import { faultsInStall } from './faults-in-stall.ts';
-import { exactSeconds, moment, shortSeconds } from '../shared/figures.ts';
-import {
-  blamelessSentence,
-  preventionSentence,
-  shownVerdict,
-  stillOpen,
-  verdictSentence,
-  wholeStallSeconds,
-} from './verdict.ts';
+import { exactSeconds, moment } from '../shared/figures.ts';
+import { blamelessSentence, openChecks, shownVerdict, stillOpen, verdictSentence } from './verdict.ts';
 
 /** A run in sentences, from its record alone. It holds texts of guests as they were: escape them before you show them. */
 export interface Explanation {
@@ -40,6 +35,10 @@ export interface Explanation {
   conditions: string[];
   /** What was watched from the beginning of the run to its end: who held the service, a lock. */
   throughout: string[];
+  /** The story of each outage that was no clean takeover. */
+  outages: Story[];
+  /** The findings of the audit whose harm the run shows. */
+  findings: ConfirmedFinding[];
   windows: ExplainedWindow[];
   /** The longest time in which no client could lock a file; null if every request was answered promptly. */
   locking: { seconds: number; open: boolean; parts: ExplainedPart[] } | null;
@@ -65,6 +64,7 @@ export interface ExplainedWindow {
   faults: { afterSeconds: number; text: string }[];
   /** For how much of the stall no server could have served safely; empty if one always could. */
   blameless: string;
+  isUnexpected: boolean;
   /** Each a list of sentences; empty where there is nothing to say. */
   budget: string[];
   prediction: string[];
@@ -88,11 +88,13 @@ export function explain(record: RunRecord): Explanation {
     conditions: [
       ...cautionsOf(record),
       ...hardwareOf(record),
-      ...record.checks
-        .filter((check) => check.verdict !== 'pass')
-        .map((check) => `Check ${check.name}: ${check.verdict}, ${check.message}.`),
+      ...openChecks(record).map(
+        ({ name, verdict, message, isTold }) => `Check ${name}: ${verdict}${isTold ? '' : `, ${message}`}.`,
+      ),
     ],
     throughout: throughoutSentences(record),
+    outages: storiesOf(record),
+    findings: confirmedFindings(record),
     windows: record.windows.map((window) => explainWindow(window, record)),
     locking: wait === undefined ? null : { seconds: wait.seconds, open: wait.open, parts: lockPartsOf(wait) },
     changes: changesOf(record),
@@ -109,8 +111,9 @@ function ineffectiveIn(record: RunRecord): Explanation['ineffective'] {
     phases.some(({ name, seconds }) => name === 'detect' && (seconds ?? 0) > 0),
   );
   const [value] = failovers.flatMap(({ phases, stallSeconds }) => {
-    const { governedBy = '' } = phases.find(({ name }) => name === 'reconnect') ?? {};
-    const timeo = isClientTimer(governedBy) ? timeoOf(record.settings) : undefined;
+    const timeo = isClientTimer(phases.find(({ name }) => name === 'reconnect'))
+      ? timeoOf(record.settings)
+      : undefined;
     return timeo !== undefined && (stallSeconds ?? 0) < timeo / 10 ? [String(timeo)] : [];
   });
   return value === undefined
@@ -120,19 +123,21 @@ function ineffectiveIn(record: RunRecord): Explanation['ineffective'] {
 
 function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
   const stall = window.stalls.find(({ client }) => client === window.worst);
+  const outage = outagesOf(record).find(({ windows, isClean }) => !isClean && windows.includes(window));
   return {
     name: window.name,
     title: window.title,
     stallSeconds: window.stallSeconds,
     beganAfterSeconds:
       stall === undefined ? null : Math.max(0, Math.round(stall.startMs - window.startMs)) / 1000,
-    lead: leadOf(window, record),
+    lead: leadOf(window),
     parts: partsOf(window, record),
-    faults: faultsInStall(window, record).map(({ afterMs, text }) => ({
-      afterSeconds: Math.round(afterMs) / 1000,
-      text,
+    faults: rowsOf(outage?.story ?? [], outage?.startMs ?? 0).map(({ at, event }) => ({
+      afterSeconds: at,
+      text: event,
     })),
     blameless: blamelessSentence(window, record),
+    isUnexpected: isSurprising(window),
     budget: budgetSentences(window),
     prediction: predictionSentences(window),
     clients: clientSentences(window, record.clients),
@@ -143,16 +148,14 @@ function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
   };
 }
 
-function leadOf(window: Window, record: RunRecord): string {
+function leadOf(window: Window): string {
   const stall = window.stalls.find((each) => each.client === window.worst);
   if (window.stallSeconds === null || stall === undefined) return 'No write was acknowledged in this window.';
   if (window.stallSeconds === 0) return 'No write stalled.';
   const length = exactSeconds(window.stallSeconds);
-  if (!stillOpen(window))
-    return `${stall.client} stalled longest: ${length}, from ${moment(stall.startMs)} to ${moment(stall.endMs)}.`;
-  const whole = wholeStallSeconds(window, record);
-  const later = whole === null ? '' : `; it wrote again after ${shortSeconds(whole)}`;
-  return `${stall.client} stalled longest: at least ${length}, from ${moment(stall.startMs)} to the end of the window${later}.`;
+  return stillOpen(window)
+    ? `${stall.client} stalled longest: at least ${length}, from ${moment(stall.startMs)} to the end of the window.`
+    : `${stall.client} stalled longest: ${length}, from ${moment(stall.startMs)} to ${moment(stall.endMs)}.`;
 }
 
 /** The modelled hardware of virtual time. */

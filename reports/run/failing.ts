@@ -1,6 +1,4 @@
 import type { ClientResult } from '../../lab/results/record.ts';
-import { moment } from '../shared/figures.ts';
-import { count } from '../../lab/util/counted.ts';
 
 /** Errors that follow each other within this time count as one period: the client got errors, and did not wait. */
 const togetherMs = 1000;
@@ -19,33 +17,6 @@ export function errorStretchesOf({ samples }: Pick<ClientResult, 'samples'>): Er
   return [...new Set(failures.map((failure) => failure.error))].flatMap((error) =>
     stretchesOf(failures.filter((failure) => failure.error === error)),
   );
-}
-
-/** How long a client got errors, of whatever kind, between two times; what is left of a stall it was kept waiting. */
-export function failingMsWithin(
-  { samples }: Pick<ClientResult, 'samples'>,
-  fromMs: number,
-  toMs: number,
-): number {
-  return stretchesOf(failuresOf(samples)).reduce(
-    (total, stretch) => total + Math.max(0, Math.min(stretch.toMs, toMs) - Math.max(stretch.fromMs, fromMs)),
-    0,
-  );
-}
-
-/** Failed operations by error with the times in which they failed: `EIO 34 (0:06.000 to 0:31.000)`; empty when there were none. */
-export function errorWindows(client: Pick<ClientResult, 'samples'>): string {
-  const stretches = errorStretchesOf(client);
-  return [...new Set(stretches.map((stretch) => stretch.error))]
-    .map((error) => {
-      const own = stretches.filter((stretch) => stretch.error === error);
-      const operations = own.reduce((total, stretch) => total + stretch.operations, 0);
-      const from = moment(own[0]?.fromMs ?? 0);
-      const to = moment(own.at(-1)?.toMs ?? 0);
-      const when = operations === 1 ? from : `${from} to ${to}`;
-      return `${error} ${count(operations)} (${when}${own.length === 1 ? '' : `, in ${own.length} stretches`})`;
-    })
-    .join(', ');
 }
 
 interface Failure {

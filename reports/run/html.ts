@@ -9,6 +9,7 @@ import { holderSection } from './html/holders.ts';
 import { latencySection } from './html/latency.ts';
 import { script } from './html/script.ts';
 import { stallSections } from './html/stalls.ts';
+import { storySection } from './html/story.ts';
 import { pageHead } from '../shared/html-head.ts';
 import { shownVerdict } from './verdict.ts';
 import { standInSection } from './html/stand-ins.ts';
@@ -22,7 +23,7 @@ export function renderHtml(record: RunRecord): string {
 <body>
 ${header(record)}
 <main>
-${latencySection(record)}
+${storySection(record)}${latencySection(record)}
 ${changeSection(record)}
 ${stallSections(record)}
 ${standInSection(record)}${clientSection(record)}

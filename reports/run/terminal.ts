@@ -9,19 +9,22 @@ import type { Paint, Style } from '../shared/terminal-text.ts';
 import { changesOf } from './changes.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
 import { listed } from './explain/words.ts';
-import { errorWindows } from './failing.ts';
-import { faultsInStall, type FaultInStall } from './faults-in-stall.ts';
+import { confirmedFindings, findingLines, preventionSentence } from './findings.ts';
+import { storiesOf, storyLines } from './story.ts';
 import { phaseParts } from './phase-parts.ts';
 import type { PhasePart } from './phase-parts.ts';
 import {
-  blamelessSentence,
   brokenDetail,
+  isTooLong,
   lockWaitSentence,
-  preventionSentence,
+  openChecks,
   shownVerdict,
   sum,
-  verdictSentence,
+  verdictSentences,
 } from './verdict.ts';
+
+/** With the three lines that point to the page, a failed run fits on a screen of 30 lines. */
+const screenLines = 27;
 
 /**
  * The result of a run for a terminal: what happened, the clients, and where the longest stall comes from.
@@ -31,14 +34,24 @@ import {
 export function renderTerminal(record: RunRecord, options: { colour: boolean; width: number }): string {
   const paint = painter(options.colour);
   const width = Math.max(40, options.width);
-  const sections = [
-    headLines(record, width, paint),
-    clientLines(record, width, paint),
-    stallLines(record, width, paint),
-    wrap(blamelessSentence(worstOf(record.windows), record), width).filter((line) => line !== ''),
-    predictionLines(record, width, paint),
-    adviceLines(record, width),
-  ];
+  const story = storiesOf(record).find(({ isMain }) => isMain);
+  const head = headLines(record, width, paint);
+  const findings =
+    record.verdict === 'pass' && story === undefined ? [] : findingLines(confirmedFindings(record), width);
+  const advice = [...findings, ...adviceLines(record, width, story === undefined)];
+  const surprises = story === undefined ? predictionLines(record, width, paint) : [];
+  const room =
+    screenLines -
+    [head, advice, surprises].reduce((lines, { length }) => lines + length + Math.sign(length), 0);
+  const middle =
+    story === undefined
+      ? [clientLines(record, paint), stallLines(record, width, paint)]
+      : [storyLines(story, room, width, paint)];
+  // The table and the bars give way to what a failed run has to say. The bars matter only if the stall was too long.
+  const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
+  while (story === undefined && record.verdict !== 'pass' && isCrowded())
+    middle.splice(isTooLong(record) ? 0 : -1, 1);
+  const sections = [head, ...middle, surprises, advice];
   return `${sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
@@ -48,16 +61,23 @@ export function renderTerminal(record: RunRecord, options: { colour: boolean; wi
 /** The verdict, what happened, and every check that did not pass. */
 function headLines(record: RunRecord, width: number, paint: Paint): string[] {
   const verdict = shownVerdict(record);
+  const checks = openChecks(record);
+  const [first = '', ...rest] = verdictSentences(record);
   const name = printable(`${record.scenario} on ${record.stack}`);
   return [
     `${paint(verdictStyle[verdict], verdict.toUpperCase())}  ${paint('bold', name)}`,
-    ...wrap(verdictSentence(record), width),
+    ...[first, rest.join(' ')].filter(Boolean).flatMap((text) => wrap(text, width)),
     ...brokenDetail(record).flatMap((line) => hanging('  ', line, width)),
-    ...record.checks
-      .filter((check) => check.verdict !== 'pass')
+    ...(['fail', 'unknown'] as const).flatMap((each) => {
+      const names = checks.filter((check) => check.isTold && check.verdict === each).map(({ name }) => name);
+      return names.length === 0 ? [] : paint(verdictStyle[each], `${each}: `) + names.join(', ');
+    }),
+    ...checks
+      .filter(({ isTold }) => !isTold)
       .flatMap((check) => {
         const lead = `${check.verdict}: `;
-        const [first = '', ...rest] = hanging(lead, `${check.name}: ${check.message}`, width);
+        const [first = '', second, third] = hanging(lead, `${check.name}: ${check.message}`, width - 2);
+        const rest = second === undefined ? [] : [third === undefined ? second : `${second} …`];
         return [paint(verdictStyle[check.verdict], lead) + first.slice(lead.length), ...rest];
       }),
   ];
@@ -86,17 +106,13 @@ function columnsOf({ clients, windows }: RunRecord): Column[] {
   ];
 }
 
-function clientLines(record: RunRecord, width: number, paint: Paint): string[] {
+function clientLines(record: RunRecord, paint: Paint): string[] {
   const { clients } = record;
   if (clients.length === 0) return [];
   const columns = columnsOf(record);
   const rows = clients.map((client) => columns.map(({ cell }) => cell(client)));
   const [head = '', ...lines] = aligned([columns.map(({ title }) => title), ...rows]);
-  const failed = clients.flatMap((client) => {
-    const errors = errorWindows(client);
-    return errors === '' ? [] : hanging(`${printable(client.name)} failed with `, errors, width);
-  });
-  return [paint('dim', head), ...lines, ...failed];
+  return [paint('dim', head), ...lines];
 }
 
 function stallIn(window: Window, client: string): string {
@@ -108,13 +124,13 @@ const longestBar = 20;
 
 function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
   const window = worstOf(record.windows);
-  if (window === undefined) return [];
+  if (window === undefined || (window.stallSeconds ?? 0) < 1) return [];
   const title = `Where the ${shortSeconds(window.stallSeconds ?? 0)} went`;
-  return phaseLines(title, phaseParts(window), faultsInStall(window, record), width, paint);
+  return phaseLines(title, phaseParts(window), width, paint);
 }
 
 /** The setting that shortens the longest stall most, and how long file locks were away. */
-function adviceLines(record: RunRecord, width: number): string[] {
+function adviceLines(record: RunRecord, width: number, withLocks: boolean): string[] {
   const worst = worstOf(record.windows)?.name;
   const change = changesOf(record).find(({ window, option }) => option !== null && window === worst);
   const saves = aboutSeconds(change?.savesSeconds ?? 0);
@@ -124,46 +140,33 @@ function adviceLines(record: RunRecord, width: number): string[] {
       ? []
       : hanging('To shorten it: ', `${change.option ?? ''} saves about ${saves}`, width)),
     ...(change?.lines ?? []).flatMap((line) => hanging('  ', line, width)),
-    ...wrap(lockWaitSentence(record), width),
+    ...(withLocks ? wrap(lockWaitSentence(record), width) : []),
   ].filter((line) => line !== '');
 }
 
-/** Phases with bars in proportion, and the faults between them. Ends are rounded rather than lengths, so that the figures add up. */
-function phaseLines(
-  title: string,
-  parts: readonly PhasePart[],
-  faults: readonly FaultInStall[],
-  width: number,
-  paint: Paint,
-): string[] {
+/** Phases with bars in proportion. Ends are rounded rather than lengths, so that the figures add up. */
+function phaseLines(title: string, parts: readonly PhasePart[], width: number, paint: Paint): string[] {
   if (parts.length < 2 && parts[0]?.name !== 'unexplained') return [];
   const tenths = (ms: number): number => Math.round(ms / 100);
   const rows = parts.flatMap((part) => {
     const { ms, endsAfterMs } = part;
     if (ms === null || endsAfterMs === null) return [];
     const length = tenths(endsAfterMs) - tenths(endsAfterMs - ms);
-    return length === 0
-      ? []
-      : [{ part, length, label: printable(part.label), middleMs: endsAfterMs - ms / 2 }];
+    return length === 0 ? [] : [{ part, length, label: printable(part.label) }];
   });
   if (rows.length === 0) return [];
   const longest = Math.max(...rows.map(({ length }) => length));
   const labelWidth = Math.max(...rows.map(({ label }) => label.length));
-  const faultLines = (fromMs: number, toMs: number): string[] =>
-    faults
-      .filter(({ afterMs }) => afterMs >= fromMs && afterMs < toMs)
-      .flatMap(({ text }) => hanging(' '.repeat(labelWidth + 13), text, width));
   return [
     paint('bold', title),
-    ...rows.flatMap(({ part, length, label, middleMs }, n) => {
+    ...rows.flatMap(({ part, length, label }) => {
       const bar = '█'.repeat(Math.max(1, Math.round((length / longest) * longestBar)));
       const seconds = `${(length / 10).toFixed(1)} s`.padStart(7);
       const lead = `  ${label.padEnd(labelWidth)}  ${seconds}  `;
       const [first = '', ...rest] = hanging(`${lead}${bar.padEnd(longestBar)}   `, noteOf(part), width);
       const line = lead + paint(styleOf(part), bar) + first.slice(lead.length + bar.length).trimEnd();
-      return [...faultLines(rows[n - 1]?.middleMs ?? 0, middleMs), line, ...rest];
+      return [line, ...rest];
     }),
-    ...faultLines(rows.at(-1)?.middleMs ?? 0, Infinity),
   ];
 }
 

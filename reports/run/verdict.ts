@@ -1,63 +1,140 @@
 import { unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
-import { longestLockWait, type LockWait } from '../../lab/results/lock-wait.ts';
+import { longestLockWait } from '../../lab/results/lock-wait.ts';
+import { phaseLabel } from '../../lab/results/phases.ts';
 import { worstOf } from '../../lab/results/record.ts';
-import type { ClientResult, RunRecord, Verdict, Window } from '../../lab/results/record.ts';
-import { stallsOutside } from '../../lab/results/stalls-outside-windows.ts';
+import type { CheckResult, ClientResult, RunRecord, Verdict, Window } from '../../lab/results/record.ts';
+import { unnoticedSeconds } from '../../lab/results/stalls-outside-windows.ts';
 import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/state/history.ts';
-import { incidentsOf } from '../../lab/state/incidents.ts';
-import { capitalised, shortSeconds } from '../shared/figures.ts';
+import { happeningsOf, isTrouble } from '../../lab/state/story/happenings.ts';
+import { outagesOf, type Outage } from '../../lab/state/story/outages.ts';
+import { capitalised, moment, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
 import { listed } from './explain/words.ts';
+import { confirmedFindings } from './findings.ts';
 
 /** The verdict to show: a run whose rig broke is never anything but `unknown`. */
 export function shownVerdict(record: RunRecord): Verdict {
   return record.broken === null ? record.verdict : 'unknown';
 }
 
-/** Sums up a run in a few short sentences. Of a broken run it gives no figures. */
+/** Sums up a run in a few short sentences, the worst and its cause first. Of a broken run it gives no figures. */
 export function verdictSentence(record: RunRecord): string {
-  if (record.broken !== null)
-    return [
-      ...incidentSentences(record),
-      `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`,
-    ].join(' ');
-  const unchecked = uncheckedSentence(record);
-  return [
-    ...incidentSentences(record),
-    unchecked,
-    stallSentence(record),
-    ...record.windows.filter(stillOpen).map((window) => openSentence(window, record)),
-    outsideSentence(record),
-    silenceSentence(record.clients),
-    failureSentence(record.clients),
-    splitSentence(record),
-    lossSentence(record, unchecked === ''),
-    record.locks?.outcome === 'lost' ? 'A file lock was lost.' : '',
-  ]
-    .filter((sentence) => sentence !== '')
-    .join(' ');
+  return verdictSentences(record).join(' ');
 }
 
-/** What went wrong first, if the run did not pass, and whatever is serious in any run. */
-function incidentSentences(record: RunRecord): string[] {
-  return incidentsOf(record)
-    .filter(({ isSerious }, n) => isSerious || (n === 0 && record.verdict !== 'pass'))
-    .slice(0, 3)
-    .map(({ text }) => `${text.replace(/^(?:the|fencing) /, capitalised)}.`);
+export function verdictSentences(record: RunRecord): string[] {
+  if (record.broken !== null)
+    return [
+      ...incidentSentences(record, ''),
+      `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`,
+    ];
+  const harms = harmSentences(record);
+  const stalls = stallSentences(record);
+  const incidents = incidentSentences(record, [...harms, ...stalls].join(' '));
+  const check = leadingCheck(record);
+  const isStallFirst = harms.length === 0 && check === undefined;
+  const unchecked = uncheckedSentence(record);
+  const isFailed = record.verdict === 'fail';
+  return [
+    isFailed ? '' : unchecked,
+    ...harms,
+    ...(isStallFirst
+      ? [...stalls, ...incidents]
+      : [...incidents, ...(check ? [sentence(check.message)] : []), ...stalls]),
+    silenceSentence(record.clients),
+    record.checks.some(({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail')
+      ? ''
+      : failureSentence(record.clients),
+    unchecked === '' ? noLossSentence(record) : isFailed ? unchecked : '',
+    limitSentence(record),
+  ].filter((each) => each !== '');
+}
+
+const stallChecks = ['stall-within-budget', 'stall-when-owed'];
+
+export const isTooLong = ({ checks }: RunRecord): boolean =>
+  checks.some(({ name, verdict }) => verdict === 'fail' && stallChecks.includes(name));
+
+/** The names of machines and programs keep their case. */
+const sentence = (clause: string): string =>
+  `${clause.replace(/^(?:the|an?|both|fencing|writes|no) /, capitalised)}.`;
+
+/** Returns the failed check that a summary begins with, if neither a stall nor a loss explains the verdict. */
+function leadingCheck(record: RunRecord): CheckResult | undefined {
+  if (record.broken !== null || isTooLong(record) || harmSentences(record).length > 0) return undefined;
+  const failed = record.checks.filter(({ verdict }) => verdict === 'fail');
+  return failed.find(({ name }) => name === 'no-failed-operation') ?? failed[0];
+}
+
+/** Returns the checks that did not pass, and whether the summary has said why. */
+export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean })[] {
+  const told = new Map([
+    ['stall-within-budget', outagesOf(record).some((each) => isOverLimit(each, record))],
+    ['no-acknowledged-write-lost', record.clients.some(({ acknowledged }) => acknowledged > 0)],
+    ['never-two-active', splitSeconds(record) > 0],
+    ['locks-kept', record.locks?.outcome === 'lost'],
+    [leadingCheck(record)?.name, true],
+  ]);
+  const isTold = ({ name, verdict }: CheckResult): boolean =>
+    record.broken === null ? told.get(name) === true : verdict === 'unknown';
+  return record.checks
+    .filter(({ verdict }) => verdict !== 'pass')
+    .map((check) => ({ ...check, isTold: isTold(check) }))
+    .sort((a, b) => a.verdict.localeCompare(b.verdict));
+}
+
+/** What is serious in any run, and what went wrong first if no other sentence gives a cause. */
+function incidentSentences(record: RunRecord, said: string): string[] {
+  const needsFirst =
+    (record.verdict !== 'pass' && said === '') ||
+    leadingCheck(record) !== undefined ||
+    mainOutage(record) === undefined;
+  const texts = happeningsOf(record)
+    .happenings.filter(isTrouble)
+    .filter(({ weight }, n) => weight === 'serious' || (n === 0 && needsFirst))
+    .map(({ text }) => text);
+  return [...new Set(texts)]
+    .filter((text) => !said.includes(text))
+    .slice(0, 2)
+    .map(sentence);
+}
+
+/** Lost data, two active servers and a lost lock, with their causes as far as the run shows them. */
+function harmSentences(record: RunRecord): string[] {
+  const were = (n: number, what: string): string[] =>
+    n === 0 ? [] : [`${counted(n, 'acknowledged write')} ${n === 1 ? 'was' : 'were'} ${what}`];
+  const loss = [
+    ...were(sum(record.clients.map(({ lost }) => lost ?? 0)), 'lost'),
+    ...were(sum(record.clients.map(({ damaged }) => damaged ?? 0)), 'damaged'),
+  ].join(', and ');
+  const seconds = splitSeconds(record);
+  const isFenced = record.events.some(({ kind }) => kind.startsWith('fence'));
+  const split = `both servers were active for ${shortSeconds(seconds)}${isFenced ? '' : ', and neither was fenced'}`;
+  const stale = historyOf(record).find(promotesOldData)?.event.node;
+  const findings = record.verdict === 'fail' ? confirmedFindings(record) : [];
+  const cause = seconds > 0 ? split : stale && `${stale} took over with old data`;
+  const why =
+    cause === undefined ? (findings.length > 0 ? '' : '; the events do not show why') : `, because ${cause}`;
+  const predicted = findings.map(({ harm }) => harm);
+  return [
+    ...(loss === '' ? (seconds > 0 ? [split] : []) : [loss + why]),
+    ...(record.locks?.outcome === 'lost' &&
+    !findings.some(({ id }) => id === 'server-scope' || id === 'state-stays-behind')
+      ? ['a file lock was lost']
+      : []),
+    ...(cause === undefined && predicted.length > 0
+      ? [[...new Set(predicted)].slice(0, 2).join(', and ')]
+      : []),
+  ].map(sentence);
 }
 
 /** Says for how much of a stall the cluster is not to blame; empty if that is no noticeable part. */
-export function blamelessSentence(
-  window: Window | undefined,
-  record: Pick<RunRecord, 'events' | 'faults'>,
-): string {
+export function blamelessSentence(window: Window | undefined, record: Pick<RunRecord, 'events'>): string {
   const stall = window?.stalls.find(({ client }) => client === window.worst);
   const seconds = stall === undefined ? 0 : secondsWithoutSafeServer(historyOf(record), stall);
-  return seconds < notableSeconds
-    ? ''
-    : `For ${shortSeconds(seconds)} of it, no server could have served safely.`;
+  return seconds < 1 ? '' : `For ${shortSeconds(seconds)} of it, no server could have served safely.`;
 }
 
 /** The other lines of the reason why a run broke, such as the end of a console. */
@@ -70,70 +147,99 @@ export function stillOpen(window: Window): boolean {
   return window.stalls.some((stall) => stall.client === window.worst && stall.open);
 }
 
-/** How long the worst stall of a window lasted that was still open at its end; null where it never ended. */
-export function wholeStallSeconds(window: Window, record: RunRecord): number | null {
-  const whole = stallsOutside(record).find(
-    (stall) => stall.window === window.name && stall.client === window.worst,
-  );
-  return whole === undefined || whole.open ? null : whole.seconds;
+/** Returns the outage that a report is mainly about: the longest one that broke its limit, or else the longest. */
+export function mainOutage(record: RunRecord): Outage | undefined {
+  const rank = (outage: Outage): number => Number(isOverLimit(outage, record));
+  return outagesOf(record).toSorted((a, b) => rank(b) - rank(a) || b.seconds - a.seconds)[0];
 }
 
-/** Shorter stalls are mentioned only where there is no longer one. */
-const notableSeconds = 1;
+/** Returns the budget of an outage; undefined outside all windows. */
+function budgetOf({ client, startMs, endMs }: Outage, { windows }: RunRecord): Window['budget'] | undefined {
+  const isOwn = (stall: Window['stalls'][number]): boolean =>
+    stall.client === client && stall.startMs < endMs && stall.endMs > startMs;
+  const window = windows.find((each) => each.stalls.some(isOwn));
+  return window?.stalls.find(isOwn)?.budget ?? window?.budget;
+}
 
-function stallSentence({ windows, stallSeconds, clients }: RunRecord): string {
-  const worst = worstOf(windows);
-  if (worst === undefined)
-    return stallSeconds === null
-      ? clients.some(({ acknowledged }) => acknowledged > 0)
+const isOverLimit = (outage: Outage, record: RunRecord): boolean =>
+  isTooLong(record) && outage.seconds > (budgetOf(outage, record)?.seconds ?? unnoticedSeconds);
+
+function stallSentences(record: RunRecord): string[] {
+  const [outages, main] = [outagesOf(record), mainOutage(record)];
+  if (main === undefined) {
+    if (record.clients.every(({ acknowledged }) => acknowledged === 0)) return ['No write was acknowledged.'];
+    return [
+      worstOf(record.windows) === undefined
         ? 'No stall was measured.'
-        : 'No write was acknowledged.'
-      : `Writes stall for up to ${shortSeconds(stallSeconds)}.`;
-  if (worst.stallSeconds === 0) return 'No write stalls.';
-  const notable = windows.filter((window) => (window.stallSeconds ?? 0) >= notableSeconds);
-  const told = notable.length === 0 ? [worst] : notable;
-  return `Writes stall for ${listed(told.map((window, i) => stallClause(window, told[i - 1])))}.`;
+        : 'Writes stall for less than a second.',
+    ];
+  }
+  const length = ({ open, seconds }: Outage): string => `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
+  const clauses = (those: readonly Outage[]): string =>
+    listed(those.slice(0, 3).map((each, n) => length(each) + occasionOf(each, those[n - 1], record))) +
+    (those.length > 3 ? `, and ${counted(those.length - 3, 'more time')}` : '');
+  if (outages.every(({ isClean }) => isClean) && !isTooLong(record))
+    return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
+  const others = outages.filter((each) => each !== main);
+  const isAlike =
+    main.causes.length > 0 && others.every(({ causes }) => causes.join() === main.causes.join());
+  return [
+    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${reasonOf(main)}.`,
+    ...(main.open ? ['They have not resumed when the run ends.'] : []),
+    ...(others.length === 0
+      ? []
+      : [`Writes also stall for ${clauses(others)}${isAlike ? ', for the same reason' : ''}.`]),
+  ];
 }
 
-/** The longest time without new locks, if it was longer than any stall of the writes. */
-function notableLockWait(record: RunRecord): LockWait | undefined {
-  const wait = longestLockWait(record);
-  return wait !== undefined && wait.seconds > (worstOf(record.windows)?.stallSeconds ?? 0) + notableSeconds
-    ? wait
-    : undefined;
+/** Returns ` when nfs01 is halted`. The title of a window is used only if it is a clause about a machine. */
+function occasionOf(
+  { windows: [window], trigger, startMs }: Outage,
+  previous: Outage | undefined,
+  record: RunRecord,
+): string {
+  const [who = '', ...rest] = window?.title.split(' ') ?? [];
+  const machines = ['both', ...Object.keys(record.versions), ...record.faults.map(({ node }) => node)];
+  const isClause =
+    rest.length > 0 && [who, ...rest].some((word) => machines.includes(word) || /[a-z]\d+$/.test(word));
+  const isSame = /\d$/.test(who) && previous?.windows[0]?.title.startsWith(`${who} `) === true;
+  if (isClause && window !== previous?.windows[0]) return ` when ${[isSame ? 'it' : who, ...rest].join(' ')}`;
+  return trigger === undefined ? ` from ${moment(startMs)} of the run` : ` when ${trigger.text}`;
+}
+
+function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
+  const unknown =
+    unexplainedSeconds > 0 ? `; lab cannot explain ${shortSeconds(unexplainedSeconds)} of it` : '';
+  if (causes.length > 0) return `, because ${causes.join(', and ')}${unknown}`;
+  const [longest] = (windows.at(-1)?.phases ?? []).toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
+  if (longest === undefined || unknown !== '' || ['open', 'write'].includes(longest.name)) return unknown;
+  const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';
+  return `; ${share} is “${phaseLabel(longest.name)}”${longest.governedBy === undefined ? '' : `, ${longest.governedBy}`}`;
+}
+
+/** States the longest stall that passes, and where that figure comes from. */
+function limitSentence(record: RunRecord): string {
+  const main = mainOutage(record);
+  const budget = main === undefined ? worstOf(record.windows)?.budget : budgetOf(main, record);
+  const [isBudget, isOwed] = stallChecks.map((check) => record.checks.some(({ name }) => name === check));
+  if (record.windows.length === 0) return '';
+  if (budget?.terms[0]?.name === 'max-stall' && (isBudget === true || isOwed === true))
+    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${isBudget === true ? '' : ', while a server can serve'}.`;
+  if (isBudget !== true)
+    return `This scenario has no limit for a stall${isOwed === true ? '; --max-stall sets one' : '; add the check stallWithinBudget for one'}.`;
+  if (budget === undefined) return 'Outside the windows of the scenario, the limit for a stall is 5 s.';
+  return `The limit for this stall is ${shortSeconds(budget.seconds)}, calculated from the settings and the scenario.`;
 }
 
 /** How long no client could lock a file, and the settings behind most of that time; empty if writes waited longer. */
 export function lockWaitSentence(record: RunRecord): string {
-  const wait = notableLockWait(record);
-  if (wait === undefined) return '';
+  const wait = longestLockWait(record);
+  if (wait === undefined || wait.seconds <= (worstOf(record.windows)?.stallSeconds ?? 0) + 1) return '';
   const graces = wait.phases.filter(({ name }) => name.startsWith('lock-grace'));
   const isMost = sum(graces.map(({ seconds }) => seconds ?? 0)) > wait.seconds / 2;
-  const settings = new Set(graces.flatMap(({ governedBy }) => governedBy?.split(', ') ?? []));
-  const why = isMost ? `, most of it the grace period of the NFS server (${[...settings].join(', ')})` : '';
+  const settings = graces.map(({ governedBy = '' }) => governedBy).toSorted((a, b) => b.length - a.length)[0];
+  const why = isMost ? `, most of it the grace period of the NFS server (${settings ?? ''})` : '';
   return `File locks were unavailable for ${wait.open ? 'at least ' : ''}${shortSeconds(wait.seconds)}${why}.`;
-}
-
-/** `up to 16.9 s when nfs01 is halted`; a second clause about the same server calls it `it`. */
-function stallClause(window: Window, previous: Window | undefined): string {
-  const [who = '', ...rest] = window.title.split(' ');
-  const isSame = /\d$/.test(who) && previous?.title.startsWith(`${who} `) === true;
-  const title = isSame ? ['it', ...rest].join(' ') : window.title;
-  const atLeast = stillOpen(window) ? 'at least ' : previous === undefined ? 'up to ' : '';
-  return `${atLeast}${shortSeconds(window.stallSeconds ?? 0)} when ${title}`;
-}
-
-function openSentence(window: Window, record: RunRecord): string {
-  const seconds = wholeStallSeconds(window, record);
-  const later = seconds === null ? '' : `, and writes again after ${shortSeconds(seconds)}`;
-  return `${window.worst ?? 'A client'} is still blocked at the end of ${window.name}${later}.`;
-}
-
-function outsideSentence(record: RunRecord): string {
-  const stall = stallsOutside(record).find(({ window }) => window === null);
-  return stall === undefined
-    ? ''
-    : `Outside the measured windows, ${stall.client} stalls for ${shortSeconds(stall.seconds)}.`;
 }
 
 function silenceSentence(clients: readonly ClientResult[]): string {
@@ -148,34 +254,9 @@ function failureSentence(clients: readonly ClientResult[]): string {
   return failed === 0 ? '' : `${counted(failed, 'write')} failed with ${Object.keys(errors).join(', ')}.`;
 }
 
-/** Both servers were active, and why that was possible. */
-function splitSentence(record: RunRecord): string {
-  const seconds = splitSeconds(record);
-  if (seconds === 0) return '';
-  const why = isFenced(record) ? '' : ', because no server was fenced';
-  return `Both servers were active for ${shortSeconds(seconds)}${why}.`;
-}
-
-/** How to prevent two active servers, or a takeover with old data; empty if neither happened. */
-export function preventionSentence(record: RunRecord): string {
-  if (splitSeconds(record) > 0)
-    return isFenced(record) ? '' : 'Fencing prevents two active servers: --stack pacemaker-nfs';
-  const hasLoss = record.clients.some(({ lost }) => (lost ?? 0) > 0);
-  const stale = hasLoss ? historyOf(record).find(promotesOldData)?.event.node : undefined;
-  return stale === undefined
-    ? ''
-    : `${stale} took over with old data. A fencing policy in DRBD prevents that: --stack pacemaker-nfs`;
-}
-
 function splitSeconds({ tenures }: RunRecord): number {
   const splits = overlapsOf(tenures.filter(({ of }) => of === 'replica'));
   return Math.max(0, ...splits.map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
-}
-
-function isFenced({ events }: RunRecord): boolean {
-  return events.some(({ kind }) =>
-    ['fence-asked', 'fence-failed', 'fenced', 'fence-confirmed'].includes(kind),
-  );
 }
 
 /** Why acknowledged writes may be lost without being counted; empty if all were read back. */
@@ -191,15 +272,9 @@ function uncheckedSentence(record: RunRecord): string {
   return why === undefined ? '' : `The data was not fully checked: ${why.split(': ')[0] ?? ''}.`;
 }
 
-function lossSentence({ clients, unseenLoss }: RunRecord, isChecked: boolean): string {
-  const were = (n: number, what: string): string[] =>
-    n === 0 ? [] : [`${counted(n, 'acknowledged write')} ${n === 1 ? 'was' : 'were'} ${what}.`];
-  const sentences = [
-    ...were(sum(clients.map(({ lost }) => lost ?? 0)), 'lost'),
-    ...were(sum(clients.map(({ damaged }) => damaged ?? 0)), 'damaged'),
-  ];
-  if (sentences.length > 0 || !isChecked || clients.every(({ acknowledged }) => acknowledged === 0))
-    return sentences.join(' ');
+function noLossSentence({ clients, unseenLoss }: RunRecord): string {
+  const isHarmed = clients.some(({ lost, damaged }) => (lost ?? 0) + (damaged ?? 0) > 0);
+  if (isHarmed || clients.every(({ acknowledged }) => acknowledged === 0)) return '';
   return unseenLoss === undefined
     ? 'No data was lost.'
     : `No loss was found, but the NFS writer of this older run could not see small losses (up to ${unseenLoss} writes of each client).`;

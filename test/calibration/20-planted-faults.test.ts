@@ -48,7 +48,7 @@ for (const [writer, { settings, ...rest }] of Object.entries(writers))
 
     it('finds nothing in the run without them', () => {
       expect(verdictsOf(clean)).to.deep.equal({});
-      expect(verdictSentence(clean)).to.match(/No data was lost\.$/);
+      expect(verdictSentence(clean)).to.include('No data was lost.');
     });
 
     it('names exactly the 1, 5 and 40 writes that were rolled back, the 3 that only the standby lacks, and the damaged one', () => {
@@ -72,7 +72,7 @@ for (const [writer, { settings, ...rest }] of Object.entries(writers))
         ]);
       }
       expect(verdictSentence(planted)).to.include(
-        '98 acknowledged writes were lost. 1 acknowledged write was damaged.',
+        '98 acknowledged writes were lost, and 1 acknowledged write was damaged',
       );
     });
 

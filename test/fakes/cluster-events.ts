@@ -1,3 +1,4 @@
+import { withDetails } from '../../lab/results/event-details.ts';
 import type { EventKind } from '../../lab/results/event-kinds.ts';
 import type { TimelineEvent } from '../../lab/results/timeline.ts';
 import { parseDrbdEvent } from '../../provisioners/parts/cluster/drbd-events.ts';
@@ -10,7 +11,7 @@ export function event(
   text: string = kind,
 ): TimelineEvent {
   const source = kind.startsWith('fault-') ? 'lab' : 'cluster';
-  return {
+  return withDetails({
     atMs: 1000 * seconds,
     uncertaintyMs: 0,
     source,
@@ -18,7 +19,7 @@ export function event(
     kind,
     text,
     ...(subject !== undefined && { subject }),
-  };
+  });
 }
 
 /** @param change the end of a line of `drbdsetup events2`, such as `role:Primary` or `disk:Diskless` */
@@ -32,7 +33,7 @@ export function drbd(seconds: number, node: string, change: string): TimelineEve
     Object.entries(objects).find(([field]) => change.startsWith(field))?.[1] ??
     'peer-device name:r0 volume:0';
   const { kind = 'log', text = '' } = parseDrbdEvent(`change ${object} ${change}`) ?? {};
-  return { ...event(seconds, node, kind, 'r0', text), source: 'drbd' };
+  return withDetails({ ...event(seconds, node, kind, 'r0'), source: 'drbd', text });
 }
 
 /** What the monitors report at the start: nfs01 is active. */

@@ -11,6 +11,6 @@ describe('a server that switches itself off', () => {
       ...onShared,
     );
     expect(status, stdout + stderr).to.equal(0);
-    expect(stdout).to.include('nfs02 halted itself');
+    expect(stdout).to.include('nfs02 halts itself');
   });
 });

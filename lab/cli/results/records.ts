@@ -1,8 +1,9 @@
-import { stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { RigError, UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { RunRecord } from '../../results/record.ts';
+import { isLog, runLogsOf } from '../../results/run-logs.ts';
 import { openStore } from '../../store/open-store.ts';
 import { latestLink } from '../../store/latest-link.ts';
 import { readRecordFile } from '../../store/record-files.ts';
@@ -30,7 +31,10 @@ export async function readRun(cwd: string, results: string, run: string): Promis
     path.endsWith('.json') ? [path] : [join(path, 'record.json')],
   );
   for (const file of candidates)
-    if (await isFile(file)) return { record: await readRecordFile(file), directory: resolve(file, '..') };
+    if (await isFile(file)) {
+      const directory = resolve(file, '..');
+      return { record: await withLogs(await readRecordFile(file), directory), directory };
+    }
   const known = await runsIn(results);
   throw new UsageError(
     `unknown run ${inQuotes(run)}`,
@@ -38,6 +42,16 @@ export async function readRun(cwd: string, results: string, run: string): Promis
       ? `there are no runs in ${results}; 'lab scenario' records one`
       : didYouMean(run, known),
   );
+}
+
+/** Older records have no lines of the logs. They come from the files beside them, as far as those are still there. */
+async function withLogs(record: RunRecord, directory: string): Promise<RunRecord> {
+  if (record.logs !== undefined) return record;
+  const read = async (file: string): Promise<[string, string]> => [
+    file,
+    await readFile(join(directory, file), 'utf8').catch(() => ''),
+  ];
+  return { ...record, logs: runLogsOf(record, await Promise.all(record.files.filter(isLog).map(read))) };
 }
 
 /** Reads the run that was asked for, by default the latest one. @throws what readRun throws; UsageError if there is no run */

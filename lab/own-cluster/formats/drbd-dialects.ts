@@ -44,6 +44,15 @@ export function spelledFor84(lines: readonly Line[]): Line[] {
   return printed(rewritten(parsed(withoutSyncer(lines)), translate));
 }
 
+/** Returns the lines with these sections in every resource, e.g. `net { timeout 30; }`. */
+export function withSections(lines: readonly Line[], text: string): Line[] {
+  const extended = (resource: Statement): Statement => ({
+    ...resource,
+    inner: merged([...(resource.inner ?? []), ...parsed([{ text, at: resource.at }])]),
+  });
+  return printed(parsed(lines).map((each) => (each.words[0] === 'resource' ? extended(each) : each)));
+}
+
 function parsed(lines: readonly Line[]): Statement[] {
   const top: Statement[] = [];
   const open = [top];

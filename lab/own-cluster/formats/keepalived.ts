@@ -8,6 +8,8 @@ import { expandInCommand } from './shell-variables.ts';
 export interface Keepalived {
   source: Source;
   instances: Instance[];
+  /** Each vrrp_script. */
+  checks: { name: string; options: Option[] }[];
   /** The scripts that it calls, with their paths on the servers. `source` is undefined if one is not among the files. */
   scripts: (Line & { source: Source | undefined })[];
 }
@@ -57,7 +59,10 @@ export function readKeepalived(source: Source, copied: readonly Source[]): Keepa
   const scripts = optionsOf(blocks.flatMap(({ children }) => children)).filter(({ name }) =>
     /^(?:notify\w*|(?:startup_|shutdown_)?script)$/.test(name),
   );
-  return { source, instances, scripts: scripts.flatMap(scriptOf) };
+  const checks = blocks
+    .filter(({ name }) => name === 'vrrp_script')
+    .map(({ value: name, children }) => ({ name, options: optionsOf(children) }));
+  return { source, instances, checks, scripts: scripts.flatMap(scriptOf) };
 }
 
 function blocksOf(source: Source): Block[] {

@@ -49,7 +49,11 @@ function restartsFirst(node: string, deadtime: number): PhaseMarker[] {
   return [
     phase('held-up', { on: node, ends: [['shutdown-begun']] }),
     phase('release', { on: node, ends: [['manager-restarting']] }),
-    phase('manager-restart', { on: node, governedBy: `deadtime=${deadtime}, and a second` }),
+    phase('manager-restart', {
+      on: node,
+      setting: 'deadtime',
+      governedBy: `deadtime=${deadtime}, and a second`,
+    }),
     phase('form', { on: node, ends: [['takeover-begun']] }),
   ];
 }

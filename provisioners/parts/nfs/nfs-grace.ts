@@ -32,6 +32,7 @@ export function backWithGrace(
     { ...reconnecting, matches: acceptsClient(to) },
     phase('grace', {
       on: to,
+      setting: 'nfs.graceTime',
       governedBy: `the last client to reclaim, nfs.graceTime=${graceSeconds} at most`,
       shorten: [graceAdvice],
     }),

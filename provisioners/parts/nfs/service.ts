@@ -83,6 +83,7 @@ export function nfsClients(mountPoint: string, recordsFolder: string, use: NfsUs
     phases: (server) => {
       const reconnect = phase('reconnect', {
         governedBy: use.isReset === true ? resetByServer : reconnectGovernedBy(use),
+        timer: use.isReset === true ? 'reset' : 'timeo',
       });
       return use.state === undefined ? [reconnect] : backWithGrace(server, use.state, reconnect);
     },

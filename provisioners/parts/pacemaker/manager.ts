@@ -62,7 +62,7 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
     networks: { heartbeat: options.networks },
     targets: {
       clusterService: 'pacemaker',
-      revive: (node) => order(node, `${node} is a part of the cluster again`, 'systemctl start pacemaker'),
+      revive: (node) => order(node, `the operator starts Pacemaker on ${node}`, 'systemctl start pacemaker'),
       clearFailures: (node) =>
         order(
           node,
@@ -134,10 +134,9 @@ function movesOf(promotable: string, memberOf: (server: string) => string): Anat
     `crm_resource --ban --resource ${promotable} --promoted --node ${memberOf(node)}`;
   const clear = `crm_resource --clear --resource ${promotable}`;
   return {
-    standby: (from) => order(from, `${from} may not be the promoted one`, ban(from)),
-    takeover: (to, from) =>
-      order(to, `${to} may be the promoted one again, ${from} may not`, `${clear} && ${ban(from)}`),
-    forget: (node) => order(node, 'any of them may be the promoted one', clear),
+    standby: (from) => order(from, `the operator moves the service away from ${from}`, ban(from)),
+    takeover: (to, from) => order(to, `the operator moves the service to ${to}`, `${clear} && ${ban(from)}`),
+    forget: (node) => order(node, 'the operator lifts the ban', clear),
   };
 }
 
@@ -154,14 +153,14 @@ function movesAmong(
       .map((each) => `crm_resource --ban --resource ${service} --node ${memberOf(each)}`);
     return order(
       to,
-      `only ${to} may run the service`,
+      `the operator moves the service to ${to}`,
       [`${clear} --node ${memberOf(to)}`, ...bans].join(' && '),
     );
   };
   return {
     standby: (from) => only(servers.find((each) => each !== from) ?? from),
     takeover: only,
-    forget: (node) => order(node, 'any of them may run the service', clear),
+    forget: (node) => order(node, 'the operator lifts the ban', clear),
   };
 }
 

@@ -75,6 +75,7 @@ export function takeoverBegins(
   const [delay] = delays;
   const risk = delay?.ofDevice === undefined ? fasterStandby : delay.ofDevice.risk;
   const governed = delay && {
+    setting: delay.setting,
     governedBy: `${delay.setting}=${String(settings[delay.setting] ?? delay.seconds)}`,
     shorten:
       risk === undefined

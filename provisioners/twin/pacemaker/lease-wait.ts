@@ -45,6 +45,7 @@ export function leasePhases(layout: Layout, { from, to }: Takeover, settings: Se
   const unexport = phase('unexport', {
     on: from,
     ends: stopOf(waiting),
+    setting,
     governedBy: `${withValue(setting)}${timeout === undefined ? '' : `, until ${withValue(timeout)} fails the stop`}`,
     shorten: [
       {

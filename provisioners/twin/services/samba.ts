@@ -105,7 +105,9 @@ function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | '
       },
     ].map((term) => ({ ...term, phases: ['reconnect'] }));
   return {
-    phases: () => [phase('reconnect', { governedBy: `${governedBy}, and the back-off of TCP` })],
+    phases: () => [
+      phase('reconnect', { governedBy: `${governedBy}, and the back-off of TCP`, timer: 'retry' }),
+    ],
     terms,
     timing: () => ({
       mostSeconds: (awaySeconds) => sum(terms(awaySeconds)),

@@ -1,41 +1,32 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { counted } from '../../../lab/util/counted.ts';
-import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
-import { changesOf, ungovernedIn, type Ungoverned } from '../changes.ts';
-import { ordinaryWriteSeconds } from './parts.ts';
-import { listed } from './words.ts';
+import { aboutSeconds, capitalised } from '../../shared/figures.ts';
+import { changesOf } from '../changes.ts';
 import { trialSentence } from '../trial-sentence.ts';
 
 /** What could be changed to shorten the stalls of some windows. */
 export function adviceSentences(
   record: Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events'>,
 ): string[] {
-  return [
-    ...changesOf(record).map(({ phase, change, savesSeconds, risk, source, trial }) => {
-      const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
-      return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${trialSentence({ trial, change })}`;
-    }),
-    ...ungovernedSentences(ungovernedIn(record)),
-  ];
+  return changesOf(record).map(({ phase, change, savesSeconds, risk, source, trial }) => {
+    const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
+    return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${trialSentence({ trial, change })}`;
+  });
 }
-
-/** Names the phases that no setting shortens, unless they took no longer than an ordinary write. */
-export function ungovernedSentences({ phases, seconds }: Ungoverned): string[] {
-  if (seconds < ordinaryWriteSeconds) return [];
-  return [`No setting is known to shorten ${listed(phases)} (${shortSeconds(seconds)}).`];
-}
-
-/** heartbeat reports a silence at its end, when the fault may be over. */
-const silenceMs = (text: string): number => Number(/interval (\d+) ms/.exec(text)?.[1] ?? 0);
 
 /** Late heartbeats while nothing was broken: a sign that a shorter timer would be too short. */
 export function lateHeartbeats({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): string[] {
+  // A silence is reported at its end, when the fault may be over. After a command or a fencing, a server may be down without a fault.
+  const untilMs = events.find(({ kind }) =>
+    /^(?:order|fenced|reset-itself|halted-itself|kernel-crashed)$/.test(kind),
+  )?.atMs;
   const late = events.filter(
-    ({ kind, atMs, text }) =>
+    ({ kind, atMs, ms = 0 }) =>
       kind === 'peer-late' &&
+      atMs < (untilMs ?? Infinity) &&
       !faults.some(
         ({ injectedMs, healedMs }) =>
-          injectedMs !== null && atMs >= injectedMs && atMs - silenceMs(text) <= (healedMs ?? Infinity),
+          injectedMs !== null && atMs >= injectedMs && atMs - ms <= (healedMs ?? Infinity),
       ),
   );
   const first = late[0];

@@ -56,6 +56,6 @@ function groupSentence({ phases, terms }: Group, window: Window): string {
   const aside = astray.length === 0 ? '' : ` (${astray.join(', ')})`;
   const reasons = terms
     .filter((term) => term.seconds > 0)
-    .map((term) => `${roundSeconds(term.seconds)} ${term.name}: ${term.from}`);
+    .map((term) => `${roundSeconds(term.seconds)}: ${term.from}`);
   return `${listed(phases.map(phaseLabel))} took ${shortSeconds(took)}${aside}${took > allowed ? ', more than' : ' of'} the ${roundSeconds(allowed)} allowed${reasons.length === 0 ? '' : ` (${reasons.join('; ')})`}.`;
 }

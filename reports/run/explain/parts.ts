@@ -104,15 +104,17 @@ function causeOf({ stalls, worst }: Window, faults: RunRecord['faults']): string
 }
 
 function eventOf(
-  { name, label, evidence }: PhasePart,
+  { name, label }: PhasePart,
   isLast: boolean,
   client: string,
   ended?: RunRecord['events'][number],
 ): string {
   if (name === unattributed) return 'no event explains this time';
-  if (evidence.startsWith('interrupted: ')) return `the phase "${label}" is interrupted`;
   if (isLast && name !== 'open') return `${client} writes again`;
   const { happens } = phaseFacts(name) ?? {};
+  // A fault, or the end of the window, may cut a phase short.
+  if (ended !== undefined && /^(?:fault-injected|node-lost|window-closed)$/.test(ended.kind))
+    return ended.kind === 'window-closed' ? 'the window ends' : ended.text;
   if (
     happens !== undefined &&
     ended?.node !== undefined &&

@@ -5,7 +5,8 @@ import { printable } from '../../../lab/util/printable.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
 import { hanging, painter, verdictStyle, wrap } from '../../shared/terminal-text.ts';
 import type { Paint } from '../../shared/terminal-text.ts';
-import { ungovernedSentences } from './advice.ts';
+import { findingLines } from '../findings.ts';
+import { timelineLines, type StoryRow } from '../story.ts';
 import { ordinaryWriteSeconds, type ExplainedPart } from './parts.ts';
 import { listed } from './words.ts';
 import { trialSentence } from '../trial-sentence.ts';
@@ -33,14 +34,23 @@ export function renderExplanation(
     evidence: options.evidence === true,
   };
   const { paint, width, evidence } = layout;
-  const { verdict, scenario, stack, startedAt, summary, conditions, windows, throughout } = explanation;
+  const { verdict, scenario, stack, startedAt, summary, conditions, windows, throughout, outages, findings } =
+    explanation;
   const name = printable(`${scenario} on ${stack}`);
   const sections = [
     [
       `${paint(verdictStyle[verdict], verdict.toUpperCase())}  ${paint('bold', name)}, ${printable(dateOf(startedAt))}`,
       ...wrap(summary, width),
     ],
-    ...windows.map((window) => windowLines(window, layout)),
+    ...outages.map(({ title, rows }) => titled(printable(title), timelineLines(rows, width, paint), paint)),
+    ...windows.map((window) =>
+      windowLines(
+        window,
+        outages.some((each) => each.windows.includes(window.name)),
+        layout,
+      ),
+    ),
+    titled('What the audit predicted', findingLines(findings, width), paint),
     titled('What you can change', changeLines(explanation, width), paint),
     lockLines(explanation, layout),
     titled('During the whole run', evidence ? indented(throughout, width) : [], paint),
@@ -82,38 +92,36 @@ function indented(sentences: readonly string[], width: number): string[] {
 /** A stall that began later than this is not the immediate effect of what opened its window. */
 const immediateSeconds = 1;
 
-/** A timeline from the beginning of the stall to the next write, then whatever was unusual. */
-function windowLines(window: ExplainedWindow, layout: Layout): string[] {
+/**
+ * A timeline from the beginning of the stall to the next write, then whatever was unusual.
+ * @param isTold the story of an outage has told it already
+ */
+function windowLines(window: ExplainedWindow, isTold: boolean, layout: Layout): string[] {
   const { name, title, stallSeconds, beganAfterSeconds, lead, parts, errors, host, prediction } = window;
   const { width, paint, evidence } = layout;
-  const length = stallSeconds === null ? 'no write acknowledged' : shortSeconds(stallSeconds);
-  const heading = paint('bold', printable(`${capitalised(name)}: ${length}`));
-  const [only, ...more] = parts;
   const isOrdinary = (stallSeconds ?? Infinity) < ordinaryWriteSeconds && parts.at(-1)?.phase !== 'open';
-  const isTimeline = more.length > 0 && !isOrdinary;
+  if ((isTold || isOrdinary) && !evidence) return [];
+  const heading = paint(
+    'bold',
+    printable(
+      stallSeconds === null
+        ? `No write acknowledged (${name})`
+        : `Stall of ${shortSeconds(stallSeconds)} (${name})`,
+    ),
+  );
   const late = beganAfterSeconds ?? 0;
   const first =
     late < immediateSeconds
       ? { at: 0, event: title, note: '' }
-      : { at: 0, event: 'writes stop', note: `${shortSeconds(late)} after ${title}` };
-  const faults = window.faults.map(({ afterSeconds, text }) => ({ at: afterSeconds, event: text, note: '' }));
-  const rows = [...(faults[0]?.at === 0 ? [] : [first]), ...faults, ...rowsOf(parts)];
-  const unexpected = prediction.filter((sentence) => sentence.startsWith('Unexpected'));
+      : { at: 0, event: 'writes stop', note: `${shortSeconds(late)} after the window began` };
   const others = evidence
     ? [lead, ...window.budget, ...prediction, ...window.clients, ...errors, ...window.network, ...host]
-    : [...errors, ...host, ...unexpected];
+    : [...errors, ...host, ...(window.isUnexpected ? prediction.slice(-1) : [])];
   return [
-    isTimeline ? heading : `${heading}  ${printable(title)}`,
-    ...(isTimeline
-      ? timelineLines(
-          [...rows].sort((a, b) => a.at - b.at),
-          layout,
-        )
-      : hanging(
-          '  ',
-          isOrdinary ? 'The writes that were measured did not stall.' : (only?.sentence ?? lead),
-          width,
-        )),
+    heading,
+    ...(parts.length > 1 && !isOrdinary
+      ? timelineLines([first, ...rowsOf(parts, evidence)], width, paint)
+      : indented([isOrdinary ? 'No write stalled.' : (parts[0]?.sentence ?? lead)], width)),
     ...indented(
       [window.blameless, ...others].filter((each) => each !== ''),
       width,
@@ -121,46 +129,19 @@ function windowLines(window: ExplainedWindow, layout: Layout): string[] {
   ];
 }
 
-interface Row {
-  /** Seconds since the beginning of the stall. */
-  at: number;
-  event: string;
-  note: string;
-  evidence?: string;
-}
-
-function rowsOf(parts: readonly ExplainedPart[]): Row[] {
+function rowsOf(parts: readonly ExplainedPart[], withEvidence: boolean): StoryRow[] {
   return parts
     .filter(({ seconds }) => seconds !== null && seconds >= 0.05)
     .map(({ endsAfterSeconds, event, note, evidence }) => ({
       at: endsAfterSeconds ?? 0,
       event,
       note,
-      evidence,
+      quotes: withEvidence ? [evidence] : [],
     }));
 }
 
-/** The note beside an event moves below it where there is less room. */
-const leastNoteWidth = 24;
-
-function timelineLines(rows: readonly Row[], { width, paint, evidence }: Layout): string[] {
-  const eventWidth = Math.max(...rows.map(({ event }) => printable(event).length));
-  const dim = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
-  return rows.flatMap((row) => {
-    const time = row.at === 0 ? '0.0 s' : shortSeconds(row.at);
-    const lead = `  ${time.padStart(6)}  ${printable(row.event).padEnd(eventWidth)}`;
-    const below = ' '.repeat(10);
-    const proof = evidence && row.evidence !== undefined ? dim(hanging(below, row.evidence, width)) : [];
-    if (row.note === '') return [lead.trimEnd(), ...proof];
-    if (lead.length + leastNoteWidth > width)
-      return [lead.trimEnd(), ...dim(hanging(below, row.note, width)), ...proof];
-    const [first = '', ...rest] = hanging(`${lead}   `, row.note, width);
-    return [first.slice(0, lead.length) + paint('dim', first.slice(lead.length)), ...dim(rest), ...proof];
-  });
-}
-
 function changeLines(explanation: Explanation, width: number): string[] {
-  const { changes, ungoverned, ineffective, prevention } = explanation;
+  const { changes, ineffective, prevention } = explanation;
   const ofStalls = changes.filter(({ savesSeconds }) => savesSeconds !== 0);
   const named = [
     ...ofStalls.map((change) =>
@@ -193,7 +174,6 @@ function changeLines(explanation: Explanation, width: number): string[] {
         width,
       ),
     ),
-    ...indented(ungovernedSentences(ungoverned), width),
     ...(option === undefined || option === null
       ? []
       : indented([`Try it: repeat the run with ${option} added, then run lab compare`], width)),
@@ -228,7 +208,7 @@ function lockLines({ locking, changes }: Explanation, layout: Layout): string[] 
     `Locks: unavailable for ${length}`,
     [
       ...(evidence
-        ? timelineLines(rowsOf(locking.parts), layout)
+        ? timelineLines(rowsOf(locking.parts, true), width, paint)
         : indented([`${capitalised(causes.join(', '))}.`], width)),
       ...indented(gains, width),
     ],

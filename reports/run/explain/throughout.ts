@@ -1,5 +1,4 @@
 import type { RunRecord, Tenure } from '../../../lab/results/record.ts';
-import { stallsOutside } from '../../../lab/results/stalls-outside-windows.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
 import { overlapsOf } from '../../../lab/results/overlaps.ts';
 import { listed } from './words.ts';
@@ -21,37 +20,17 @@ const heldByTwo = {
   replica: 'were DRBD primary',
 } as const;
 
-/** What was watched for the whole run: who held the service, failed takeovers, stalls outside the windows, a file lock. */
+/** What was watched for the whole run: who held the service, a file lock, the delay of the first fault. */
 export function throughoutSentences(record: RunRecord): string[] {
-  return [
-    ...holderSentences(record),
-    ...failedTakeovers(record),
-    ...outsideSentences(record),
-    ...lockSentences(record),
-    ...delaySentences(record),
-  ];
+  return [...holderSentences(record), ...lockSentences(record), ...delaySentences(record)];
 }
 
-/** What happened beside the stalls, without what the charts and tables of a page show. */
-export function occasionalSentences(record: RunRecord): string[] {
-  return [...failedTakeovers(record), ...delaySentences(record)];
-}
-
-function delaySentences({ blow }: RunRecord): string[] {
+export function delaySentences({ blow }: RunRecord): string[] {
   return blow === null
     ? []
     : [
         `The first fault was delayed by ${shortSeconds(blow.waitMs / 1000)}, a random part of the ${shortSeconds(blow.heartbeatIntervalMs / 1000)} between two heartbeats (seed ${blow.seed}, run ${blow.run} of ${blow.of}).`,
       ];
-}
-
-function outsideSentences(record: RunRecord): string[] {
-  return stallsOutside(record)
-    .filter(({ window }) => window === null)
-    .map(
-      ({ client, seconds, startMs, endMs, open }) =>
-        `Outside the measured windows, ${client} stalled for ${shortSeconds(seconds)}, from ${moment(startMs)} ${open ? 'to the end of the run' : `to ${moment(endMs)}`}.`,
-    );
 }
 
 function holderSentences({ tenures, durationMs }: RunRecord): string[] {
@@ -78,14 +57,6 @@ function holderSentences({ tenures, durationMs }: RunRecord): string[] {
 function spanOf({ node, subject, fromMs, toMs }: Tenure, endMs: number, several: boolean): string {
   const who = several && subject !== undefined ? `${node} (${subject})` : node;
   return `${who} ${moment(fromMs)} to ${toMs >= endMs ? 'the end' : moment(toMs)}`;
-}
-
-function failedTakeovers({ events }: RunRecord): string[] {
-  return events
-    .filter(({ kind }) => kind === 'takeover-failed')
-    .map(
-      ({ atMs, node, text }) => `${node ?? 'A server'} gave up its takeover at ${moment(atMs)}: “${text}”.`,
-    );
 }
 
 function lockSentences({ locks, events }: RunRecord): string[] {

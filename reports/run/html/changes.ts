@@ -2,27 +2,25 @@ import type { RunRecord } from '../../../lab/results/record.ts';
 import { aboutSeconds, capitalised } from '../../shared/figures.ts';
 import { h } from '../../shared/html.ts';
 import type { Content, Html } from '../../shared/html.ts';
-import { changesOf, ungovernedIn, type Change } from '../changes.ts';
-import { ungovernedSentences } from '../explain/advice.ts';
-import { preventionSentence } from '../verdict.ts';
+import { changesOf, type Change } from '../changes.ts';
+import { confirmedFindings, preventionSentence } from '../findings.ts';
 import { unbroken } from './head.ts';
 import { trialSentence } from '../trial-sentence.ts';
 
 /** What could be changed: seconds saved, reason, risk and the option that does it. */
 export function changeSection(record: RunRecord): Html {
   const changes = changesOf(record);
-  const [ungoverned] = ungovernedSentences(ungovernedIn(record));
   const prevention = preventionSentence(record);
-  const [lead = '', options = ''] = prevention.split(': ');
-  if (changes.length === 0 && prevention === '' && ungoverned === undefined) return h``;
+  const findings = confirmedFindings(record).map(
+    ({ id, place, message, remedy, tryIt }) =>
+      h`<p><code>${place}</code> <b>${id}</b>: ${message} ${remedy}</p>${tryIt !== undefined && h`<p>Try it: <code>${tryIt}</code></p>`}`,
+  );
+  if (changes.length === 0 && prevention === '' && findings.length === 0) return h``;
   const option = changes.find((change) => change.option !== null)?.option ?? null;
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>
-${prevention !== '' && h`<p>${lead}: <code>${options}</code></p>`}
+${findings}${prevention !== '' && h`<p>${prevention}</p>`}
 ${changes.length > 0 && changeTable(changes.map(rowOf))}
-<p class="note">${
-    option !== null &&
-    h`Try it: repeat the run with <code>${option}</code> added, then run <code>lab compare</code>. `
-  }${ungoverned !== undefined && unbroken(ungoverned)}</p></section>`;
+${option !== null && h`<p class="note">Try it: repeat the run with <code>${option}</code> added, then run <code>lab compare</code>.</p>`}</section>`;
 }
 
 interface ChangeRow {

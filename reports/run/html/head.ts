@@ -1,7 +1,7 @@
 import type { RunRecord, Verdict } from '../../../lab/results/record.ts';
 import { shortSeconds } from '../../shared/figures.ts';
 import { cautionsOf } from '../explain.ts';
-import { brokenDetail, lockWaitSentence, shownVerdict, verdictSentence } from '../verdict.ts';
+import { brokenDetail, lockWaitSentence, openChecks, shownVerdict, verdictSentence } from '../verdict.ts';
 import { h } from '../../shared/html.ts';
 import type { Content, Html } from '../../shared/html.ts';
 
@@ -18,9 +18,7 @@ export function header(record: RunRecord): Html {
   const detail = brokenDetail(record);
   const locks = record.broken === null ? lockWaitSentence(record) : '';
   const cautions = record.clients.length === 0 ? [] : cautionsOf(record);
-  const against = record.checks.filter((check) => check.verdict !== 'pass');
-  const order = { fail: 0, unknown: 1, pass: 2 };
-  against.sort((a, b) => order[a.verdict] - order[b.verdict]);
+  const against = openChecks(record);
   return h`<header class="top ${verdict}">
 <p class="what">${verdictBadge(verdict)} <b>${record.scenario}</b> on <b>${record.stack}</b></p>
 <h1>${unbroken(verdictSentence(record), record.faults[0]?.name)}</h1>
@@ -29,7 +27,8 @@ ${detail.length > 0 && h`<pre class="more" tabindex="0">${detail.join('\n')}</pr
 ${
   against.length > 0 &&
   h`<ul class="against">${against.map(
-    (check) => h`<li>${verdictBadge(check.verdict)} <span><b>${check.name}</b> ${check.message}</span></li>`,
+    (check) =>
+      h`<li>${verdictBadge(check.verdict)} <span><b>${check.name}</b> ${!check.isTold && check.message}</span></li>`,
   )}</ul>`
 }
 <p class="meta">${record.title} · ${record.edition} edition · ${record.provider} ${timeOfMachines(record.accelerator)} · <time

@@ -6,11 +6,10 @@ import { errorSentences } from '../explain/errors.ts';
 import { hostSentences } from '../explain/host.ts';
 import { networkSentences } from '../explain/network.ts';
 import { isSurprising, predictionLine } from '../explain/prediction.ts';
-import { exactSeconds, percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
-import { faultsInStall } from '../faults-in-stall.ts';
+import { exactSeconds, percent, roundSeconds } from '../../shared/figures.ts';
 import { phaseParts } from '../phase-parts.ts';
 import type { PhasePart } from '../phase-parts.ts';
-import { blamelessSentence, stillOpen, wholeStallSeconds } from '../verdict.ts';
+import { blamelessSentence, stillOpen } from '../verdict.ts';
 import { timeTicks } from '../../shared/chart-axis.ts';
 import { h } from '../../shared/html.ts';
 import type { Html } from '../../shared/html.ts';
@@ -41,36 +40,17 @@ function stallFigure(window: Window, id: string, record: RunRecord): Html {
   if (window.stallSeconds === null)
     return h`<article aria-labelledby="${id}">${title}<p class="note">No write was acknowledged in this window.</p></article>`;
   const parts = phaseParts(window);
+  const blameless = blamelessSentence(window, record);
   const stall = exactSeconds(window.stallSeconds);
   return h`<article aria-labelledby="${id}">${title}
 <p class="stall"><b>${stall}</b>${window.worst !== null && h` on ${window.worst}`}${
-    stillOpen(window) && h`, <em>still open when the window ended${later(window, record)}</em>`
+    stillOpen(window) && h`, <em>still open when the window ended</em>`
   }</p>
 ${parts.length > 0 ? bar(parts, window.stallSeconds, id) : h`<p class="note">The record has no phases for it.</p>`}
 ${parts.length > 0 && legend(parts, stall)}
-${story(window, record)}${budget(window, window.stallSeconds)}
+${blameless !== '' && h`<p>${unbroken(blameless)}</p>`}${budget(window, window.stallSeconds)}
 ${predicted(window)}
 ${more(window, record)}</article>`;
-}
-
-/** What the scenario did during the stall, and how much of it the cluster is not to blame for. */
-function story(window: Window, record: RunRecord): Html[] {
-  const faults = faultsInStall(window, record).map(({ afterMs, text }) =>
-    afterMs === 0 ? text : `${text} (after ${shortSeconds(afterMs / 1000)})`,
-  );
-  return [
-    faults.length === 0 ? '' : `What happened: ${faults.join('; ')}.`,
-    blamelessSentence(window, record),
-  ]
-    .filter((sentence) => sentence !== '')
-    .map((sentence) => h`<p>${unbroken(sentence)}</p>`);
-}
-
-function later(window: Window, record: RunRecord): string {
-  const seconds = wholeStallSeconds(window, record);
-  return seconds === null
-    ? ''
-    : `; ${window.worst ?? 'the client'} wrote again after ${shortSeconds(seconds)}`;
 }
 
 function bar(parts: readonly PhasePart[], seconds: number, id: string): Html {
@@ -99,8 +79,7 @@ function budget(window: Window, seconds: number): Html {
   const over = share > 1;
   const text = `${percent(share)} of the budget of ${roundSeconds(window.budget.seconds)}`;
   const terms = window.budget.terms.map(
-    (term) =>
-      h`<li><b>${roundSeconds(term.seconds)}</b><span>${term.name} <span class="note">${term.from}</span></span></li>`,
+    (term) => h`<li><b>${roundSeconds(term.seconds)}</b><span>${term.from}</span></li>`,
   );
   const sum = h`<details open><summary>How the budget is calculated</summary><ul class="terms">${terms}</ul></details>`;
   return h`<div class="budget"><div class="meter" aria-hidden="true"><span class="${over ? 'over' : 'within'}" style="${`width:${((share / scale) * 100).toFixed(2)}%`}"></span><i style="${`left:${(100 / scale).toFixed(2)}%`}"></i></div>

@@ -35,6 +35,7 @@ function timer(segments: string, governedBy = anyTimer, subject = 'sv01') {
     evidence: '',
     uncertaintyMs: 0,
     governedBy,
+    timer: ({ [anyTimer]: 'timeo', [resetByServer]: 'reset' } as const)[governedBy as typeof anyTimer],
   };
   return withDecidingTimer({ stalls: [stall], worst: 'sv01', phases: [phase] }, events).phases[0]?.governedBy;
 }

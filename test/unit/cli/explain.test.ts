@@ -46,7 +46,7 @@ describe('lab explain', () => {
     inFolder(async (folder) => {
       await keep(folder, { ...recordOfSchema1(), id: '2025-01-01-old' });
       const { code, stdout } = await runLab(folder, ['explain']);
-      expect(stdout).to.contain('Failover: ');
+      expect(stdout).to.contain(' s (failover)');
       expect(code).to.equal(0);
     }));
 

@@ -1,8 +1,11 @@
 import { expect } from 'chai';
 import { judge } from '../../../lab/check.ts';
 import { fenceDevice } from '../../../lab/faults/fence-device.ts';
-import { goneDuringStep, servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../lab/hunt/checks.ts';
+import { servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../lab/hunt/checks.ts';
 import { outcomeOf } from '../../../lab/hunt/outcome.ts';
+import { withDetails } from '../../../lab/results/event-details.ts';
+import { olderEvents } from '../../../lab/results/older-details.ts';
+import { withServers } from '../../../lab/results/hunt-ids.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { TimeoutError } from '../../../lab/util/errors.ts';
@@ -14,6 +17,7 @@ import { smallRecord } from '../../fixtures/runs.ts';
 const rests = {
   ...event(12, '', 'step', undefined, 'wait for the cluster to come to rest'),
   source: 'lab',
+  shows: 'rest',
 } as const;
 const crash = [event(10, 'nfs01', 'fault-injected', 'power-off'), rests];
 const cut = [event(2, 'nfs02', 'fault-injected', 'port-cut'), drbd(3, 'nfs01', 'connection:Connecting')];
@@ -59,6 +63,33 @@ const outcome = (...given: Parameters<typeof recordOf>) =>
   outcomeOf(recordOf(...given), [{ do: 'power-off', on: 'active' }]);
 
 describe('the outcome of a try', () => {
+  it('has the same facts about each moment as the migration finds in its words', () => {
+    const diskless = [
+      event(2, 'nfs01', 'fault-injected', 'disk-error'),
+      rests,
+      drbd(13, 'nfs01', 'disk:Diskless'),
+    ];
+    const fenced = [
+      ...crash,
+      event(13, 'nfs02', 'fence-asked', 'nfs01'),
+      event(14, 'nfs02', 'fault-injected', 'power-off'),
+    ];
+    const moments = [[...crash, ...takeover], diskless, fenced].flatMap(
+      (events) => outcome(events, [9, 22, 59]).moments,
+    );
+    for (const { state, servers } of moments)
+      expect(servers, state).to.deep.equal(withServers({ state }).servers);
+    expect(moments.flatMap(({ servers }) => [...servers.situations, ...servers.diskless])).to.include.members(
+      ['whole', 'takeover', 'fencing', 'old-data', 'both-down', 'active'],
+    );
+  });
+
+  it('needs an operator if the cluster never comes to rest', () => {
+    expect(outcome([...crash, ...takeover], [9, 22, 59], { failed: ['came-to-rest'] }).harm?.kind).to.equal(
+      'needs-operator',
+    );
+  });
+
   it('has no harm after a takeover, but moments around each change and after all of them', () => {
     const { harm, doubt, moments } = outcome([...crash, ...takeover], [9, 22, 59]);
     expect([harm, doubt]).to.deep.equal([undefined, undefined]);
@@ -71,7 +102,7 @@ describe('the outcome of a try', () => {
   });
 
   it('does not count a step whose server went down first, but still judges the run', () => {
-    const events = [event(9, '', 'step', undefined, `wait for ${goneDuringStep}`), ...crash];
+    const events = [{ ...event(9, '', 'step'), shows: 'step-skipped' as const }, ...crash];
     expect(stepsTaken.judge(recordOf(events, [59])).verdict).to.equal('unknown');
     const { harm, doubt, isMissed, moments } = outcome([...events, ...takeover], [59]);
     expect([harm, doubt, isMissed, moments]).to.deep.equal([undefined, undefined, true, []]);
@@ -86,7 +117,8 @@ describe('the outcome of a try', () => {
   });
 
   it('is a harm if the cluster stops DRBD on a server with every write, but not if its disk fails', () => {
-    const device = (text: string) => ({ ...drbd(20, 'nfs02', 'connection:Off'), kind: 'log' as const, text });
+    const device = (text: string) =>
+      withDetails({ ...drbd(20, 'nfs02', 'connection:Off'), kind: 'log' as const, text });
     const dropped = [...crash, device('change device name:r0 volume:0 minor:0 disk:Diskless')];
     const stopped = [...dropped, device('destroy device name:r0 volume:0 minor:0')];
     expect([dropped, stopped].map((events) => outcome(events, [9]).harm?.kind)).to.deep.equal([
@@ -107,9 +139,12 @@ describe('the outcome of a try', () => {
 
   it('is a harm if nothing takes over with a slow fence device, but not with a broken one', () => {
     const kinds = [{ actSeconds: 15 }, { fails: true }].map((behaviour) => {
-      const { name, title } = fenceDevice(behaviour);
-      return outcome([event(5, 'nfs02', 'fault-injected', name, `${title} on nfs02`), ...crash], [9]).harm
-        ?.kind;
+      const { name, onlySlows } = fenceDevice(behaviour);
+      const injected = {
+        ...event(5, 'nfs02', 'fault-injected', name),
+        ...(onlySlows && { shows: 'only-slow' as const }),
+      };
+      return outcome([injected, ...crash], [9]).harm?.kind;
     });
     expect(kinds).to.deep.equal(['no-service', undefined]);
   });
@@ -129,6 +164,7 @@ describe('the outcome of a try', () => {
     expect(outcome([...cut, ...crash, ...takeover], [59], { failed }).harm).to.deep.equal({
       kind: 'lost-writes',
       cause: 'a standby with old data took over',
+      causeId: 'stale-takeover',
       message: 'missing or damaged writes: 3 of sv01',
     });
     expect(outcome([rests], [59], { failed: [...failed, 'never-two-active'] }).harm?.cause).to.equal(
@@ -139,16 +175,16 @@ describe('the outcome of a try', () => {
   it('finds in the logs why a cluster needs an operator', () => {
     const stack =
       '2035-01-01T00:06:03.635853+00:00 nfs01 kernel: [  363.572649]  drbd_khelper+0x1ed/0x210 [drbd]';
-    const causeWith = (text = '') =>
-      outcome([rests, event(30, 'nfs01', 'log', undefined, text)], [59], { failed: ['redundancy-restored'] })
+    const causeWith = (text = '', kind: TimelineEvent['kind'] = 'log') =>
+      outcome([rests, event(30, 'nfs01', kind, undefined, text)], [59], { failed: ['redundancy-restored'] })
         .harm?.cause;
     expect(causeWith(parseKernelLine(stack)?.text)).to.equal('a handler of DRBD hung');
     const fenced =
       '2035-01-01T00:04:04.365300+00:00 nfs01 pacemaker-controld[266]:  crit: We were allegedly just fenced by nfs02 for nfs02!';
     expect(causeWith(parsePacemakerLine(fenced)?.text)).to.include('a fenced server came back too soon');
-    expect(causeWith('CRIT: Giving up resources due to failure of drbddisk::r0')).to.include(
-      'heartbeat gave up',
-    );
+    expect(
+      causeWith('CRIT: Giving up resources due to failure of drbddisk::r0', 'takeover-failed'),
+    ).to.include('heartbeat gave up');
   });
 
   it("counts a stall only against the user's limit", () => {
@@ -170,7 +206,13 @@ describe('the outcome of a try', () => {
 
   it('tells a moment that never came from a run that broke, and from a step that hung', () => {
     const waitedFor = (what: string) =>
-      outcome([event(50, '', 'not-recovered', undefined, new TimeoutError(what, 1000, '').message)], [59]);
+      outcome(
+        olderEvents({
+          events: [event(50, '', 'not-recovered', undefined, new TimeoutError(what, 1000, '').message)],
+          faults: [],
+        }),
+        [59],
+      );
     expect(waitedFor('the servers to run').doubt).to.match(/a step was not taken: .*the servers to run/);
     expect(waitedFor('the event promoted')).to.include({ isMissed: true }).and.not.have.property('doubt');
     expect(outcomeOf({ ...recordOf(crash, [9]), broken: 'no room' }, []))

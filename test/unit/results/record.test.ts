@@ -1,9 +1,17 @@
 import { expect } from 'chai';
+import { olderPhase } from '../../../lab/results/older-details.ts';
 import { parseRecord, recordSchema } from '../../../lab/results/record.ts';
 import { recordOfSchema1, recordOfSchema2 } from '../../fixtures/old-record.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 
 describe('a record that is read', () => {
+  const example = exampleRecord({ lab: null, locks: null, unseenLoss: 31 });
+  const events = example.events.map((each) =>
+    each.kind.match(/^fault-(?:injected|healed)/) ? { ...each, subject: example.faults[0]?.name } : each,
+  );
+  const windows = example.windows.map((window) => ({ ...window, phases: window.phases.map(olderPhase) }));
+  const migrated = { ...example, events, windows, phases: windows[0]?.phases };
+
   it('comes back as it was written', () => {
     const record = exampleRecord();
     expect(parseRecord(JSON.stringify(record), 'here')).to.deep.equal(record);
@@ -11,15 +19,13 @@ describe('a record that is read', () => {
 
   it('of schema 1 is the same run, with null for what was not recorded then', () => {
     const read = parseRecord(JSON.stringify(recordOfSchema1()), 'here');
-    expect(read).to.deep.equal(exampleRecord({ lab: null, locks: null, unseenLoss: 31 }));
+    expect(read).to.deep.equal(migrated);
     expect([read.schema, read.blow, read.load]).to.deep.equal([recordSchema, null, null]);
     expect(read.windows.map((window) => window.prediction)).to.deep.equal([null, null]);
   });
 
   it('of schema 2 is the same run, of which nobody knows what became of locks', () => {
-    expect(parseRecord(JSON.stringify(recordOfSchema2()), 'here')).to.deep.equal(
-      exampleRecord({ lab: null, locks: null, unseenLoss: 31 }),
-    );
+    expect(parseRecord(JSON.stringify(recordOfSchema2()), 'here')).to.deep.equal(migrated);
   });
 
   it('of schema 7 may have hidden lost writes only if its clients wrote to NFS', () => {

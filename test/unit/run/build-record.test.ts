@@ -95,6 +95,7 @@ function material(changes: Partial<RunMaterial> = {}): { material: RunMaterial; 
       load: null,
       locks: null,
       earlier: [],
+      logs: new Map(),
       hostFacts: { cores: '2' },
       stage: {
         windows: [

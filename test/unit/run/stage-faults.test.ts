@@ -11,12 +11,12 @@ describe('the faults of the stage', () => {
   afterEach(removeRigs);
 
   const halted = { source: 'console', kind: 'node-lost', node: 'nfs01', text: '' } as const;
-  const fenced = (text: string) =>
-    ({ source: 'fabric', kind: 'fenced', node: 'nfs02', subject: 'nfs01', text }) as const;
+  const fenced = (action: string) =>
+    ({ source: 'fabric', kind: 'fenced', node: 'nfs02', subject: 'nfs01', text: '', action }) as const;
   for (const [what, event, before] of [
     ['has halted itself', halted, ['power on', 'boot']],
-    ['was fenced for good', fenced('(off)'), ['power on', 'boot']],
-    ['boots after its fencing', fenced('(reboot)'), ['boot']],
+    ['was fenced for good', fenced('off'), ['power on', 'boot']],
+    ['boots after its fencing', fenced('reboot'), ['boot']],
     ['another fault keeps down', { ...halted, kind: 'fault-injected', subject: 'power-off' }, []],
   ] as const)
     it(`heals a fault inside a server that ${what}, after: ${before.join(', ') || 'nothing'}`, async () => {

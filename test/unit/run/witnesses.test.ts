@@ -241,6 +241,7 @@ describe('the witnesses of a run', () => {
         kind,
         subject: 'nfs01',
         text,
+        ...(kind === 'fenced' && { action: 'reboot' }),
       })),
     );
     expect(journal.events.find((event) => event.kind === 'address-announcer')).to.deep.include({

@@ -1,12 +1,10 @@
 import { expect } from 'chai';
 import { explainStall } from '../../../lab/analysis/explain-stall.ts';
 import { markersOf } from '../../../lab/analysis/window-markers.ts';
-import { isKernelCrash } from '../../../lab/results/kernel-crash.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { serversInWords } from '../../../lab/state/cluster-state.ts';
 import { historyOf, secondsWithoutSafeServer } from '../../../lab/state/history.ts';
-import { failedMonitorsOf, incidentsOf } from '../../../lab/state/incidents.ts';
 import { drbd, event, healthy } from '../../fakes/cluster-events.ts';
 
 const runOf = (...events: TimelineEvent[]) => ({ events: [...healthy, ...events], faults: [] });
@@ -129,64 +127,6 @@ describe('the state of a server', () => {
   });
 });
 
-describe('what went wrong in a run', () => {
-  const incidents = (...events: TimelineEvent[]) =>
-    incidentsOf(runOf(...events)).map(({ text, isSerious }) => `${text}${isSerious ? '!' : ''}`);
-  const fenced = event(30, 'nfs02', 'fenced', 'nfs01');
-
-  it('includes a failed stop, and not the fencing that it calls for', () => {
-    const failed = event(
-      20,
-      'nfs01',
-      'resource-failed',
-      'fs',
-      'Result of stop operation for fs on nfs01: Timed Out after 20s',
-    );
-    expect(incidents(failed, fenced)).to.deep.equal(['the stop of fs on nfs01 timed out!']);
-  });
-
-  it('includes the fencing of a healthy server only', () => {
-    expect(incidents(fenced)).to.deep.equal(['nfs02 fenced nfs01, which was healthy!']);
-    expect(incidents(unplugged, fenced)).to.deep.equal([]);
-    expect(incidents(event(10, 'nfs02', 'fault-injected', 'partition'), fenced)).to.deep.equal([]);
-  });
-
-  it('includes a Pacemaker that exits because it was fenced', () => {
-    const line = event(1, 'nfs01', 'log', undefined, 'We were allegedly just fenced by nfs02 for nfs02!');
-    expect(incidents(line)).to.deep.equal(['Pacemaker on nfs01 heard of its own fencing, and exited!']);
-  });
-
-  it('does not include failed monitors, which are listed apart, and once each', () => {
-    const line = (at: number, result: string, resource: string) =>
-      event(
-        at,
-        'nfs02',
-        'log',
-        undefined,
-        `Unexpected result (${result}) was recorded for monitor of ${resource} on nfs01 at Jan  1`,
-      );
-    const late = line(3, 'error: Resource agent did not complete within 40s', 'fs');
-    const lines = [line(1, 'not running', 'vip'), line(2, 'not running', 'vip'), late];
-    expect(incidents(...lines)).to.deep.equal([]);
-    expect(failedMonitorsOf(runOf(...lines)).map(({ text }) => text)).to.deep.equal([
-      'the monitor of vip on nfs01 failed',
-      'the monitor of fs on nfs01 timed out',
-    ]);
-  });
-
-  it('includes a crash of a kernel, unless somebody asked for it', () => {
-    const lines = [
-      'BUG: kernel NULL pointer dereference, address: 0',
-      'Kernel panic - not syncing: sysrq triggered crash',
-      'watchdog: BUG: soft lockup',
-    ];
-    expect(lines.map(isKernelCrash)).to.deep.equal([true, false, false]);
-    expect(incidents(event(1, 'nfs02', 'kernel-crashed'), event(1, 'nfs02', 'kernel-crashed'))).to.deep.equal(
-      ['the kernel of nfs02 crashed!'],
-    );
-  });
-});
-
 describe('two disks that fail one after the other', () => {
   it('leave no safe server until the second is back, which has every write', () => {
     const events = [
@@ -195,8 +135,6 @@ describe('two disks that fail one after the other', () => {
       drbd(10, 'nfs02', 'disk:Diskless'),
       drbd(20, 'nfs02', 'disk:UpToDate'),
     ];
-    expect(
-      secondsWithoutSafeServer(historyOf({ events, faults: [] }), { startMs: 11_000, endMs: 30_000 }),
-    ).to.equal(9);
+    expect(secondsWithoutSafeServer(historyOf({ events }), { startMs: 11_000, endMs: 30_000 })).to.equal(9);
   });
 });

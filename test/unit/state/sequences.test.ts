@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { explainStall } from '../../../lab/analysis/explain-stall.ts';
-import { withCurrentPhases } from '../../../lab/analysis/older-records.ts';
+import { withProvenPhases } from '../../../lab/analysis/proven-phases.ts';
 import { withStaleArp } from '../../../lab/analysis/stale-arp.ts';
 import { markersOf } from '../../../lab/analysis/window-markers.ts';
 import { serviceOnExpectedNode } from '../../../lab/checks/service-on-expected-node.ts';
@@ -13,8 +13,9 @@ import { parseRecord, type Phase, type RunRecord } from '../../../lab/results/re
 import type { Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { historyOf } from '../../../lab/state/history.ts';
-import { incidentsOf } from '../../../lab/state/incidents.ts';
-import { blamelessSentence, preventionSentence, verdictSentence } from '../../../reports/run/verdict.ts';
+import { happeningsOf, isTrouble } from '../../../lab/state/story/happenings.ts';
+import { preventionSentence } from '../../../reports/run/findings.ts';
+import { blamelessSentence, verdictSentence } from '../../../reports/run/verdict.ts';
 import { changesOf } from '../../../reports/run/changes.ts';
 import { lateHeartbeats } from '../../../reports/run/explain/advice.ts';
 import { explain } from '../../../reports/run/explain.ts';
@@ -45,13 +46,14 @@ function cutAgain(record: RunRecord, cause: 'none' | 'node-lost' = 'none'): Phas
   const takeover = { cause: 'planned', from, to, emulated: false } as const;
   const request = { name: '', title: '', from, cause, outageMs: 200_000, takeover } as const;
   const events = record.events.filter(({ atMs }) => atMs >= window.startMs && atMs <= window.endMs);
-  return explainStall(stall, {
+  const phases = explainStall(stall, {
     events,
     history,
     governedBy: {},
     markersOf: (episode) =>
       withStaleArp(markersOf(request, episode, events, phasesOf), episode, record.events),
   });
+  return withProvenPhases({ ...record, windows: [{ ...window, phases }] }).phases;
 }
 
 const longOnes = (phases: readonly Phase[]): string =>
@@ -66,23 +68,37 @@ const stories: Record<string, { phases: string; blameless: string; incidents: st
     incidents: [],
   },
   'reattach-after-crash': {
-    phases: 'detect 6, fence 4, no-data 37',
+    phases: 'detect 6, fence 4, failed-start 15, no-data 22',
     blameless: '49.7',
-    incidents: ['the promotion of drbd on nfs02 failed'],
+    incidents: ['DRBD on nfs02 loses its disk', 'the promotion of drbd on nfs02 fails'],
   },
   'diskless-primary-reboots': {
     phases: 'server-boot 4, wait-for-peer 91, reconnect 9',
     blameless: '106',
-    incidents: [],
+    incidents: ['DRBD on nfs01 loses its disk', 'DRBD on nfs01 becomes primary with old data'],
   },
-  'moved-then-lost': { phases: 'detect 6, fence 4, decide 49', blameless: '', incidents: [] },
-  'partition-without-fencing': { phases: 'outage 10', blameless: '', incidents: [] },
+  'moved-then-lost': { phases: 'detect 6, fence 4, unexplained 49', blameless: '', incidents: [] },
+  'partition-without-fencing': {
+    phases: 'outage 10',
+    blameless: '',
+    incidents: [
+      'DRBD on nfs02 becomes primary while nfs01 is still primary',
+      'the replicas refuse each other after a split brain',
+      'heartbeat on nfs01 restarts itself',
+      'heartbeat on nfs02 restarts itself',
+      'DRBD on nfs01 becomes primary with old data',
+    ],
+  },
   'cut-then-stopped': { phases: 'no-data 131', blameless: '131', incidents: [] },
-  'diskless-then-cut': { phases: 'outage 10', blameless: '', incidents: [] },
+  'diskless-then-cut': {
+    phases: 'outage 10',
+    blameless: '',
+    incidents: ['DRBD on nfs01 loses its disk', 'the file system on drbd0 of nfs01 has errors'],
+  },
   'fence-delay-eats-timeout': {
     phases: 'detect 6, fence 25, fence-failed 24, no-data 6, reconnect 7',
     blameless: '6.5',
-    incidents: ['fencing of ash timed out twice', 'elm fenced ash, which was healthy'],
+    incidents: ['fencing of ash times out', 'fencing of ash times out', 'elm fences ash, which has no fault'],
   },
 };
 
@@ -99,21 +115,25 @@ describe('a stall with several faults', () => {
       expect(blamelessSentence(record.windows[0], record)).to.equal(
         blameless && `For ${blameless} s of it, no server could have served safely.`,
       );
-      expect(incidentsOf(record).map(({ text }) => text)).to.deep.equal(incidents);
+      expect(
+        happeningsOf(record)
+          .happenings.filter(isTrouble)
+          .map(({ text }) => text),
+      ).to.deep.equal(incidents);
     });
 
   it('is cut again in a record that booked the boots of both servers to the mount', () => {
     const old = recordOf('crash-in-takeover-older');
     expect(longOnes(old.phases)).to.equal('detect 6, fence 5, mount 32');
-    expect(longOnes(withCurrentPhases(old).phases)).to.equal(
-      'detect 6, fence 5, server-boot 4, wait-for-peer 6, form 18',
+    expect(longOnes(withProvenPhases(old).phases)).to.equal(
+      'detect 6, fence 5, server-boot 4, wait-for-peer 6, form 18, mount 3',
     );
   });
 
-  it('has the faults between its phases, and a lane for each server', () => {
+  it('has the faults in its story, and a lane for each server', () => {
     const record = recordOf('crash-in-takeover');
     expect(renderTerminal(record, { colour: false, width: 100 })).to.match(
-      /nfs01 loses power\n {2}detect[^]*nfs02 is reset\n {2}boot server/,
+      /0\.0 s {2}nfs01 loses power\n[^]*11\.9 s {2}nfs02 is reset\n {3}15\.9 s {2}nfs02 has booted/,
     );
     const states = [
       ...renderHtml(record).matchAll(/<div class="label">nfs0\d<\/div><div class="track">(.*?)<\/div>/g),
@@ -127,10 +147,10 @@ describe('a stall with several faults', () => {
     expect(preventionSentence({ ...recordOf('crash-in-takeover'), clients: record.clients })).to.equal('');
   });
 
-  it('has a verdict that begins with what went wrong first', () => {
+  it('has a verdict that names the cause', () => {
     const record = { ...recordOf('fence-delay-eats-timeout'), broken: null };
     expect(verdictSentence(record)).to.match(
-      /^Fencing of ash timed out twice\. elm fenced ash, which was healthy\. /,
+      /Writes stall for 81\.6 s when ash is halted, because fencing of ash times out\. elm fences ash, which has no fault\. /,
     );
   });
 });
@@ -146,7 +166,7 @@ describe('a stall after a monitor of Pacemaker failed', () => {
   it('looks for no cause of a write of 4 ms afterwards', () => {
     expect(
       renderExplanation(explain(recordOf('restart-in-place')), { colour: false, width: 100 }),
-    ).to.contain('Return: 4 ms  nfs01 is back\n  The writes that were measured did not stall.\n');
+    ).not.to.contain('4 ms');
   });
 
   it('has no advice on the page or in JSON for that write', () => {
@@ -170,7 +190,7 @@ describe('a stall after a monitor of Pacemaker failed', () => {
   });
 
   it('does not blame the token for two timeouts of 90 s', () => {
-    expect(longOnes(cutAgain(recordOf('stop-times-out')))).to.equal('monitor 93, failed-stop 90, decide 7');
+    expect(longOnes(cutAgain(recordOf('stop-times-out')))).to.equal('monitor 93, failed-stop 90, fence 7');
   });
 
   it('has the failed stop also if only Pacemaker reports the fencing, as with SBD', () => {

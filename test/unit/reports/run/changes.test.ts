@@ -19,7 +19,9 @@ function withRetries(...seconds: number[]): RunRecord {
   const windows = record.windows.slice(0, 1).map((window) => ({
     ...window,
     phases: window.phases.map((phase) =>
-      phase.name === 'reconnect' ? { ...phase, governedBy: 'the back-off of TCP' } : phase,
+      phase.name === 'reconnect'
+        ? { ...phase, governedBy: 'the back-off of TCP', timer: 'retry' as const }
+        : phase,
     ),
   }));
   const worst = windows[0]?.stalls.find(({ client }) => client === windows[0]?.worst);

@@ -108,7 +108,7 @@ describe('the parts of an explained stall', () => {
 describe('errors during a stall', () => {
   const errors = (clients: RunRecord['clients']) => failover(() => ({}), { clients }).errors;
   const stretches = (clients: RunRecord['clients']) =>
-    errors(clients).flatMap((sentence) => /\d+ writes? failed with \w+/.exec(sentence)?.[0] ?? []);
+    errors(clients).flatMap((sentence) => /\d+ writes? of \w+ failed with \w+/.exec(sentence)?.[0] ?? []);
 
   it('are reported by kind, even if the kinds alternate', () => {
     const clients = failing(
@@ -117,12 +117,10 @@ describe('errors during a stall', () => {
       [6200, 6201, 'ETIMEDOUT'],
       [6300, 6301, 'EIO'],
     );
-    expect(stretches(clients)).to.deep.equal(['2 writes failed with ETIMEDOUT', '2 writes failed with EIO']);
-  });
-
-  it('of one kind are reported apart after a long pause', () => {
-    expect(stretches(failing([6000, 14_000, 'EIO'], [14_020, 30_000, 'EIO']))).to.have.length(1);
-    expect(stretches(failing([6000, 6001, 'EIO'], [20_000, 20_001, 'EIO']))).to.have.length(2);
+    expect(stretches(clients)).to.deep.equal([
+      '2 writes of sv02 failed with ETIMEDOUT',
+      '2 writes of sv02 failed with EIO',
+    ]);
   });
 
   it('are ignored outside the window', () => {

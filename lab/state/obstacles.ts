@@ -8,8 +8,8 @@ import {
   serversThat,
   type ClusterState,
   type ServerState,
-} from '../state/cluster-state.ts';
-import { blindPeriods, periodsOf, type Period, type StateChange } from '../state/history.ts';
+} from './cluster-state.ts';
+import { blindPeriods, periodsOf, type Period, type StateChange } from './history.ts';
 
 /** A part of a stall. Without an obstacle, the cluster is at its usual work: a takeover, or waiting for a fault to end. */
 export interface Stretch {

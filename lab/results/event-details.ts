@@ -1,0 +1,65 @@
+import type { TimelineEvent } from './timeline.ts';
+
+export type Details = Omit<
+  TimelineEvent,
+  'atMs' | 'uncertaintyMs' | 'source' | 'node' | 'kind' | 'subject' | 'text'
+>;
+
+/** What a line of the cluster or the kernel shows beyond the kind of its event. Any line may be quoted without being listed here. */
+const signs = {
+  'monitor-failed':
+    /Unexpected result \(.*\) was recorded for monitor of (?<resource>[^\s:]+)\S* on (?<server>\S+)/,
+  'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
+  barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
+  'failure-expired': /Clearing failure of (?<resource>[^\s:]+)\S* on (?<server>\S+) because it expired/,
+  'to-be-fenced': /node (?<server>\S+) will be fenced/i,
+  'fence-delayed': /Delaying '\w+' action targeting (?<server>\S+) using (?<resource>\S+)/,
+  'fence-refused': /\bOperation '(?:reboot|off)' (?:\[\d+\] )?targeting (?<server>\S+)/,
+  'heard-of-own-fencing': /We were allegedly just fenced/,
+  'waits-for-all': /Waiting for all cluster members/,
+  'check-failed': /VRRP_Script\((?<resource>[^)]+)\) (?:failed|timed_out)/,
+  'fault-state': /Entering FAULT STATE/,
+  outranked: /received advert from \S+ with higher priority|received lower priority .*forcing new election/i,
+  'request-timed-out': /Remote failed to finish a request|sock_sendmsg time expired, ko = 0/,
+  'split-brain': /Split-Brain detected but unresolved/,
+  // From the stack of a blocked thread.
+  'handler-hung': /^drbd_khelper\+/,
+  'fs-errors':
+    /^(?:EXT4-fs|XFS) (?:error )?\((?:device )?(?<resource>[\w-]+)\)(?:(?<=error \(.*)|.*(?:with errors|Remounting filesystem read-only|[Cc]orrupt|[Ss]hut(?:ting)? down))/,
+} as const;
+
+/** What an event of `lab` itself shows beyond its kind. */
+type OwnSign = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow';
+export type Sign = keyof typeof signs | OwnSign;
+
+const msOf: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
+
+/** Adds the facts in a line of the cluster, the kernel or DRBD as fields, so that nothing else has to read such a line. */
+export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 'text'>>(
+  event: E,
+): E & Details {
+  const { source, kind, text } = event;
+  if (source === 'drbd') {
+    const [change = '', object = '', ...words] = text.split(' ');
+    const fields = words
+      .map((word) => word.split(':', 2) as [string, string])
+      .filter(([name]) => /^(?:connection|volume|disk|peer-disk|replication|suspended)$/.test(name));
+    return { ...event, drbd: { change, object, ...Object.fromEntries(fields) } };
+  }
+  if (source !== 'cluster' && source !== 'kernel') return event;
+  const [shows, pattern] = Object.entries(signs).find(([, each]) => each.test(text)) ?? [];
+  if (shows === undefined && kind === 'log') return event;
+  const action = /\b(start|stop|promote|demote)(?: operation|$)/.exec(text)?.[1];
+  // Such as 1m30s or 9000 ms: the limit of an operation, or the silence of a peer.
+  const time = /\b(?:within|after|interval|received in) ((?:[\d.]+ ?(?:ms|[hms]))+)\b/.exec(text)?.[1];
+  const parts = [...(time ?? '').matchAll(/([\d.]+) ?(ms|[hms])/g)];
+  return {
+    ...event,
+    ...(pattern && { shows: shows as Sign, ...pattern.exec(text)?.groups }),
+    ...(action !== undefined && { action }),
+    ...(/timed[ _]out|timer expired|did not complete/i.test(text) && { timedOut: true }),
+    ...(time !== undefined && {
+      ms: parts.reduce((ms, [, amount, unit = '']) => ms + Number(amount) * (msOf[unit] ?? 0), 0),
+    }),
+  };
+}

@@ -1,0 +1,85 @@
+import { withoutSecrets } from '../util/secrets.ts';
+import { withDetails } from './event-details.ts';
+import { parseLog, reportsProgress, reportsTrouble, shapeOf, type LogLine } from './log-lines.ts';
+import type { RunRecord } from './record.ts';
+import type { TimelineEvent } from './timeline.ts';
+
+/** A record keeps this many lines of the same shape, and this many in all. */
+const [mostOfShape, mostLines] = [200, 5000];
+
+/** Tells whether a file of a run is a log in the format of syslog. */
+export const isLog = (file: string): boolean =>
+  /^nodes\/\w[\w.-]*\/(?!console|pacemaker)[\w.-]*log$/.test(file);
+
+/**
+ * Returns the lines of a run that a report may need, beside those that are events already.
+ * @param logs texts by their paths, `nodes/<node>/…`; those of a node may overlap
+ */
+export function runLogsOf(
+  { events, durationMs }: Pick<RunRecord, 'events' | 'durationMs'>,
+  logs: readonly (readonly [file: string, log: string])[],
+): TimelineEvent[] {
+  const lines = logs.flatMap(([file, log]) => parseLog(file.split('/')[1] ?? '', log));
+  const distinct = [...new Map(lines.map((line) => [`${line.atMs} ${keyOf(line)}`, line])).values()];
+  const known = new Set(events.map(keyOf));
+  const offsetOf = clockOffsets(distinct, events);
+  const counts = new Map<string, number>();
+  return distinct
+    .filter((line) => !known.has(keyOf(line)))
+    .map((line) =>
+      withDetails({
+        ...line,
+        source: line.source === 'kernel' ? 'kernel' : 'cluster',
+        kind: 'log',
+        uncertaintyMs: 0,
+      } as const),
+    )
+    .filter((line) => line.shows !== undefined || reportsTrouble(line) || reportsProgress(line))
+    .map((line) => ({ ...line, atMs: Math.round(line.atMs + offsetOf(line)) }))
+    .filter(({ atMs }) => atMs >= 0 && atMs <= durationMs)
+    .sort((a, b) => a.atMs - b.atMs)
+    .filter(({ text }) => {
+      counts.set(shapeOf(text), (counts.get(shapeOf(text)) ?? 0) + 1);
+      return (counts.get(shapeOf(text)) ?? 0) <= mostOfShape;
+    })
+    .slice(0, mostLines)
+    .map((line) => ({ ...line, text: withoutSecrets(line.text.slice(0, 400)) }));
+}
+
+/** Events have a line with or without the name of its program. */
+const keyOf = ({ node = '', text }: Omit<LogLine, 'atMs'>): string =>
+  `${node} ${text.replace(/^(?:[^\s:]+: +)+/, '')}`;
+
+/**
+ * Returns what to add to the time of a line to get the time of the run; NaN if that is not known. Lines that are also events show it.
+ * A boot or a pause changes the offset, so the nearest such line of the same node counts.
+ */
+function clockOffsets(
+  lines: readonly LogLine[],
+  events: readonly TimelineEvent[],
+): (line: LogLine) => number {
+  const times = new Map<string, number[]>();
+  for (const line of lines) times.set(keyOf(line), [...(times.get(keyOf(line)) ?? []).slice(-9), line.atMs]);
+  const pairs = events.map((event) =>
+    (times.get(keyOf(event)) ?? []).map((atMs) => ({ node: event.node, atMs, offsetMs: event.atMs - atMs })),
+  );
+  // A text may have been logged more than once. The true offset is the one on which most lines agree.
+  const votes = new Map<number, number>();
+  const tenth = ({ offsetMs }: { offsetMs: number }): number => Math.round(offsetMs / 100);
+  for (const pair of pairs.flat()) votes.set(tenth(pair), (votes.get(tenth(pair)) ?? 0) + 1);
+  const support = (pair: { offsetMs: number }): number => votes.get(tenth(pair)) ?? 0;
+  const anchors = pairs
+    .flatMap((each) => each.sort((a, b) => support(b) - support(a)).slice(0, 1))
+    .sort((a, b) => support(b) - support(a))
+    .filter((pair, n) => n === 0 || support(pair) > 1);
+  return ({ node, atMs }) =>
+    anchors
+      .filter((each) => each.node === node)
+      .reduce<(typeof anchors)[number] | undefined>(
+        (best, each) =>
+          Math.abs(each.atMs - atMs) < Math.abs((best?.atMs ?? Infinity) - atMs) ? each : best,
+        undefined,
+      )?.offsetMs ??
+    anchors[0]?.offsetMs ??
+    NaN;
+}

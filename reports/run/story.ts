@@ -1,0 +1,155 @@
+import { shapeOf, type Reason } from '../../lab/results/log-lines.ts';
+import type { RunRecord } from '../../lab/results/record.ts';
+import type { Happening } from '../../lab/state/story/happening.ts';
+import { happeningsOf, isTrouble } from '../../lab/state/story/happenings.ts';
+import { outagesOf } from '../../lab/state/story/outages.ts';
+import { printable } from '../../lab/util/printable.ts';
+import { moment, shortSeconds } from '../shared/figures.ts';
+import { hanging, type Paint } from '../shared/terminal-text.ts';
+import { isTooLong, mainOutage } from './verdict.ts';
+
+/** The story of an outage as reports show it. */
+export interface Story {
+  title: string;
+  /** The length of the outage; 0 for what went wrong in a run without one. */
+  seconds: number;
+  /** The names of the windows that measured it. */
+  windows: string[];
+  /** It is the one that matters most. */
+  isMain: boolean;
+  rows: StoryRow[];
+}
+
+export interface StoryRow {
+  /** Seconds since the last acknowledged write; negative for what came before. */
+  at: number;
+  event: string;
+  /** The timer or setting behind it; may be empty. */
+  note: string;
+  /** What the software logged, or the operator's command. */
+  quotes?: string[];
+  weight?: Happening['weight'];
+}
+
+/** Returns the stories that phases alone do not tell, in order of time. */
+export function storiesOf(record: RunRecord): Story[] {
+  const outages = outagesOf(record);
+  const { happenings } = happeningsOf(record);
+  if (outages.length === 0 && happenings.some(isTrouble))
+    return [
+      {
+        title: 'What happened, since the run began',
+        seconds: 0,
+        windows: [],
+        isMain: true,
+        rows: rowsOf(happenings, 0),
+      },
+    ];
+  const longest = mainOutage(record);
+  const told = outages.filter(
+    (each) => !each.isClean || (each === longest && isTooLong(record) && each.causes.length > 0),
+  );
+  const main =
+    told.find(({ story }) => story.some(({ risksData }) => risksData)) ??
+    told.find((each) => each === longest) ??
+    told.find(({ story }) => story.some(isTrouble));
+  return told.map((outage) => {
+    const { service, seconds, open, startMs, windows, story } = outage;
+    const length = `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
+    return {
+      title: `Outage${service === undefined ? '' : ` of ${service}`}: ${length}, from ${moment(startMs)} of the run`,
+      seconds,
+      windows: windows.map(({ name }) => name),
+      isMain: outage === main,
+      rows: rowsOf(story, startMs),
+    };
+  });
+}
+
+/** What happens three times or more is counted, and each line of a log is quoted once. */
+export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] {
+  const seen = new Set<string>();
+  const isNew = (text: string): boolean => seen.size < seen.add(shapeOf(text)).size;
+  const quoted = ({ node, program, text, times }: Reason, event: string): string =>
+    `${[event.includes(node) ? '' : node, program].filter(Boolean).join(' ')}: ${text}${times > 1 ? ` (${times} times)` : ''}`.replace(
+      /^: /,
+      '',
+    );
+  return story.flatMap(({ atMs, text, setting = '', quotes = [], weight }, n) => {
+    const same = story.filter((each) => each.text === text);
+    const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
+    if (same.length > 2 && same[0] !== story[n]) return [];
+    const count =
+      same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
+    const lines = quotes.filter((each) => isNew(each.text)).map((each) => quoted(each, text));
+    return { at: at(atMs), event: text + count, note: isNew(setting) ? setting : '', quotes: lines, weight };
+  });
+}
+
+/** A note moves below its event where there is less room. */
+const leastNoteWidth = 24;
+
+/** Renders rows with their times, notes and quotes. @param wraps false cuts a quote to one line */
+export function timelineLines(
+  rows: readonly StoryRow[],
+  width: number,
+  paint: Paint,
+  wraps = true,
+): string[] {
+  const noted = rows.filter(({ note }) => note !== '');
+  const eventWidth = Math.max(
+    0,
+    ...noted.map(({ event }) => printable(event).length).filter((each) => each < width / 2),
+  );
+  const dim = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
+  const below = ' '.repeat(13);
+  return rows.flatMap(({ at, event, note, quotes = [] }) => {
+    const time = `${`${(Math.abs(at) < 0.05 ? 0 : at).toFixed(1)} s`.padStart(9)}  `;
+    const lead = `${time}${printable(event).padEnd(eventWidth)}   `;
+    const proof = quotes.flatMap((quote) => {
+      const line = below + printable(quote);
+      return wraps
+        ? hanging(below, quote, width)
+        : line.length > width
+          ? `${line.slice(0, width - 1)}…`
+          : line;
+    });
+    if (note === '' || lead.length + Math.min(note.length, leastNoteWidth) > width)
+      return [
+        ...hanging(time, event, width),
+        ...(note === '' ? [] : dim(hanging(below, note, width))),
+        ...dim(proof),
+      ];
+    const [first = '', ...rest] = hanging(lead, note, width);
+    return [lead + paint('dim', first.slice(lead.length)), ...dim(rest), ...dim(proof)];
+  });
+}
+
+/** Renders a story in about so many lines. It leaves out what matters least, and says so. */
+export function storyLines({ title, rows }: Story, most: number, width: number, paint: Paint): string[] {
+  const isKept = (weights: string) => (row: StoryRow, n: number) =>
+    n === rows.length - 1 ||
+    (row.quotes?.length ?? 0) > 0 ||
+    weights.includes(row.weight ?? '') ||
+    (row.note !== '' && weights.includes('noted'));
+  const cuts: [quotes: number, weights: string, wraps?: boolean][] = [
+    [2, 'trigger repair serious trouble step detail', true],
+    [2, 'trigger repair serious trouble step', true],
+    [2, 'trigger repair serious trouble step'],
+    [2, 'trigger repair serious trouble noted'],
+    [1, 'trigger repair serious trouble noted'],
+    [1, 'trigger serious trouble'],
+  ];
+  const versions = cuts.map(([quotes, weights, wraps = false]) => {
+    const kept = rows
+      .filter(isKept(weights))
+      .map((row) => ({ ...row, quotes: row.quotes?.slice(0, quotes) ?? [] }));
+    return timelineLines(kept, width, paint, wraps);
+  });
+  const [room, shortest = []] = [Math.max(most - 1, 6), versions.at(-1)];
+  const lines = versions.find(({ length }) => length <= room) ?? [
+    ...shortest.slice(0, room - 1),
+    `${' '.repeat(11)}lab explain has the rest`,
+  ];
+  return [paint('bold', printable(title)), ...lines];
+}

@@ -1,0 +1,61 @@
+import { readdirSync } from 'node:fs';
+import { expect } from 'chai';
+import { withProvenPhases } from '../../../../lab/analysis/proven-phases.ts';
+import { explain } from '../../../../reports/run/explain.ts';
+import { renderExplanation } from '../../../../reports/run/explain/text.ts';
+import { renderHtml } from '../../../../reports/run/html.ts';
+import { renderTerminal } from '../../../../reports/run/terminal.ts';
+import { verdictSentences } from '../../../../reports/run/verdict.ts';
+import { galleryRun } from '../../../fixtures/gallery.ts';
+import { causes } from '../../../fixtures/gallery/causes.ts';
+
+const layout = { colour: false, width: 100 };
+
+const unwanted =
+  /when the steps are taken|may not be the promoted|is interrupted|patience of the clients|no takeover \d|another try \d|No setting is known|came late while|stops waiting|Writes stall for up to \d+ ms/;
+
+describe('the gallery of real failures', () => {
+  it('has the true cause of each record', () => {
+    const files = readdirSync(new URL('../../../fixtures/gallery', import.meta.url));
+    expect(files.flatMap((file) => /^(.*)\.json\.gz$/.exec(file)?.[1] ?? [])).to.have.members(
+      Object.keys(causes),
+    );
+  });
+
+  for (const [name, { truth, first, shown, never = /$^/, phases }] of Object.entries(causes))
+    it(`${name}: ${truth}`, () => {
+      const record = galleryRun(name);
+      const terminal = renderTerminal(record, layout);
+      expect(verdictSentences(record)[0]).to.match(first);
+      for (const words of shown) expect(terminal.replace(/\s+/g, ' ')).to.contain(words);
+      expect(terminal.trimEnd().split('\n')).to.have.length.at.most(27);
+      const explained = record.windows.length === 0 ? '' : renderExplanation(explain(record), layout);
+      for (const text of [terminal, explained])
+        expect(text.replace(/\s+/g, ' ')).not.to.match(never).and.not.to.match(unwanted);
+      expect(renderHtml(record)).not.to.match(/patience of the clients|No setting is known/);
+
+      const long = record.phases.flatMap((each) =>
+        (each.seconds ?? 0) >= 3 ? `${each.name} ${Math.round(each.seconds ?? 0)}` : [],
+      );
+      if (phases !== undefined) expect(long.join(', ')).to.equal(phases);
+      for (const window of record.windows)
+        expect(window.phases.reduce((total, { seconds }) => total + (seconds ?? 0), 0)).to.be.closeTo(
+          window.stallSeconds ?? 0,
+          1e-6,
+        );
+      expect(withProvenPhases(record).windows).to.deep.equal(record.windows);
+    });
+
+  it('tells an outage that spans two windows once, and one outside all windows too', () => {
+    const told = (name: string) =>
+      explain(galleryRun(name)).outages.map(({ seconds, windows }) => [Math.round(seconds), ...windows]);
+    expect(told('one-returns')).to.deep.equal([[110, 'faults', 'repair']]);
+    expect(told('busy-mount')).to.deep.equal([[80, 'move'], [5]]);
+  });
+
+  it('has the story on the page', () => {
+    expect(renderHtml(galleryRun('busy-mount'))).to.match(
+      /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,
+    );
+  });
+});
