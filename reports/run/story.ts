@@ -6,7 +6,7 @@ import { outagesOf } from '../../lab/state/story/outages.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { moment, shortSeconds } from '../shared/figures.ts';
 import { hanging, type Paint } from '../shared/terminal-text.ts';
-import { isTooLong, mainOutage } from './verdict.ts';
+import { isTooLong, mainOutage } from './stall-sentences.ts';
 
 /** The story of an outage as reports show it. */
 export interface Story {

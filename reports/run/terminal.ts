@@ -10,12 +10,12 @@ import { changesOf } from './changes.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
 import { listed } from './explain/words.ts';
 import { confirmedFindings, findingLines, preventionSentence } from './findings.ts';
+import { isTooLong } from './stall-sentences.ts';
 import { storiesOf, storyLines } from './story.ts';
 import { phaseParts } from './phase-parts.ts';
 import type { PhasePart } from './phase-parts.ts';
 import {
   brokenDetail,
-  isTooLong,
   lockWaitSentence,
   openChecks,
   shownVerdict,

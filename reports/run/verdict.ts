@@ -1,18 +1,17 @@
 import { unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
-import { phaseLabel } from '../../lab/results/phases.ts';
 import { worstOf } from '../../lab/results/record.ts';
 import type { CheckResult, ClientResult, RunRecord, Verdict, Window } from '../../lab/results/record.ts';
-import { unnoticedSeconds } from '../../lab/results/stalls-outside-windows.ts';
 import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/state/history.ts';
 import { happeningsOf, isTrouble } from '../../lab/state/story/happenings.ts';
-import { outagesOf, type Outage } from '../../lab/state/story/outages.ts';
-import { capitalised, moment, shortSeconds } from '../shared/figures.ts';
+import { outagesOf } from '../../lab/state/story/outages.ts';
+import { capitalised, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
 import { listed } from './explain/words.ts';
 import { confirmedFindings } from './findings.ts';
+import { isOverLimit, isTooLong, limitSentence, mainOutage, stallSentences } from './stall-sentences.ts';
 
 /** The verdict to show: a run whose rig broke is never anything but `unknown`. */
 export function shownVerdict(record: RunRecord): Verdict {
@@ -51,11 +50,6 @@ export function verdictSentences(record: RunRecord): string[] {
     limitSentence(record),
   ].filter((each) => each !== '');
 }
-
-const stallChecks = ['stall-within-budget', 'stall-when-owed'];
-
-export const isTooLong = ({ checks }: RunRecord): boolean =>
-  checks.some(({ name, verdict }) => verdict === 'fail' && stallChecks.includes(name));
 
 /** The names of machines and programs keep their case. */
 const sentence = (clause: string): string =>
@@ -113,7 +107,10 @@ function harmSentences(record: RunRecord): string[] {
   const isFenced = record.events.some(({ kind }) => kind.startsWith('fence'));
   const split = `both servers were active for ${shortSeconds(seconds)}${isFenced ? '' : ', and neither was fenced'}`;
   const stale = historyOf(record).find(promotesOldData)?.event.node;
-  const findings = record.verdict === 'fail' ? confirmedFindings(record) : [];
+  const findings =
+    record.verdict === 'fail'
+      ? confirmedFindings(record).filter(({ id }) => id !== 'fails-back' || failsByFailback(record))
+      : [];
   const cause = seconds > 0 ? split : stale && `${stale} took over with old data`;
   const why =
     cause === undefined ? (findings.length > 0 ? '' : '; the events do not show why') : `, because ${cause}`;
@@ -130,6 +127,13 @@ function harmSentences(record: RunRecord): string[] {
   ].map(sentence);
 }
 
+/** A failback does no harm unless it leaves the service on the wrong server, or its stall is too long. */
+const failsByFailback = (record: RunRecord): boolean =>
+  record.checks.some(({ name, verdict }) => name === 'service-on-expected-node' && verdict === 'fail') ||
+  outagesOf(record).some(
+    (each) => isOverLimit(each, record) && each.story.some(({ isFailback }) => isFailback),
+  );
+
 /** Says for how much of a stall the cluster is not to blame; empty if that is no noticeable part. */
 export function blamelessSentence(window: Window | undefined, record: Pick<RunRecord, 'events'>): string {
   const stall = window?.stalls.find(({ client }) => client === window.worst);
@@ -145,90 +149,6 @@ export function brokenDetail(record: RunRecord): string[] {
 /** True when the clients had not written again when the window ended. */
 export function stillOpen(window: Window): boolean {
   return window.stalls.some((stall) => stall.client === window.worst && stall.open);
-}
-
-/** Returns the outage that a report is mainly about: the longest one that broke its limit, or else the longest. */
-export function mainOutage(record: RunRecord): Outage | undefined {
-  const rank = (outage: Outage): number => Number(isOverLimit(outage, record));
-  return outagesOf(record).toSorted((a, b) => rank(b) - rank(a) || b.seconds - a.seconds)[0];
-}
-
-/** Returns the budget of an outage; undefined outside all windows. */
-function budgetOf({ client, startMs, endMs }: Outage, { windows }: RunRecord): Window['budget'] | undefined {
-  const isOwn = (stall: Window['stalls'][number]): boolean =>
-    stall.client === client && stall.startMs < endMs && stall.endMs > startMs;
-  const window = windows.find((each) => each.stalls.some(isOwn));
-  return window?.stalls.find(isOwn)?.budget ?? window?.budget;
-}
-
-const isOverLimit = (outage: Outage, record: RunRecord): boolean =>
-  isTooLong(record) && outage.seconds > (budgetOf(outage, record)?.seconds ?? unnoticedSeconds);
-
-function stallSentences(record: RunRecord): string[] {
-  const [outages, main] = [outagesOf(record), mainOutage(record)];
-  if (main === undefined) {
-    if (record.clients.every(({ acknowledged }) => acknowledged === 0)) return ['No write was acknowledged.'];
-    return [
-      worstOf(record.windows) === undefined
-        ? 'No stall was measured.'
-        : 'Writes stall for less than a second.',
-    ];
-  }
-  const length = ({ open, seconds }: Outage): string => `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
-  const clauses = (those: readonly Outage[]): string =>
-    listed(those.slice(0, 3).map((each, n) => length(each) + occasionOf(each, those[n - 1], record))) +
-    (those.length > 3 ? `, and ${counted(those.length - 3, 'more time')}` : '');
-  if (outages.every(({ isClean }) => isClean) && !isTooLong(record))
-    return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
-  const others = outages.filter((each) => each !== main);
-  const isAlike =
-    main.causes.length > 0 && others.every(({ causes }) => causes.join() === main.causes.join());
-  return [
-    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${reasonOf(main)}.`,
-    ...(main.open ? ['They have not resumed when the run ends.'] : []),
-    ...(others.length === 0
-      ? []
-      : [`Writes also stall for ${clauses(others)}${isAlike ? ', for the same reason' : ''}.`]),
-  ];
-}
-
-/** Returns ` when nfs01 is halted`. The title of a window is used only if it is a clause about a machine. */
-function occasionOf(
-  { windows: [window], trigger, startMs }: Outage,
-  previous: Outage | undefined,
-  record: RunRecord,
-): string {
-  const [who = '', ...rest] = window?.title.split(' ') ?? [];
-  const machines = ['both', ...Object.keys(record.versions), ...record.faults.map(({ node }) => node)];
-  const isClause =
-    rest.length > 0 && [who, ...rest].some((word) => machines.includes(word) || /[a-z]\d+$/.test(word));
-  const isSame = /\d$/.test(who) && previous?.windows[0]?.title.startsWith(`${who} `) === true;
-  if (isClause && window !== previous?.windows[0]) return ` when ${[isSame ? 'it' : who, ...rest].join(' ')}`;
-  return trigger === undefined ? ` from ${moment(startMs)} of the run` : ` when ${trigger.text}`;
-}
-
-function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
-  const unknown =
-    unexplainedSeconds > 0 ? `; lab cannot explain ${shortSeconds(unexplainedSeconds)} of it` : '';
-  if (causes.length > 0) return `, because ${causes.join(', and ')}${unknown}`;
-  const [longest] = (windows.at(-1)?.phases ?? []).toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
-  if (longest === undefined || unknown !== '' || ['open', 'write'].includes(longest.name)) return unknown;
-  const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';
-  return `; ${share} is “${phaseLabel(longest.name)}”${longest.governedBy === undefined ? '' : `, ${longest.governedBy}`}`;
-}
-
-/** States the longest stall that passes, and where that figure comes from. */
-function limitSentence(record: RunRecord): string {
-  const main = mainOutage(record);
-  const budget = main === undefined ? worstOf(record.windows)?.budget : budgetOf(main, record);
-  const [isBudget, isOwed] = stallChecks.map((check) => record.checks.some(({ name }) => name === check));
-  if (record.windows.length === 0) return '';
-  if (budget?.terms[0]?.name === 'max-stall' && (isBudget === true || isOwed === true))
-    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${isBudget === true ? '' : ', while a server can serve'}.`;
-  if (isBudget !== true)
-    return `This scenario has no limit for a stall${isOwed === true ? '; --max-stall sets one' : '; add the check stallWithinBudget for one'}.`;
-  if (budget === undefined) return 'Outside the windows of the scenario, the limit for a stall is 5 s.';
-  return `The limit for this stall is ${shortSeconds(budget.seconds)}, calculated from the settings and the scenario.`;
 }
 
 /** How long no client could lock a file, and the settings behind most of that time; empty if writes waited longer. */

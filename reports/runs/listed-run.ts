@@ -34,7 +34,7 @@ export function runsSentence(runs: readonly ListedRun[]): string {
     runs.map(({ record }) => ({ record, stallSeconds: worstOf(record.windows)?.stallSeconds ?? null })),
   );
   const stall =
-    worst === undefined
+    worst === undefined || (worst.stallSeconds ?? 0) < 1
       ? ''
       : ` Writes stall for up to ${shortSeconds(worst.stallSeconds ?? 0)}, in ${worst.record.scenario} on ${worst.record.stack}.`;
   return `${counted(runs.length, 'run')}: ${tally.join(', ')}.${stall}`;

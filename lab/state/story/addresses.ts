@@ -5,6 +5,7 @@ import {
   before,
   longMs,
   quotesOf,
+  serverAt,
   settingOf,
   stateAt,
   type Happening,
@@ -50,11 +51,11 @@ const addressRemoved: Teller = (event, run) => {
   if (!holders.includes(node)) return [];
   const isAdded = (each: TimelineEvent): boolean => each.kind === 'address-added' && each.subject === subject;
   const to = after(run, { atMs: atMs - 1000 }, isAdded)?.node;
-  const isMotive = ({ kind, shows = '', subject: about }: TimelineEvent): boolean =>
+  const isMotive = ({ kind, shows, subject: about }: TimelineEvent): boolean =>
     /^(?:order|fault-(?:injected|healed)|(?:resource|takeover)-failed|quorum-lost|manager-restarting|shutdown-begun)$/.test(
       kind,
     ) ||
-    /^(?:monitor-failed|check-failed|fault-state)$/.test(shows) ||
+    /^(?:monitor-failed|check-failed|fault-state)$/.test(shows ?? '') ||
     (kind === 'peer-active' && about !== node);
   // The last thing that happened concerns the server that had the service before, and not the one that lets go.
   const motive = before(run, event, isMotive);
@@ -75,7 +76,15 @@ const addressRemoved: Teller = (event, run) => {
     'token' in run.settings
       ? settingOf(run, ['rsc_defaults.resource-stickiness'])
       : (settingOf(run, ['autoFailback']) ?? 'priority, without nopreempt');
-  return [{ text: `the service moves back to ${to}`, weight: 'step', setting, stopsService: true }];
+  return [
+    {
+      text: `the service moves back to ${to}`,
+      weight: 'step',
+      setting,
+      stopsService: true,
+      isFailback: true,
+    },
+  ];
 };
 
 /** If one of two servers gives up the address, the other has no reason to announce it. Clients only find it when they ask. */
@@ -86,6 +95,10 @@ function staleArp(removed: TimelineEvent & { node: string }, run: Run): Happenin
   const answered = after(run, removed, isArp);
   if (before(run, removed, isArp)?.node !== node || answered === undefined || answered.atMs - atMs < longMs)
     return [];
+  // The clients miss nothing if the other server gives up the address too.
+  const isGone = (each: TimelineEvent): boolean =>
+    each.kind === 'address-removed' && each.node === answered.node && each.subject === subject;
+  if ((after(run, removed, isGone)?.atMs ?? Infinity) < answered.atMs) return [];
   const because = `the clients keep sending to the MAC address of ${node}`;
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
     const asked = after(
@@ -102,6 +115,11 @@ function staleArp(removed: TimelineEvent & { node: string }, run: Run): Happenin
 export const ofAddresses: Record<string, Teller> = {
   'became-master': becameMaster,
   'address-removed': addressRemoved,
+  'address-added': ({ node, subject, atMs }, run) =>
+    // The first report of a monitor is no change.
+    serverAt(run, node, atMs)?.watched === true && atMs > 1000
+      ? [{ text: `${node} has the address ${subject}`, weight: 'detail' }]
+      : [],
   'fault-state': ({ node, atMs }, run) => [
     {
       text: `keepalived on ${node} enters the FAULT state`,

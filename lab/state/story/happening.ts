@@ -21,6 +21,7 @@ export interface Happening {
   quotes?: Reason[];
   /** It makes the cluster stop the service. */
   stopsService?: boolean;
+  isFailback?: boolean;
   /** It can cost data. */
   risksData?: boolean;
   /** The times in which clients had to wait for it. */

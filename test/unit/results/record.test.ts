@@ -28,6 +28,32 @@ describe('a record that is read', () => {
     expect(parseRecord(JSON.stringify(recordOfSchema2()), 'here')).to.deep.equal(migrated);
   });
 
+  it('of schema 9 gets the fields that it had only in sentences', () => {
+    const event = (kind: string, text: string) => ({ atMs: 1, uncertaintyMs: 0, source: 'lab', kind, text });
+    const old = {
+      ...exampleRecord(),
+      schema: 9,
+      settings: { 'smb.mount': 'hard' },
+      checks: [{ name: 'service Samba', verdict: 'pass', message: '' }],
+      events: [
+        event('step', 'wait for the cluster to come to rest'),
+        event('fenced', 'a fenced b (off)'),
+        event('order', 'a may not be the promoted one: crm_resource --ban'),
+      ],
+    };
+    const { events, checks, clients, phases } = parseRecord(JSON.stringify(old), 'here');
+    expect(events.map(({ shows, action, title }) => shows ?? action ?? title)).to.deep.equal([
+      'rest',
+      'off',
+      'the operator moves the service away from a',
+    ]);
+    expect([checks[0]?.service, clients[0]?.workload, phases[0]?.setting]).to.deep.equal([
+      'Samba',
+      'smb-append',
+      'deadtime',
+    ]);
+  });
+
   it('of schema 7 may have hidden lost writes only if its clients wrote to NFS', () => {
     const read = (outcome: string) => {
       const record = exampleRecord();

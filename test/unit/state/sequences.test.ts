@@ -218,6 +218,13 @@ describe('a stall after two servers had the address', () => {
     );
   });
 
+  it('does not blame the back-off of TCP for the time in which the client got no answer', () => {
+    expect(longOnes(split.windows[1]?.phases ?? [])).to.match(/form 12, reconnect 41$/);
+    expect(longOnes(withProvenPhases(split).windows[1]?.phases ?? [])).to.match(
+      /form 12, unexplained 7, reconnect 34$/,
+    );
+  });
+
   it('is no failback if heartbeat restarts itself', () => {
     expect(changesOf(split).map(({ change }) => change)).to.deep.equal([]);
   });

@@ -201,6 +201,51 @@ describe('the cause of an outage', () => {
     ]);
   });
 
+  it('is DRBD that holds writes back for its fencing policy', () => {
+    const suspended = (seconds: number, why: string) => ({
+      ...drbd(seconds, 'nfs01', 'disk:UpToDate'),
+      drbd: { suspended: why },
+    });
+    expect(outage([suspended(11, 'fencing'), suspended(49, 'no')]).causes).to.deep.equal([
+      'DRBD on nfs01 suspends writes until its peer is fenced',
+    ]);
+  });
+
+  it('is the wait for an operator only if the cluster acts on the command', () => {
+    const order = [
+      unplugged,
+      event(15, 'nfs02', 'peer-dead', 'nfs01'),
+      { ...event(45, 'nfs02', 'order'), source: 'lab' as const, title: 'a cleanup' },
+    ];
+    expect(
+      outage([...order, begins(46, 'nfs02', 'start', 'fs'), ends(47, 'nfs02', 'fs')]).causes,
+    ).to.deep.equal(['the cluster starts nothing until an operator acts']);
+    expect(outage(order).causes).to.deep.equal([]);
+  });
+
+  it('has the timer of SBD if no power switch has fenced', () => {
+    const { story } = outage([unplugged, event(40, 'nfs02', 'fence-confirmed', 'nfs01')], {
+      'sbd.msgwait': 20,
+    });
+    expect(story.find(({ atMs }) => atMs === 40_000)).to.include({
+      text: 'the cluster takes nfs01 for fenced',
+      setting: 'sbd.msgwait=20 (crm.txt:1)',
+    });
+  });
+
+  it('is told for a second service too', () => {
+    const record = runOf([unplugged]);
+    const clients = ['NFS', 'Samba'].flatMap((service) =>
+      record.clients.map((each) => ({ ...each, name: service, service })),
+    );
+    expect(outagesOf({ ...record, clients }).map(({ service, seconds }) => [service, seconds])).to.deep.equal(
+      [
+        ['NFS', 40],
+        ['Samba', 40],
+      ],
+    );
+  });
+
   it('is a master of keepalived that does not serve', () => {
     const events = [unplugged, event(13, 'nfs02', 'became-master'), event(49, 'nfs02', 'service-holder')];
     expect(outage(events, {}).causes).to.deep.equal([

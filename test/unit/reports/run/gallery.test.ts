@@ -53,6 +53,27 @@ describe('the gallery of real failures', () => {
     expect(told('busy-mount')).to.deep.equal([[80, 'move'], [5]]);
   });
 
+  it('does not begin with a failback that has not failed the run', () => {
+    const record = galleryRun('fails-back');
+    const checks = [{ name: 'replicas-identical', verdict: 'fail' as const, message: 'the replicas differ' }];
+    expect(verdictSentences({ ...record, checks })[0]).to.equal('The replicas differ.');
+  });
+
+  it('states the limit of the user, and that a scenario has none', () => {
+    const record = galleryRun('standby-disk-hangs');
+    const budget = { seconds: 60, terms: [{ name: 'max-stall', seconds: 60, from: '' }] };
+    const windows = record.windows.map((window) => ({ ...window, budget }));
+    expect(
+      [
+        { ...record, windows },
+        { ...record, checks: [] },
+      ].map((each) => verdictSentences(each).at(-1)),
+    ).to.deep.equal([
+      'The limit for a stall is 60.0 s (--max-stall), while a server can serve.',
+      'This scenario has no limit for a stall; add the check stallWithinBudget for one.',
+    ]);
+  });
+
   it('has the story on the page', () => {
     expect(renderHtml(galleryRun('busy-mount'))).to.match(
       /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,

@@ -1,0 +1,96 @@
+import { phaseLabel } from '../../lab/results/phases.ts';
+import { worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
+import { unnoticedSeconds } from '../../lab/results/stalls-outside-windows.ts';
+import { outagesOf, type Outage } from '../../lab/state/story/outages.ts';
+import { counted } from '../../lab/util/counted.ts';
+import { moment, shortSeconds } from '../shared/figures.ts';
+import { listed } from './explain/words.ts';
+
+const stallChecks = ['stall-within-budget', 'stall-when-owed'];
+
+export const isTooLong = ({ checks }: RunRecord): boolean =>
+  checks.some(({ name, verdict }) => verdict === 'fail' && stallChecks.includes(name));
+
+/** Returns the outage that a report is mainly about: the longest one that broke its limit, or else the longest. */
+export function mainOutage(record: RunRecord): Outage | undefined {
+  const rank = (outage: Outage): number => Number(isOverLimit(outage, record));
+  return outagesOf(record).toSorted((a, b) => rank(b) - rank(a) || b.seconds - a.seconds)[0];
+}
+
+/** Returns the budget of an outage; undefined outside all windows. */
+function budgetOf({ client, startMs, endMs }: Outage, { windows }: RunRecord): Window['budget'] | undefined {
+  const isOwn = (stall: Window['stalls'][number]): boolean =>
+    stall.client === client && stall.startMs < endMs && stall.endMs > startMs;
+  const window = windows.find((each) => each.stalls.some(isOwn));
+  return window?.stalls.find(isOwn)?.budget ?? window?.budget;
+}
+
+export const isOverLimit = (outage: Outage, record: RunRecord): boolean =>
+  isTooLong(record) && outage.seconds > (budgetOf(outage, record)?.seconds ?? unnoticedSeconds);
+
+export function stallSentences(record: RunRecord): string[] {
+  const [outages, main] = [outagesOf(record), mainOutage(record)];
+  if (main === undefined) {
+    if (record.clients.every(({ acknowledged }) => acknowledged === 0)) return ['No write was acknowledged.'];
+    return [
+      worstOf(record.windows) === undefined
+        ? 'No stall was measured.'
+        : 'Writes stall for less than a second.',
+    ];
+  }
+  const length = ({ open, seconds }: Outage): string => `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
+  const clauses = (those: readonly Outage[]): string =>
+    listed(those.slice(0, 3).map((each, n) => length(each) + occasionOf(each, those[n - 1], record))) +
+    (those.length > 3 ? `, and ${counted(those.length - 3, 'more time')}` : '');
+  if (outages.every(({ isClean }) => isClean) && !isTooLong(record))
+    return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
+  const others = outages.filter((each) => each !== main);
+  const isAlike =
+    main.causes.length > 0 && others.every(({ causes }) => causes.join() === main.causes.join());
+  return [
+    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${reasonOf(main)}.`,
+    ...(main.open ? ['They have not resumed when the run ends.'] : []),
+    ...(others.length === 0
+      ? []
+      : [`Writes also stall for ${clauses(others)}${isAlike ? ', for the same reason' : ''}.`]),
+  ];
+}
+
+/** Returns ` when nfs01 is halted`. The title of a window is used only if it is a clause about a machine. */
+function occasionOf(
+  { windows: [window], trigger, startMs }: Outage,
+  previous: Outage | undefined,
+  record: RunRecord,
+): string {
+  const [who = '', ...rest] = window?.title.split(' ') ?? [];
+  const machines = ['both', ...Object.keys(record.versions), ...record.faults.map(({ node }) => node)];
+  const isClause =
+    rest.length > 0 && [who, ...rest].some((word) => machines.includes(word) || /[a-z]\d+$/.test(word));
+  const isSame = /\d$/.test(who) && previous?.windows[0]?.title.startsWith(`${who} `) === true;
+  if (isClause && window !== previous?.windows[0]) return ` when ${[isSame ? 'it' : who, ...rest].join(' ')}`;
+  return trigger === undefined ? ` from ${moment(startMs)} of the run` : ` when ${trigger.text}`;
+}
+
+function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
+  const unknown =
+    unexplainedSeconds > 0 ? `; lab cannot explain ${shortSeconds(unexplainedSeconds)} of it` : '';
+  if (causes.length > 0) return `, because ${causes.join(', and ')}${unknown}`;
+  const [longest] = (windows.at(-1)?.phases ?? []).toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
+  if (longest === undefined || unknown !== '' || ['open', 'write'].includes(longest.name)) return unknown;
+  const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';
+  return `; ${share} is “${phaseLabel(longest.name)}”${longest.governedBy === undefined ? '' : `, ${longest.governedBy}`}`;
+}
+
+/** States the longest stall that passes, and where that figure comes from. */
+export function limitSentence(record: RunRecord): string {
+  const main = mainOutage(record);
+  const budget = main === undefined ? worstOf(record.windows)?.budget : budgetOf(main, record);
+  const [isBudget, isOwed] = stallChecks.map((check) => record.checks.some(({ name }) => name === check));
+  if (record.windows.length === 0) return '';
+  if (budget?.terms[0]?.name === 'max-stall' && (isBudget === true || isOwed === true))
+    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${isBudget === true ? '' : ', while a server can serve'}.`;
+  if (isBudget !== true)
+    return `This scenario has no limit for a stall${isOwed === true ? '; --max-stall sets one' : '; add the check stallWithinBudget for one'}.`;
+  if (budget === undefined) return 'Outside the windows of the scenario, the limit for a stall is 5 s.';
+  return `The limit for this stall is ${shortSeconds(budget.seconds)}, calculated from the settings and the scenario.`;
+}
