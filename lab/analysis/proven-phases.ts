@@ -1,7 +1,7 @@
 import { phaseFacts } from '../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../results/record.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
-import { serversThat } from '../state/cluster-state.ts';
+import { isPrimary, serversThat } from '../state/cluster-state.ts';
 import { periodsOf, type StateChange } from '../state/history.ts';
 import { stretchesOf } from '../state/obstacles.ts';
 import { longMs, settingOf } from '../state/story/happening.ts';
@@ -19,7 +19,9 @@ export function withProvenPhases(record: RunRecord): RunRecord {
     // Early releases took every stall for one takeover.
     const obstacles = (stall === undefined ? [] : stretchesOf(stall, history))
       .filter(
-        ({ obstacle }) => obstacle !== 'unexplained' && window.phases.every(({ name }) => name !== obstacle),
+        ({ obstacle }) =>
+          !['unexplained', ...ofActions].includes(obstacle ?? '') &&
+          window.phases.every(({ name }) => name !== obstacle),
       )
       .map(({ obstacle: phase, startMs: fromMs, endMs: toMs, until }) => ({
         phase,
@@ -86,6 +88,11 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
         : unexplained,
     ];
   }
+  const hasNoServer = periodsOf(history, startMs, endMs).every(
+    ({ state }) => serversThat(state, isPrimary).length === 0,
+  );
+  if (name === 'reconnect' && history.length > 0 && hasNoServer && endMs - startMs >= 1000)
+    return [unexplained];
   if (endMs - startMs < longMs || name === 'open') return [phase];
   if (includes.some((each) => phaseFacts(each)?.ofClient !== true)) return [unexplained];
   if (name !== 'reconnect') return [phase];

@@ -24,8 +24,14 @@ const signs = {
   'split-brain': /Split-Brain detected but unresolved/,
   // From the stack of a blocked thread.
   'handler-hung': /^drbd_khelper\+/,
+  'handler-called': /helper command: \S+ (?<resource>\S+) \S+$/,
+  'handler-ended': /helper command: \S+ (?<resource>\S+) \S+ exit code/,
+  'constraint-placed': /placed constraint 'drbd-fence/,
+  'constraint-removed': /Removed constraint 'drbd-fence/,
+  'fs-stopped':
+    /^(?:EXT4-fs|XFS) \((?<resource>[\w-]+)\): .*(?:Remounting filesystem read-only|Shutting down filesystem)/,
   'fs-errors':
-    /^(?:EXT4-fs|XFS) (?:error )?\((?:device )?(?<resource>[\w-]+)\)(?:(?<=error \(.*)|.*(?:with errors|Remounting filesystem read-only|[Cc]orrupt|[Ss]hut(?:ting)? down))/,
+    /^(?:EXT4-fs|XFS) (?:error )?\((?:device )?(?<resource>[\w-]+)\)(?:(?<=error \(.*)|.*(?:with errors|[Cc]orrupt))/,
 } as const;
 
 /** What an event of `lab` itself shows beyond its kind. */

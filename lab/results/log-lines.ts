@@ -60,7 +60,7 @@ const noise = anyOf(
   /\btransition \d|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node|Actions:(?!.*blocked)/,
   /Result of \w+ operation (?:[^(]*$|.*(?:Timed Out|inactive))|Unexpected result \(|is implicit|is unclean$/,
   /unexpectedly down|Stonith\/shutdown of|Failed to receive the leave|hung_task_timeout/,
-  /Called drbdadm|Exit code \d+$|Command output: *$|helper command: /,
+  /Called drbdadm|Exit code \d+$|Command output: *$|Generic error$|callbacks suppressed|helper command: /,
   /^(?:block )?drbd\S* ?\S*: (?:\w+\( |sock_|short read|meta connection|error receiving)/,
 );
 

@@ -225,7 +225,7 @@ const table = {
   connect: { label: 'connect replicas', endsWhen: 'the replicas are connected', colour: 2, ends: [] },
   'no-data': {
     label: 'no current data',
-    because: 'no running server has current data',
+    because: 'the service cannot reach current data',
     endsWhen: 'a server with current data is back',
     colour: 5,
     ends: [],

@@ -188,9 +188,13 @@ function noteWhoIsBehind({ servers }: ClusterState, atMs: number): void {
     const isCompared = Object.values(replica.volumes).some(
       ({ replication }) => replication === 'Established',
     );
+    // A server may not have noticed yet that its peer has given it up.
+    const hasPeer = all.some(
+      ([name, each]) => name === resource && each !== replica && each.connection === 'Connected',
+    );
     const takesWrites =
       primaries.length > 0 && all.some(([name, each]) => name === resource && hasUsableDisk(each));
     if (isLeftOut || (takesWrites && !hasUsableDisk(replica))) replica.behindSinceMs ??= atMs;
-    else if (isCompared && isInSync(replica)) replica.behindSinceMs = null;
+    else if (isCompared && isInSync(replica) && hasPeer) replica.behindSinceMs = null;
   }
 }

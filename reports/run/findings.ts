@@ -66,22 +66,23 @@ export function preventionSentence(record: RunRecord): string {
   if (stale === undefined) return '';
   const isProtected =
     twin !== undefined && (stale.isAlone || (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care');
-  return `${stale.node} took over with old data.${isProtected ? '' : ` ${advice.stale}`}`;
+  return isProtected ? '' : advice.stale;
 }
 
 const advices = {
   builtIn: {
     split: 'Fencing prevents two active servers: --stack pacemaker-nfs',
-    stale: 'A fencing policy in DRBD prevents that: --stack pacemaker-nfs',
+    stale: 'A fencing policy in DRBD prevents a takeover with old data: --stack pacemaker-nfs',
   },
   pacemaker: {
     split:
       'Fencing prevents two active servers. It needs stonith-enabled=true and a fence device for each server.',
-    stale: 'A fencing policy in DRBD prevents that: --set drbd.fencing=resource-only',
+    stale: 'A fencing policy in DRBD prevents a takeover with old data: --set drbd.fencing=resource-only',
   },
   heartbeat: {
     split: 'Fencing prevents two active servers. It needs stonith_host in ha.cf for each server.',
-    stale: 'A fencing policy in DRBD prevents that, with dopd and a second path for heartbeats.',
+    stale:
+      'A fencing policy in DRBD prevents a takeover with old data, with dopd and a second path for heartbeats.',
   },
   keepalived: {
     split:

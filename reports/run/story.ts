@@ -87,7 +87,7 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
 }
 
 /** A note moves below its event where there is less room. */
-const leastNoteWidth = 24;
+const leastNoteWidth = 40;
 
 /** Renders rows with their times, notes and quotes. @param wraps false cuts a quote to one line */
 export function timelineLines(

@@ -28,16 +28,22 @@ const becameMaster: Teller = (event, run) => {
   const toMs = after(run, event, isOver)?.atMs ?? Infinity;
   const setting = isSilent && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
   const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
-  if (toMs - atMs < longMs) return [master];
+  // Clients that do not reach the server show nothing about its service.
+  const refused = after(run, event, (each) => each.kind === 'connection-refused' && each.node === node);
+  const isUnready =
+    (refused?.atMs ?? Infinity) < toMs || serverAt(run, node, atMs + longMs)?.mounted === false;
+  if (toMs - atMs < longMs || !isUnready) return [master];
   const holder = serversThat(stateAt(run, atMs + longMs), isPrimary).find((name) => name !== node);
   const text =
     holder === undefined
-      ? `the script of keepalived on ${node} does not get the service running`
+      ? `the service does not run on ${node} ${toMs === Infinity ? 'although it is' : `for ${((toMs - atMs) / 1000).toFixed(1)} s after it becomes`} master`
       : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
   const quotes = quotesOf(run, holder ?? node, [atMs - longMs, toMs]);
   const weight = toMs - atMs > 3 * longMs || holder !== undefined ? 'trouble' : 'step';
   const script =
-    holder === undefined ? 'notify_master' : 'the script that keepalived runs when it stops being master';
+    holder === undefined
+      ? 'the script of notify_master'
+      : 'the script that keepalived runs when it stops being master';
   return [
     master,
     { atMs: atMs + 1, text, weight, setting: script, quotes, waits: [{ fromMs: atMs, toMs, because: text }] },
@@ -69,7 +75,7 @@ const addressRemoved: Teller = (event, run) => {
     /^(?:order|fault-injected)$/.test(motive?.kind ?? '')
   )
     return [
-      { text: `${node} gives up the service address`, weight: 'detail' },
+      { text: `${node} no longer has the service address`, weight: 'detail' },
       ...(holders.length > 1 ? staleArp(event, run) : []),
     ];
   const setting =
@@ -111,15 +117,43 @@ function staleArp(removed: TimelineEvent & { node: string }, run: Run): Happenin
   return [{ atMs, text: `${because}; no server announces the address`, weight: 'trouble', waits }];
 }
 
+/** A client that has missed the announcement asks the old MAC address several times, and only then everybody. */
+const addressAdded: Teller = (event, run) => {
+  const { node, subject, atMs } = event;
+  // The first report of a monitor is no change.
+  if (serverAt(run, node, atMs)?.watched !== true || atMs < 1000) return [];
+  const because = `the clients miss the announcement of ${node}, and keep sending to the old MAC address`;
+  const goneMs =
+    after(run, event, (each) => each.kind === 'address-removed' && each.node === node)?.atMs ?? Infinity;
+  const waits = run.clients.flatMap(({ name: client }): Wait[] => {
+    const toMs =
+      after(run, event, (each) => each.source !== 'lab' && each.node === node && each.subject === client)
+        ?.atMs ?? 0;
+    const asks = run.events.filter(
+      (each) =>
+        each.kind === 'address-asked' &&
+        each.node === client &&
+        each.subject === subject &&
+        each.atMs <= toMs &&
+        each.atMs > toMs - 4000,
+    );
+    return asks.length > 2 && toMs - atMs > longMs && toMs < goneMs
+      ? [{ fromMs: atMs, toMs, because, phase: 'arp', client }]
+      : [];
+  });
+  const has = { text: `${node} has the address ${subject}`, weight: 'detail' } as const;
+  const setting =
+    'token' in run.settings || 'deadtime' in run.settings
+      ? 'the ARP options of the agent'
+      : 'garp_master_refresh, garp_master_delay';
+  return waits.length === 0 ? [has] : [has, { text: because, weight: 'trouble', setting, waits }];
+};
+
 /** Who has the service address, and what keepalived decided. */
 export const ofAddresses: Record<string, Teller> = {
   'became-master': becameMaster,
   'address-removed': addressRemoved,
-  'address-added': ({ node, subject, atMs }, run) =>
-    // The first report of a monitor is no change.
-    serverAt(run, node, atMs)?.watched === true && atMs > 1000
-      ? [{ text: `${node} has the address ${subject}`, weight: 'detail' }]
-      : [],
+  'address-added': addressAdded,
   'fault-state': ({ node, atMs }, run) => [
     {
       text: `keepalived on ${node} enters the FAULT state`,

@@ -70,6 +70,11 @@ export const stateAt = ({ history }: Run, atMs: number): ClusterState =>
 export const serverAt = (run: Run, node: string, atMs: number): ServerState | undefined =>
   stateAt(run, atMs).servers[node];
 
+/** Returns when a server next stops running; Infinity if it does not. */
+export const downAfter = ({ history }: Run, node: string, atMs: number): number =>
+  history.find(({ event, state }) => event.atMs > atMs && state.servers[node]?.power !== 'up')?.event.atMs ??
+  Infinity;
+
 /** Returns what a server, or any server, logged in a time about what went wrong. */
 export function quotesOf(
   run: Run,

@@ -114,7 +114,11 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const [fromMs, toMs] = [previous ? borderAfter(previous, gap) : 0, borderAfter(gap, next)];
   // An earlier fault or command may still have an effect.
   const earlier = run.happenings.filter((each) => each.atMs < fromMs && isOfScenario(each)).slice(-3);
-  const near = [...earlier, ...run.happenings.filter(({ atMs }) => atMs >= fromMs && atMs < toMs)];
+  const isAwaited = ({ waits = [] }: Happening): boolean =>
+    waits.some((each) => overlapMs(gap, each.fromMs, each.toMs) > 0 && each.toMs <= endMs);
+  const near = run.happenings.filter(
+    (each) => earlier.includes(each) || isAwaited(each) || (each.atMs >= fromMs && each.atMs < toMs),
+  );
   const lastTroubleMs = near.findLast(isTrouble)?.atMs ?? 0;
   const told = near.filter(({ atMs, weight }) =>
     atMs > endMs

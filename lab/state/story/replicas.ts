@@ -2,7 +2,7 @@ import type { TimelineEvent } from '../../results/timeline.ts';
 import { hasUsableDisk, type ReplicaState } from '../cluster-state.ts';
 import { stretchesOf } from '../obstacles.ts';
 import { promotesOldData } from '../history.ts';
-import { after, before, longMs, quotesOf, serverAt, settingOf, type Teller } from './happening.ts';
+import { after, before, downAfter, longMs, quotesOf, serverAt, settingOf, type Teller } from './happening.ts';
 
 /** Events of the two servers within this time are about the same connection. */
 const sameMs = 1000;
@@ -68,7 +68,10 @@ export const drbdChange: Teller = (event, run) => {
       .map(({ startMs, endMs }) => ({
         fromMs: startMs,
         toMs: endMs,
-        because: `${text}, and no other server has current data`,
+        because:
+          serverAt(run, node, startMs + 1)?.replicas[subject]?.primary === true
+            ? `${text}, and then its peer`
+            : `${text}, and no other server has current data`,
       }));
     return [{ text, weight: 'trouble', quotes, waits }];
   }
@@ -120,5 +123,43 @@ export const ofReplicas: Record<string, Teller> = {
           },
         ]
       : [],
+  'handler-called': (event, run) => {
+    const { node, resource = '', atMs } = event;
+    // Both lines may have the same time.
+    const ended = after(
+      run,
+      { atMs: atMs - 1 },
+      (each) => each.node === node && each.shows === 'handler-ended' && each.resource === resource,
+    );
+    const toMs = Math.min(ended?.atMs ?? Infinity, downAfter(run, node, atMs));
+    if (Math.min(toMs, run.events.at(-1)?.atMs ?? 0) - atMs < 2 * longMs) return [];
+    const text = `DRBD on ${node} runs its handler ${resource}, which ${toMs === ended?.atMs ? 'is slow' : 'does not return'}`;
+    const quotes = quotesOf(run, node, [atMs, toMs], { resource });
+    return [
+      {
+        text,
+        weight: 'trouble',
+        setting: `${resource} in the handlers of DRBD`,
+        quotes,
+        waits: [{ fromMs: atMs, toMs, because: text }],
+      },
+    ];
+  },
+  // Clients wait for the constraint only while its server runs without serving.
+  'constraint-placed': (event, run) => {
+    const { node } = event;
+    const endMs = after(run, event, ({ shows }) => shows === 'constraint-removed')?.atMs ?? Infinity;
+    const demoted = after(run, event, (each) => each.kind === 'demoted' && each.node === node);
+    const text = `the fence-peer handler of DRBD allows a promotion only on ${node}`;
+    const toMs = Math.min(
+      endMs,
+      after(run, demoted ?? event, ({ kind }) => kind === 'promoted')?.atMs ?? Infinity,
+    );
+    const waits =
+      demoted !== undefined && toMs - demoted.atMs > longMs
+        ? [{ fromMs: demoted.atMs, toMs, because: text }]
+        : [];
+    return [{ text, weight: 'step', setting: settingOf(run, ['drbd.fencing']), waits }];
+  },
   'handler-hung': ({ node }) => [{ text: `a handler of DRBD hangs on ${node}`, weight: 'trouble' }],
 };

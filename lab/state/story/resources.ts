@@ -4,6 +4,7 @@ import { isPrimary } from '../cluster-state.ts';
 import {
   after,
   before,
+  downAfter,
   longMs,
   quotesOf,
   serverAt,
@@ -55,9 +56,10 @@ function limitOf(run: Run, resource: string, action: string, ms: number | undefi
 /** Names a meta attribute of a resource: its own, or else that of a group, a clone or rsc_defaults. */
 function metaOf(run: Run, resource: string, name: string): string | undefined {
   const all = Object.keys(run.settings).filter((each) => each.endsWith(`.${name}`));
-  const inherited = all.filter(
-    (each) => !run.events.some(({ action, subject = '' }) => action && each === `${subject}.${name}`),
-  );
+  const isResource = (id: string): boolean =>
+    run.events.some(({ subject }) => subject === id) ||
+    Object.keys(run.settings).some((each) => each.startsWith(`${id}.monitor`));
+  const inherited = all.filter((each) => !isResource(each.slice(0, -name.length - 1)));
   return settingOf(run, [`${resource}.${name}`, ...inherited]);
 }
 
@@ -73,9 +75,7 @@ function placeOf({ twin }: Run, resource: string): string | undefined {
 const action: Teller = (begun, run) => {
   const { node, subject, atMs, kind, action = kind === 'resource-starting' ? 'start' : 'stop' } = begun;
   const isStop = kind === 'resource-stopping';
-  const downMs =
-    run.history.find(({ event, state }) => event.atMs > atMs && state.servers[node]?.power !== 'up')?.event
-      .atMs ?? Infinity;
+  const downMs = downAfter(run, node, atMs);
   const end = [endOf(begun, run)].find((each) => each !== undefined && each.atMs <= downMs);
   const endMs = end?.atMs ?? Math.min(downMs, run.events.at(-1)?.atMs ?? atMs);
   const [isFailed, isSlow] = [end !== undefined && hasFailed(end), endMs - atMs >= longMs];
@@ -132,7 +132,7 @@ const monitor: Teller = (event, run) => {
   const text =
     timedOut === true
       ? `the monitor of ${resource} on ${server} times out`
-      : `a monitor finds that ${resource} has failed on ${server}`;
+      : `the resource ${resource} has failed on ${server}, which only its next monitor finds`;
   const intervals = Object.keys(run.settings).filter(
     (name) => name.startsWith(`${resource}.monitor`) && name.endsWith('.interval'),
   );
@@ -186,6 +186,26 @@ const barred: Teller = (event, run) => {
   return [{ text, weight: 'trouble', setting, waits }];
 };
 
+/** Tells of the first error of a file system. Its replica has the same errors. */
+const fileSystem: Teller = (event, run) => {
+  const { node, resource = '', atMs, shows } = event;
+  if (before(run, event, (each) => each.shows === shows) !== undefined) return [];
+  const stopped = after(run, { atMs: atMs - 1000 }, (each) => each.shows === 'fs-stopped');
+  if (shows === 'fs-errors' && (stopped?.atMs ?? Infinity) < atMs + 1000) return [];
+  const quotes = quotesOf(run, node, [atMs - 1000, atMs + 1000], { program: /^(?:EXT4|XFS)/ });
+  if (shows === 'fs-errors')
+    return [{ text: `the file system on ${resource} of ${node} has errors`, weight: 'serious', quotes }];
+  const text = `the file system on ${resource} of ${node} refuses writes after an error`;
+  const isOver = ({ kind }: TimelineEvent): boolean => kind === 'unmounted' || kind === 'mounted';
+  const toMs = after(run, event, isOver)?.atMs ?? Infinity;
+  const noticed = after(run, event, (each) => each.shows === 'monitor-failed')?.atMs ?? Infinity;
+  const setting =
+    'token' in run.settings && noticed > toMs
+      ? 'a monitor only tests writes with OCF_CHECK_LEVEL=20'
+      : undefined;
+  return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
+};
+
 /** What resources and their agents did, by the kind of an event or by what it shows. */
 export const ofResources: Record<string, Teller> = {
   'resource-starting': action,
@@ -200,11 +220,6 @@ export const ofResources: Record<string, Teller> = {
     },
   ],
   'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, weight: 'trouble' }],
-  'fs-errors': (event, run) => {
-    const { node, resource = '', atMs } = event;
-    const isSame = (each: TimelineEvent): boolean => each.shows === event.shows && each.node === node;
-    if (before(run, event, isSame) !== undefined) return [];
-    const quotes = quotesOf(run, node, [atMs - 1000, atMs + 1000], { program: /^(?:EXT4|XFS)/ });
-    return [{ text: `the file system on ${resource} of ${node} has errors`, weight: 'serious', quotes }];
-  },
+  'fs-errors': fileSystem,
+  'fs-stopped': fileSystem,
 };

@@ -56,7 +56,9 @@ const peerDead: Teller = (event, run) => {
   // After a boot, other timers count.
   const setting =
     serverAt(run, node, atMs)?.joining === 'alone' ? undefined : settingOf(run, ['deadtime', 'token']);
-  const isAlive = peer.power === 'up';
+  const isAlive =
+    peer.power === 'up' &&
+    !before(run, event, (each) => each.kind === 'shutdown-begun' && each.node === subject);
   return [
     {
       text: `${node} declares ${subject} dead${isAlive ? `, although ${subject} runs` : ''}`,

@@ -143,7 +143,8 @@ describe('a stall with several faults', () => {
 
   it('names a takeover with old data as the cause of a loss', () => {
     const record = recordOf('stale-standby');
-    expect(preventionSentence(record)).to.match(/^nfs02 took over with old data\. A fencing policy/);
+    expect(verdictSentence(record)).to.contain('because nfs02 took over with old data');
+    expect(preventionSentence(record)).to.match(/^A fencing policy/);
     expect(preventionSentence({ ...recordOf('crash-in-takeover'), clients: record.clients })).to.equal('');
   });
 

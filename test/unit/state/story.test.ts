@@ -86,7 +86,7 @@ describe('what went wrong in a run', () => {
   it('includes each failed monitor once', () => {
     const late = monitorFails(13, 'fs', 'error: Resource agent did not complete within 1m30s');
     expect(troubles([monitorFails(11, 'vip'), monitorFails(12, 'vip'), late])).to.deep.equal([
-      'a monitor finds that vip has failed on nfs01',
+      'the resource vip has failed on nfs01, which only its next monitor finds',
       'the monitor of fs on nfs01 times out [timeout=90s of the operation]',
     ]);
   });
@@ -125,7 +125,7 @@ describe('what went wrong in a run', () => {
     ],
     [
       'XFS (drbd0): Corruption of in-memory data detected. Shutting down filesystem',
-      'the file system on drbd0 of nfs01 has errors!',
+      'the file system on drbd0 of nfs01 refuses writes after an error!',
     ],
     ['VRRP_Script(web) failed (exited with status 1)', 'the vrrp_script web fails on nfs01'],
     ['(web) Entering FAULT STATE', 'keepalived on nfs01 enters the FAULT state'],
@@ -249,7 +249,7 @@ describe('the cause of an outage', () => {
   it('is a master of keepalived that does not serve', () => {
     const events = [unplugged, event(13, 'nfs02', 'became-master'), event(49, 'nfs02', 'service-holder')];
     expect(outage(events, {}).causes).to.deep.equal([
-      'the script of keepalived on nfs02 does not get the service running',
+      'the service does not run on nfs02 for 36.0 s after it becomes master',
     ]);
   });
 

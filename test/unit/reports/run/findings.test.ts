@@ -368,7 +368,7 @@ describe('the advice against lost writes', () => {
   });
 
   it('names no fencing policy that would not have helped', () => {
-    expect(preventionSentence({ ...alone, twin })).to.equal('nfs01 took over with old data.');
+    expect(preventionSentence({ ...alone, twin })).to.equal('');
   });
 
   it('is left to a confirmed finding', () => {
