@@ -35,7 +35,7 @@ async function planOf(files: Files, ...set: string[]) {
 describe('the plan of a twin', () => {
   it('has boot scripts that need no free block of the root file system after their first run', async () => {
     const file = await planOf(filesOf('shared-disk'));
-    const lines = `${file('z1', 'lab/network.sh')}${file('z1', 'lab/disks.sh')}`.split('\n');
+    const lines = `${file('nfs1', 'lab/network.sh')}${file('nfs1', 'lab/disks.sh')}`.split('\n');
     const writing = lines.filter((line) => /(>|tee )\/etc\/| -o new/.test(line));
     expect(writing).to.have.length(3);
     for (const line of writing) expect(line).to.include(' || ');
