@@ -107,7 +107,9 @@ export function reasonsIn(lines: readonly LogLine[], most: number, resource?: st
     const named = source === 'kernel' ? null : /^(?!notice|warning|error)([^\s:]+): (.*)$/s.exec(line.text);
     const [, program = '', words = line.text] = named ?? [];
     const text = withoutSecrets(
-      words.replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '').replaceAll('#012', '; '),
+      words
+        .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
+        .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; '),
     );
     const isOwn = resource !== undefined && isOf(resource, program, text);
     const ofTrouble = isOwn ? 0 : ofManager.test(line.text) ? 4 : source === 'kernel' ? 2 : 1;

@@ -1,7 +1,7 @@
 import type { RunRecord, Verdict } from '../../../lab/results/record.ts';
 import { shortSeconds } from '../../shared/figures.ts';
 import { cautionsOf } from '../explain.ts';
-import { brokenDetail, lockWaitSentence, openChecks, shownVerdict, verdictSentence } from '../verdict.ts';
+import { brokenDetail, lockWaitSentence, openChecks, shownVerdict, verdictSentences } from '../verdict.ts';
 import { h } from '../../shared/html.ts';
 import type { Content, Html } from '../../shared/html.ts';
 
@@ -16,13 +16,14 @@ export function verdictBadge(verdict: Verdict): Html {
 export function header(record: RunRecord): Html {
   const verdict = shownVerdict(record);
   const detail = brokenDetail(record);
-  const locks = record.broken === null ? lockWaitSentence(record) : '';
+  const [first = '', ...rest] = verdictSentences(record);
+  const more = [...rest, record.broken === null ? lockWaitSentence(record) : ''].join(' ').trim();
   const cautions = record.clients.length === 0 ? [] : cautionsOf(record);
   const against = openChecks(record);
   return h`<header class="top ${verdict}">
 <p class="what">${verdictBadge(verdict)} <b>${record.scenario}</b> on <b>${record.stack}</b></p>
-<h1>${unbroken(verdictSentence(record), record.faults[0]?.name)}</h1>
-${locks !== '' && h`<p class="also">${unbroken(locks)}</p>`}
+<h1>${unbroken(first, record.faults[0]?.name)}</h1>
+${more !== '' && h`<p class="also">${unbroken(more)}</p>`}
 ${detail.length > 0 && h`<pre class="more" tabindex="0">${detail.join('\n')}</pre>`}
 ${
   against.length > 0 &&

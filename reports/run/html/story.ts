@@ -9,7 +9,7 @@ export function storySection(record: RunRecord): Html {
     const cells = rows.map(({ at, event, note, quotes = [] }) => [
       `${at.toFixed(1)}\u00a0s`,
       [event, ...quotes.map((quote) => h`<br><code class="note">${quote}</code>`)],
-      note !== '' && h`<code>${note}</code>`,
+      note.split(' ').map((word) => h`<code class="keep">${word}</code> `),
     ]);
     return h`<h3>${title}</h3>${table(title, ['Time', 'Event', 'Setting'], cells, { numeric: [0] })}`;
   });
