@@ -40,7 +40,8 @@ export function predictionLine({ prediction }: Window): string {
 /** The prediction, what it is made of, and how the stall compares with it. */
 export function predictionSentences(window: Window): string[] {
   const { prediction, stallSeconds } = window;
-  if (prediction === null || stallSeconds === null || stallSeconds < ordinaryWriteSeconds) return [];
+  if (prediction === null || stallSeconds === null) return [];
+  if (stallSeconds < ordinaryWriteSeconds) return ['There was no stall to compare with a prediction.'];
   const { floorSeconds, expectedSeconds, band, basis, terms } = prediction;
   const floor =
     floorSeconds > 0

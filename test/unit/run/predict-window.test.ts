@@ -60,7 +60,10 @@ describe('what a window is predicted from', () => {
   it('is not compared with a window without a stall', () => {
     const measured = exampleRecord().windows[0] ?? expect.fail('no window');
     const quick = { ...measured, prediction: predicted([exampleRecord()]), stallSeconds: 0.002 };
-    expect([standingOf(quick), predictionSentences(quick)]).to.deep.equal(['not predicted', []]);
+    expect([standingOf(quick), predictionSentences(quick)]).to.deep.equal([
+      'not predicted',
+      ['There was no stall to compare with a prediction.'],
+    ]);
     expect(standingOf({ ...quick, stallSeconds: 2 })).to.equal('below the floor');
   });
 
