@@ -4,6 +4,7 @@ import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
 import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
 import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import type { Settings } from '../../lab/stack.ts';
+import { resolveSettings } from '../../lab/stack/settings.ts';
 import { silent } from '../../lab/util/progress.ts';
 import { twinOf } from '../../provisioners/twin/stack.ts';
 import { edited, folderWith, waitingForLease, type Files } from './files.ts';
@@ -13,7 +14,7 @@ async function firstPhasesOf(files: Files, set: Settings = {}) {
   const tools = toolsIn(await ensureTools(silent, signal), signal);
   const path = folderWith(files);
   const twin = twinOf(await readCluster(await collect(path), tools), { name: 'twin', path, options: {} });
-  const defaults = Object.fromEntries(twin.settings.map((each) => [each.name, each.defaults.current]));
+  const defaults = resolveSettings(twin, 'current', {});
   return twin
     .phases({ cause: 'planned', from: 'san1', to: 'san2', emulated: true }, { ...defaults, ...set })
     .slice(0, 2)

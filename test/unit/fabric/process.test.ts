@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { execa } from 'execa';
 import { spawn } from 'node:child_process';
 import { chmod, mkdir, readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -42,6 +43,14 @@ describe("the fabric's process", () => {
     const config = exampleConfig(directory);
     const [{ pid }, same] = await Promise.all([startFabric(config), startFabric(config)]);
     expect(same.pid).to.equal(pid);
+    // On a busy host, the process that lost may start so late that it would replace the one that is killed below.
+    const alone = async () => {
+      const { stdout } = await execa('pgrep', ['-f', join(directory, 'fabric.json')]);
+      return stdout === String(pid)
+        ? ({ done: true, value: undefined } as const)
+        : ({ done: false, state: stdout } as const);
+    };
+    await waitFor('the end of the second fabric', alone, { timeoutMs: 20_000, everyMs: 20 });
     expect(await startFabric(config)).to.deep.equal({ pid });
     const self = identify(pid);
     expect(await readFile(join(directory, 'fabric.pid'), 'utf8')).to.equal(self && identityText(self));
