@@ -23,8 +23,8 @@ import {
   verdictSentences,
 } from './verdict.ts';
 
-/** With the three lines that point to the page, a failed run fits on a screen of 30 lines. */
-const screenLines = 27;
+/** With the four lines that follow it, a failed run fits on a screen of 30 lines. */
+const screenLines = 26;
 
 /**
  * The result of a run for a terminal: what happened, the clients, and where the longest stall comes from.

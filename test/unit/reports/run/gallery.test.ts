@@ -28,7 +28,7 @@ describe('the gallery of real failures', () => {
       const terminal = renderTerminal(record, layout);
       expect(verdictSentences(record)[0]).to.match(first);
       for (const words of shown) expect(terminal.replace(/\s+/g, ' ')).to.contain(words);
-      expect(terminal.trimEnd().split('\n')).to.have.length.at.most(27);
+      expect(terminal.trimEnd().split('\n')).to.have.length.at.most(26);
       const explained = record.windows.length === 0 ? '' : renderExplanation(explain(record), layout);
       for (const text of [terminal, explained])
         expect(text.replace(/\s+/g, ' ')).not.to.match(never).and.not.to.match(unwanted);
