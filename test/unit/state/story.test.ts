@@ -233,7 +233,7 @@ describe('the cause of an outage', () => {
     });
   });
 
-  it('is told for a second service too', () => {
+  it('is found for a second service too', () => {
     const record = runOf([unplugged]);
     const clients = ['NFS', 'Samba'].flatMap((service) =>
       record.clients.map((each) => ({ ...each, name: service, service })),

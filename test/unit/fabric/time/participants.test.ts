@@ -57,7 +57,7 @@ describe('the participants of virtual time', () => {
   });
 
   for (const when of ['while it sleeps', 'before its request to sleep has arrived'])
-    it(`let no round begin until one of them has read what it was told ${when}`, async () => {
+    it(`let no round begin until one of them has read its messages ${when}`, async () => {
       const { participants, log } = create();
       const one = participants.join();
       if (when !== 'while it sleeps') participants.tell();

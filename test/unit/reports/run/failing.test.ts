@@ -20,7 +20,7 @@ describe('stretches of errors', () => {
     ]);
   });
 
-  it('of kinds that alternate are told by kind', () => {
+  it('of kinds that alternate are reported by kind', () => {
     const failing = client([1000, 'EIO'], [1500, 'ESTALE'], [2000, 'EIO'], [2500, 'ESTALE']);
     expect(errorStretchesOf(failing)).to.deep.equal([
       { error: 'EIO', fromMs: 1000, toMs: 2000, operations: 2 },
