@@ -1,13 +1,8 @@
 import type { Window } from '../results/record.ts';
 import type { Stall } from '../results/stall.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
+import { retryKinds } from '../results/client-timers.ts';
 
-/** Events that show a client trying to reach the service. */
-export const retryKinds: ReadonlySet<string> = new Set([
-  'retransmission',
-  'request-unanswered',
-  'connection-attempt',
-]);
 /** Segments that follow each other within this time belong to the same retry. */
 const sameRetryMs = 100;
 /** A shorter stall is over before a client retries. */

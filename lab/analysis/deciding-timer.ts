@@ -1,13 +1,8 @@
-import { clientTimers } from '../results/client-timers.ts';
+import { clientTimers, retryKinds } from '../results/client-timers.ts';
 import type { Window } from '../results/record.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 
-const segmentKinds = new Set([
-  'retransmission',
-  'request-unanswered',
-  'connection-attempt',
-  'connection-refused',
-]);
+const segmentKinds = new Set([...retryKinds, 'connection-refused']);
 /** Segments that follow each other within this time have the same cause. */
 const sameCauseMs = 100;
 

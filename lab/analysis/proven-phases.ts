@@ -4,9 +4,10 @@ import type { TimelineEvent } from '../results/timeline.ts';
 import { isPrimary, serversThat } from '../state/cluster-state.ts';
 import { periodsOf, type StateChange } from '../state/history.ts';
 import { stretchesOf } from '../state/obstacles.ts';
-import { longMs, settingOf } from '../state/story/happening.ts';
+import { longMs, type Wait } from '../state/story/happening.ts';
 import { happeningsOf } from '../state/story/happenings.ts';
-import { retryKinds } from './client-retries.ts';
+import { managerOf, settingOf, detectionMs } from '../state/story/name-settings.ts';
+import { retryKinds } from '../results/client-timers.ts';
 
 /**
  * A stall is first cut into the phases that a clean takeover has. This keeps only the names that the events bear out. Time in which
@@ -35,9 +36,42 @@ export function withProvenPhases(record: RunRecord): RunRecord {
         .map((wait, n) => ({ ...wait, evidence: text, governedBy: n === 0 ? setting : undefined })),
     );
     const phases = [...obstacles, ...failures].reduce(withSpan, window.phases).map(inSequence);
-    return { ...window, phases: phases.flatMap((phase) => proven(phase, window, record, history)) };
+    const named = phases
+      .flatMap((phase) => proven(phase, window, record, history))
+      .flatMap((phase) => withinTimer(phase, record, failures));
+    return { ...window, phases: named.flatMap((phase) => withReasons(phase, failures)) };
   });
   return { ...record, windows, phases: windows[0]?.phases ?? record.phases };
+}
+
+/** A timer explains a wait only as far as it reaches. With keepalived, a release ends with the demotion. */
+function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: readonly Span[]): Phase[] {
+  const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
+  // A cluster manager that starts meanwhile has other timers.
+  const begunMs = events.findLast(({ kind, atMs }) => kind === 'manager-started' && atMs < endMs)?.atMs ?? 0;
+  const demoted = events.findLast(
+    ({ kind, atMs }) => kind === 'demoted' && atMs >= startMs - 1000 && atMs <= endMs,
+  );
+  const [fromMs = startMs, toMs = endMs] =
+    {
+      detect: [begunMs > startMs ? endMs : Math.max(startMs, endMs - (detectionMs(settings) ?? Infinity))],
+      monitor: [waits.find((each) => each.phase === 'monitor' && Math.abs(each.toMs - endMs) < 1000)?.fromMs],
+      release: [startMs, 'advert_int' in settings ? (demoted?.atMs ?? endMs) + 1000 : endMs],
+    }[phase.name] ?? [];
+  if (fromMs - startMs < longMs && endMs - toMs < longMs) return [phase];
+  const rest = { ...bare(phase), name: 'unexplained' };
+  return [...part(rest, startMs, fromMs), ...part(phase, fromMs, toMs), ...part(rest, toMs, endMs)];
+}
+
+/** Time that fits no phase may still have a reason in the story. */
+function withReasons(phase: Phase, waits: readonly (Wait & Span)[]): Phase[] {
+  const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
+  const wait = waits.find(
+    ({ fromMs, toMs }) => toMs < Infinity && Math.min(toMs, endMs) - Math.max(fromMs, startMs) >= longMs,
+  );
+  if (phase.name !== 'unexplained' || wait === undefined) return [phase];
+  const own = { ...wait, phase: 'trouble', toMs: Math.min(wait.toMs, endMs), governedBy: wait.because };
+  return withSpan([phase], own).flatMap((each) => withReasons(each, waits));
 }
 
 /** A fenced server has nothing to release, and a server that the client only had to find had nothing to start. */
@@ -63,17 +97,14 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
     .reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0);
   // keepalived reports no actions, and a virtual machine boots after the cluster has started it.
   const reportsActions =
-    history.length > 0 &&
-    ('token' in record.settings || 'deadtime' in record.settings) &&
-    !within(0, ({ kind }) => kind === 'vm-started');
+    history.length > 0 && managerOf(record) !== undefined && !within(0, ({ kind }) => kind === 'vm-started');
   if (ofActions.includes(name) && reportsActions && endMs - startMs - busyMs > 2 * longMs)
     return [unexplained];
   if (name === 'release') {
     if (within(Math.min(window.startMs, startMs), ({ kind }) => kind === 'order'))
       return [{ ...bare(phase), includes }];
-    const isReleasing = ({ kind }: TimelineEvent): boolean =>
-      /^(?:demoted|address-removed|release-begun|resource-stop|became-backup)/.test(kind);
-    if (endMs - startMs < 1000 || within(startMs - 1000, isReleasing)) return [phase];
+    const releasing = /^(?:demoted|address-removed|release-begun|resource-stop|became-backup)/;
+    if (endMs - startMs < 1000 || within(startMs - 1000, ({ kind }) => releasing.test(kind))) return [phase];
     // keepalived declares no server dead. It just becomes master.
     const governedBy = settingOf(record, ['advert_int']);
     const isDetection = within(endMs, ({ kind }) => kind === 'became-master') !== undefined;

@@ -1,46 +1,44 @@
-import type { Check, Judgement } from '../check.ts';
-import { worstFirst } from '../check.ts';
+import { worstFirst, type Check, type Judgement } from '../check.ts';
 import type { RunRecord, Window } from '../results/record.ts';
 import { stallsOutside, unnoticedSeconds, type OutsideStall } from '../results/stalls-outside-windows.ts';
+import { becauseIn } from '../state/story/outages.ts';
 
 /** No client stalled for longer than the settings of the stack allow. Outside the measured windows, stalls must be short. */
 export const stallWithinBudget: Check = {
   name: 'stall-within-budget',
   judge(record: RunRecord): Judgement {
     if (record.windows.length === 0) return { verdict: 'unknown', message: 'no stall was measured' };
-    const clients = record.clients.map((client) => client.name);
     const outside = stallsOutside(record);
     return worstFirst([
-      ...record.windows.flatMap((window) => judgeWindow(window, clients, outside)),
+      ...record.windows.flatMap((window) => judgeWindow(window, record, outside)),
       ...outside
         .filter((stall) => stall.window === null)
         .slice(0, 1)
-        .map(judgeOutside),
+        .map((stall) => judgeOutside(stall, record)),
     ]);
   },
 };
 
-function judgeOutside({ client, seconds: length, startMs, endMs, open }: OutsideStall): Judgement {
+function judgeOutside(
+  { client, seconds: length, startMs, endMs, open }: OutsideStall,
+  record: RunRecord,
+): Judgement {
   const span = open
     ? `from ${seconds(startMs / 1000)} to the end of the run`
     : `from ${seconds(startMs / 1000)} to ${seconds(endMs / 1000)}`;
   return {
     verdict: 'fail',
-    message: `${client} stalled for ${seconds(length)} outside the measured windows, ${span}; the limit there is ${seconds(unnoticedSeconds)}`,
+    message: `${client} stalled for ${seconds(length)} outside the measured windows, ${span}${becauseIn(record, startMs, endMs)}; the limit there is ${seconds(unnoticedSeconds)}`,
   };
 }
 
-function judgeWindow(
-  window: Window,
-  clients: readonly string[],
-  outside: readonly OutsideStall[],
-): Judgement[] {
+function judgeWindow(window: Window, record: RunRecord, outside: readonly OutsideStall[]): Judgement[] {
   const { name, stalls, budget, without } = window;
   const allowedFor = ({ budget: own = budget }: Window['stalls'][number]): string =>
     `the budget of ${seconds(own.seconds)}`;
-  const silent = clients.filter(
-    (client) => client !== without && !stalls.some((stall) => stall.client === client),
-  );
+  const silent = record.clients
+    .map((client) => client.name)
+    .filter((client) => client !== without && !stalls.some((stall) => stall.client === client));
   const unmeasured = silent.map((client): Judgement => {
     return { verdict: 'unknown', message: `no write of ${client} was acknowledged in ${name}` };
   });
@@ -54,26 +52,16 @@ function judgeWindow(
     .toSorted((a, b) => excessOf(b) - excessOf(a))
     .flatMap((stall): Judgement[] => {
       const over = excessOf(stall);
-      const allowed = allowedFor(stall);
-      const excess = over > 0 ? `${seconds(over)} over` : 'within';
-      if (stall.open) {
-        const whole = outside.find((each) => each.window === name && each.client === stall.client);
-        const later =
-          whole === undefined || whole.open ? '' : `; it wrote again after ${seconds(whole.seconds)}`;
-        return [
-          {
-            verdict: 'fail',
-            message: `${stall.client} was still blocked at the end of ${name}, after ${seconds(stall.seconds)}, ${excess} ${allowed}${later}`,
-          },
-        ];
-      }
-      if (over <= 0) return [];
-      return [
-        {
-          verdict: 'fail',
-          message: `${stall.client} stalled for ${seconds(stall.seconds)} in ${name}, ${excess} ${allowed}`,
-        },
-      ];
+      if (over <= 0 && !stall.open) return [];
+      const whole = outside.find((each) => each.window === name && each.client === stall.client);
+      const later =
+        whole === undefined || whole.open ? '' : `; it wrote again after ${seconds(whole.seconds)}`;
+      const what = stall.open
+        ? `was still blocked at the end of ${name}, after ${seconds(stall.seconds)}`
+        : `stalled for ${seconds(stall.seconds)} in ${name}`;
+      const excess = `${over > 0 ? `${seconds(over)} over` : 'within'} ${allowedFor(stall)}`;
+      const because = becauseIn(record, stall.startMs, stall.endMs);
+      return [{ verdict: 'fail', message: `${stall.client} ${what}, ${excess}${because}${later}` }];
     });
   if (bad.length > 0 || unmeasured.length > 0) return [...bad.slice(0, 1), ...unmeasured];
   const longest = stalls.reduce((a, b) => (b.seconds > a.seconds ? b : a));

@@ -4,7 +4,6 @@ import { Situation, causes, type CauseId } from '../results/hunt-ids.ts';
 import { roles, type Role, type Step } from '../results/hunt-steps.ts';
 import { harms, type Harm, type Moment, type Outcome } from '../results/hunt.ts';
 import type { RunRecord } from '../results/record.ts';
-import { cameToRest } from '../results/unrest.ts';
 import {
   couldServe,
   defectOf,
@@ -21,6 +20,8 @@ import {
 } from '../state/cluster-state.ts';
 import { historyOf, promotesOldData, type StateChange } from '../state/history.ts';
 import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } from './checks.ts';
+import { becauseIn } from '../state/story/outages.ts';
+import { cameToRest } from '../checks/came-to-rest.ts';
 
 const checkOf: Record<Harm['kind'], string> = {
   'lost-writes': 'no-acknowledged-write-lost',
@@ -40,7 +41,8 @@ const onlyWhenOwed: readonly Harm['kind'][] = ['failed-writes', 'lost-lock'];
 const failureIn = ({ checks }: RunRecord, kind: Harm['kind']): string | undefined =>
   checks.find(
     ({ name, verdict }) =>
-      verdict === 'fail' && (name === checkOf[kind] || (name === cameToRest && kind === 'needs-operator')),
+      verdict === 'fail' &&
+      (name === checkOf[kind] || (name === cameToRest.name && kind === 'needs-operator')),
   )?.message;
 
 /** A step comes this long after or before an event. */
@@ -120,12 +122,13 @@ function harmOf(
   );
   if (kind === undefined) return undefined;
   const causeId = failure('two-active') === undefined ? causeOf(record, history, kind) : 'both-active';
+  const because = kind === 'no-service' || kind === 'long-stall' ? becauseIn(record) : '';
   // Without a known cause, only tries with the same actions are taken for the same finding.
   return {
     kind,
     cause: causeId ? causes[causeId] : `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
     ...(causeId && { causeId }),
-    message: (kind === 'lost-writes' ? lossOf(record) : undefined) ?? failure(kind) ?? '',
+    message: ((kind === 'lost-writes' ? lossOf(record) : undefined) ?? failure(kind) ?? '') + because,
   };
 }
 

@@ -16,3 +16,10 @@ export const resetByServer = 'the new server, which resets the TCP connections o
 /** Whether the client came back at a time of its own, and not as soon as the service did. */
 export const isClientTimer = ({ timer }: Partial<Phase> = {}): boolean =>
   timer === 'retry' || timer === 'timeo';
+
+/** Events that show a client trying to reach the service. */
+export const retryKinds: ReadonlySet<string> = new Set([
+  'retransmission',
+  'request-unanswered',
+  'connection-attempt',
+]);

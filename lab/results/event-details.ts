@@ -11,6 +11,12 @@ const signs = {
     /Unexpected result \(.*\) was recorded for monitor of (?<resource>[^\s:]+)\S* on (?<server>\S+)/,
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
+  decided: /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[^\s:]+)/,
+  // Not the attributes that Pacemaker keeps for itself, nor one that a server gets after its boot.
+  'attribute-changed':
+    /Setting (?!master-|fail-count|last-failure|shutdown|terminate|#(?!health))(?<resource>[^\s[]+)\[(?<server>[^\]]+)\].*: (?!\(unset\) -> (?!red|yellow|-))\S+ -> (?<value>\S+)/,
+  unmanaged: /Unmanaged (?:instance|resource) (?<resource>[^\s:]+)/,
+  'manager-begun': /^systemd: Started (?<resource>heartbeat|keepalived|pacemaker)\.service/,
   'failure-expired': /Clearing failure of (?<resource>[^\s:]+)\S* on (?<server>\S+) because it expired/,
   'to-be-fenced': /node (?<server>\S+) will be fenced/i,
   'fence-delayed': /Delaying '\w+' action targeting (?<server>\S+) using (?<resource>\S+)/,
@@ -55,7 +61,8 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
   if (source !== 'cluster' && source !== 'kernel') return event;
   const [shows, pattern] = Object.entries(signs).find(([, each]) => each.test(text)) ?? [];
   if (shows === undefined && kind === 'log') return event;
-  const action = /\b(start|stop|promote|demote)(?: operation|$)/.exec(text)?.[1];
+  const action = (/Actions: (\w+)/.exec(text) ??
+    /\b(start|stop|promote|demote)(?: operation|$)/.exec(text))?.[1]?.toLowerCase();
   // Such as 1m30s or 9000 ms: the limit of an operation, or the silence of a peer.
   const time = /\b(?:within|after|interval|received in) ((?:[\d.]+ ?(?:ms|[hms]))+)\b/.exec(text)?.[1];
   const parts = [...(time ?? '').matchAll(/([\d.]+) ?(ms|[hms])/g)];

@@ -55,7 +55,7 @@ const noise = anyOf(
   // What healthy clusters log too.
   /no active links|Watchdog not enabled|missing a recovery key|Blind faith|empty value in mapping|No pkts missing/,
   /Logging daemon is disabled|Core dumps could be lost|Consider setting|No STONITH device|disks are not protected/,
-  /is not a TTY|loop_device_mapping|nfs-idmapd is not running|INFO: Running (?:start|stop) for/,
+  /is not a TTY|pam_unix|loop_device_mapping|nfs-idmapd is not running|INFO: Running (?:start|stop) for/,
   // What only repeats an event or another line.
   /\btransition \d|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node|Actions:(?!.*blocked)/,
   /Result of \w+ operation (?:[^(]*$|.*(?:Timed Out|inactive))|Unexpected result \(|is implicit|is unclean$/,
@@ -91,40 +91,44 @@ export interface Reason {
   times: number;
 }
 
-/** Lines that differ only in their numbers say the same. */
-export const shapeOf = (text: string): string => text.replace(/\d+/g, '0');
+/** Lines that differ only in their numbers say the same. A name such as db1 is no number. */
+export const shapeOf = (text: string): string => text.replace(/(?<![a-z\d])\d[\dxa-f]*/g, '0');
+
+/** Returns a line as reports quote it, without its severity and without secrets. */
+export function reasonOf(line: LogLine): Reason {
+  const named =
+    line.source === 'kernel' ? null : /^(?!notice|warning|error)([^\s:]+): (.*)$/s.exec(line.text);
+  const [, program = '', words = line.text] = named ?? [];
+  const text = withoutSecrets(
+    words
+      .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
+      .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; ')
+      .replace(/ {2,}/g, ' '),
+  );
+  const shortened = text.length > 200 ? `${text.slice(0, 200)}…` : text;
+  return { node: line.node ?? '', program, text: shortened, isTrouble: reportsTrouble(line), times: 1 };
+}
 
 /**
- * Returns the distinct lines that best explain a failure, without secrets. A cluster manager mostly passes on what an agent, a unit or
- * the kernel has reported, so its lines come last.
+ * Returns the distinct lines that best explain a failure. A cluster manager mostly passes on what an agent, a unit or the kernel has
+ * reported, so its lines come last.
  * @param resource the lines of its agent come first; without any about trouble, its last ones count
  */
 export function reasonsIn(lines: readonly LogLine[], most: number, resource?: string): Reason[] {
   const found = new Map<string, Reason & { rank: number }>();
   const progress = resource === undefined ? [] : lines.filter(reportsProgress).reverse();
   for (const line of new Set([...lines.filter(reportsTrouble), ...progress])) {
-    const { node = '', source } = line;
-    const named = source === 'kernel' ? null : /^(?!notice|warning|error)([^\s:]+): (.*)$/s.exec(line.text);
-    const [, program = '', words = line.text] = named ?? [];
-    const text = withoutSecrets(
-      words
-        .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
-        .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; '),
-    );
+    const reason = reasonOf(line);
+    const { node, program, text, isTrouble } = reason;
     const isOwn = resource !== undefined && isOf(resource, program, text);
-    const ofTrouble = isOwn ? 0 : ofManager.test(line.text) ? 4 : source === 'kernel' ? 2 : 1;
-    const isTrouble = reportsTrouble(line);
-    const rank = isTrouble ? ofTrouble : isOwn ? 3 : 5;
-    const reason = found.get(shapeOf(text)) ?? {
-      node,
-      program,
-      text: text.length > 200 ? `${text.slice(0, 200)}…` : text,
-      isTrouble,
-      times: 0,
-      rank,
-    };
-    if (reason.node === node && reason.program === program) reason.times += 1;
-    found.set(shapeOf(text), reason);
+    // The agent of another resource says nothing about this one.
+    if (resource !== undefined && !isOwn && /^\w+\((?!default\))|_monitor_0@/.test(`${program} ${text}`))
+      continue;
+    const ofTrouble = isOwn ? 0 : ofManager.test(line.text) ? 4 : line.source === 'kernel' ? 2 : 1;
+    const known = found.get(shapeOf(text));
+    if (known === undefined)
+      found.set(shapeOf(text), { ...reason, rank: isTrouble ? ofTrouble : isOwn ? 3 : 5 });
+    else if (known.node === node && known.program === program) known.times += 1;
   }
   const all = [...found.values()].sort((a, b) => a.rank - b.rank);
   // Progress only counts if no agent or service has reported trouble.
@@ -135,4 +139,11 @@ export function reasonsIn(lines: readonly LogLine[], most: number, resource?: st
 export function isOf(resource: string, program: string, text: string): boolean {
   const isOutput = text.startsWith(`${resource}_`) && text.includes(' output [');
   return isOutput || program.split(/[()]/).includes(resource);
+}
+
+/** Returns true for the line with which Linux reports an oops or a panic. A crash that somebody asked for does not count. */
+export function isKernelCrash(line: string): boolean {
+  return /^(?:BUG: |Oops: |kernel BUG at |general protection fault|Kernel panic - (?!not syncing: sysrq ))/.test(
+    line,
+  );
 }

@@ -54,6 +54,12 @@ const table = {
   // something fails (lab/analysis/proven-phases.ts)
   replica: { label: 'wait for the replica', endsWhen: 'DRBD gives up its peer', colour: 3, ends: [] },
   'failed-start': { label: 'failed start', endsWhen: 'the start has failed', colour: 6, ends: [] },
+  trouble: {
+    label: 'other trouble',
+    endsWhen: 'the trouble that the story tells of ends',
+    colour: 5,
+    ends: [],
+  },
   monitor: { label: 'wait for a monitor', endsWhen: 'the cluster manager reacts', colour: 2, ends: [] },
   'failed-stop': {
     label: 'failed stop',

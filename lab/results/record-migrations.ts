@@ -28,6 +28,7 @@ const hiddenByCache = 31;
  * 7 to 8: `unseenLoss` marks the earlier NFS writer; `missing`, `problem` and `uncertaintyMs` of tenures are optional.
  * 8 to 9: `service` of clients, `budget` of stalls and `twin.sharedDisk` are optional.
  * 9 to 10: `logs` and `twin.findings` are optional; events get their further fields in older-details.ts.
+ * 10 to 11: `twin.statements` and `value` of events are optional.
  */
 export function withNewerFields(json: unknown): unknown {
   const migrations = [
@@ -40,6 +41,7 @@ export function withNewerFields(json: unknown): unknown {
     version8,
     raise(9),
     raise(10),
+    raise(11),
   ];
   return migrations.reduce((record, migrate) => migrate(record), json);
 }

@@ -7,7 +7,7 @@ import { TimelineEvent } from './timeline.ts';
 import { TwinFacts } from './twin-facts.ts';
 
 /** Version of the record's schema. A reader refuses newer ones and reads older ones. */
-export const recordSchema = 10;
+export const recordSchema = 11;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;

@@ -1,15 +1,9 @@
-import type { RunRecord } from './record.ts';
+import type { ClientResult, RunRecord } from './record.ts';
+import type { Stall } from './stall.ts';
 
 /** A time without an acknowledgement that no window measures whole. */
-export interface OutsideStall {
+export interface OutsideStall extends Stall {
   client: string;
-  /** Longest time without an acknowledgement minus the schedule's interval. */
-  seconds: number;
-  startMs: number;
-  /** The acknowledgement that ended it, or the end of the last operation of this client. */
-  endMs: number;
-  /** True when no acknowledgement ended it. */
-  open: boolean;
   /** The window that was closed during it, and has it as open; null where it lies between windows, or behind the last. */
   window: string | null;
 }
@@ -23,33 +17,37 @@ export const unnoticedSeconds = 5;
  * @returns the longest first
  */
 export function stallsOutside({ clients, windows }: Pick<RunRecord, 'clients' | 'windows'>): OutsideStall[] {
-  return clients.flatMap((client) => outsideOf(client, windows)).sort((a, b) => b.seconds - a.seconds);
+  const outside = clients.flatMap((client) =>
+    gapsOf(client, windows[0]?.startMs).flatMap((gap): OutsideStall[] => {
+      const { startMs, endMs, seconds } = gap;
+      const isInside = windows.some((window) => window.startMs <= endMs && endMs <= window.endMs);
+      if (seconds <= unnoticedSeconds || isInside) return [];
+      const cutShort = windows.findLast(
+        (window) =>
+          startMs <= window.endMs &&
+          window.endMs < endMs &&
+          window.stalls.some((each) => each.client === client.name && each.open),
+      );
+      return [{ client: client.name, ...gap, window: cutShort?.name ?? null }];
+    }),
+  );
+  return outside.sort((a, b) => b.seconds - a.seconds);
 }
 
-function outsideOf(
-  { name, samples }: RunRecord['clients'][number],
-  windows: RunRecord['windows'],
-): OutsideStall[] {
-  const first = windows[0];
-  if (first === undefined) return [];
-  const { intervalMs, endMs: ends, error: errors } = samples;
-  const acknowledged = ends.filter((_, i) => errors[i] === null).sort((a, b) => a - b);
-  const lastMs = ends.reduce((latest, each) => Math.max(latest, each), 0);
-  return acknowledged.flatMap((previous, i): OutsideStall[] => {
-    const next = acknowledged[i + 1];
+/**
+ * Returns the times of a second or more between the acknowledgements of a client, if they end after `fromMs`.
+ * @param untilMs an open gap ends with the last operation, but not before this time
+ */
+export function gapsOf({ samples }: ClientResult, fromMs = Infinity, untilMs = 0): Stall[] {
+  const { intervalMs, endMs: ends, error } = samples;
+  const acknowledged = ends.filter((_, n) => error[n] === null).sort((a, b) => a - b);
+  const lastMs = ends.reduce((latest, each) => Math.max(latest, each), untilMs);
+  return acknowledged.flatMap((previous, n) => {
+    const [startMs, next] = [previous + intervalMs, acknowledged[n + 1]];
     const endMs = next ?? lastMs;
-    const startMs = previous + intervalMs;
     const seconds = Math.round(endMs - startMs) / 1000;
-    const inside = windows.some((window) => window.startMs <= endMs && endMs <= window.endMs);
-    if (seconds <= unnoticedSeconds || endMs < first.startMs || inside) return [];
-    const cutShort = windows.findLast(
-      (window) =>
-        startMs <= window.endMs &&
-        window.endMs < endMs &&
-        window.stalls.some(({ client, open }) => client === name && open),
-    );
-    return [
-      { client: name, seconds, startMs, endMs, open: next === undefined, window: cutShort?.name ?? null },
-    ];
+    return endMs - startMs < 1000 || endMs < fromMs
+      ? []
+      : { seconds, startMs, endMs, open: next === undefined };
   });
 }

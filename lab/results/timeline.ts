@@ -25,7 +25,9 @@ export const TimelineEvent = z.strictObject({
   resource: z.string().optional(),
   /** The server that a line names. */
   server: z.string().optional(),
-  /** Of a resource: `start`, `stop`, `promote` or `demote`. Of fencing: `reboot` or `off`. */
+  /** The new value of a node attribute. */
+  value: z.string().optional(),
+  /** Of a resource, e.g. `start` or `promote`. Of fencing: `reboot` or `off`. */
   action: z.string().optional(),
   /** A time limit has ended it. */
   timedOut: z.boolean().optional(),

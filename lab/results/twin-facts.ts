@@ -34,6 +34,8 @@ export const TwinFacts = z.strictObject({
   standIns: z.array(StandIn),
   /** The line of each setting, by its name. */
   lines: z.record(z.string(), SettingLine),
+  /** Further lines of the files, which reports may cite: rules, scripts and timers. */
+  statements: z.array(z.strictObject({ ...place, text: z.string() })).optional(),
   /** Without those that a changed setting may have remedied. Absent in older records. */
   findings: z.array(KeptFinding).optional(),
   /** The settings that differ from the files, as arguments of `--set`. */

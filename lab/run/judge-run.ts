@@ -1,4 +1,4 @@
-import { judge, overall } from '../check.ts';
+import { judge, overall, type Check } from '../check.ts';
 import { locksKept } from '../checks/locks-kept.ts';
 import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
@@ -6,9 +6,8 @@ import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 import type { CheckResult, RunRecord } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
-import { cameToRest, unrestIn } from '../results/unrest.ts';
-import { judgeServices } from './judge-services.ts';
 import { replicasIdentical } from '../checks/replicas-identical.ts';
+import { cameToRest } from '../checks/came-to-rest.ts';
 
 /** What no cluster may do to its clients, whatever the scenario. */
 const always = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
@@ -37,18 +36,51 @@ export function judgeRun(
     record,
     always.filter((each) => !isNamedIn(own, each)),
   );
-  // It is listed only if it fails, because older records could not see a panic.
+  // Older records could not see a panic, or unrest, so these two are listed only if they find something.
   const crash = judge(record, [noKernelCrash]).filter(
     (each) => each.verdict === 'fail' && !isNamedIn(own, each),
+  );
+  const unrest = judge(record, [cameToRest]).filter(
+    (each) => each.verdict !== 'pass' && !isNamedIn(own, each),
   );
   const inapplicable = [
     ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
     ...(record.twin?.sharedDisk === true ? [replicasIdentical] : []),
   ];
-  const unrest = isNamedIn(own, { name: cameToRest }) ? [] : unrestIn(record);
   const ofRun = [...crash, ...own, ...others, ...unrest, ...further].filter(
     (each) => !isNamedIn(inapplicable, each),
   );
   const results = [...ofRun, ...judgeServices(record, ofRun)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
+}
+
+const ofClients: readonly Check[] = [stallWithinBudget, noAcknowledgedWriteLost, noFailedOperation];
+
+/**
+ * Returns a verdict for each of several services, from its own clients.
+ * @param results those of the whole run; only their checks count
+ */
+function judgeServices(record: RunRecord, results: readonly CheckResult[]): CheckResult[] {
+  const checks = ofClients.filter((check) => results.some(({ name }) => name === check.name));
+  return [...new Set(record.clients.flatMap(({ service }) => service ?? []))].map((title) => {
+    const clients = record.clients.filter(({ service }) => service === title);
+    const names = clients.map(({ name }) => name);
+    const windows = record.windows.flatMap((window) =>
+      names.every((name) => name === window.without)
+        ? []
+        : { ...window, stalls: window.stalls.filter(({ client }) => names.includes(client)) },
+    );
+    const own = judge({ ...record, clients, windows }, checks);
+    const longest = Math.max(0, ...windows.flatMap(({ stalls }) => stalls.map(({ seconds }) => seconds)));
+    const loss = clients.some(({ lost }) => lost === null)
+      ? 'loss unknown'
+      : `${clients.reduce((sum, { lost, damaged }) => sum + (lost ?? 0) + (damaged ?? 0), 0)} writes lost`;
+    const wrong = own.flatMap(({ name, verdict }) => (verdict === 'pass' ? [] : `; see ${name}`));
+    return {
+      name: `service ${title}`,
+      service: title,
+      verdict: overall(own, record.broken),
+      message: `${names.join(' and ')}: longest stall ${longest.toFixed(1)} s, ${loss}${wrong.join('')}`,
+    };
+  });
 }

@@ -4,11 +4,12 @@ import type { RunRecord } from '../results/record.ts';
 import { clientsOf } from '../machines/topology.ts';
 import { together } from '../util/concurrent.ts';
 import type { LockWatch, StartLockWatch } from '../writers/nfs-lock.ts';
-import { startCaptures, type Captures } from './captures.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 import { startWatchdogs, type Watchdogs } from './watchdogs.ts';
 import { startWitnesses, type Witnesses } from './witnesses.ts';
+import { join } from 'node:path';
+import { HostError } from '../util/errors.ts';
 
 export interface SessionParts {
   spec: LabSpec;
@@ -104,4 +105,35 @@ function bothOf(witnesses: Witnesses, watchdogs: Watchdogs | undefined): Witness
 async function salvage(writers: readonly RunningWriter[]): Promise<WriterData[]> {
   const stopped = await Promise.allSettled(writers.map((writer) => writer.stop()));
   return stopped.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+}
+
+/** Packet captures of a run, one file per network. */
+export interface Captures {
+  /** Stops them and returns the names of the files. */
+  stop(): Promise<string[]>;
+}
+
+/**
+ * Captures every frame of every network into `<folder>/<network>.pcap`.
+ * @throws HostError if the provider does not support it
+ */
+async function startCaptures(lab: Lab, folder: string): Promise<Captures> {
+  const { fabric } = lab;
+  if (fabric === undefined)
+    throw new HostError(
+      `${lab.provider} does not support frame capture`,
+      'omit --pcap, or use --provider qemu',
+    );
+  const started = await Promise.all(
+    lab.topology.networks.map(async ({ name }) => ({
+      file: `${name}.pcap`,
+      id: await fabric.startCapture(name, join(folder, `${name}.pcap`)),
+    })),
+  );
+  return {
+    stop: async () => {
+      await Promise.all(started.map(({ id }) => fabric.stopCapture(id)));
+      return started.map(({ file }) => file);
+    },
+  };
 }

@@ -11,7 +11,7 @@ import type { Journal } from './journal.ts';
 import { sightingNotes } from './sightings.ts';
 import type { LabSpec } from './spec.ts';
 import type { EventKind } from '../results/event-kinds.ts';
-import { watchSelfResets } from './self-resets.ts';
+import { watchSelfResets } from './consoles.ts';
 
 /** Observes a run: the network, the monitors that the stack runs inside the nodes, and the clocks of the nodes. */
 export interface Witnesses {

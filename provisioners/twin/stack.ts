@@ -19,7 +19,7 @@ import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
 import { tunablesOf, withDefault } from './tunables.ts';
-import { changedTunables, settingLines } from './tuned-files.ts';
+import { changedTunables, citableLines, settingLines } from './tuned-files.ts';
 
 /** Every twin has all of them. */
 const notedPackages = [
@@ -81,6 +81,7 @@ export function twinOf(cluster: Cluster, { name, path, options, packages, tools 
       ...(isShared && { sharedDisk: true }),
       standIns: standIns(values),
       lines,
+      statements: citableLines(design.configuration),
       ...(findings && auditFacts(findings, design, values)),
     }),
     settings: settingsOf(design),

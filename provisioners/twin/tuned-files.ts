@@ -8,7 +8,7 @@ import {
   type Option,
   type Source,
 } from '../../lab/own-cluster/source.ts';
-import type { SettingLine } from '../../lab/results/twin-facts.ts';
+import type { SettingLine, TwinFacts } from '../../lab/results/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { addedValues, corosyncSections, drbdSections, sectionOf } from './additions.ts';
 import { tunablesOf, type Tunable } from './tunables.ts';
@@ -109,4 +109,15 @@ export function settingLines(configuration: Configuration): Record<string, Setti
       }),
     ),
   );
+}
+
+const citable = /location|<expression|track_|notify|garp|preempt|fence-peer|pri-|time|delay|sleep/i;
+
+/** Returns the lines that a report may cite as the reason for what a cluster did. */
+export function citableLines({ sources }: Configuration): NonNullable<TwinFacts['statements']> {
+  return sources
+    .flatMap((source) => statementsOf(source))
+    .filter(({ text }) => citable.test(text))
+    .slice(0, 500)
+    .map(({ text, at }) => ({ ...at, text: text.replace(/\s+/g, ' ').slice(0, 300) }));
 }

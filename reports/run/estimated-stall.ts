@@ -1,13 +1,6 @@
-import { isClientTimer } from '../../lab/results/client-timers.ts';
+import { isClientTimer, retryKinds } from '../../lab/results/client-timers.ts';
 import type { Phase, RunRecord, Window } from '../../lab/results/record.ts';
 import type { Detection } from '../../lab/results/tuning.ts';
-
-/** Events of a client that tries to reach the service. */
-const retryKinds: ReadonlySet<string> = new Set([
-  'retransmission',
-  'request-unanswered',
-  'connection-attempt',
-]);
 
 /** Returns when a client tried to reach the service, in seconds since its stall began. */
 export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']): number[] {

@@ -5,20 +5,16 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { confirmedFindings, preventionSentence, type ConfirmedFinding } from './findings.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
 import { outagesOf } from '../../lab/state/story/outages.ts';
-import { changesOf, ungovernedIn } from './changes.ts';
-import type { Change, Ungoverned } from './changes.ts';
-import { adviceSentences, lateHeartbeats } from './explain/advice.ts';
+import { changesOf, ungovernedIn, type Change, type Ungoverned } from './changes.ts';
 import { budgetSentences } from './explain/budget.ts';
-import { clientSentences } from './explain/clients.ts';
-import { errorSentences } from './explain/errors.ts';
-import { hostSentences } from './explain/host.ts';
-import { networkSentences } from './explain/network.ts';
-import { lockPartsOf, partsOf } from './explain/parts.ts';
-import type { ExplainedPart } from './explain/parts.ts';
+import { networkSentences, clientSentences, errorSentences, hostSentences } from './explain/meanwhile.ts';
+import { lockPartsOf, partsOf, type ExplainedPart } from './explain/parts.ts';
 import { isSurprising, predictionSentences } from './explain/prediction.ts';
 import { throughoutSentences } from './explain/throughout.ts';
-import { exactSeconds, moment } from '../shared/figures.ts';
+import { exactSeconds, moment, aboutSeconds, capitalised } from '../shared/figures.ts';
 import { blamelessSentence, openChecks, shownVerdict, stillOpen, verdictSentence } from './verdict.ts';
+import { counted } from '../../lab/util/counted.ts';
+import { trialSentence } from './trial-sentence.ts';
 
 /** A run in sentences, from its record alone. It holds texts of guests as they were: escape them before you show them. */
 export interface Explanation {
@@ -181,4 +177,35 @@ export function cautionsOf(record: RunRecord): string[] {
       .filter(({ provenAt }) => provenAt === null)
       .map(({ name, node }) => `Nothing shows that ${name} on ${node} took effect.`),
   ];
+}
+
+/** What could be changed to shorten the stalls of some windows. */
+function adviceSentences(record: Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events'>): string[] {
+  return changesOf(record).map(({ phase, change, savesSeconds, risk, source, trial }) => {
+    const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
+    return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${trialSentence({ trial, change })}`;
+  });
+}
+
+/** Late heartbeats while nothing was broken: a sign that a shorter timer would be too short. */
+export function lateHeartbeats({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): string[] {
+  // A silence is reported at its end, when the fault may be over. After a command or a fencing, a server may be down without a fault.
+  const untilMs = events.find(({ kind }) =>
+    /^(?:order|fenced|reset-itself|halted-itself|kernel-crashed)$/.test(kind),
+  )?.atMs;
+  const late = events.filter(
+    ({ kind, atMs, ms = 0 }) =>
+      kind === 'peer-late' &&
+      atMs < (untilMs ?? Infinity) &&
+      !faults.some(
+        ({ injectedMs, healedMs }) =>
+          injectedMs !== null && atMs >= injectedMs && atMs - ms <= (healedMs ?? Infinity),
+      ),
+  );
+  const first = late[0];
+  return first === undefined
+    ? []
+    : [
+        `${counted(late.length, 'heartbeat')} came late while nothing was broken (“${first.text}”), so a shorter timer may declare a live server dead.`,
+      ];
 }

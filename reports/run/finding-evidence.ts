@@ -4,6 +4,7 @@ import { overlapsOf } from '../../lab/results/overlaps.ts';
 import type { RunRecord, Tenure } from '../../lab/results/record.ts';
 import { isPrimary, reachesData, serversThat } from '../../lab/state/cluster-state.ts';
 import { historyOf, periodsOf, promotesOldData } from '../../lab/state/history.ts';
+import { outagesOf } from '../../lab/state/story/outages.ts';
 
 const crashes = ['power-off', 'halt', 'reset'];
 /** A working cluster acts on what it has seen within this time. */
@@ -44,6 +45,8 @@ export function factsOf(record: RunRecord) {
     isStranded:
       addresses.some((each) => each.node === crashed && each.fromMs < fromMs) &&
       !moves.some(({ to }) => to.fromMs < toMs),
+    /** The lines of the stories about what the cluster took no notice of. */
+    unnoticed: outagesOf(record).flatMap(({ story }) => story.filter(({ isUnnoticed }) => isUnnoticed)),
     isBlocked: all('resource-failed', 'takeover-failed', 'fence-failed', 'quorum-lost').length > 0,
     /** For how long the clients waited while the only fault lasted. */
     stalledMs: Math.min(toMs - fromMs, 1000 * (windows[0]?.stallSeconds ?? 0)),
@@ -61,7 +64,10 @@ const has = ({ record }: Facts, id: FindingId): boolean =>
 const isChanged = ({ record }: Facts, settings: RegExp): boolean =>
   record.twin?.set?.some((each) => settings.test(each)) === true;
 
-const lostByCrash = ({ isLost, split, stale, record: { faults } }: Facts, ...beside: string[]): boolean =>
+export const lostByCrash = (
+  { isLost, split, stale, record: { faults } }: Facts,
+  ...beside: string[]
+): boolean =>
   isLost &&
   (split ?? stale) === undefined &&
   faults.some(({ name }) => crashes.includes(name)) &&
@@ -90,13 +96,15 @@ const lockLost: Evidence = ({ record: { locks, faults }, moves, split }) =>
   moves.some(({ to }) => to.fromMs < (locks.lostMs ?? 0)) &&
   'a file lock was lost at the failover';
 
-/** With several services, nothing shows whose daemon was killed. */
-const staysDown: Evidence = ({ record, sole, stalledMs, during }, about) =>
+/** With several services, nothing shows whose daemon has ended. */
+const staysDown: Evidence = ({ record, sole, stalledMs, during, unnoticed }, about) =>
   about.length > 0 &&
-  sole?.name === 'kill-daemon' &&
-  stalledMs > 6 * decidesMs &&
   record.clients.every(({ service }) => service === undefined) &&
-  during('peer-dead', 'token-lost', 'became-master', 'resource-starting', 'resource-failed').length === 0 &&
+  (unnoticed.some(({ isRefusing }) => isRefusing) ||
+    (sole?.name === 'kill-daemon' &&
+      stalledMs > 6 * decidesMs &&
+      during('peer-dead', 'token-lost', 'became-master', 'resource-starting', 'resource-failed').length ===
+        0)) &&
   'nothing restarted the service';
 
 /** Returns the address of a server that had no data for a while, because another one kept it. */
@@ -140,8 +148,8 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     during('peer-dead').length > 0 &&
     (split !== undefined || during('fenced').length > 0) &&
     'the servers lost each other when one link failed',
-  'clients-unwatched': ({ record, stalledMs, during }) =>
-    record.scenario === 'service-cable-cut' &&
+  'clients-unwatched': ({ record, sole, unnoticed, stalledMs, during }) =>
+    (record.scenario === 'service-cable-cut' || (sole?.name === 'link-cut' && unnoticed.length > 0)) &&
     stalledMs > decidesMs &&
     during('peer-dead', 'resource-stopping', 'address-added').length === 0 &&
     'the service stayed on a server that the clients could not reach',
@@ -152,13 +160,13 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
   'async-export': (facts) =>
     lostByCrash(facts) &&
     typeof facts.record.locks?.holder === 'string' &&
-    'a crash lost acknowledged writes',
+    'the export acknowledges writes before they are on the disk',
   // With an async export too, nothing shows which of the two lost the writes. That export loses them in any case.
   'async-replication': (facts, about) =>
     about.includes('A') &&
-    lostByCrash(facts, 'delay', 'rate') &&
+    lostByCrash(facts, 'delay', 'rate', 'port-cut', 'link-cut') &&
     !has(facts, 'async-export') &&
-    'a crash lost acknowledged writes',
+    'DRBD acknowledges writes before its peer has them',
   'stale-takeover': tookOverStale,
   'handler-never-called': tookOverStale,
   // DRBD needs no force to promote a replica that does not know that it is old.
@@ -241,7 +249,15 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     });
     return back && split === undefined && `the service moved back when ${back.to.node} returned`;
   },
-  'not-restarted': staysDown,
+  'not-restarted': ({ record, all }, [id = '']) => {
+    const failure = record.events.find(
+      ({ shows, resource }) => shows === 'monitor-failed' && resource === id,
+    );
+    const next = all('order', 'resource-starting').find(
+      ({ atMs, kind, subject }) => atMs > (failure?.atMs ?? 0) && (kind === 'order' || subject === id),
+    );
+    return failure && next?.kind !== 'resource-starting' && `Pacemaker did not restart ${id}`;
+  },
   unwatched: staysDown,
   'waits-for-lease': ({ record, all }, [id]) =>
     record.faults.every(({ name }) => name === 'stop-service') &&

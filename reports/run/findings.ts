@@ -1,5 +1,6 @@
 import { isFindingId } from '../../lab/audit/catalogue.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
+import { managerOf } from '../../lab/state/story/name-settings.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { hanging } from '../shared/terminal-text.ts';
@@ -59,9 +60,7 @@ export function preventionSentence(record: RunRecord): string {
   const told =
     /^(?:no-fencing|stale-takeover|handler-never-called|forced-promotion|boots-alone|ignores-quorum)$/;
   if (confirmedFindings(record).some(({ id }) => told.test(id))) return '';
-  // Only a twin with that manager has its timer.
-  const manager = 'token' in settings ? 'pacemaker' : 'deadtime' in settings ? 'heartbeat' : 'keepalived';
-  const advice = advices[twin === undefined ? 'builtIn' : manager];
+  const advice = advices[twin === undefined ? 'builtIn' : (managerOf(record) ?? 'keepalived')];
   if (split !== undefined) return isFenced ? '' : advice.split;
   if (stale === undefined) return '';
   const isProtected =

@@ -1,18 +1,16 @@
 import type { RunRecord } from '../../lab/results/record.ts';
-import { circumstances } from './html/circumstances.ts';
+import { circumstances, standInSection } from './html/circumstances.ts';
 import { h, htmlText, raw } from '../shared/html.ts';
 import { eventSection } from './html/events.ts';
 import { checkSection, clientSection, faultSection, finalSection } from './html/facts.ts';
 import { header } from './html/head.ts';
 import { changeSection } from './html/changes.ts';
-import { holderSection } from './html/holders.ts';
 import { latencySection } from './html/latency.ts';
 import { script } from './html/script.ts';
-import { stallSections } from './html/stalls.ts';
-import { storySection } from './html/story.ts';
+import { stallSections, storySection } from './html/stalls.ts';
 import { pageHead } from '../shared/html-head.ts';
 import { shownVerdict } from './verdict.ts';
-import { standInSection } from './html/stand-ins.ts';
+import { holderSection } from './html/lanes.ts';
 
 /** One page that needs nothing beside it: no network, and everything but the filters works without JavaScript. */
 export function renderHtml(record: RunRecord): string {

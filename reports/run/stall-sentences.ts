@@ -58,7 +58,7 @@ export function stallSentences(record: RunRecord): string[] {
 
 /** Returns ` when nfs01 is halted`. The title of a window is used only if it is a clause about a machine. */
 function occasionOf(
-  { windows: [window], trigger, startMs }: Outage,
+  { windows: [window], trigger, startMs, story, isClean }: Outage,
   previous: Outage | undefined,
   record: RunRecord,
 ): string {
@@ -68,7 +68,8 @@ function occasionOf(
     rest.length > 0 && [who, ...rest].some((word) => machines.includes(word) || /[a-z]\d+$/.test(word));
   const isSame = /\d$/.test(who) && previous?.windows[0]?.title.startsWith(`${who} `) === true;
   if (isClause && window !== previous?.windows[0]) return ` when ${[isSame ? 'it' : who, ...rest].join(' ')}`;
-  return trigger === undefined ? ` from ${moment(startMs)} of the run` : ` when ${trigger.text}`;
+  const occasion = trigger ?? (isClean ? story.find(({ isFailback }) => isFailback) : undefined);
+  return occasion === undefined ? ` from ${moment(startMs)} of the run` : ` when ${occasion.text}`;
 }
 
 function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
@@ -92,5 +93,15 @@ export function limitSentence(record: RunRecord): string {
   if (isBudget !== true)
     return `This scenario has no limit for a stall${isOwed === true ? '; --max-stall sets one' : '; add the check stallWithinBudget for one'}.`;
   if (budget === undefined) return 'Outside the windows of the scenario, the limit for a stall is 5 s.';
-  return `The limit for this stall is ${shortSeconds(budget.seconds)}, calculated from the settings and the scenario.`;
+  const source =
+    budget.terms[0]?.name === 'no takeover'
+      ? 'because the scenario expects no takeover'
+      : 'calculated from the settings and the scenario';
+  return `The limit for this stall is ${shortSeconds(budget.seconds)}, ${source}.`;
+}
+
+/** Returns the stall of a client as a cell of a table. */
+export function stallIn(window: Window, client: string): string {
+  const stall = window.stalls.find((each) => each.client === client);
+  return stall === undefined ? 'no writes' : `${stall.open ? '> ' : ''}${shortSeconds(stall.seconds)}`;
 }

@@ -1,19 +1,24 @@
 import { phaseColour } from '../../lab/results/phases.ts';
-import { worstOf } from '../../lab/results/record.ts';
-import type { ClientResult, RunRecord, Window } from '../../lab/results/record.ts';
+import { worstOf, type ClientResult, type RunRecord } from '../../lab/results/record.ts';
 import { count } from '../../lab/util/counted.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { aboutSeconds, shortSeconds } from '../shared/figures.ts';
-import { aligned, hanging, painter, verdictStyle, wrap } from '../shared/terminal-text.ts';
-import type { Paint, Style } from '../shared/terminal-text.ts';
+import {
+  aligned,
+  hanging,
+  painter,
+  verdictStyle,
+  wrap,
+  type Paint,
+  type Style,
+} from '../shared/terminal-text.ts';
 import { changesOf } from './changes.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
 import { listed } from './explain/words.ts';
 import { confirmedFindings, findingLines, preventionSentence } from './findings.ts';
-import { isTooLong } from './stall-sentences.ts';
+import { isTooLong, stallIn } from './stall-sentences.ts';
 import { storiesOf, storyLines } from './story.ts';
-import { phaseParts } from './phase-parts.ts';
-import type { PhasePart } from './phase-parts.ts';
+import { phaseParts, type PhasePart } from './phase-parts.ts';
 import {
   brokenDetail,
   lockWaitSentence,
@@ -115,11 +120,6 @@ function clientLines(record: RunRecord, paint: Paint): string[] {
   return [paint('dim', head), ...lines];
 }
 
-function stallIn(window: Window, client: string): string {
-  const stall = window.stalls.find((each) => each.client === client);
-  return stall === undefined ? 'no writes' : `${stall.open ? '> ' : ''}${shortSeconds(stall.seconds)}`;
-}
-
 const longestBar = 20;
 
 function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
@@ -132,7 +132,11 @@ function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
 /** The setting that shortens the longest stall most, and how long file locks were away. */
 function adviceLines(record: RunRecord, width: number, withLocks: boolean): string[] {
   const worst = worstOf(record.windows)?.name;
-  const change = changesOf(record).find(({ window, option }) => option !== null && window === worst);
+  // Nobody wants a shorter stall first, if data was lost.
+  const isLost = record.clients.some(({ lost }) => (lost ?? 0) > 0);
+  const change = changesOf(record).find(
+    ({ window, option }) => !isLost && option !== null && window === worst,
+  );
   const saves = aboutSeconds(change?.savesSeconds ?? 0);
   return [
     ...wrap(preventionSentence(record), width),

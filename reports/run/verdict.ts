@@ -1,10 +1,17 @@
 import { unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
-import { worstOf } from '../../lab/results/record.ts';
-import type { CheckResult, ClientResult, RunRecord, Verdict, Window } from '../../lab/results/record.ts';
+import {
+  worstOf,
+  type CheckResult,
+  type ClientResult,
+  type RunRecord,
+  type Verdict,
+  type Window,
+} from '../../lab/results/record.ts';
 import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/state/history.ts';
-import { happeningsOf, isTrouble } from '../../lab/state/story/happenings.ts';
+import { isTrouble } from '../../lab/state/story/happening.ts';
+import { happeningsOf } from '../../lab/state/story/happenings.ts';
 import { outagesOf } from '../../lab/state/story/outages.ts';
 import { capitalised, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
@@ -12,6 +19,8 @@ import { sumByName } from '../../lab/util/statistics.ts';
 import { listed } from './explain/words.ts';
 import { confirmedFindings } from './findings.ts';
 import { isOverLimit, isTooLong, limitSentence, mainOutage, stallSentences } from './stall-sentences.ts';
+import { settingOf } from '../../lab/state/story/name-settings.ts';
+import { lostByCrash, factsOf } from './finding-evidence.ts';
 
 /** The verdict to show: a run whose rig broke is never anything but `unknown`. */
 export function shownVerdict(record: RunRecord): Verdict {
@@ -111,9 +120,10 @@ function harmSentences(record: RunRecord): string[] {
     record.verdict === 'fail'
       ? confirmedFindings(record).filter(({ id }) => id !== 'fails-back' || failsByFailback(record))
       : [];
-  const cause = seconds > 0 ? split : stale && `${stale} took over with old data`;
+  const early = findings.find(({ id }) => id === 'async-export' || id === 'async-replication')?.harm;
+  const cause = seconds > 0 ? split : stale === undefined ? early : `${stale} took over with old data`;
   const why =
-    cause === undefined ? (findings.length > 0 ? '' : '; the events do not show why') : `, because ${cause}`;
+    cause === undefined ? (findings.length > 0 ? '' : `; ${lossHint(record)}`) : `, because ${cause}`;
   const predicted = findings.map(({ harm }) => harm);
   return [
     ...(loss === '' ? (seconds > 0 ? [split] : []) : [loss + why]),
@@ -125,6 +135,18 @@ function harmSentences(record: RunRecord): string[] {
       ? [[...new Set(predicted)].slice(0, 2).join(', and ')]
       : []),
   ].map(sentence);
+}
+
+/** Says where to look for a loss that no event explains. */
+function lossHint(record: RunRecord): string {
+  const protocol = record.settings['drbd.protocol'];
+  if (protocol === 'A')
+    return `${settingOf(record, ['drbd.protocol']) ?? ''} acknowledges writes before the peer has them`;
+  const hint =
+    protocol === 'C' && lostByCrash(factsOf(record))
+      ? '. The replicas were in sync at the crash, so look for a cache, such as an async export'
+      : '';
+  return `the events do not show why${hint}`;
 }
 
 /** A failback does no harm unless it leaves the service on the wrong server, or its stall is too long. */

@@ -1,39 +1,49 @@
-import type { TimelineEvent } from '../../results/timeline.ts';
 import { isPrimary, serversThat } from '../cluster-state.ts';
 import {
   after,
   before,
-  longMs,
+  lastMs,
+  nextMs,
   quotesOf,
   serverAt,
-  settingOf,
   stateAt,
-  type Happening,
-  type Run,
-  type Teller,
-  type Wait,
-} from './happening.ts';
+  triggers,
+  hadService,
+  type Pattern,
+} from './find-events.ts';
+import { longMs, type Teller, type Wait } from './happening.ts';
+import {
+  managerOf,
+  namesLike,
+  settingOf,
+  settingsOf,
+  linesWith,
+  together,
+  timersAsLongAs,
+} from './name-settings.ts';
 
 /** keepalived does not log what its scripts do, so only their effects show. */
-const becameMaster: Teller = (event, run) => {
-  const { node, atMs } = event;
+const becameMaster: Teller = ({ node, atMs }, run) => {
   const isSilent = Object.entries(stateAt(run, atMs).servers).some(
     ([name, { power, addresses }]) => name !== node && (power !== 'up' || addresses.length > 0),
   );
-  const isPreempting = run.events.some(
-    (each) => each.shows === 'outranked' && Math.abs(each.atMs - atMs) < 100,
-  );
-  const isOver = ({ kind, node: where }: TimelineEvent): boolean =>
-    kind === 'service-holder' || (kind === 'became-backup' && where === node);
-  const toMs = after(run, event, isOver)?.atMs ?? Infinity;
+  const isPreempting = nextMs(run, atMs - 100, { shows: 'outranked' }) < atMs + 100;
+  const toMs = nextMs(run, atMs, { kind: 'service-holder' }, { kind: 'became-backup', node });
   const setting = isSilent && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
+  const later = stateAt(run, Math.min(toMs, atMs + longMs));
+  const rival = serversThat(later, ({ addresses }) => addresses.length > 0).find((name) => name !== node);
+  if (rival !== undefined && toMs - atMs > 1000) {
+    const text = `${node} becomes master while ${rival} still is, because it accepts no advertisement of ${rival}`;
+    const quotes = quotesOf(run, undefined, [Math.max(0, lastMs(run, atMs, triggers)), atMs + 1000]);
+    const waits = [{ fromMs: atMs, toMs: nextMs(run, atMs, { kind: 'address-removed' }), because: text }];
+    return [{ text, weight: 'serious', setting, quotes, waits }];
+  }
   const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
   // Clients that do not reach the server show nothing about its service.
-  const refused = after(run, event, (each) => each.kind === 'connection-refused' && each.node === node);
   const isUnready =
-    (refused?.atMs ?? Infinity) < toMs || serverAt(run, node, atMs + longMs)?.mounted === false;
+    nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs || later.servers[node]?.mounted === false;
   if (toMs - atMs < longMs || !isUnready) return [master];
-  const holder = serversThat(stateAt(run, atMs + longMs), isPrimary).find((name) => name !== node);
+  const holder = serversThat(later, isPrimary).find((name) => name !== node);
   const text =
     holder === undefined
       ? `the service does not run on ${node} ${toMs === Infinity ? 'although it is' : `for ${((toMs - atMs) / 1000).toFixed(1)} s after it becomes`} master`
@@ -42,7 +52,9 @@ const becameMaster: Teller = (event, run) => {
   const weight = toMs - atMs > 3 * longMs || holder !== undefined ? 'trouble' : 'step';
   const script =
     holder === undefined
-      ? 'the script of notify_master'
+      ? (timersAsLongAs(run, toMs - atMs, node) ??
+        linesWith(run, /^notify(?:_master)? /, node) ??
+        'the script of notify_master')
       : 'the script that keepalived runs when it stops being master';
   return [
     master,
@@ -50,85 +62,80 @@ const becameMaster: Teller = (event, run) => {
   ];
 };
 
+/** What can make a server give up the service, apart from the return of its peer. */
+const motives: Pattern[] = [
+  triggers,
+  {
+    kind: [
+      'fault-healed',
+      'resource-failed',
+      'takeover-failed',
+      'quorum-lost',
+      'manager-restarting',
+      'shutdown-begun',
+    ],
+  },
+  { shows: ['monitor-failed', 'check-failed', 'fault-state', 'attribute-changed'] },
+];
+
 /** Tells that a server lets go of the service address, and whether that is an automatic failback. */
 const addressRemoved: Teller = (event, run) => {
   const { node, subject, atMs } = event;
   const holders = serversThat(stateAt(run, atMs), ({ addresses }) => addresses.includes(subject));
   if (!holders.includes(node)) return [];
-  const isAdded = (each: TimelineEvent): boolean => each.kind === 'address-added' && each.subject === subject;
-  const to = after(run, { atMs: atMs - 1000 }, isAdded)?.node;
-  const isMotive = ({ kind, shows, subject: about }: TimelineEvent): boolean =>
-    /^(?:order|fault-(?:injected|healed)|(?:resource|takeover)-failed|quorum-lost|manager-restarting|shutdown-begun)$/.test(
-      kind,
-    ) ||
-    /^(?:monitor-failed|check-failed|fault-state)$/.test(shows ?? '') ||
-    (kind === 'peer-active' && about !== node);
+  const to = after(run, atMs - 1000, { kind: 'address-added', subject })?.node ?? node;
   // The last thing that happened concerns the server that had the service before, and not the one that lets go.
-  const motive = before(run, event, isMotive);
+  const motive = before(
+    run,
+    atMs,
+    ...motives,
+    (each) => each.kind === 'peer-active' && each.subject !== node,
+  );
   const concerned = motive?.kind === 'peer-active' ? motive.subject : (motive?.server ?? motive?.node);
-  const hadIt = before(run, { atMs: atMs - 1000 }, (each) => isAdded(each) && each.node === to) !== undefined;
+  const hadIt = before(run, atMs - 1000, { kind: 'address-added', subject, node: to }) !== undefined;
   if (
-    to === undefined ||
     to === node ||
     concerned !== to ||
     !hadIt ||
-    /^(?:order|fault-injected)$/.test(motive?.kind ?? '')
+    motive?.kind === 'order' ||
+    motive?.kind === 'fault-injected'
   )
     return [
       { text: `${node} no longer has the service address`, weight: 'detail' },
       ...(holders.length > 1 ? staleArp(event, run) : []),
     ];
   const setting =
-    'token' in run.settings
-      ? settingOf(run, ['rsc_defaults.resource-stickiness'])
-      : (settingOf(run, ['autoFailback']) ?? 'priority, without nopreempt');
-  return [
-    {
-      text: `the service moves back to ${to}`,
-      weight: 'step',
-      setting,
-      stopsService: true,
-      isFailback: true,
-    },
-  ];
+    managerOf(run) === 'pacemaker'
+      ? together(linesWith(run, to), settingsOf(run, namesLike(run, '', '.resource-stickiness')))
+      : (settingOf(run, ['autoFailback']) ??
+        together('priority, without nopreempt', linesWith(run, 'preempt_delay', to)));
+  const text = `the service moves back to ${to}`;
+  return [{ text, weight: 'step', setting, stopsService: true, isFailback: true }];
 };
 
 /** If one of two servers gives up the address, the other has no reason to announce it. Clients only find it when they ask. */
-function staleArp(removed: TimelineEvent & { node: string }, run: Run): Happening[] {
-  const { node, subject, atMs } = removed;
-  const isArp = (each: TimelineEvent): boolean =>
-    each.kind === 'address-announcer' && each.subject === subject;
-  const answered = after(run, removed, isArp);
-  if (before(run, removed, isArp)?.node !== node || answered === undefined || answered.atMs - atMs < longMs)
-    return [];
+const staleArp: Teller = ({ node, subject, atMs }, run) => {
+  const arp = { kind: 'address-announcer', subject } as const;
+  const answer = after(run, atMs, arp);
+  if (before(run, atMs, arp)?.node !== node || answer === undefined || answer.atMs - atMs < longMs) return [];
   // The clients miss nothing if the other server gives up the address too.
-  const isGone = (each: TimelineEvent): boolean =>
-    each.kind === 'address-removed' && each.node === answered.node && each.subject === subject;
-  if ((after(run, removed, isGone)?.atMs ?? Infinity) < answered.atMs) return [];
+  if (nextMs(run, atMs, { kind: 'address-removed', node: answer.node, subject }) < answer.atMs) return [];
   const because = `the clients keep sending to the MAC address of ${node}`;
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
-    const asked = after(
-      run,
-      { atMs: answered.atMs - 1000 },
-      (each) => each.kind === 'address-asked' && each.node === client,
-    );
-    return asked === undefined ? [] : [{ fromMs: atMs, toMs: asked.atMs, because, phase: 'arp', client }];
+    const toMs = nextMs(run, answer.atMs - 1000, { kind: 'address-asked', node: client });
+    return toMs === Infinity ? [] : [{ fromMs: atMs, toMs, because, phase: 'arp', client }];
   });
-  return [{ atMs, text: `${because}; no server announces the address`, weight: 'trouble', waits }];
-}
+  return [{ text: `${because}; no server announces the address`, weight: 'trouble', waits }];
+};
 
 /** A client that has missed the announcement asks the old MAC address several times, and only then everybody. */
-const addressAdded: Teller = (event, run) => {
-  const { node, subject, atMs } = event;
+const addressAdded: Teller = ({ node, subject, atMs }, run) => {
   // The first report of a monitor is no change.
   if (serverAt(run, node, atMs)?.watched !== true || atMs < 1000) return [];
   const because = `the clients miss the announcement of ${node}, and keep sending to the old MAC address`;
-  const goneMs =
-    after(run, event, (each) => each.kind === 'address-removed' && each.node === node)?.atMs ?? Infinity;
+  const goneMs = nextMs(run, atMs, { kind: 'address-removed', node });
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
-    const toMs =
-      after(run, event, (each) => each.source !== 'lab' && each.node === node && each.subject === client)
-        ?.atMs ?? 0;
+    const toMs = nextMs(run, atMs, { source: ['fabric', 'capture'], node, subject: client });
     const asks = run.events.filter(
       (each) =>
         each.kind === 'address-asked' &&
@@ -142,11 +149,36 @@ const addressAdded: Teller = (event, run) => {
       : [];
   });
   const has = { text: `${node} has the address ${subject}`, weight: 'detail' } as const;
-  const setting =
-    'token' in run.settings || 'deadtime' in run.settings
-      ? 'the ARP options of the agent'
-      : 'garp_master_refresh, garp_master_delay';
+  const setting = managerOf(run)
+    ? 'the ARP options of the agent'
+    : (linesWith(run, /garp_/, node) ?? 'garp_master_refresh, garp_master_delay');
   return waits.length === 0 ? [has] : [has, { text: because, weight: 'trouble', setting, waits }];
+};
+
+/** keepalived does not log which of the things that it tracks has failed, unless that is a script. */
+const faultState: Teller = ({ node, atMs, shows }, run) => {
+  const isByScript = lastMs(run, atMs + 1, { shows: 'check-failed', node }) > atMs - 1000;
+  const setting = isByScript ? undefined : linesWith(run, /^track_(?!script)/, node);
+  const toMs = nextMs(run, atMs, { kind: ['became-backup', 'became-master'] });
+  const peer = before(
+    run,
+    atMs,
+    (each) => each.node !== node && (each.shows === shows || each.kind === 'became-backup'),
+  );
+  const because = 'keepalived is in the FAULT state on both servers';
+  const waits = peer?.shows === shows ? [{ fromMs: atMs, toMs, because }] : [];
+  const quotes = quotesOf(run, node, [atMs - longMs, atMs - 0.001]);
+  const text = `keepalived on ${node} enters the FAULT state`;
+  return [
+    {
+      text,
+      weight: 'trouble',
+      setting,
+      quotes,
+      waits,
+      stopsService: waits.length === 0 && hadService(run, node, atMs),
+    },
+  ];
 };
 
 /** Who has the service address, and what keepalived decided. */
@@ -154,20 +186,15 @@ export const ofAddresses: Record<string, Teller> = {
   'became-master': becameMaster,
   'address-removed': addressRemoved,
   'address-added': addressAdded,
-  'fault-state': ({ node, atMs }, run) => [
-    {
-      text: `keepalived on ${node} enters the FAULT state`,
-      weight: 'trouble',
-      quotes: quotesOf(run, node, [atMs - longMs, atMs - 0.001]),
-      stopsService: true,
-    },
-  ],
+  'fault-state': faultState,
   'check-failed': ({ node, resource = '', atMs, timedOut }, run) => {
-    const timers = [timedOut === true ? 'timeout' : 'interval', 'fall'].flatMap(
-      (name) => settingOf(run, [`${resource}.${name}`]) ?? [],
-    );
+    const timers = [timedOut === true ? 'timeout' : 'interval', 'fall', 'weight'];
     const text = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`;
+    const setting = settingsOf(
+      run,
+      timers.map((name) => `${resource}.${name}`),
+    );
     const quotes = quotesOf(run, node, [atMs - 30_000, atMs], { resource });
-    return [{ text, weight: 'trouble', setting: timers.join(', '), quotes, stopsService: true }];
+    return [{ text, weight: 'trouble', setting, quotes, stopsService: hadService(run, node, atMs) }];
   },
 };

@@ -2,12 +2,13 @@ import type { RunRecord } from '../../results/record.ts';
 import { historyOf } from '../history.ts';
 import { ofAddresses } from './addresses.ts';
 import type { Happening, Run, Teller } from './happening.ts';
+import { ofDecisions } from './decisions.ts';
 import { drbdChange, ofReplicas } from './replicas.ts';
 import { ofResources } from './resources.ts';
 import { ofServers } from './servers.ts';
 
 const tellers = new Map<string, Teller>(
-  Object.entries({ ...ofServers, ...ofResources, ...ofReplicas, ...ofAddresses }),
+  Object.entries({ ...ofServers, ...ofResources, ...ofDecisions, ...ofReplicas, ...ofAddresses }),
 );
 
 type Told = Run & { happenings: Happening[] };
@@ -45,6 +46,3 @@ function tell(record: RunRecord): Told {
   );
   return { ...run, happenings };
 }
-
-export const isTrouble = ({ weight }: Pick<Happening, 'weight'>): boolean =>
-  weight === 'trouble' || weight === 'serious';

@@ -1,10 +1,13 @@
 import { phaseFacts } from '../../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../../results/record.ts';
 import type { Stall } from '../../results/stall.ts';
-import { unnoticedSeconds } from '../../results/stalls-outside-windows.ts';
+import { unnoticedSeconds, gapsOf } from '../../results/stalls-outside-windows.ts';
 import { stretchesOf } from '../obstacles.ts';
-import { before, longMs, quotesOf, type Happening, type Run, type Wait } from './happening.ts';
-import { happeningsOf, isTrouble } from './happenings.ts';
+import { before } from './find-events.ts';
+import { isTrouble, longMs, type Happening, type Run, type Wait } from './happening.ts';
+import { happeningsOf } from './happenings.ts';
+import { silentWait } from './silent-waits.ts';
+import { detectionMs } from './name-settings.ts';
 
 /** A time in which the clients of one service got no write acknowledged, however many windows it touches. */
 export interface Outage extends Stall {
@@ -32,9 +35,18 @@ const known = new WeakMap<object, Outage[]>();
 
 /** Returns the outages of a run in order of time. */
 export function outagesOf(record: RunRecord): Outage[] {
-  const outages = known.get(record) ?? gapsOf(record).map((gap, _, all) => outageOf(gap, all, record));
+  const outages = known.get(record) ?? stallsOf(record).map((gap, _, all) => outageOf(gap, all, record));
   known.set(record, outages);
   return outages;
+}
+
+/** Returns `, because …` for the longest outage in a time; empty if its cause is not known. */
+export function becauseIn(record: RunRecord, fromMs = 0, toMs = Infinity): string {
+  const [longest] = outagesOf(record).toSorted(
+    (a, b) => overlapMs(b, fromMs, toMs) - overlapMs(a, fromMs, toMs),
+  );
+  const isKnown = longest !== undefined && longest.causes.length > 0 && overlapMs(longest, fromMs, toMs) > 0;
+  return isKnown ? `, because ${longest.causes.join(', and ')}` : '';
 }
 
 const isOfScenario = ({ weight }: Happening): boolean => weight === 'trigger' || weight === 'repair';
@@ -56,31 +68,27 @@ function shareOf(
 }
 
 /** Of stalls of the same service that overlap, the longest stands for all. */
-function gapsOf({ clients, windows }: RunRecord): Gap[] {
-  const all = clients.flatMap(({ name: client, service, samples: { endMs: ends, error, intervalMs } }) => {
-    const acknowledged = ends.filter((_, n) => error[n] === null).sort((a, b) => a - b);
-    const lastMs = [...ends, ...windows.map(({ endMs }) => endMs)].reduce((a, b) => Math.max(a, b), 0);
-    return acknowledged.flatMap((previous, n): Gap[] => {
-      const [startMs, next] = [previous + intervalMs, acknowledged[n + 1]];
-      const endMs = next ?? lastMs;
-      if (endMs - startMs < shortestMs || endMs < (windows[0]?.startMs ?? Infinity)) return [];
-      const gap = {
-        client,
-        service,
-        startMs,
-        endMs,
-        seconds: Math.round(endMs - startMs) / 1000,
-        open: next === undefined,
-      };
-      const isBroken = windows.some(
-        (each) => each.without === client && overlapMs(gap, each.startMs, each.endMs) > 0,
-      );
-      const isMeasured = windows.some(({ stalls }) =>
-        stalls.some((each) => each.client === client && Math.abs(each.startMs - startMs) < 1),
-      );
-      return !isBroken && (isMeasured || gap.open || gap.seconds > unnoticedSeconds) ? [gap] : [];
-    });
-  });
+function stallsOf({ clients, windows }: RunRecord): Gap[] {
+  const counts = (gap: Gap): boolean => {
+    const { client, startMs, open, seconds } = gap;
+    const isBroken = windows.some(
+      (each) => each.without === client && overlapMs(gap, each.startMs, each.endMs) > 0,
+    );
+    const isMeasured = windows.some(({ stalls }) =>
+      stalls.some((each) => each.client === client && Math.abs(each.startMs - startMs) < 1),
+    );
+    return !isBroken && (isMeasured || open || seconds > unnoticedSeconds);
+  };
+  const untilMs = Math.max(0, ...windows.map(({ endMs }) => endMs));
+  const all = clients
+    .flatMap((each) =>
+      gapsOf(each, windows[0]?.startMs, untilMs).map((gap) => ({
+        ...gap,
+        client: each.name,
+        service: each.service,
+      })),
+    )
+    .filter(counts);
   const longest: Gap[] = [];
   for (const gap of all.sort((a, b) => b.seconds - a.seconds))
     if (!longest.some((each) => each.service === gap.service && overlapMs(each, gap.startMs, gap.endMs) > 0))
@@ -127,7 +135,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   );
   const waits = waitsIn(gap, run, phases);
   const last = phases.at(-1);
-  const holder = before(run, { atMs: endMs + 1 }, ({ kind }) => kind === 'service-holder')?.node;
+  const holder = before(run, endMs + 1, { kind: 'service-holder' })?.node;
   const end: Happening = {
     atMs: endMs,
     text: open
@@ -147,14 +155,19 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const isInterrupted = actions.some(
     ({ weight, atMs }) => weight === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
   );
+  // Nothing shows in which outage writes were lost, so the first one gets a story.
+  const isLost = previous === undefined && record.clients.some(({ lost }) => (lost ?? 0) > 0);
   return {
     ...gap,
     windows,
     story,
     trigger: actions.findLast(({ atMs }) => atMs <= startMs + shortestMs),
-    causes: causesOf(gap, told, waits),
+    causes: causesOf(gap, told, [
+      ...waits,
+      ...story.flatMap((each) => (each.isUnnoticed && each.waits) || []),
+    ]),
     unexplainedSeconds: Math.round(unexplainedMs) / 1000,
-    isClean: windows.length === 1 && !isInterrupted && unexplainedMs === 0 && !told.some(isTrouble),
+    isClean: !isLost && windows.length === 1 && !isInterrupted && !story.some(isTrouble),
   };
 }
 
@@ -170,7 +183,8 @@ function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: reado
   });
   const ofHappenings = run.happenings
     .flatMap(({ waits = [] }) => waits)
-    .filter(({ client = gap.client }) => client === gap.client);
+    .filter(({ client = gap.client }) => client === gap.client)
+    .sort((a, b) => Number(a.isRough ?? false) - Number(b.isRough ?? false));
   // The service came back without what took longer than the outage, so it did not need that.
   return [
     ...ofHappenings.filter(({ toMs }) => gap.open || toMs <= gap.endMs),
@@ -188,10 +202,16 @@ function causesOf(gap: Gap, told: readonly Happening[], waits: readonly Wait[]):
     .map((because) => ({ because, share: shareOf(gap, (ms) => becauseAt(ms) === because) }))
     .filter(({ share }) => share > 0.25)
     .map(({ because }) => because);
+  // What begins the outage may take a while to stop the service, or may only be noticed in it.
+  const sinceMs = told.findLast((each) => isOfScenario(each) && each.atMs < gap.startMs - longMs)?.atMs ?? 0;
   const first = told.find(
-    (each) => each.atMs > gap.startMs - longMs && !isOfScenario(each) && each.weight !== 'detail',
+    ({ atMs, stopsService, waits: [wait] = [] }) =>
+      stopsService === true &&
+      atMs > Math.max(sinceMs, gap.startMs - 6 * longMs) &&
+      Math.min(atMs, wait?.fromMs ?? atMs) < gap.startMs + 1000 &&
+      atMs < gap.endMs,
   );
-  const opening = first?.stopsService === true && first.atMs < gap.endMs ? [first.text] : [];
+  const opening = first === undefined ? [] : [first.text];
   return [...opening.filter((text) => !longest.some((each) => each.startsWith(text))), ...longest];
 }
 
@@ -199,7 +219,7 @@ function causesOf(gap: Gap, told: readonly Happening[], waits: readonly Wait[]):
 function withPhaseEnds(told: readonly Happening[], phases: readonly Phase[]): Happening[] {
   const lines = [...told];
   for (const { name, seconds, endMs, governedBy } of phases) {
-    if (endMs === null || name === 'held-up' || 1000 * (seconds ?? 0) < longMs) continue;
+    if (endMs === null || ['held-up', 'trouble'].includes(name) || 1000 * (seconds ?? 0) < longMs) continue;
     const { ends = [], endsWhen = `${name} ends` } = phaseFacts(name) ?? {};
     const near = lines.filter(({ atMs }) => Math.abs(atMs - endMs) < 300);
     const [step] = near
@@ -233,14 +253,18 @@ function withLongWaits(
     const lengthMs = Math.max(0, time.endMs - time.startMs);
     const restMs =
       lengthMs * shareOf(time, (ms) => !explained.some(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs));
-    // A timer of the cluster that ends a wait explains it.
-    const isTimed = line.setting !== undefined && line.weight === 'step' && line.atMs < gap.endMs;
+    // A timer of the cluster that ends a wait explains it, unless the phases have found it too short for that.
+    const isDoubted = phases.some(
+      (each) =>
+        each.name === 'unexplained' &&
+        overlapMs(time, each.startMs ?? 0, each.endMs ?? 0) > (detectionMs(run.settings) ?? longMs),
+    );
+    const isTimed =
+      !isDoubted && line.setting !== undefined && line.weight === 'step' && line.atMs < gap.endMs;
     if (restMs < longMs || line.atMs > gap.endMs || isTimed) return [line];
-    unexplainedMs += restMs;
-    const part = restMs === lengthMs ? '' : `about ${Math.round(restMs / 1000)} s of `;
-    const text = `nothing that lab saw explains ${part}the next ${(lengthMs / 1000).toFixed(1)} s`;
-    const quotes = quotesOf(run, undefined, [time.startMs, time.endMs]);
-    return [{ atMs: time.startMs, text, weight: 'trouble', quotes }, line];
+    const silent = silentWait(run, gap.client, time, restMs);
+    if (silent.waits === undefined) unexplainedMs += restMs;
+    return [silent, line];
   });
   return { story, unexplainedMs };
 }

@@ -5,14 +5,24 @@ import {
   after,
   before,
   downAfter,
-  longMs,
+  lastMs,
+  matches,
+  nextMs,
   quotesOf,
   serverAt,
+  triggers,
+  type Pattern,
+} from './find-events.ts';
+import { longMs, type Run, type Teller, type Wait } from './happening.ts';
+import {
+  managerOf,
+  namesLike,
   settingOf,
-  type Run,
-  type Teller,
-  type Wait,
-} from './happening.ts';
+  settingsOf,
+  timersAsLongAs,
+  together,
+  msOf,
+} from './name-settings.ts';
 
 /** An action that succeeds after this time is no part of a clean takeover, even on emulated machines. */
 const verySlowMs = 30_000;
@@ -21,45 +31,46 @@ const hasFailed = ({ kind, shows }: TimelineEvent): boolean =>
   kind === 'resource-failed' || shows === 'script-failed';
 
 /** Returns the event that ends an action. heartbeat reports only failures, so there the next thing that it does counts. */
-function endOf(begun: TimelineEvent, run: Run): TimelineEvent | undefined {
-  const isOver = ({ kind, node, subject }: TimelineEvent): boolean =>
-    'deadtime' in run.settings
-      ? kind === 'takeover-begun' ||
-        (node === begun.node && /^(?:resource-|takeover-|release-|serving)/.test(kind))
-      : node === begun.node && subject === begun.subject && /^resource-(?:started|stopped)/.test(kind);
-  const isOwn = ({ node, subject, resource }: TimelineEvent): boolean =>
-    node === begun.node && (subject ?? resource) === begun.subject;
-  return after(run, begun, (event) => isOver(event) || (hasFailed(event) && isOwn(event)));
+function endOf({ atMs, node, subject }: TimelineEvent, run: Run): TimelineEvent | undefined {
+  const ends: Pattern[] =
+    managerOf(run) === 'heartbeat'
+      ? [
+          { kind: 'takeover-begun' },
+          (each) => each.node === node && /^(?:resource-|takeover-|release-|serving)/.test(each.kind),
+        ]
+      : [{ node, subject, kind: ['resource-started', 'resource-stopped', 'resource-failed'] }];
+  return after(run, atMs, ...ends, { node, resource: subject, shows: 'script-failed' });
 }
 
 /** Returns when a resource next began a start or promotion that worked, on any server. */
-function restartedMs(resource: string, since: TimelineEvent, run: Run, action?: string): number {
-  const works = (event: TimelineEvent): boolean => {
-    if (event.kind !== 'resource-starting' || event.subject !== resource) return false;
+export function restartedMs(subject: string, sinceMs: number, run: Run, action?: string): number {
+  return nextMs(run, sinceMs, (event) => {
+    if (!matches(event, { kind: 'resource-starting', subject, action: action ?? event.action })) return false;
     const end = endOf(event, run);
-    return event.action === (action ?? event.action) && (end === undefined || !hasFailed(end));
-  };
-  return after(run, since, works)?.atMs ?? Infinity;
+    return end === undefined || !hasFailed(end);
+  });
 }
 
 /** Names the time limit of an operation of Pacemaker. */
 function limitOf(run: Run, resource: string, action: string, ms: number | undefined): string | undefined {
-  const own = Object.keys(run.settings).filter(
-    (name) => name.startsWith(`${resource}.${action}`) && name.endsWith('.timeout'),
-  );
+  const own = namesLike(run, `${resource}.${action}`, '.timeout');
   const logged = ms === undefined ? undefined : `timeout=${ms / 1000}s of the operation`;
   return (
     (own.length > 1 ? undefined : settingOf(run, own.length > 0 ? own : ['op_defaults.timeout'])) ?? logged
   );
 }
 
+/** Names what the files say about a failure of an operation. */
+const onFailOf = (run: Run, resource: string, action: string): string | undefined =>
+  settingOf(run, [...namesLike(run, `${resource}.${action}`, '.on-fail'), 'op_defaults.on-fail']);
+
 /** Names a meta attribute of a resource: its own, or else that of a group, a clone or rsc_defaults. */
-function metaOf(run: Run, resource: string, name: string): string | undefined {
-  const all = Object.keys(run.settings).filter((each) => each.endsWith(`.${name}`));
+export function metaOf(run: Run, resource: string, name: string): string | undefined {
   const isResource = (id: string): boolean =>
-    run.events.some(({ subject }) => subject === id) ||
-    Object.keys(run.settings).some((each) => each.startsWith(`${id}.monitor`));
-  const inherited = all.filter((each) => !isResource(each.slice(0, -name.length - 1)));
+    run.events.some(({ subject }) => subject === id) || namesLike(run, `${id}.monitor`, '').length > 0;
+  const inherited = namesLike(run, '', `.${name}`).filter(
+    (each) => !isResource(each.slice(0, -name.length - 1)),
+  );
   return settingOf(run, [`${resource}.${name}`, ...inherited]);
 }
 
@@ -82,7 +93,7 @@ const action: Teller = (begun, run) => {
   if (!isFailed && !isSlow) return [];
   // The last script of heartbeat has no visible end, but its effect has.
   const server = serverAt(run, node, endMs);
-  if (!isFailed && 'deadtime' in run.settings && server && (isStop ? !isPrimary(server) : server.serves))
+  if (!isFailed && managerOf(run) === 'heartbeat' && server && (isStop ? !isPrimary(server) : server.serves))
     return [];
 
   const what = `the ${action.replace(/ote$/, 'otion')} of ${subject} on ${node}`;
@@ -96,26 +107,28 @@ const action: Teller = (begun, run) => {
     const took = end === undefined ? 'does not end' : `takes ${((endMs - atMs) / 1000).toFixed(1)} s`;
     const waits = [{ fromMs: atMs, toMs: end ? endMs : downMs, because: `${what} ${took}${reason}` }];
     const weight = endMs - atMs >= verySlowMs || end === undefined ? 'trouble' : 'step';
+    const setting = timersAsLongAs(run, endMs - atMs, node);
     return [
       { ...start, weight, waits },
-      ...(end ? [{ atMs: endMs, text: `${what} ends`, weight: 'step' as const }] : []),
+      ...(end ? [{ atMs: endMs, text: `${what} ends`, weight: 'step' as const, setting }] : []),
     ];
   }
   const text = `${what} ${end?.timedOut === true ? 'times out' : 'fails'}`;
   const because = text + reason;
   // Pacemaker starts nothing until the server that cannot stop is fenced.
-  const fenced = after(
-    run,
-    { atMs: endMs },
-    ({ kind: next, subject: who }) => next === 'fence-confirmed' && who === node,
-  );
+  const fencedMs = nextMs(run, endMs, { kind: 'fence-confirmed', subject: node });
+  const isFenced = isStop && fencedMs < Infinity && fencedMs <= restartedMs(subject, atMs, run);
   const waits: Wait[] = [
     { fromMs: atMs, toMs: endMs, because, phase: isStop ? 'failed-stop' : 'failed-start' },
-    isStop && fenced !== undefined && fenced.atMs <= restartedMs(subject, begun, run)
-      ? { fromMs: endMs, toMs: fenced.atMs, because, phase: 'fence' }
-      : { fromMs: endMs, toMs: restartedMs(subject, begun, run, isStop ? undefined : action), because },
+    isFenced
+      ? { fromMs: endMs, toMs: fencedMs, because, phase: 'fence' }
+      : { fromMs: endMs, toMs: restartedMs(subject, atMs, run, isStop ? undefined : action), because },
   ];
-  const setting = end?.timedOut === true ? limitOf(run, subject, action, end.ms) : undefined;
+  const setting = together(
+    end?.timedOut === true ? limitOf(run, subject, action, end.ms) : undefined,
+    onFailOf(run, subject, action) ??
+      (isStop && !isFenced ? settingOf(run, ['property.stonith-enabled']) : undefined),
+  );
   const failure = { atMs: endMs, text, weight: isStop ? 'serious' : 'trouble', waits } as const;
   return isSlow
     ? [
@@ -126,83 +139,54 @@ const action: Teller = (begun, run) => {
 };
 
 /** Tells when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
-const monitor: Teller = (event, run) => {
-  const { resource = '', server = '', timedOut, ms = 0, atMs, text: line } = event;
-  if (before(run, event, ({ text }) => text === line) !== undefined) return [];
+const monitor: Teller = ({ resource = '', server = '', timedOut, ms = 0, atMs, text: line }, run) => {
+  if (before(run, atMs, { text: line }) !== undefined) return [];
   const text =
     timedOut === true
       ? `the monitor of ${resource} on ${server} times out`
       : `the resource ${resource} has failed on ${server}, which only its next monitor finds`;
-  const intervals = Object.keys(run.settings).filter(
-    (name) => name.startsWith(`${resource}.monitor`) && name.endsWith('.interval'),
-  );
-  const setting = timedOut === true ? limitOf(run, resource, 'monitor', ms) : settingOf(run, intervals);
+  const intervals = namesLike(run, `${resource}.monitor`, '.interval');
+  const timer = timedOut === true ? limitOf(run, resource, 'monitor', ms) : settingsOf(run, intervals);
   // Until Pacemaker reacts to anything else, clients wait for the monitor.
-  const reaction = before(run, event, ({ kind }) =>
+  const reactedMs = lastMs(run, atMs, ({ kind }) =>
     /^(?:resource-|token-lost|peer-dead|fence|replication-lost)/.test(kind),
   );
-  const isTrigger = ({ kind }: TimelineEvent): boolean => kind === 'fault-injected' || kind === 'order';
-  const sinceMs = before(run, event, isTrigger)?.atMs ?? 0;
-  const isFirst = reaction === undefined || reaction.atMs < sinceMs;
+  const sinceMs = Math.max(0, lastMs(run, atMs, triggers));
   const quotes = quotesOf(run, server, [Math.max(sinceMs, atMs - 60_000 - ms), atMs], { resource });
-  const waits: Wait[] = isFirst ? [{ fromMs: sinceMs, toMs: atMs, because: text, phase: 'monitor' }] : [];
-  const again = after(
-    run,
-    event,
-    ({ kind, subject }) => kind === 'resource-starting' && subject === resource,
-  );
-  const restart = {
-    atMs: again?.atMs ?? 0,
-    text: `Pacemaker restarts ${resource} on the same server`,
-    weight: 'step',
-  } as const;
+  const longestMs = Math.max(...intervals.map((name) => msOf(name, run.settings[name])));
+  const fromMs = Math.max(sinceMs, longestMs > 0 ? atMs - longestMs - ms - longMs : 0);
+  const waits: Wait[] = reactedMs < sinceMs ? [{ fromMs, toMs: atMs, because: text, phase: 'monitor' }] : [];
+  const setting = together(timer, onFailOf(run, resource, 'monitor'));
+  const failure = { text, weight: 'trouble', setting, quotes, stopsService: true, waits } as const;
+  const again = after(run, atMs, { kind: 'resource-starting', subject: resource });
   const isInPlace =
     again?.node === server &&
     serverAt(run, server, again.atMs)?.failed === false &&
-    !before(run, again, (each) => each.kind === 'fenced' && each.atMs > atMs);
+    nextMs(run, atMs, { kind: 'fenced' }, { kind: 'order' }) >= again.atMs;
+  if (!isInPlace) return [failure];
+  const restart = `Pacemaker restarts ${resource} on the same server`;
   return [
-    { text, weight: 'trouble', setting, quotes, stopsService: true, waits },
-    ...(isInPlace ? [{ ...restart, setting: metaOf(run, resource, 'migration-threshold') }] : []),
+    failure,
+    {
+      atMs: again.atMs,
+      text: restart,
+      weight: 'step',
+      setting: metaOf(run, resource, 'migration-threshold'),
+    },
   ];
 };
 
-/** Tells that Pacemaker keeps a resource off a server, until an operator or failure-timeout clears its failures. */
-const barred: Teller = (event, run) => {
-  const { resource = '', server = '' } = event;
-  const failure = before(run, event, (each) =>
-    each.shows === 'monitor-failed'
-      ? each.server === server
-      : each.kind === 'resource-failed' && each.node === server,
-  );
-  if (failure === undefined || failure.action === 'stop' || failure.action === 'demote') return [];
-  const isSame = (each: TimelineEvent): boolean => each.shows === 'barred' && each.server === server;
-  if (before(run, event, (each) => isSame(each) && each.resource === resource) !== undefined) return [];
-  const setting =
-    failure.action === 'start'
-      ? settingOf(run, ['property.start-failure-is-fatal'], 'true')
-      : metaOf(run, resource, 'migration-threshold');
-  const text = `Pacemaker bans ${resource} from ${server} after its failure`;
-  const waits = [{ fromMs: event.atMs, toMs: restartedMs(resource, event, run), because: text }];
-  return [{ text, weight: 'trouble', setting, waits }];
-};
-
 /** Tells of the first error of a file system. Its replica has the same errors. */
-const fileSystem: Teller = (event, run) => {
-  const { node, resource = '', atMs, shows } = event;
-  if (before(run, event, (each) => each.shows === shows) !== undefined) return [];
-  const stopped = after(run, { atMs: atMs - 1000 }, (each) => each.shows === 'fs-stopped');
-  if (shows === 'fs-errors' && (stopped?.atMs ?? Infinity) < atMs + 1000) return [];
+const fileSystem: Teller = ({ node, resource = '', atMs, shows }, run) => {
+  if (before(run, atMs, { shows }) !== undefined) return [];
+  if (shows === 'fs-errors' && nextMs(run, atMs - 1000, { shows: 'fs-stopped' }) < atMs + 1000) return [];
   const quotes = quotesOf(run, node, [atMs - 1000, atMs + 1000], { program: /^(?:EXT4|XFS)/ });
   if (shows === 'fs-errors')
     return [{ text: `the file system on ${resource} of ${node} has errors`, weight: 'serious', quotes }];
   const text = `the file system on ${resource} of ${node} refuses writes after an error`;
-  const isOver = ({ kind }: TimelineEvent): boolean => kind === 'unmounted' || kind === 'mounted';
-  const toMs = after(run, event, isOver)?.atMs ?? Infinity;
-  const noticed = after(run, event, (each) => each.shows === 'monitor-failed')?.atMs ?? Infinity;
-  const setting =
-    'token' in run.settings && noticed > toMs
-      ? 'a monitor only tests writes with OCF_CHECK_LEVEL=20'
-      : undefined;
+  const toMs = nextMs(run, atMs, { kind: ['unmounted', 'mounted'] });
+  const isUnnoticed = managerOf(run) === 'pacemaker' && nextMs(run, atMs, { shows: 'monitor-failed' }) > toMs;
+  const setting = isUnnoticed ? 'a monitor only tests writes with OCF_CHECK_LEVEL=20' : undefined;
   return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
@@ -211,14 +195,6 @@ export const ofResources: Record<string, Teller> = {
   'resource-starting': action,
   'resource-stopping': action,
   'monitor-failed': monitor,
-  barred,
-  'failure-expired': ({ resource = '', server = '' }, run) => [
-    {
-      text: `the failure of ${resource} on ${server} expires`,
-      weight: 'step',
-      setting: metaOf(run, resource, 'failure-timeout'),
-    },
-  ],
   'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, weight: 'trouble' }],
   'fs-errors': fileSystem,
   'fs-stopped': fileSystem,

@@ -1,6 +1,5 @@
 import type { MonitorEvent } from '../../../lab/stack.ts';
-import { isKernelCrash } from '../../../lab/results/kernel-crash.ts';
-import { syslogLine } from '../../../lab/results/log-lines.ts';
+import { syslogLine, isKernelCrash } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
 /** What the kernel says about mounts, resynchronisation, NFS, iSCSI, bonds and the loss of a peer (Linux 6.1, DRBD 8.4). */

@@ -1,6 +1,5 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
-import { h } from '../../shared/html.ts';
-import type { Content, Html } from '../../shared/html.ts';
+import { h, type Content, type Html } from '../../shared/html.ts';
 import { table } from './facts.ts';
 
 /**
@@ -87,4 +86,11 @@ function versions(record: RunRecord): Html {
       return [name, ...found.map((version) => version ?? '–')];
     }),
   );
+}
+
+/** Where a twin differs from the user's cluster. */
+export function standInSection({ twin }: RunRecord): Html {
+  if (twin === undefined) return h``;
+  return h`<section aria-labelledby="stand-ins"><h2 id="stand-ins">Stand-ins of the twin</h2>
+<ul>${twin.standIns.map(({ file, line, text }) => h`<li>${text} <code>${file}:${line}</code></li>`)}</ul></section>`;
 }

@@ -1,12 +1,12 @@
 import { missingNumbers } from '../../../lab/results/missing-writes.ts';
-import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
+import type { RunRecord } from '../../../lab/results/record.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
 import { count, counted } from '../../../lab/util/counted.ts';
 import { errorStretchesOf } from '../failing.ts';
 import { errorList } from '../verdict.ts';
-import { h } from '../../shared/html.ts';
-import type { Content, Html } from '../../shared/html.ts';
+import { h, type Content, type Html } from '../../shared/html.ts';
 import { verdictBadge } from './head.ts';
+import { stallIn } from '../stall-sentences.ts';
 
 /**
  * A table that scrolls sideways where it does not fit. The first cell of each row is its heading.
@@ -76,7 +76,7 @@ ${table(
   ],
   record.clients.map((client) => [
     client.name,
-    ...windows.map((window) => stallIn(client, window.stalls)),
+    ...windows.map((window) => stallIn(window, client.name)),
     count(client.operations),
     count(client.acknowledged),
     client.lost === null ? 'not known' : spoiled(client.lost),
@@ -121,15 +121,6 @@ function failingTable({ clients }: RunRecord): Html {
   return h`<h3>Failed writes</h3>
 ${table('Errors', ['Client', 'Error', 'Writes', 'First', 'Last', 'Duration'], rows.slice(0, mostStretches), { numeric: [2, 3, 4, 5] })}
 ${rows.length > mostStretches && h`<p class="note">and ${count(rows.length - mostStretches)} more rows.</p>`}`;
-}
-
-function stallIn(
-  client: ClientResult,
-  stalls: readonly { client: string; seconds: number; open: boolean }[],
-): string {
-  const stall = stalls.find((each) => each.client === client.name);
-  if (stall === undefined) return 'no writes';
-  return `${stall.open ? '> ' : ''}${shortSeconds(stall.seconds)}`;
 }
 
 function spoiled(records: number): Content {

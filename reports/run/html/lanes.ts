@@ -5,8 +5,9 @@ import { timeLabel, timeTicks } from '../../shared/chart-axis.ts';
 import { overlapsOf } from '../../../lab/results/overlaps.ts';
 import { defectOf, isActive, stateInWords } from '../../../lab/state/cluster-state.ts';
 import { historyOf, periodsOf } from '../../../lab/state/history.ts';
-import { h } from '../../shared/html.ts';
-import type { Content, Html } from '../../shared/html.ts';
+import { h, type Content, type Html } from '../../shared/html.ts';
+import { delaySentences } from '../explain/throughout.ts';
+import { unbroken } from './head.ts';
 
 interface Span {
   fromMs: number;
@@ -151,4 +152,21 @@ export function writesEndMs({ clients, windows }: RunRecord): number {
   let endMs = 0;
   for (const client of clients) for (const ms of client.samples.endMs) endMs = Math.max(endMs, ms);
   return windows.reduce((latest, window) => Math.max(latest, window.endMs), endMs);
+}
+
+/** Which server held the address, the service and the replica, and when. */
+export function holderSection(record: RunRecord): Html {
+  const endMs = Math.max(record.durationMs, writesEndMs(record));
+  const sentences = delaySentences(record);
+  if (endMs <= 0 || record.tenures.length + sentences.length === 0) return h``;
+  return h`<section aria-labelledby="holders"><h2 id="holders">Who was active</h2>
+${
+  record.tenures.length > 0 &&
+  h`<div class="chart">
+${runLanes(record, endMs)}
+${holderLanes(record.tenures, endMs)}
+${axisLane(endMs)}
+</div>`
+}
+${sentences.map((sentence) => h`<p>${unbroken(sentence)}</p>`)}</section>`;
 }

@@ -1,19 +1,16 @@
 import { phaseColour } from '../../../lab/results/phases.ts';
 import { longestLockWait } from '../../../lab/results/lock-wait.ts';
 import type { RunRecord, Window } from '../../../lab/results/record.ts';
-import { clientSentences } from '../explain/clients.ts';
-import { errorSentences } from '../explain/errors.ts';
-import { hostSentences } from '../explain/host.ts';
-import { networkSentences } from '../explain/network.ts';
+import { networkSentences, clientSentences, errorSentences, hostSentences } from '../explain/meanwhile.ts';
 import { isSurprising, predictionLine } from '../explain/prediction.ts';
 import { exactSeconds, percent, roundSeconds } from '../../shared/figures.ts';
-import { phaseParts } from '../phase-parts.ts';
-import type { PhasePart } from '../phase-parts.ts';
+import { phaseParts, type PhasePart } from '../phase-parts.ts';
 import { blamelessSentence, stillOpen } from '../verdict.ts';
 import { timeTicks } from '../../shared/chart-axis.ts';
-import { h } from '../../shared/html.ts';
-import type { Html } from '../../shared/html.ts';
+import { h, type Html } from '../../shared/html.ts';
 import { unbroken } from './head.ts';
+import { storiesOf } from '../story.ts';
+import { table } from './facts.ts';
 
 /** The stall of each window: a bar cut into phases, what ended each of them and which setting governs it. */
 export function stallSections(record: RunRecord): Html {
@@ -126,4 +123,17 @@ function more(window: Window, record: RunRecord): Html {
   return h`<details open class="words"><summary>What clients, network and host did</summary><ul>${sentences.map(
     (sentence) => h`<li>${unbroken(sentence)}</li>`,
   )}</ul></details>`;
+}
+
+/** The story of each outage that was no clean takeover. */
+export function storySection(record: RunRecord): Html {
+  const stories = storiesOf(record).map(({ title, rows }) => {
+    const cells = rows.map(({ at, event, note, quotes = [] }) => [
+      `${at.toFixed(1)}\u00a0s`,
+      [event, ...quotes.map((quote) => h`<br><code class="note">${quote}</code>`)],
+      note.split(' ').map((word) => h`<code class="keep">${word}</code> `),
+    ]);
+    return h`<h3>${title}</h3>${table(title, ['Time', 'Event', 'Setting'], cells, { numeric: [0] })}`;
+  });
+  return h`${stories.length > 0 && h`<section aria-labelledby="story"><h2 id="story">What happened</h2>${stories}</section>`}`;
 }

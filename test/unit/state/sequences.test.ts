@@ -13,12 +13,12 @@ import { parseRecord, type Phase, type RunRecord } from '../../../lab/results/re
 import type { Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { historyOf } from '../../../lab/state/history.ts';
-import { happeningsOf, isTrouble } from '../../../lab/state/story/happenings.ts';
+import { isTrouble } from '../../../lab/state/story/happening.ts';
+import { happeningsOf } from '../../../lab/state/story/happenings.ts';
 import { preventionSentence } from '../../../reports/run/findings.ts';
 import { blamelessSentence, verdictSentence } from '../../../reports/run/verdict.ts';
 import { changesOf } from '../../../reports/run/changes.ts';
-import { lateHeartbeats } from '../../../reports/run/explain/advice.ts';
-import { explain } from '../../../reports/run/explain.ts';
+import { explain, lateHeartbeats } from '../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../reports/run/html.ts';
 import { renderTerminal } from '../../../reports/run/terminal.ts';
@@ -77,7 +77,7 @@ const stories: Record<string, { phases: string; blameless: string; incidents: st
     blameless: '106',
     incidents: ['DRBD on nfs01 loses its disk', 'DRBD on nfs01 becomes primary with old data'],
   },
-  'moved-then-lost': { phases: 'detect 6, fence 4, unexplained 49', blameless: '', incidents: [] },
+  'moved-then-lost': { phases: 'detect 6, fence 4, trouble 48', blameless: '', incidents: [] },
   'partition-without-fencing': {
     phases: 'outage 10',
     blameless: '',

@@ -1,11 +1,12 @@
 import { expect } from 'chai';
-import { isKernelCrash } from '../../../lab/results/kernel-crash.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
-import { happeningsOf, isTrouble } from '../../../lab/state/story/happenings.ts';
+import { isTrouble } from '../../../lab/state/story/happening.ts';
+import { happeningsOf } from '../../../lab/state/story/happenings.ts';
 import { outagesOf } from '../../../lab/state/story/outages.ts';
 import { drbd, event, healthy } from '../../fakes/cluster-events.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
+import { isKernelCrash } from '../../../lab/results/log-lines.ts';
 
 const line = (seconds: number, node: string, text: string) => event(seconds, node, 'log', undefined, text);
 const begins = (seconds: number, node: string, action: string, resource: string) =>
@@ -263,10 +264,96 @@ describe('the cause of an outage', () => {
     ).to.deep.equal([]);
   });
 
+  const serving = event(1, 'nfs01', 'service-holder');
+
+  it('is a server that turns the clients away, if the cluster does nothing', () => {
+    const refusals = [11, 30, 48].map((seconds) => ({
+      ...event(seconds, 'nfs01', 'connection-refused', 'sv01'),
+      source: 'fabric' as const,
+    }));
+    const died = line(9.8, 'nfs01', 'systemd: nginx.service: Failed with result signal');
+    const { causes, story } = outage([
+      serving,
+      { ...event(9.7, 'nfs01', 'order'), source: 'lab' },
+      died,
+      ...refusals,
+    ]);
+    expect(causes).to.deep.equal([
+      'nfs01 has the service but refuses connections, and the cluster does not react',
+    ]);
+    expect(story.at(-2)?.quotes?.[0]?.text).to.contain('nginx.service');
+    expect(outage([serving, ...refusals.slice(0, 1)]).causes).to.deep.equal([]);
+    expect(outage([serving, ...refusals, event(20, 'nfs02', 'token-lost')]).causes).to.deep.equal([]);
+  });
+
+  it('is a decision of Pacemaker to start the service nowhere', () => {
+    const decides = (action: string) =>
+      line(10, 'nfs02', `notice: Actions: ${action}    ( nfs01 )  due to node availability`);
+    const away = [
+      drbd(11, 'nfs01', 'role:Secondary'),
+      begins(48, 'nfs01', 'start', 'fs'),
+      ends(49, 'nfs01', 'fs'),
+    ];
+    const { causes, story } = outage([decides('Stop fs'), ...away]);
+    expect(causes).to.deep.equal(['Pacemaker stops the service, and plans no start on another server']);
+    expect(story.find(isTrouble)?.quotes?.[0]?.text).to.equal(
+      'Actions: Stop fs ( nfs01 ) due to node availability',
+    );
+    expect(outage([decides('Stop fs'), decides('Move vip'), ...away]).causes).to.deep.equal([]);
+  });
+
+  it('is an attribute only if a stop follows without another reason', () => {
+    const set = (what: string) => line(8, 'nfs02', `pacemaker-attrd: notice: Setting ${what}`);
+    const stop = [begins(10, 'nfs01', 'stop', 'vip'), event(10.2, 'nfs01', 'resource-stopped', 'vip')];
+    expect(outage([set('pingd[nfs01]: 1000 -> 0'), ...stop]).causes).to.deep.equal([
+      'the attribute pingd of nfs01 becomes 0',
+    ]);
+    for (const other of ['pingd[nfs01]: (unset) -> 1000', 'master-disk[nfs01]: 10000 -> 1000'])
+      expect(outage([set(other), ...stop]).causes).to.deep.equal([]);
+    expect(
+      outage([set('pingd[nfs01]: 1000 -> 0'), event(9, 'nfs02', 'token-lost'), ...stop]).causes,
+    ).to.deep.equal([]);
+  });
+
+  it('is a resync only if its target takes over right after it', () => {
+    const state = (seconds: number, replication: string) =>
+      drbd(seconds, 'nfs02', `replication:${replication}`);
+    const resync = [
+      { ...state(11, 'SyncTarget'), kind: 'resync-started' as const },
+      state(45, 'Established'),
+    ];
+    const demoted = drbd(10, 'nfs01', 'role:Secondary');
+    expect(outage([demoted, ...resync, drbd(46, 'nfs02', 'role:Primary')]).causes).to.deep.equal([
+      'nfs02 only takes over when its resync has ended',
+    ]);
+    expect(outage(resync).causes).to.deep.equal([]);
+  });
+
+  it('is a second master of keepalived', () => {
+    const second = [event(10, 'nfs02', 'address-added', 'vip'), event(10.1, 'nfs02', 'became-master')];
+    expect(outage([...second, event(48, 'nfs02', 'address-removed', 'vip')], {}).causes[0]).to.contain(
+      'nfs02 becomes master while nfs01 still is',
+    );
+    expect(outage([unplugged, ...second], {}).causes.join()).not.to.contain('still is');
+  });
+
+  it('stays unknown if a timer is as long as the wait, but that timer is named', () => {
+    const settings = {
+      'property.transition-delay': '39s',
+      'fs.stop.timeout': '40s',
+      'drbd.disk-timeout': 40,
+    };
+    const { causes, story } = outage([], settings);
+    expect(causes).to.deep.equal([]);
+    expect(story.at(-2)?.setting).to.equal('about as long as property.transition-delay=39s (crm.txt:1)');
+  });
+
   it('is unknown without evidence, and the story quotes what the servers logged meanwhile', () => {
     const { causes, unexplainedSeconds, story } = outage([line(20, 'nfs01', 'mydb: cannot get a lock')]);
     expect([causes, unexplainedSeconds]).to.deep.equal([[], 40]);
-    expect(story.at(-2)?.text).to.equal('nothing that lab saw explains the next 40.0 s');
+    expect(story.at(-2)?.text).to.equal(
+      'nothing that lab saw explains the next 40.0 s, in which nfs01 keeps the service',
+    );
     expect(story.at(-2)?.quotes?.map(({ text }) => text)).to.deep.equal(['cannot get a lock']);
   });
 });

@@ -58,6 +58,13 @@ const known: Record<
   'schema-7-hard-halt': { schema: 7, verdict: 'pass', judgedNow: 'pass', stalls: [13.4, 3.205], loss: 0 },
   'schema-8-hard-halt': { schema: 8, verdict: 'pass', judgedNow: 'pass', stalls: [13.507, 3.25], loss: 0 },
   'schema-9-hard-halt': { schema: 9, verdict: 'pass', judgedNow: 'pass', stalls: [13.441, 3.21], loss: 0 },
+  'schema-10-fresh-heartbeat': {
+    schema: 10,
+    verdict: 'pass',
+    judgedNow: 'pass',
+    stalls: [53.766, 3.229],
+    loss: 0,
+  },
 };
 
 describe('records of older releases', () => {

@@ -150,6 +150,22 @@ const staysDown: Case = [
   run({ ...killed, faults: [['kill-daemon', 'a', 5, 15]] }),
 ];
 
+const webFailed = (record: RunRecord): RunRecord => ({
+  ...record,
+  events: [
+    ...record.events,
+    {
+      atMs: 9000,
+      uncertaintyMs: 0,
+      source: 'cluster',
+      kind: 'log',
+      text: '',
+      shows: 'monitor-failed',
+      resource: 'web',
+    },
+  ],
+});
+
 type Case = [about: string[], fits: RunRecord, ...doesNotFit: RunRecord[]];
 const cases: Record<string, Case> = {
   'no-fencing': [[], split, stale, lateFence, run({ ...twoActive, events: [[30, 'fenced', 'b', 'a']] })],
@@ -255,7 +271,12 @@ const cases: Record<string, Case> = {
     run({ scenario: 'planned-switchover', stall: 90, events: [[60, 'resource-failed', 'a', 'files']] }),
   ],
   'fails-back': [[], failback, moved, split, stale, banned, run(takeover)],
-  'not-restarted': staysDown,
+  'not-restarted': [
+    ['web'],
+    webFailed(run(killed)),
+    run(killed),
+    webFailed(run({ ...killed, events: [[70, 'resource-starting', 'a', 'web']] })),
+  ],
   unwatched: staysDown,
   'waits-for-lease': [
     ['share'],

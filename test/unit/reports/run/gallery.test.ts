@@ -74,6 +74,12 @@ describe('the gallery of real failures', () => {
     ]);
   });
 
+  it('has the cause in the message of the check, which nights show', () => {
+    const { message } =
+      galleryRun('busy-mount').checks.find(({ name }) => name === 'stall-within-budget') ?? {};
+    expect(message).to.match(/over the budget of 22\.0 s, because the stop of files on app1 times out/);
+  });
+
   it('has the story on the page', () => {
     expect(renderHtml(galleryRun('busy-mount'))).to.match(
       /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,

@@ -13,6 +13,16 @@ describe('the summary of a run', () => {
     expect(verdictSentence({ ...record, clients })).not.to.contain('lost');
   });
 
+  it('names asynchronous replication beside a loss, and otherwise says that it does not know', () => {
+    const record = withClients(() => ({ lost: 2 }));
+    const withProtocol = (protocol: string) =>
+      verdictSentence({ ...record, settings: { 'drbd.protocol': protocol } });
+    expect(withProtocol('A')).to.contain(
+      'lost; drbd.protocol=A acknowledges writes before the peer has them.',
+    );
+    expect(withProtocol('C')).to.contain('lost; the events do not show why.');
+  });
+
   const unread = {
     atMs: 9,
     uncertaintyMs: 0,

@@ -1,0 +1,59 @@
+import type { Stall } from '../../results/stall.ts';
+import { isActive, serversThat } from '../cluster-state.ts';
+import { lastMs, nextMs, quotesOf, stateAt, triggers, work } from './find-events.ts';
+import { longMs, type Happening, type Run } from './happening.ts';
+import { timersAsLongAs } from './name-settings.ts';
+
+type Time = Pick<Stall, 'startMs' | 'endMs'>;
+
+const refuses = 'refuses connections';
+/** The errors of a client that got no answer at all. */
+const unanswered = /^E(?:TIMEDOUT|HOSTUNREACH|NETUNREACH)$/;
+
+/** Returns what a server did with most requests of a client, e.g. `refuses connections`; undefined if it did not answer. */
+function answersOf(run: Run, server: string, client: string, { startMs, endMs }: Time): string | undefined {
+  const { error = [], endMs: ends = [] } = run.clients.find(({ name }) => name === client)?.samples ?? {};
+  const errors = error.filter((_, n) => (ends[n] ?? 0) > startMs && (ends[n] ?? 0) < endMs).sort();
+  const usual = errors[Math.floor(errors.length / 2)];
+  if (usual && !unanswered.test(usual) && errors.filter((each) => each === usual).length > errors.length / 2)
+    return usual === 'ECONNREFUSED' ? refuses : `answers with ${usual}`;
+  // An NFS client does not pass on a refusal. It tries again every 3 s.
+  const refused = { kind: 'connection-refused', node: server, subject: client } as const;
+  const isRefused =
+    nextMs(run, startMs, refused) < startMs + longMs && lastMs(run, endMs, refused) > endMs - longMs;
+  return isRefused ? refuses : undefined;
+}
+
+/**
+ * Tells of a long wait that no other line explains, with what the servers logged meanwhile. Only if the active server turns the clients
+ * away, and the cluster does nothing, does the line have `waits`.
+ * @param restMs the part of that time that is unexplained
+ */
+export function silentWait(run: Run, client: string, time: Time, restMs: number): Happening {
+  const { startMs, endMs } = time;
+  // The command or fault that began the wait comes a moment before it.
+  const sinceMs = Math.max(startMs - longMs, lastMs(run, startMs, triggers) - 1000);
+  const line = {
+    atMs: startMs,
+    weight: 'trouble',
+    quotes: quotesOf(run, undefined, [Math.min(sinceMs, startMs), endMs]),
+  } as const;
+  const [server, other] = serversThat(stateAt(run, endMs - 1000), isActive);
+  const isIdle = server !== undefined && other === undefined && nextMs(run, startMs, work) > endMs - 1000;
+  const answers = isIdle ? answersOf(run, server, client, time) : undefined;
+  if (answers !== undefined) {
+    const text = `${server} has the service but ${answers}, and the cluster does not react`;
+    return {
+      ...line,
+      text,
+      isUnnoticed: true,
+      isRefusing: answers === refuses,
+      waits: [{ fromMs: startMs, toMs: endMs, because: text }],
+    };
+  }
+  const lengthMs = endMs - startMs;
+  const part = restMs === lengthMs ? '' : `about ${Math.round(restMs / 1000)} s of `;
+  const state = isIdle ? `, in which ${server} keeps the service` : '';
+  const text = `nothing that lab saw explains ${part}the next ${(lengthMs / 1000).toFixed(1)} s${state}`;
+  return { ...line, text, setting: timersAsLongAs(run, lengthMs), isUnnoticed: isIdle };
+}
