@@ -8,6 +8,7 @@ import { longMs, type Wait } from '../state/story/happening.ts';
 import { happeningsOf } from '../state/story/happenings.ts';
 import { managerOf, settingOf, detectionMs } from '../state/story/name-settings.ts';
 import { retryKinds } from '../results/client-timers.ts';
+import { isAnswer } from '../state/story/silent-waits.ts';
 
 /**
  * A stall is first cut into the phases that a clean takeover has. This keeps only the names that the events bear out. Time in which
@@ -126,13 +127,29 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
     return [unexplained];
   if (endMs - startMs < longMs || name === 'open') return [phase];
   if (includes.some((each) => phaseFacts(each)?.ofClient !== true)) return [unexplained];
+  // No replica holds up a service that has been stopped.
+  if (
+    name === 'outage' &&
+    within(startMs - 1000, ({ kind }) => kind === 'address-removed') &&
+    !within(endMs, ({ kind }) => kind === 'fault-lifted')
+  )
+    return [unexplained];
+  // What a command or a repair ends has not been ended by a timer, or by finished work.
+  const isEnded = within(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
+  if (isEnded && (ofActions.includes(name) || phaseFacts(name)?.ofClient === true)) return [unexplained];
   if (name !== 'reconnect') return [phase];
-  // A client that tries and gets no answer is not waiting for a timer of its own.
+  // A client that tries, and gets no answer or an error, is not waiting for a timer of its own.
   const inVain = within(
     startMs + longMs,
     ({ kind, node, atMs }) => retryKinds.has(kind) && node === window.worst && atMs < endMs - 1000,
   );
-  return inVain ? [...part(unexplained, startMs, inVain.atMs), ...part(phase, inVain.atMs, endMs)] : [phase];
+  const { error = [], endMs: ends = [] } =
+    record.clients.find((each) => each.name === window.worst)?.samples ?? {};
+  const failedMs = ends.findLast((ms, n) => ms > startMs + longMs && ms < endMs && isAnswer(error[n]));
+  const untilMs = failedMs ?? inVain?.atMs;
+  return untilMs === undefined
+    ? [phase]
+    : [...part(unexplained, startMs, untilMs), ...part(phase, untilMs, endMs)];
 }
 
 interface Span {

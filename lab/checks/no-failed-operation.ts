@@ -37,6 +37,11 @@ function causesOf(errors: ReadonlySet<string>, { settings }: RunRecord): string[
     ...(soft !== undefined && (errors.has('EIO') || errors.has('ETIMEDOUT'))
       ? [`The NFS mount is ${soft}: it gives up during an outage, which can corrupt data (nfs(5)); use hard`]
       : []),
+    ...(errors.has('ESTALE')
+      ? [
+          'ESTALE: the server did not know the file handle; the export must exist, with the same fsid on both servers',
+        ]
+      : []),
     ...(errors.has('EACCES')
       ? ['EACCES: the NFS server answered at the service address while the directory was not exported']
       : []),

@@ -11,7 +11,7 @@ const signs = {
     /Unexpected result \(.*\) was recorded for monitor of (?<resource>[^\s:]+)\S* on (?<server>\S+)/,
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
-  decided: /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[^\s:]+)/,
+  decided: /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[\w.-]+)/,
   // Not the attributes that Pacemaker keeps for itself, nor one that a server gets after its boot.
   'attribute-changed':
     /Setting (?!master-|fail-count|last-failure|shutdown|terminate|#(?!health))(?<resource>[^\s[]+)\[(?<server>[^\]]+)\].*: (?!\(unset\) -> (?!red|yellow|-))\S+ -> (?<value>\S+)/,
@@ -27,6 +27,7 @@ const signs = {
   'fault-state': /Entering FAULT STATE/,
   outranked: /received advert from \S+ with higher priority|received lower priority .*forcing new election/i,
   'request-timed-out': /Remote failed to finish a request|sock_sendmsg time expired, ko = 0/,
+  'split-brain-solved': /Split-Brain detected, \d primaries, automatically solved\. Sync from peer/,
   'split-brain': /Split-Brain detected but unresolved/,
   // From the stack of a blocked thread.
   'handler-hung': /^drbd_khelper\+/,

@@ -74,7 +74,9 @@ function occasionOf(
 
 function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
   const unknown =
-    unexplainedSeconds > 0 ? `; lab cannot explain ${shortSeconds(unexplainedSeconds)} of it` : '';
+    unexplainedSeconds > 0
+      ? `; lab cannot explain ${unexplainedSeconds > seconds - 1 ? '' : `${shortSeconds(unexplainedSeconds)} of `}it`
+      : '';
   if (causes.length > 0) return `, because ${causes.join(', and ')}${unknown}`;
   const [longest] = (windows.at(-1)?.phases ?? []).toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
   if (longest === undefined || unknown !== '' || ['open', 'write'].includes(longest.name)) return unknown;

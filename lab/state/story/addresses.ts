@@ -188,13 +188,16 @@ export const ofAddresses: Record<string, Teller> = {
   'address-added': addressAdded,
   'fault-state': faultState,
   'check-failed': ({ node, resource = '', atMs, timedOut }, run) => {
-    const timers = [timedOut === true ? 'timeout' : 'interval', 'fall', 'weight'];
     const text = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`;
-    const setting = settingsOf(
-      run,
-      timers.map((name) => `${resource}.${name}`),
-    );
+    const timers = [`${resource}.${timedOut === true ? 'timeout' : 'interval'}`, `${resource}.fall`];
+    // A script with a weight only changes the priority, which may not be enough.
+    const isIgnored = nextMs(run, atMs - 1000, { kind: 'address-removed', node }) > atMs + 2 * longMs;
+    const setting =
+      (isIgnored ? linesWith(run, /^(?:weight|priority|nopreempt)/, node) : undefined) ??
+      settingsOf(run, timers);
     const quotes = quotesOf(run, node, [atMs - 30_000, atMs], { resource });
-    return [{ text, weight: 'trouble', setting, quotes, stopsService: hadService(run, node, atMs) }];
+    return [
+      { text, weight: 'trouble', setting, quotes, stopsService: !isIgnored && hadService(run, node, atMs) },
+    ];
   },
 };

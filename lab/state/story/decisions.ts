@@ -1,3 +1,4 @@
+import type { TimelineEvent } from '../../results/timeline.ts';
 import { reasonOf } from '../../results/log-lines.ts';
 import { listed } from '../../util/counted.ts';
 import { before, lastMs, nextMs, triggers, work, isServed, hadService, after } from './find-events.ts';
@@ -15,21 +16,21 @@ const decided: Teller = (event, run) => {
     return [];
   const all = run.events.filter((each) => each.shows === shows && Math.abs(each.atMs - atMs) < sameMs);
   const actions = new Set(all.map(({ action }) => action));
-  const resources = [...new Set(all.flatMap(({ resource }) => resource ?? []))];
-  const quotes = all
-    .filter(({ action }) => action === 'stop' || action === 'restart')
-    .slice(0, 1)
-    .map(reasonOf);
-  if ([...actions].join() === 'restart')
-    return [
-      {
-        text: `Pacemaker decides to restart ${listed(resources)}`,
-        weight: 'step',
-        quotes,
-        stopsService: true,
-      },
-    ];
+  const named = (lines: readonly TimelineEvent[]): string[] => [
+    ...new Set(lines.flatMap(({ resource }) => resource ?? [])),
+  ];
+  const restarts = all.filter(({ action }) => action === 'restart');
+  const [first] = restarts;
+  if (first !== undefined && before(run, atMs - sameMs, work, { text: first.text })?.text !== first.text) {
+    const text = `Pacemaker ${actions.size > 1 ? 'also ' : ''}decides to restart ${listed(named(restarts))}`;
+    const setting =
+      actions.size > 1
+        ? linesWith(run, new RegExp(`\\b(?:group|order)\\b.* ${first.resource ?? ''}\\b`))
+        : undefined;
+    return [{ text, weight: 'step', setting, quotes: [reasonOf(first)], stopsService: actions.size === 1 }];
+  }
   if (![...actions].every((action) => action === 'stop' || action === 'demote')) return [];
+  const [resources, quotes] = [named(all), [reasonOf(event)]];
   const toMs = Math.min(...resources.map((each) => restartedMs(each, atMs, run)));
   const fromMs = Math.max(
     atMs,

@@ -55,7 +55,7 @@ export function linesWith({ twin }: Settled, word: RegExp | string, server = '')
     typeof word === 'string' ? text.split(/[\s="]+/).includes(word) : word.test(text),
   );
   const own = all.filter(({ file }) => file.startsWith(`${server}/`));
-  const cited = (own.length > 0 ? own : all).slice(0, 2);
+  const cited = (own.length > 0 ? own : all).slice(0, 3);
   return together(...cited.map(({ text, file, line }) => `${text.replace(/ ?[{;]$/, '')} (${file}:${line})`));
 }
 
@@ -87,15 +87,16 @@ export function timersAsLongAs(run: Settled, waitMs: number, server?: string): s
       !otherTimer.test(name)
     );
   };
-  const written = (run.twin?.statements ?? []).flatMap(({ text }) =>
-    [...text.matchAll(/([\w-]+)[ =:]+"?(\d+[a-z]*)/g)].map(([, name, value]) => [name, value] as const),
+  const written = (run.twin?.statements ?? []).flatMap(({ text, file, line }) =>
+    [...text.matchAll(/([\w-]+)[ =:]+"?(\d+[a-z]*)/g)]
+      .filter(([, name, value]) => fits([name, value]))
+      .map(([words]) => ({ file, cited: `${words} (${file}:${line})` })),
   );
+  const names = Object.entries(run.settings)
+    .filter(fits)
+    .map(([name]) => name);
   const timers =
-    settingsOf(
-      run,
-      Object.entries(run.settings)
-        .filter(fits)
-        .map(([name]) => name),
-    ) ?? linesWith(run, written.find(fits)?.[0] ?? /^$/, server);
+    settingsOf(run, names) ??
+    (written.find(({ file }) => file.startsWith(`${server ?? ''}/`)) ?? written[0])?.cited;
   return timers && `about as long as ${timers}`;
 }

@@ -219,7 +219,8 @@ function causesOf(gap: Gap, told: readonly Happening[], waits: readonly Wait[]):
 function withPhaseEnds(told: readonly Happening[], phases: readonly Phase[]): Happening[] {
   const lines = [...told];
   for (const { name, seconds, endMs, governedBy } of phases) {
-    if (endMs === null || ['held-up', 'trouble'].includes(name) || 1000 * (seconds ?? 0) < longMs) continue;
+    if (endMs === null || ['held-up', 'trouble', 'outage'].includes(name) || 1000 * (seconds ?? 0) < longMs)
+      continue;
     const { ends = [], endsWhen = `${name} ends` } = phaseFacts(name) ?? {};
     const near = lines.filter(({ atMs }) => Math.abs(atMs - endMs) < 300);
     const [step] = near

@@ -4,7 +4,7 @@ import { promotesOldData } from '../history.ts';
 import { stretchesOf } from '../obstacles.ts';
 import { after, downAfter, lastMs, nextMs, quotesOf, serverAt, stateAt, matches } from './find-events.ts';
 import { longMs, type Teller } from './happening.ts';
-import { settingOf, settingsOf, linesWith } from './name-settings.ts';
+import { settingOf, settingsOf, linesWith, namesLike } from './name-settings.ts';
 
 /** Events of the two servers within this time are about the same connection. */
 const sameMs = 1000;
@@ -180,6 +180,14 @@ export const ofReplicas: Record<string, Teller> = {
       : [];
   },
   'split-brain': splitBrain,
+  'split-brain-solved': ({ node }, run) => [
+    {
+      text: `DRBD ends a split brain by discarding what ${node} has written`,
+      weight: 'trouble',
+      setting: settingsOf(run, namesLike(run, 'drbd.after-sb-', '')),
+      risksData: true,
+    },
+  ],
   'handler-called': handlerCalled,
   'constraint-placed': constraintPlaced,
   'handler-hung': ({ node }) => [{ text: `a handler of DRBD hangs on ${node}`, weight: 'trouble' }],

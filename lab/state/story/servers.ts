@@ -66,7 +66,7 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   const isTimeout = managerOf(run) === 'heartbeat' || lastMs(run, atMs, { kind: 'token-lost' }) > fromMs;
   if (!isTimeout) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
   // Other timers count for a peer that was never heard.
-  const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node });
+  const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
   const isNew =
     serverAt(run, node, atMs)?.joining === 'alone' || serverAt(run, subject, begunMs)?.power === 'down';
   const setting = settingsOf(run, isNew ? [] : ['deadtime', 'token', 'consensus']);
@@ -168,10 +168,15 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
     return [];
   // Pacemaker may take a while to report the quorum that a server has with its running peer.
   if (waitsForAll && toMs - atMs < 6 * longMs && isServed(run, atMs)) return [];
+  const isPair =
+    Object.keys(stateAt(run, atMs).servers).length === 2 && namesLike(run, 'qdevice.', '').length === 0;
   const implied = settingOf(run, ['two_node']);
   const setting = waitsForAll
     ? (settingOf(run, ['wait_for_all']) ?? (implied && `${implied} implies wait_for_all`))
-    : settingOf(run, ['property.no-quorum-policy'], 'stop');
+    : together(
+        isPair ? settingOf(run, ['two_node'], '0') : undefined,
+        settingOf(run, ['property.no-quorum-policy'], 'stop'),
+      );
   const text = waitsForAll
     ? `${node} has no quorum until it has seen every other server`
     : `${node} loses quorum`;

@@ -1,21 +1,23 @@
 import type { Stall } from '../../results/stall.ts';
 import { isActive, serversThat } from '../cluster-state.ts';
-import { lastMs, nextMs, quotesOf, stateAt, triggers, work } from './find-events.ts';
+import { lastMs, nextMs, quotesOf, stateAt, triggers, work, after } from './find-events.ts';
 import { longMs, type Happening, type Run } from './happening.ts';
-import { timersAsLongAs } from './name-settings.ts';
+import { timersAsLongAs, settingOf } from './name-settings.ts';
 
 type Time = Pick<Stall, 'startMs' | 'endMs'>;
 
 const refuses = 'refuses connections';
-/** The errors of a client that got no answer at all. */
-const unanswered = /^E(?:TIMEDOUT|HOSTUNREACH|NETUNREACH)$/;
+
+/** Tells whether an error of a client comes from a server, and not from its silence. A soft NFS mount turns silence into EIO. */
+export const isAnswer = (error: string | null | undefined): error is string =>
+  typeof error === 'string' && !/^E(?:TIMEDOUT|HOSTUNREACH|NETUNREACH|IO)$/.test(error);
 
 /** Returns what a server did with most requests of a client, e.g. `refuses connections`; undefined if it did not answer. */
 function answersOf(run: Run, server: string, client: string, { startMs, endMs }: Time): string | undefined {
   const { error = [], endMs: ends = [] } = run.clients.find(({ name }) => name === client)?.samples ?? {};
   const errors = error.filter((_, n) => (ends[n] ?? 0) > startMs && (ends[n] ?? 0) < endMs).sort();
   const usual = errors[Math.floor(errors.length / 2)];
-  if (usual && !unanswered.test(usual) && errors.filter((each) => each === usual).length > errors.length / 2)
+  if (isAnswer(usual) && errors.filter((each) => each === usual).length > errors.length / 2)
     return usual === 'ECONNREFUSED' ? refuses : `answers with ${usual}`;
   // An NFS client does not pass on a refusal. It tries again every 3 s.
   const refused = { kind: 'connection-refused', node: server, subject: client } as const;
@@ -25,8 +27,8 @@ function answersOf(run: Run, server: string, client: string, { startMs, endMs }:
 }
 
 /**
- * Tells of a long wait that no other line explains, with what the servers logged meanwhile. Only if the active server turns the clients
- * away, and the cluster does nothing, does the line have `waits`.
+ * Tells of a long wait that no other line explains, with what the servers logged meanwhile. The line has `waits` only if the cluster does
+ * nothing, while the active server turns the clients away or a fault lasts.
  * @param restMs the part of that time that is unexplained
  */
 export function silentWait(run: Run, client: string, time: Time, restMs: number): Happening {
@@ -39,17 +41,31 @@ export function silentWait(run: Run, client: string, time: Time, restMs: number)
     quotes: quotesOf(run, undefined, [Math.min(sinceMs, startMs), endMs]),
   } as const;
   const [server, other] = serversThat(stateAt(run, endMs - 1000), isActive);
-  const isIdle = server !== undefined && other === undefined && nextMs(run, startMs, work) > endMs - 1000;
+  const isIdle =
+    server !== undefined &&
+    other === undefined &&
+    nextMs(run, endMs - restMs + (restMs < endMs - startMs ? 1000 : 0), work) > endMs - 1000;
   const answers = isIdle ? answersOf(run, server, client, time) : undefined;
-  if (answers !== undefined) {
-    const text = `${server} has the service but ${answers}, and the cluster does not react`;
-    return {
-      ...line,
-      text,
-      isUnnoticed: true,
-      isRefusing: answers === refuses,
-      waits: [{ fromMs: startMs, toMs: endMs, because: text }],
-    };
+  // A fault is the cause if the clients wait for as long as it lasts.
+  const fault = after(run, startMs - 1500, { kind: 'fault-injected' });
+  const isLasting =
+    fault !== undefined &&
+    fault.atMs < startMs + 1000 &&
+    Math.abs(
+      nextMs(run, startMs, { kind: 'fault-lifted', node: fault.node, subject: fault.subject }) - endMs,
+    ) < 1500;
+  const harm =
+    answers === undefined
+      ? isLasting && `the fault lasts for ${((endMs - startMs) / 1000).toFixed(1)} s`
+      : `${server ?? ''} has the service but ${answers}`;
+  if (isIdle && harm !== false) {
+    const text = `${harm}, and the cluster neither restarts nor moves the service`;
+    const setting =
+      isLasting && fault.subject === 'disk-stall' && fault.node === server
+        ? (settingOf(run, ['drbd.disk-timeout']) ?? 'without disk-timeout, DRBD waits for its disk for ever')
+        : undefined;
+    const waits = [{ fromMs: startMs, toMs: endMs, because: text }];
+    return { ...line, text, setting, isUnnoticed: true, isRefusing: answers === refuses, waits };
   }
   const lengthMs = endMs - startMs;
   const part = restMs === lengthMs ? '' : `about ${Math.round(restMs / 1000)} s of `;

@@ -145,7 +145,9 @@ describe('what went wrong in a run', () => {
 
   it('includes a loss of quorum that lasts', () => {
     const lost = event(11, 'nfs01', 'quorum-lost');
-    expect(troubles([lost])).to.deep.equal(['nfs01 loses quorum [property.no-quorum-policy=stop (default)]']);
+    expect(troubles([lost])).to.deep.equal([
+      'nfs01 loses quorum [two_node=0 (default), property.no-quorum-policy=stop (default)]',
+    ]);
     expect(troubles([lost, event(12, 'nfs01', 'quorum-acquired')])).to.deep.equal([]);
   });
 });
@@ -279,7 +281,7 @@ describe('the cause of an outage', () => {
       ...refusals,
     ]);
     expect(causes).to.deep.equal([
-      'nfs01 has the service but refuses connections, and the cluster does not react',
+      'nfs01 has the service but refuses connections, and the cluster neither restarts nor moves the service',
     ]);
     expect(story.at(-2)?.quotes?.[0]?.text).to.contain('nginx.service');
     expect(outage([serving, ...refusals.slice(0, 1)]).causes).to.deep.equal([]);
