@@ -1,5 +1,58 @@
 import type { CommandUnknownOpts, Help, Option } from '@commander-js/extra-typings';
-import { verbGroups } from './verbs.ts';
+
+/** Every command, as `lab --help` shows them. */
+export const verbGroups = [
+  {
+    title: 'Clusters',
+    verbs: [
+      { name: 'collect', summary: 'copy the files of your own cluster from its servers' },
+      { name: 'audit', summary: 'find problems in the files of your own cluster' },
+      { name: 'up', summary: 'start a cluster' },
+      { name: 'down', summary: 'stop a cluster' },
+      { name: 'status', summary: 'show running clusters and their health' },
+      { name: 'ssh', summary: 'open a shell on a node, or run a command' },
+      { name: 'logs', summary: 'show consoles and logs' },
+    ],
+  },
+  {
+    title: 'Experiments',
+    verbs: [
+      { name: 'scenario', summary: 'run a failure scenario and measure the clients' },
+      { name: 'hunt', summary: 'search for faults that lose data or the service' },
+      { name: 'replay', summary: 'repeat a run in virtual time, to the end or to a moment' },
+      { name: 'inject', summary: 'break something by hand' },
+      { name: 'heal', summary: 'undo what is broken' },
+      { name: 'sweep', summary: 'run a scenario with different settings and plot the stall' },
+      { name: 'nightly', summary: 'run everything unattended and report regressions' },
+    ],
+  },
+  {
+    title: 'Results',
+    verbs: [
+      { name: 'explain', summary: 'show where the time went' },
+      { name: 'compare', summary: 'compare two runs or two nights' },
+      { name: 'report', summary: 'redraw or merge reports' },
+      { name: 'baseline', summary: 'show or change what nights are compared with' },
+      { name: 'prune', summary: 'delete old runs, images and frozen clusters' },
+    ],
+  },
+  {
+    title: 'Files',
+    verbs: [
+      { name: 'vagrantfile', summary: 'write a Vagrantfile for a cluster' },
+      { name: 'plan', summary: 'print the provisioning steps as a runbook or shell scripts' },
+      { name: 'image', summary: 'build the system image, or a Vagrant box from it' },
+    ],
+  },
+  {
+    title: '',
+    verbs: [
+      { name: 'list', summary: 'list stacks, scenarios, faults, settings, providers, labs, runs' },
+      { name: 'doctor', summary: 'check what this host can run' },
+      { name: 'completion', summary: 'print a completion script for bash, zsh or fish' },
+    ],
+  },
+] as const;
 
 /** Examples at the end of a command's help. */
 export function examples(lines: readonly (readonly [command: string, meaning: string])[]): string {

@@ -1,10 +1,12 @@
 import { CommanderError } from '@commander-js/extra-typings';
+import { setTimeout as pause } from 'node:timers/promises';
 import { InterruptedError, LabError, UsageError, exitCode, messageOf } from '../util/errors.ts';
 import type { CliContext } from './context.ts';
-import { hintForOtherWord } from './other-words.ts';
 import { tell } from './output.ts';
 import { createProgram } from './program.ts';
 import { verbOf, verbs } from './verbs.ts';
+
+const flushTimeoutMs = 10_000;
 
 /** Runs one command line and ends the process with its exit code (docs/command-line.md). */
 export async function main(argv: readonly string[]): Promise<never> {
@@ -19,7 +21,11 @@ export async function main(argv: readonly string[]): Promise<never> {
     stderr: process.stderr,
     signal: interruption.signal,
   });
-  await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
+  // Writes to a pipe are asynchronous (Node.js, process I/O): a process that exits at once cuts its output off.
+  const flushed = [process.stdout, process.stderr].map(
+    (stream) => new Promise((done) => stream.write('', done)),
+  );
+  await Promise.race([Promise.all(flushed), pause(flushTimeoutMs)]);
   process.exit(interruption.signal.aborted ? exitCode.interrupted : code);
 }
 
@@ -27,19 +33,6 @@ export async function main(argv: readonly string[]): Promise<never> {
 function unsetEmptyVariables(env: NodeJS.ProcessEnv): void {
   for (const [name, value] of Object.entries(env))
     if (name.startsWith('LAB_') && value === '') Reflect.deleteProperty(env, name);
-}
-
-const flushTimeoutMs = 10_000;
-
-/** Writes to a pipe are asynchronous (Node.js, process I/O): a process that exits at once cuts its output off. */
-async function flushed(stream: NodeJS.WriteStream): Promise<void> {
-  await new Promise<void>((resolve) => {
-    const timer = setTimeout(resolve, flushTimeoutMs);
-    stream.write('', () => {
-      clearTimeout(timer);
-      resolve();
-    });
-  });
 }
 
 /** Runs one command line and prints errors on stderr. Returns the exit code. */
@@ -96,13 +89,14 @@ function printError(error: unknown, context: CliContext, verbose: boolean): numb
   return known ? error.exitCode : exitCode.bug;
 }
 
-function usageErrorOf(error: CommanderError, verb: string | undefined): UsageError {
+function usageErrorOf(error: CommanderError, verb = ''): UsageError {
   const known = verbs.some(({ name }) => name === verb);
-  const help = known ? `see 'lab ${verb ?? ''} --help'` : "'lab --help' lists the commands";
+  const help = known ? `see 'lab ${verb} --help'` : "'lab --help' lists the commands";
   if (error.code === 'commander.help') return new UsageError('no command given', help);
   const [first = '', ...rest] = error.message.replace(/^error: /, '').split('\n');
   const suggestion = /^\((.*)\)$/.exec(rest.join(' '))?.[1]?.replace(/^Did/, 'did');
-  const other = error.code === 'commander.unknownCommand' ? hintForOtherWord(verb ?? '') : undefined;
+  const other =
+    error.code === 'commander.unknownCommand' && Object.hasOwn(meant, verb) ? meant[verb] : undefined;
   return new UsageError(first, other ?? suggestion ?? help);
 }
 
@@ -131,3 +125,36 @@ function tolerateClosedReaders(): void {
       if (error.code !== 'EPIPE') throw error;
     });
 }
+
+const firstScenario = 'lab scenario hard-halt --stack heartbeat-sarge';
+const runs = `'${firstScenario}' runs a scenario`;
+const deletes = "'lab down --purge' deletes a cluster";
+
+/** Commands that people try first, and the one of lab that they mean. */
+const meant: Readonly<Record<string, string>> = {
+  run: runs,
+  test: runs,
+  bench: runs,
+  halt: `'${firstScenario}' halts a server and measures the clients; 'lab down' stops a cluster`,
+  start: "'lab up <stack>' starts a cluster",
+  create: "'lab up <stack>' starts a cluster",
+  init: "'lab up <stack>' starts a cluster; nothing needs to be prepared",
+  stop: "'lab down' stops a cluster",
+  destroy: deletes,
+  delete: deletes,
+  remove: deletes,
+  rm: deletes,
+  clean: `${deletes}; 'lab prune' shows what takes space on the disk`,
+  rerun: "'lab scenario --failed' repeats what failed",
+  retry: "'lab scenario --failed' repeats what failed",
+  repeat: "'lab scenario <name> --repeat 5' repeats a scenario, 'lab scenario --failed' what failed",
+  ls: "'lab list' lists stacks, scenarios and providers, 'lab status' the clusters",
+  ps: "'lab status' shows running clusters",
+  stacks: "'lab list stacks' lists them",
+  scenarios: "'lab list scenarios' lists them",
+  faults: "'lab list faults' lists them",
+  runs: "'lab list runs' lists them",
+  settings: "'lab list settings <stack>' lists them",
+  shell: "'lab ssh <node>' opens a shell",
+  version: "'lab --version' prints the version",
+};

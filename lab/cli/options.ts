@@ -1,6 +1,7 @@
 import { Argument, Option } from '@commander-js/extra-typings';
 import { randomInt } from 'node:crypto';
 import { UsageError, inQuotes } from '../util/errors.ts';
+import { didYouMean } from '../util/did-you-mean.ts';
 
 /** Options that several commands share. Each has one text here, and the function that reads its value. */
 
@@ -86,6 +87,27 @@ export const notifyOption = new Option('--notify <url>', 'post the result to thi
 /** Gathers the values of an option that may be given several times. */
 export function collect(value: string, before: string[] | undefined): string[] {
   return [...(before ?? []), value];
+}
+
+/** Reads one of several names. @param problem begins the message @throws UsageError with the nearest names */
+export function choiceOf<Name extends string>(names: readonly Name[], text: string, problem: string): Name {
+  const name = names.find((each) => each === text);
+  if (name !== undefined) return name;
+  throw new UsageError(`${problem} ${inQuotes(text)}`, didYouMean(text, names));
+}
+
+const wrongSet = (text: string): UsageError =>
+  new UsageError(`--set needs name=value, not ${inQuotes(text)}`, 'e.g. --set deadtime=6');
+
+/** Reads `name=value` texts; a later one wins. @param refusal the error for a text of another form */
+export function assignments(texts: readonly string[], refusal = wrongSet): Record<string, string> {
+  return Object.fromEntries(
+    texts.map((text) => {
+      const at = text.indexOf('=');
+      if (at < 1) throw refusal(text);
+      return [text.slice(0, at), text.slice(at + 1)];
+    }),
+  );
 }
 
 /** Reads a whole number. @throws UsageError if it is out of range */

@@ -3,6 +3,8 @@ import { styleText } from 'node:util';
 import type { Health } from '../stack.ts';
 import { printable, printableLines } from '../util/printable.ts';
 import type { CliContext, OutputStream } from './context.ts';
+import type { Layout, Paint } from '../../reports/shared/terminal-text.ts';
+import type { GlobalOptions } from './program.ts';
 
 /** Prints a result on stdout, which is for results only. Escape sequences in it do not reach the terminal. */
 export function print(context: CliContext, text: string): void {
@@ -31,6 +33,16 @@ export function printJson(context: CliContext, value: unknown): void {
   context.stdout.write(`${text}\n`);
 }
 
+/** Prints the data with --json, and otherwise the text. */
+export function printResult(context: CliContext, { json }: GlobalOptions, data: unknown, text: string): void {
+  if (json === true) printJson(context, data);
+  else print(context, text);
+}
+
+export function layoutOf({ stdout, env }: CliContext, options: GlobalOptions): Layout {
+  return { colour: isLively(stdout, env, options), width: stdout.columns ?? 100 };
+}
+
 /** Prints a note or an error on stderr. Escape sequences in it do not reach the terminal. */
 export function tell(context: CliContext, text: string): void {
   context.stderr.write(`${printableLines(text)}\n`);
@@ -52,26 +64,16 @@ export function isLively(
   return options.colour && stream.isTTY === true && !env['NO_COLOR'] && !env['CI'] && env['TERM'] !== 'dumb';
 }
 
-export type Style = Parameters<typeof styleText>[0];
-
-export function painter(lively: boolean): (style: Style, text: string) => string {
+export function painter(lively: boolean): Paint {
   return (style, text) => (lively ? styleText(style, text) : text);
 }
 
 /** Left-aligned columns, the last one unpadded. The first row is the heading. */
 export function table(rows: readonly (readonly string[])[]): string {
+  const cells = rows.map((row) => row.map(printable));
   const widths: number[] = [];
-  const shown = rows.map((row) => row.map(printable));
-  for (const row of shown)
-    row.forEach((cell, i) => {
-      widths[i] = Math.max(widths[i] ?? 0, cell.length);
-    });
-  return shown
-    .map((row) =>
-      row
-        .map((cell, i) => cell.padEnd(widths[i] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n');
+  for (const row of cells)
+    for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, cell.length);
+  const padded = cells.map((row) => row.map((cell, i) => cell.padEnd(widths[i] ?? 0)));
+  return padded.map((row) => row.join('  ').trimEnd()).join('\n');
 }

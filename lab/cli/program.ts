@@ -3,6 +3,9 @@ import { readFileSync } from 'node:fs';
 import { labTimes } from '../providers/qemu/virtual-time/choice.ts';
 import { helpLayout } from './help.ts';
 
+const packageFile = new URL('../../package.json', import.meta.url);
+const { version } = JSON.parse(readFileSync(packageFile, 'utf8')) as { version: string };
+
 /** The program with its global options, which can come before or after the command. */
 export function createProgram() {
   return new Command('lab')
@@ -27,16 +30,9 @@ export function createProgram() {
         .env('LAB_TIME')
         .choices(labTimes),
     )
-    .version(packageVersion(), '-V, --version', 'print the version')
+    .version(version, '-V, --version', 'print the version')
     .configureHelp(helpLayout);
 }
 
 export type Program = ReturnType<typeof createProgram>;
 export type GlobalOptions = ReturnType<Program['opts']>;
-
-function packageVersion(): string {
-  const parsed: unknown = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
-  return typeof parsed === 'object' && parsed !== null && 'version' in parsed
-    ? String(parsed.version)
-    : 'unknown';
-}

@@ -104,7 +104,7 @@ export const scenarios: readonly Scenario[] = [
   sbdDiskLoss,
 ];
 
-export interface ProviderEntry {
+interface ProviderEntry {
   name: ProviderName;
   title: string;
   open: (options: ProviderOptions) => Promise<Provider>;

@@ -29,16 +29,14 @@ const endAlone = ['reset', 'reboot'];
 
 type Servers = Record<Role, string>;
 
-/** Returns the scenario that takes these steps, waits until the cluster does nothing more, and repairs everything. */
-export function scenarioOf({
-  name,
-  title,
-  steps,
-}: {
+interface NamedSteps {
   name: string;
   title?: string | undefined;
   steps: readonly Step[];
-}): Scenario {
+}
+
+/** Returns the scenario that takes these steps, waits until the cluster does nothing more, and repairs everything. */
+export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
   return {
     name,
     title: title ?? steps.map(stepInWords).join('; '),

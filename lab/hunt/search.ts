@@ -18,19 +18,18 @@ const healthy: Moment = {
 type Planned = Omit<Try, 'outcome'>;
 export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom'>;
 
+interface SearchWork {
+  run: (steps: Step[]) => Promise<Outcome>;
+  goesOn: (steps: Step[], number: number) => Promise<boolean>;
+}
+
 /**
  * Runs tries, several at a time, until `goesOn` says no or none is left. Which ones does not depend on how long each takes.
  * @param tries gets them in the order in which they were chosen, also if this throws
  */
 export async function search(
   setup: Setup,
-  {
-    run,
-    goesOn,
-  }: {
-    run: (steps: Step[]) => Promise<Outcome>;
-    goesOn: (steps: Step[], number: number) => Promise<boolean>;
-  },
+  { run, goesOn }: SearchWork,
   tries: (Try | undefined)[],
 ): Promise<void> {
   const planned: Planned[] = [];

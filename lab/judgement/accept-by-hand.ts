@@ -1,11 +1,12 @@
 import { Rules } from '../results/judgement.ts';
-import { inOrderOfHistory, type Night } from '../results/night.ts';
-import { changeBaseline } from '../store/baseline-file.ts';
-import { nightNamed, readNights } from '../store/night-files.ts';
+import type { Night } from '../results/night.ts';
+import { changeBaseline, emptyBaseline } from '../store/baseline-file.ts';
+import { nightNamed } from '../store/night-files.ts';
 import { openStore } from '../store/open-store.ts';
 import { UsageError } from '../util/errors.ts';
 import { acceptNight, anchorsOf, historyOf, type Acceptance } from './accept.ts';
 import { judgeNight } from './judge-night.ts';
+import { nightsInOrder } from './read-nights.ts';
 
 /**
  * Accepts all measured runs of a night as the new normal.
@@ -20,28 +21,17 @@ export async function acceptByHand(
 ): Promise<{ night: Night; acceptance: Acceptance }> {
   const { runs, setAside } = await openStore(folder).read();
   for (const { run, problem } of setAside) note(`note: ${run} is skipped: ${problem}`);
-  const found = await readNights(folder);
-  for (const { night, problem } of found.setAside) note(`note: ${night} is skipped: ${problem}`);
-  const nights = inOrderOfHistory(found.nights, runs);
+  const nights = await nightsInOrder(folder, runs, note);
   const night = id === undefined ? nights.at(-1) : nightNamed(id, nights);
   if (night === undefined) throw new UsageError(`there are no nights in ${folder}`, "'lab nightly' runs one");
 
-  const accept = (baseline: Acceptance['baseline']): Acceptance => {
+  let acceptance: Acceptance = { baseline: emptyBaseline, accepted: [], left: [] };
+  await changeBaseline(folder, (baseline) => {
     const asked = { baseline, runs, before: night.id };
-    const judgement = judgeNight({
-      night,
-      runs,
-      history: historyOf(asked),
-      anchors: anchorsOf(asked),
-      rules: Rules.parse({}),
-      versionsOf: () => undefined,
-    });
-    return acceptNight({ baseline, night, runs, judgement, by: 'hand' });
-  };
-  let acceptance: Acceptance | undefined;
-  const baseline = await changeBaseline(folder, (current) => {
-    acceptance = accept(current);
+    const known = { history: historyOf(asked), anchors: anchorsOf(asked), versionsOf: () => undefined };
+    const judgement = judgeNight({ night, runs, rules: Rules.parse({}), ...known });
+    acceptance = acceptNight({ baseline, night, runs, judgement, by: 'hand' });
     return acceptance.baseline;
   });
-  return { night, acceptance: acceptance ?? accept(baseline) };
+  return { night, acceptance };
 }

@@ -47,19 +47,12 @@ export function changeOf(
   before: readonly number[],
   rules: Rules,
 ): Omit<Comparison, 'pValue'> {
-  const shift = shiftOf(now, before);
-  const matters = Math.abs(shift.share) >= rules.shiftShare && Math.abs(shift.seconds) >= rules.shiftSeconds;
-  const way = !matters ? 'same' : shift.seconds > 0 ? 'slower' : 'faster';
-  return { ...shift, nowMedian: median(now), way };
-}
-
-function shiftOf(
-  now: readonly number[],
-  before: readonly number[],
-): Pick<Comparison, 'seconds' | 'share' | 'beforeMedian'> {
   const beforeMedian = median(before);
   const seconds = shiftBetween(now, before);
-  return { seconds, share: seconds / Math.max(beforeMedian, leastBaseSeconds), beforeMedian };
+  const share = seconds / Math.max(beforeMedian, leastBaseSeconds);
+  const matters = Math.abs(share) >= rules.shiftShare && Math.abs(seconds) >= rules.shiftSeconds;
+  const way = !matters ? 'same' : seconds > 0 ? 'slower' : 'faster';
+  return { seconds, share, beforeMedian, nowMedian: median(now), way };
 }
 
 /**
@@ -90,7 +83,7 @@ export function isSuspicious(
   rules: Rules,
 ): boolean {
   if (now.length === 0 || before.length === 0) return false;
-  const { seconds, share } = shiftOf(now, before);
+  const { seconds, share } = changeOf(now, before, rules);
   if (share < rules.shiftShare / 2 || seconds < rules.shiftSeconds / 2) return false;
   const mild = { level: rules.suspicion, spread: testing.spread };
   if (chanceOf(now, before, true, mild, { ...rules, nightShare: 0 }) > rules.suspicion) return false;

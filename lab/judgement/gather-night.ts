@@ -40,7 +40,8 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
   const found = nightNamed(id, sources.nights);
   const cells = [...found.cells].sort((a, b) => (a.key < b.key ? -1 : 1));
   const night: Night = { ...found, cells, attempts: inOrderOfPlan(cells, found.attempts) };
-  const nights = upTo(night, inOrderOfHistory(sources.nights, sources.runs)).slice(-trendNights);
+  const all = inOrderOfHistory(sources.nights, sources.runs);
+  const nights = [...all.slice(0, all.indexOf(found)), night].slice(-trendNights);
   const byId = new Map(sources.runs.map((run) => [run.id, run]));
   const runs = night.attempts.flatMap(({ run }) => byId.get(run) ?? []);
   const accepted = { baseline: sources.baseline, runs: runsBefore(night, sources.runs) };
@@ -51,10 +52,8 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     const { key } = figures.cell;
     history.set(key, figures.history);
     const hostClass = [...figures.runs, ...figures.unknown][0]?.hostClass ?? night.hostClass;
-    trend.set(
-      key,
-      nights.map((each) => pointOf(each, key, hostClass, byId, sources.judged)),
-    );
+    const points = nights.map((each) => pointOf(each, key, hostClass, byId, sources.judged));
+    trend.set(key, points);
   }
   return {
     night,
@@ -82,12 +81,6 @@ export function judgedNight(
     ]),
   );
   return { ...gathered, trend, judgement };
-}
-
-/** The nights of the history up to this one. */
-function upTo(night: Night, nights: readonly Night[]): Night[] {
-  const at = nights.findIndex(({ id }) => id === night.id);
-  return [...nights.slice(0, at), night];
 }
 
 function runsBefore(night: Night, runs: readonly RunSummary[]): readonly RunSummary[] {

@@ -1,7 +1,7 @@
 import type { CellJudgement, Finding, Judgement } from '../results/judgement.ts';
 import type { RunSummary } from '../results/run-summary.ts';
-import type { Testing } from './compare-stalls.ts';
-import { figuresOf, testingOf, type CellFigures, type NightRuns } from './night-figures.ts';
+import { isSuspicious, type Testing } from './compare-stalls.ts';
+import { figuresOf, isComparable, testingOf, type CellFigures, type NightRuns } from './night-figures.ts';
 import {
   infrastructure,
   lostLocks,
@@ -13,8 +13,7 @@ import {
   verdictRate,
 } from './other-findings.ts';
 import { verdictSentence } from './sentence.ts';
-import { repeatedRunFindings } from './repeated-runs.ts';
-import { creepFinding, stallFindings } from './stall-findings.ts';
+import { creepFinding, repeatedRunFindings, stallFindings } from './stall-findings.ts';
 import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
 import { counted } from '../util/counted.ts';
 
@@ -89,10 +88,10 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
 function unlessByLab(finding: Finding, reason: string | undefined): Finding {
   if (reason === undefined) return finding;
   return {
+    ...finding,
     kind: 'moved',
     weight: 'notice',
     message: `${finding.message}; the reason is ${reason}`,
-    runs: finding.runs,
   };
 }
 
@@ -114,4 +113,29 @@ function cellVerdict(
     return unknown.length + broken.length + otherHost.length + lacking.length > 0 ? 'unknown' : 'not-run';
   if (history.length < leastHistory) return 'first-night';
   return findings.some(({ weight }) => weight === 'improvement') ? 'improved' : 'unchanged';
+}
+
+/**
+ * Finds cells that need more runs because it is not certain whether their stalls are longer. Called at the end of a night and after
+ * each further round, until it returns none. No cell gets more than `confirmRepeats` further runs. All runs count for the judgement.
+ */
+export function confirmations(asked: NightRuns): { cell: string; repeats: number }[] {
+  const { night, rules } = asked;
+  const figures = figuresOf(asked);
+  const testing = testingOf(figures, rules);
+  return figures.flatMap(({ cell, series, isVirtual }) => {
+    // The same run would only repeat itself.
+    if (isVirtual) return [];
+    // Several attempts at one repeat count once.
+    const had = new Set(
+      night.attempts.flatMap((attempt) =>
+        attempt.cell === cell.key && attempt.repeat > cell.repeats ? attempt.repeat : [],
+      ),
+    ).size;
+    const repeats = Math.min(cell.repeats, rules.confirmRepeats - had);
+    // Only the first window is confirmed, to save time.
+    const first = series.find(({ window }) => window === null);
+    if (repeats <= 0 || first === undefined || !isComparable(first, rules)) return [];
+    return isSuspicious(first.now, first.before, testing, rules) ? { cell: cell.key, repeats } : [];
+  });
 }

@@ -4,6 +4,7 @@ import { isRunOf, type Night, type NightCell } from '../results/night.ts';
 import type { RunSummary } from '../results/run-summary.ts';
 import type { Testing } from './compare-stalls.ts';
 import { pooledSpread, spreadWithin } from './small-samples.ts';
+import { groupBy } from '../util/group-by.ts';
 
 /** Stalls of one window of a cell. `window` is null for the first window. */
 interface Series {
@@ -82,9 +83,7 @@ export function sameMoment(runs: readonly RunSummary[], run: RunSummary): RunSum
 }
 
 function mostOf(words: readonly string[]): string | undefined {
-  const counts = new Map<string, number>();
-  for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0];
+  return [...groupBy(words, (word) => word).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }
 
 function seriesOf(runs: readonly RunSummary[], history: readonly RunSummary[]): Series[] {

@@ -33,15 +33,7 @@ export function rankTest(first: readonly number[], second: readonly number[]): R
 
 function midranks(values: readonly number[]): number[] {
   const sorted = new Float64Array(values).sort();
-  const rankOf = new Map<number, number>();
-  for (let from = 0; from < sorted.length;) {
-    const value = sorted[from] ?? NaN;
-    let to = from;
-    while (sorted[to + 1] === value) to += 1;
-    rankOf.set(value, (from + to) / 2 + 1);
-    from = to + 1;
-  }
-  return values.map((value) => rankOf.get(value) ?? NaN);
+  return values.map((value) => (sorted.indexOf(value) + sorted.lastIndexOf(value)) / 2 + 1);
 }
 
 const counted = new Map<string, Float64Array>();

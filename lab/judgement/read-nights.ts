@@ -2,17 +2,17 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Baseline } from '../results/baseline.ts';
-import { runsWithOtherVersions } from './suspects.ts';
 import { CellJudgement, Judgement, Rules } from '../results/judgement.ts';
 import type { RunRecord } from '../results/record.ts';
 import { emptyBaseline, readBaseline } from '../store/baseline-file.ts';
 import type { SetAside, Store } from '../results/store.ts';
 import { versionsBehind } from '../results/summarise.ts';
 import { nightDirectory, readNights } from '../store/night-files.ts';
-import type { GatheredNight, NightSources } from './gather-night.ts';
+import type { NightSources } from './gather-night.ts';
 import { reasonOf } from '../util/strict-schema.ts';
 import { replaceFile } from '../util/files.ts';
+import { inOrderOfHistory, type Night } from '../results/night.ts';
+import type { RunSummary } from '../results/run-summary.ts';
 
 /** The judgement when the night ended. It stays, whatever is accepted or reset later. */
 const judgementFile = 'judgement.json';
@@ -39,6 +39,17 @@ export async function keepJudgement(folder: string, judgement: Judgement): Promi
   await replaceFile(file, `${JSON.stringify(judgement, null, 2)}\n`);
 }
 
+/** Returns the nights of a results folder, oldest first. @param note gets a line for each one that cannot be read */
+export async function nightsInOrder(
+  folder: string,
+  runs: readonly RunSummary[],
+  note: (text: string) => void,
+): Promise<Night[]> {
+  const { nights, setAside } = await readNights(folder);
+  for (const { night, problem } of setAside) note(`note: ${night} is skipped: ${problem}`);
+  return inOrderOfHistory(nights, runs);
+}
+
 interface ReadSources {
   sources: NightSources;
   /** Why the index could not be brought up to date. */
@@ -52,7 +63,10 @@ export async function readSources(store: Store): Promise<ReadSources> {
   const { folder } = store;
   const { runs, setAside, notes } = await store.read();
   const { nights, setAside: brokenNights } = await readNights(folder);
-  const { baseline, problem } = await baselineOf(folder);
+  const { baseline, problem } = await readBaseline(folder).then(
+    (read) => ({ baseline: read, problem: null }),
+    (error: unknown) => ({ baseline: emptyBaseline, problem: reasonOf(error) }),
+  );
   const judged = new Map<string, Map<string, CellJudgement['verdict']>>();
   for (const { id } of nights) {
     const kept = await readJudgement(folder, id);
@@ -73,27 +87,15 @@ export async function readSources(store: Store): Promise<ReadSources> {
   };
 }
 
-async function baselineOf(folder: string): Promise<{ baseline: Baseline; problem: string | null }> {
-  try {
-    return { baseline: await readBaseline(folder), problem: null };
-  } catch (error) {
-    return { baseline: emptyBaseline, problem: reasonOf(error) };
-  }
-}
-
-/** Reads the versions of runs that differ from the newest accepted run. */
+/** Reads the versions behind runs, by their id. A run whose record cannot be read is left out. */
 export async function versionsOf(
   store: Store,
-  gathered: GatheredNight,
-  rules: Rules,
-): Promise<ReadonlyMap<string, RunRecord['versions']>> {
+  runs: Iterable<string>,
+): Promise<Map<string, RunRecord['versions']>> {
   const versions = new Map<string, RunRecord['versions']>();
-  for (const run of runsWithOtherVersions({ ...gathered, rules }))
-    try {
-      versions.set(run, versionsBehind(await store.readRecord(run)));
-    } catch {
-      // The judgement reports that the record is missing.
-      continue;
-    }
+  for (const run of runs) {
+    const record = await store.readRecord(run).catch(() => undefined);
+    if (record !== undefined) versions.set(run, versionsBehind(record));
+  }
   return versions;
 }

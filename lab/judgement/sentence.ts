@@ -10,7 +10,12 @@ export function verdictSentence(
 ): string {
   const of = (...wanted: CellJudgement['verdict'][]): CellJudgement[] =>
     cells.filter((cell) => wanted.includes(cell.verdict));
-  const gaps = gapsText(of('not-run'), of('unknown'), finished);
+  const [missing, unknown] = [of('not-run'), of('unknown')];
+  const gaps = clauses(
+    !finished && 'the night did not finish',
+    missing.length > 0 && `${counted(missing.length, 'cell')} not run (${keysOf(missing)})`,
+    unknown.length > 0 && `${counted(unknown.length, 'cell')} without a result (${keysOf(unknown)})`,
+  );
   switch (verdict) {
     case 'regressed':
       return sentence(`Regressed: ${regressionText(of('regressed'), cells.length)}`, gaps);
@@ -28,7 +33,16 @@ export function verdictSentence(
 }
 
 function sentence(...parts: string[]): string {
-  return `${parts.filter((part) => part !== '').join('; ')}.`;
+  return `${clauses(...parts)}.`;
+}
+
+/** Joins the parts that have something to say. */
+function clauses(...parts: (string | false)[]): string {
+  return parts.filter(Boolean).join('; ');
+}
+
+function keysOf(cells: readonly CellJudgement[]): string {
+  return listed(cells.map(({ cell }) => cell));
 }
 
 /** The most serious first. */
@@ -85,29 +99,11 @@ function comparedText(cells: readonly CellJudgement[]): string {
         : largest === undefined
           ? ''
           : `; largest change: ${changeText(largest.share)} (${largest.cell})`;
-  return [
-    ...(compared.length === 0
-      ? []
-      : [`no regression in ${compared.length} of ${counted(cells.length, 'cell')}${shift}`]),
-    ...(improved.length === 0 ? [] : [`improved: ${listed(improved.map(({ cell }) => cell))}`]),
-    ...(first.length === 0 ? [] : [`${counted(first.length, 'cell')} measured for the first time`]),
-  ].join('; ');
-}
-
-function gapsText(
-  missing: readonly CellJudgement[],
-  unknown: readonly CellJudgement[],
-  finished: boolean,
-): string {
-  return [
-    ...(finished ? [] : ['the night did not finish']),
-    ...(missing.length === 0
-      ? []
-      : [`${counted(missing.length, 'cell')} not run (${listed(missing.map(({ cell }) => cell))})`]),
-    ...(unknown.length === 0
-      ? []
-      : [`${counted(unknown.length, 'cell')} without a result (${listed(unknown.map(({ cell }) => cell))})`]),
-  ].join('; ');
+  return clauses(
+    compared.length > 0 && `no regression in ${compared.length} of ${counted(cells.length, 'cell')}${shift}`,
+    improved.length > 0 && `improved: ${keysOf(improved)}`,
+    first.length > 0 && `${counted(first.length, 'cell')} measured for the first time`,
+  );
 }
 
 /** Failed runs of cells without history, which are not regressions. */
@@ -115,5 +111,5 @@ function failingText(cells: readonly CellJudgement[]): string {
   const failing = cells.filter(({ findings }) => findings.some(({ kind }) => kind === 'verdict-rate'));
   return failing.length === 0
     ? ''
-    : `failed runs in ${counted(failing.length, 'new cell')} (${listed(failing.map(({ cell }) => cell))})`;
+    : `failed runs in ${counted(failing.length, 'new cell')} (${keysOf(failing)})`;
 }

@@ -3,6 +3,7 @@ import { withImplied } from '../results/implied-settings.ts';
 import type { RunSummary } from '../results/run-summary.ts';
 import { ofHost, ofObserver, ofProvisioning } from '../results/summarise.ts';
 import { figuresOf, type CellFigures, type NightRuns } from './night-figures.ts';
+import { groupBy } from '../util/group-by.ts';
 
 /** Returns the versions in the record of a run; undefined if it is missing. */
 export type VersionsOf = (run: string) => RunRecord['versions'] | undefined;
@@ -66,11 +67,10 @@ function packageChanges(before: RunSummary, now: RunSummary, versionsOf: Version
   const all = [...new Set([...Object.keys(older), ...Object.keys(newer)])].flatMap((node) =>
     changes(older[node] ?? {}, newer[node] ?? {}).map(([name, values]) => ({ node, name, values })),
   );
-  return all.flatMap((change): Suspect | Suspect[] => {
-    const { name, values } = change;
-    const same = all.filter((each) => each.name === name && each.values === values);
-    if (same[0] !== change) return [];
-    const nodes = same.map(({ node }) => node);
+  const same = groupBy(all, ({ name, values }) => JSON.stringify([name, values]));
+  return [...same.values()].map((own) => {
+    const [{ name, values }] = own;
+    const nodes = own.map(({ node }) => node);
     return nodes.includes(ofHost)
       ? { text: `${name}: ${values}`, of: ofLab[name] }
       : { text: `package ${name} on ${nodes.join(', ')}: ${values}` };
@@ -84,9 +84,5 @@ function changes(before: Values, now: Values): [string, string][] {
   return [...new Set([...Object.keys(before), ...Object.keys(now)])]
     .filter((name) => before[name] !== now[name])
     .sort()
-    .map((name) => [name, `${shown(before[name])} -> ${shown(now[name])}`]);
-}
-
-function shown(value: string | number | boolean | undefined): string {
-  return value === undefined ? 'none' : String(value);
+    .map((name) => [name, `${String(before[name] ?? 'none')} -> ${String(now[name] ?? 'none')}`]);
 }

@@ -2,8 +2,7 @@ import { stringify } from 'yaml';
 import type { NightCell } from '../results/night.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import { labNameOf, variantOf } from './lab-name.ts';
-import type { Shard } from './shard.ts';
-import { splitCells } from './shard.ts';
+import { splitCells, type Shard } from './shard.ts';
 
 /** A shard as a job of a CI system. */
 interface CiJob {

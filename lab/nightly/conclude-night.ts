@@ -2,15 +2,19 @@ import { join } from 'node:path';
 import { acceptNight } from '../judgement/accept.ts';
 import { gatherNight, judgedNight } from '../judgement/gather-night.ts';
 import { judgeNight } from '../judgement/judge-night.ts';
-import { keepJudgement, readSources, versionsOf } from '../judgement/read-nights.ts';
-import type { Judgement, Rules } from '../results/judgement.ts';
+import { keepJudgement, readJudgement, readSources, versionsOf } from '../judgement/read-nights.ts';
+import { Rules, type Judgement } from '../results/judgement.ts';
 import type { NightReport } from '../results/night-report.ts';
 import { changeBaseline } from '../store/baseline-file.ts';
-import { nightDirectory } from '../store/night-files.ts';
+import { nightDirectory, readNights } from '../store/night-files.ts';
 import { openStore } from '../store/open-store.ts';
-import { exitCode, messageOf } from '../util/errors.ts';
+import { UsageError, exitCode, messageOf } from '../util/errors.ts';
 import { replaceFile, replaceOwnFile } from '../util/files.ts';
 import { makeFolder } from '../util/make-folder.ts';
+import { nightsOfShards } from '../results/night-shards.ts';
+import type { Night } from '../results/night.ts';
+import { mergeFolders, type Merged } from '../store/merge-folders.ts';
+import { runsWithOtherVersions } from '../judgement/suspects.ts';
 
 export interface FinishRequest {
   /** Results folder. */
@@ -64,7 +68,7 @@ export async function concludeNight(
   const { sources, notes, baselineProblem } = await readSources(store);
   for (const each of notes) note(`note: ${each}`);
   const gathered = gatherNight(nightId, sources, rules);
-  const versions = await versionsOf(store, gathered, rules);
+  const versions = await versionsOf(store, runsWithOtherVersions({ ...gathered, rules }));
   const judgement = judgeNight({ ...gathered, rules, versionsOf: (run) => versions.get(run) });
   const report = judgedNight(gathered, judgement);
 
@@ -77,10 +81,7 @@ export async function concludeNight(
   };
   const directory = nightDirectory(out, nightId);
   if (!again) await attempt('the judgement could not be saved', () => keepJudgement(out, judgement));
-  if (reports !== undefined)
-    await attempt(`${reports} could not be created`, async () => {
-      await makeFolder(reports);
-    });
+  if (reports !== undefined) await attempt(`${reports} could not be created`, () => makeFolder(reports));
   for (const { file, render } of writers)
     await attempt(`${file} of ${nightId} could not be written`, async () => {
       const text = render(report);
@@ -113,4 +114,52 @@ function isReport(text: string): boolean {
 function exitCodeOfNight({ verdict }: Judgement, baselineProblem: string | null): number {
   if (verdict === 'regressed') return exitCode.fail;
   return verdict === 'incomplete' || baselineProblem !== null ? exitCode.unknown : exitCode.pass;
+}
+
+export interface MergeRequest extends Pick<FinishRequest, 'accept' | 'notifyUrl' | 'reports'> {
+  /** Results folders to merge. */
+  folders: readonly string[];
+  /** The results folder that they are merged into. */
+  out: string;
+  /** Default: the rules with which the shards were judged. */
+  rules: Rules | undefined;
+}
+
+/**
+ * Merges results folders, and judges each night whose shards are joined by that.
+ * @throws UsageError if the folders do not fit together; nothing is copied then
+ */
+export async function mergeNights(
+  asked: MergeRequest,
+  outputs: NightOutputs,
+): Promise<{ merged: Merged; nights: FinishedNight[] }> {
+  const { folders, out } = asked;
+  const rulesOf = asked.rules === undefined ? await rulesOfShards(folders) : undefined;
+  const merged = await mergeFolders(out, folders);
+  const nights: FinishedNight[] = [];
+  for (const night of merged.joined) {
+    const rules = asked.rules ?? rulesOf?.(night) ?? Rules.parse({});
+    nights.push(await concludeNight({ ...asked, nightId: night.id, rules }, outputs));
+  }
+  return { merged, nights };
+}
+
+/** Finds the rules with which the shards of a night were judged. @throws UsageError if they differ */
+async function rulesOfShards(folders: readonly string[]): Promise<(night: Night) => Rules | undefined> {
+  const kept: { rules: Rules; runs: ReadonlySet<string>; night: Night }[] = [];
+  for (const folder of folders)
+    for (const night of (await readNights(folder)).nights) {
+      const judged = night.shard === null ? undefined : await readJudgement(folder, night.id);
+      if (judged === undefined) continue;
+      kept.push({ rules: judged.rules, runs: new Set(night.attempts.map(({ run }) => run)), night });
+    }
+  for (const group of nightsOfShards(kept.map(({ night }) => night))) {
+    const rules = kept.filter(({ night }) => group.includes(night)).map((each) => JSON.stringify(each.rules));
+    if (new Set(rules).size > 1)
+      throw new UsageError(
+        `${group.map(({ id }) => id).join(' and ')} were judged with different rules`,
+        'run all shards with the same nightly.yaml, or name the file whose rules apply with --config',
+      );
+  }
+  return ({ attempts }) => kept.find(({ runs }) => attempts.some(({ run }) => runs.has(run)))?.rules;
 }

@@ -2,8 +2,7 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { Rules } from '../results/judgement.ts';
 import { UsageError } from '../util/errors.ts';
-import type { LineOf, YamlPath } from '../util/yaml.ts';
-import { readYaml, yamlComplaint } from '../util/yaml.ts';
+import { readYaml, yamlComplaint, type LineOf, type YamlPath } from '../util/yaml.ts';
 import { durationPattern } from '../util/duration.ts';
 import { readConfigFile } from '../util/config-file.ts';
 
@@ -130,8 +129,5 @@ function keysAt(path: YamlPath): readonly string[] {
 
 /** JSON schema of nightly.yaml, for editors. */
 export function nightlyJsonSchema(): object {
-  return {
-    ...z.toJSONSchema(NightConfig, { io: 'input' }),
-    title: 'nightly.yaml of lab',
-  };
+  return { ...z.toJSONSchema(NightConfig, { io: 'input' }), title: 'nightly.yaml of lab' };
 }

@@ -3,8 +3,7 @@ import type { Attempt, Night } from '../results/night.ts';
 import type { Verdict } from '../results/record.ts';
 import type { Task } from './order.ts';
 import { mostAttempts, nextAttempt } from './outcome.ts';
-import type { Fits } from './schedule.ts';
-import { nextStep, readyLabs, summedUp } from './schedule.ts';
+import { nextStep, readyLabs, summedUp, type Fits } from './schedule.ts';
 
 /** The result of an attempt whose record is on disk. */
 export interface AttemptResult {
@@ -35,7 +34,7 @@ export interface NightWork {
   keep(night: Night): Promise<void>;
   fits: Fits;
   /** Undefined: no limit. */
-  budgetSeconds?: number;
+  budgetSeconds?: number | undefined;
   /** Shows the progress. */
   watch?: NightWatch;
   /** Monotonic. */
@@ -58,8 +57,8 @@ function isPlanned({ task: { cell, repeat } }: { task: Task }): boolean {
 interface Ended {
   task: Task;
   attempt: number;
-  result: AttemptResult | undefined;
-  error: unknown;
+  result?: AttemptResult;
+  error?: unknown;
 }
 
 /**
@@ -94,15 +93,9 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     const starting: Task[] = [];
     for (;;) {
       const usedSeconds = (nowMs() - startedMs) / 1000;
-      const step = nextStep(
-        pending,
-        {
-          ready,
-          running: labsOf([...running.keys(), ...starting]),
-          leftSeconds: work.budgetSeconds === undefined ? undefined : work.budgetSeconds - usedSeconds,
-        },
-        work.fits,
-      );
+      const leftSeconds = work.budgetSeconds === undefined ? undefined : work.budgetSeconds - usedSeconds;
+      const labs = labsOf([...running.keys(), ...starting]);
+      const step = nextStep(pending, { ready, running: labs, leftSeconds }, work.fits);
       if (step.kind === 'wait') return starting;
       if (step.kind === 'leave') leave(step.task, step.why);
       else {
@@ -114,13 +107,11 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
   const begin = (task: Task): void => {
     const attempt = nextAttempt(night, task.cell.key, task.repeat) ?? mostAttempts;
     watch.begun?.(task, attempt);
-    running.set(
-      task,
-      work.runOne(task, attempt, either).then(
-        (result): Ended => ({ task, attempt, result, error: undefined }),
-        (error: unknown): Ended => ({ task, attempt, result: undefined, error }),
-      ),
+    const ended = work.runOne(task, attempt, either).then(
+      (result) => ({ task, attempt, result }),
+      (error: unknown) => ({ task, attempt, error }),
     );
+    running.set(task, ended);
   };
   const note = async ({ task, attempt, result, error }: Ended): Promise<void> => {
     running.delete(task);

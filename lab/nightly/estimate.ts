@@ -32,12 +32,10 @@ export const durationKeys = {
     `nightly > run ${scenario} on ${stack} in virtual time`,
 };
 
+type RememberedTimes = Required<Omit<TimesKnown, 'runs' | 'isFrozen'>>;
+
 /** The times that earlier nights on this host have remembered. */
-export function timesFrom({
-  expectedMs,
-}: Pick<Durations, 'expectedMs'>): Required<
-  Pick<TimesKnown, 'provisionSeconds' | 'aroundSeconds' | 'virtualRunSeconds'>
-> {
+export function timesFrom({ expectedMs }: Pick<Durations, 'expectedMs'>): RememberedTimes {
   const seconds = (key: string): number | undefined => {
     const ms = expectedMs(key);
     return ms === undefined ? undefined : ms / 1000;
@@ -63,10 +61,9 @@ const typicalProvisionSeconds = 200;
 const newestRuns = 10;
 
 /** Typical times, whatever was measured on this host: with them, all hosts split a night into the same shards. */
-export function typicalSeconds({ scenario }: Pick<NightCell, 'scenario'>): {
-  runSeconds: number;
-  provisionSeconds: number;
-} {
+export function typicalSeconds({
+  scenario,
+}: Pick<NightCell, 'scenario'>): Omit<NightCell['estimate'], 'from'> {
   const run = Object.hasOwn(typicalRunSeconds, scenario) ? typicalRunSeconds[scenario] : undefined;
   return {
     runSeconds: (run ?? otherRunSeconds) + typicalAroundSeconds,

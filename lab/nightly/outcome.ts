@@ -46,19 +46,13 @@ export function withFoundRuns(night: Night, found: readonly FoundRun[]): Night {
     const place = cells
       .flatMap((key) => {
         const repeats = night.cells.find((cell) => cell.key === key)?.repeats ?? 0;
-        return Array.from({ length: repeats }, (_, k) => ({ key, repeat: k + 1 }));
+        return Array.from({ length: repeats }, (_, k) => ({ cell: key, repeat: k + 1 }));
       })
       .filter((each) => repeat === null || each.repeat === repeat)
-      .map((each) => ({ ...each, attempt: nextAttempt({ attempts }, each.key, each.repeat) }))
+      .map((each) => ({ ...each, attempt: nextAttempt({ attempts }, each.cell, each.repeat) }))
       .find((each) => each.attempt !== null);
     if (place === undefined || place.attempt === null) continue;
-    attempts.push({
-      cell: place.key,
-      repeat: place.repeat,
-      attempt: place.attempt,
-      run: run.id,
-      outcome: outcomeOf(run),
-    });
+    attempts.push({ ...place, attempt: place.attempt, run: run.id, outcome: outcomeOf(run) });
   }
   return { ...night, attempts };
 }

@@ -8,12 +8,31 @@ import { isRunOf, sameSettings, type NightCell } from '../results/night.ts';
 import type { RunSummary } from '../results/run-summary.ts';
 import { durationsIn, type Durations } from '../util/durations.ts';
 import { hostRoom, jobsFor, type HostRoom } from '../workers/room.ts';
-import { estimateOf, timesFrom } from './estimate.ts';
+import { estimateOf, timesFrom, type TimesKnown } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';
-import type { PlannedCell } from './matrix.ts';
-import type { NightHost } from './night-host.ts';
+import type { KnownParts, PlannedCell } from './matrix.ts';
 import { isConspicuous, tasksInOrder, type CellPast, type Task } from './order.ts';
 import type { Fits } from './schedule.ts';
+import type { RunHost } from '../run/run-once.ts';
+import type { KnownLab, OwnStack } from '../run/lab-folder.ts';
+
+/** What a night needs of the command line that starts it. */
+export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
+  /** Stacks that the user wrote, by name. */
+  ownStacks?: ReadonlyMap<string, OwnStack | undefined>;
+  /** Folder of the labs. */
+  home: string;
+  /** Folder of images and of what is remembered about this host. */
+  cache: string;
+  /** Results folder. */
+  out: string;
+  /** Runs at a time, if the user asked for a number. */
+  jobs?: number | undefined;
+  withRunner: <T>(inWorkers: boolean, work: (runner: RunHost) => Promise<T>) => Promise<T>;
+  listLabs: () => Promise<KnownLab[]>;
+  /** Prints a line. */
+  note: (text: string) => void;
+}
 
 /** What a night runs, in order, with the times and the room that this host has for it. */
 export interface NightPlan {
@@ -51,34 +70,26 @@ export async function planNight(
   const own = runs.filter((run) => run.hostClass === hostClass);
   const labs = await listLabs();
   const { virtualRunSeconds, ...times } = timesFrom(durationsOf({ cache }));
-  const cells = planned.map(({ cell, settings }): NightCell => ({
+  const isFrozen: TimesKnown['isFrozen'] = (cell) =>
+    labs.some(
+      ({ description, state }) =>
+        description.name === labNameOf(cell) &&
+        description.stack === cell.stack &&
+        description.edition === cell.edition &&
+        description.provider === provider.name &&
+        description.snapshot !== null &&
+        state !== 'damaged' &&
+        sameSettings(description.settings, cell.all),
+    );
+  const known = { ...times, isFrozen, ...(isVirtual ? { runs: [], virtualRunSeconds } : { runs: own }) };
+  const cells = planned.map(({ cell, settings }) => ({
     ...cell,
-    estimate: estimateOf(
-      { ...cell, all: settings },
-      {
-        ...(isVirtual ? { runs: [], virtualRunSeconds } : { runs: own }),
-        ...times,
-        isFrozen: (each) =>
-          labs.some(
-            ({ description, state }) =>
-              description.name === labNameOf(each) &&
-              description.stack === each.stack &&
-              description.edition === each.edition &&
-              description.provider === provider.name &&
-              description.snapshot !== null &&
-              state !== 'damaged' &&
-              sameSettings(description.settings, each.all),
-          ),
-      },
-    ),
+    estimate: estimateOf({ ...cell, all: settings }, known),
   }));
   const byKey = new Map(planned.map((each) => [each.cell.key, each]));
   const host = await hostRoom({ cache, labs: home }, expected.accelerator);
-  const room = jobsFor(
-    jobs,
-    host,
-    planned.map(({ cell, stack, settings }) => stack.topology(cell.edition, settings)),
-  );
+  const clusters = planned.map(({ cell, stack, settings }) => stack.topology(cell.edition, settings));
+  const room = jobsFor(jobs, host, clusters);
   if (room.note !== undefined) note(room.note);
   const tasks = tasksInOrder(cells, (cell) => pastOf(byKey.get(cell.key), own));
   const canCopy = provider.copyOptions !== undefined;

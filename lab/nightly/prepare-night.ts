@@ -11,10 +11,10 @@ import { HostError, UsageError } from '../util/errors.ts';
 import { idTime } from '../util/id-time.ts';
 import type { ReadNightConfig } from './config.ts';
 import { nightMatrix, type Matrix, type NightChoice, type PlannedCell } from './matrix.ts';
-import type { NightHost } from './night-host.ts';
+import { planNight, type NightHost, type NightPlan } from './plan-night.ts';
 import { withFoundRuns, type FoundRun } from './outcome.ts';
-import { planNight, type NightPlan } from './plan-night.ts';
 import { splitCells, type Shard } from './shard.ts';
+import { nightsInOrder } from '../judgement/read-nights.ts';
 
 /** A night that can start, or continue. */
 export interface PreparedNight {
@@ -25,7 +25,7 @@ export interface PreparedNight {
   without: Matrix['without'];
 }
 
-interface NewNight {
+export interface NewNight {
   read: ReadNightConfig;
   choice: NightChoice;
   shard: Shard | null;
@@ -55,13 +55,12 @@ export async function newNight(
     );
   const cells = shard === null ? all : partOf(all, shard);
   const plan = await planNight(host, cells, provider, await openStore(host.out).summaries());
-  const nightSeed = seed ?? seedOfNight(plan.hostClass);
-  return {
-    night: nightOf(plan, provider, { seed: nightSeed, shard, maxStallSeconds }),
-    plan,
-    provider,
-    without,
-  };
+  const night = nightOf(plan, provider, {
+    seed: seed ?? seedOfNight(plan.hostClass),
+    shard,
+    maxStallSeconds,
+  });
+  return { night, plan, provider, without };
 }
 
 function nightOf(
@@ -103,7 +102,7 @@ export async function nightOfFailed(
   const cells = failedCells(last, runs);
   if (cells.length === 0) return { of: last.id, prepared: undefined };
   const provider = await open(last);
-  const plan = await planNight(host, plannedAgain(host, { cells }), provider, runs);
+  const plan = await planNight(host, plannedAgain(host, cells), provider, runs);
   const night = nightOf(plan, provider, { ...last, shard: null });
   return { of: last.id, prepared: { night, plan, provider, without: [] } };
 }
@@ -122,11 +121,9 @@ export function failedCells(
 }
 
 function partOf(planned: readonly PlannedCell[], { index, of }: Shard): PlannedCell[] {
-  const parts = splitCells(
-    planned.map(({ cell }) => cell),
-    of,
-  );
-  return (parts[index - 1] ?? []).flatMap((cell) => planned.filter((each) => each.cell === cell));
+  const cells = planned.map(({ cell }) => cell);
+  const part = splitCells(cells, of)[index - 1] ?? [];
+  return planned.filter(({ cell }) => part.includes(cell));
 }
 
 /**
@@ -139,22 +136,14 @@ export async function resumedNight(
   id: string | undefined,
   open: (night: Night) => Promise<Provider>,
 ): Promise<PreparedNight> {
-  const { nights, setAside } = await readNights(host.out);
-  for (const { night, problem } of setAside) host.note(`note: ${night} is skipped: ${problem}`);
-  const store = openStore(host.out);
-  const runs = await store.summaries();
-  const begun = resumable(inOrderOfHistory(nights, runs), id);
-  const planned = plannedAgain(host, begun);
+  const runs = await openStore(host.out).summaries();
+  const begun = resumable(await nightsInOrder(host.out, runs, host.note), id);
+  const planned = plannedAgain(host, begun.cells);
   const provider = await open(begun);
   const plan = await planNight(host, planned, provider, runs);
   ensureSameHost(begun, plan.hostClass);
   const night = withFoundRuns(begun, await unnotedRuns(host.out, begun, planned));
-  return {
-    night: { ...night, cells: plan.cells, hostClass: plan.hostClass },
-    plan,
-    provider,
-    without: [],
-  };
+  return { night: { ...night, cells: plan.cells, hostClass: plan.hostClass }, plan, provider, without: [] };
 }
 
 /** The night to resume. @throws UsageError if there is none */
@@ -175,7 +164,7 @@ export function ensureSameHost(night: Night, hostClass: string): void {
 }
 
 /** The cells of an earlier night, with the stacks and scenarios of this release. @throws UsageError if one is gone */
-function plannedAgain({ stacks, scenarios }: NightHost, { cells }: Pick<Night, 'cells'>): PlannedCell[] {
+function plannedAgain({ stacks, scenarios }: NightHost, cells: readonly NightCell[]): PlannedCell[] {
   return cells.map(({ estimate: _, ...cell }) => {
     const stack = named('stack', cell.stack, stacks);
     return {

@@ -1,6 +1,7 @@
 import type { Night } from '../results/night.ts';
 import { spoken } from '../util/duration.ts';
 import type { Task } from './order.ts';
+import { groupBy } from '../util/group-by.ts';
 
 /** Whether a run on this lab can start beside the running ones, which are named by their labs. */
 export type Fits = (lab: string, running: readonly string[]) => boolean;
@@ -61,7 +62,7 @@ export function forecast(
     ready = readyLabs(tasks),
     budgetSeconds,
     fits,
-  }: { ready?: ReadonlySet<string>; budgetSeconds?: number; fits: Fits },
+  }: { ready?: ReadonlySet<string>; budgetSeconds?: number | undefined; fits: Fits },
 ): Forecast {
   const pending = [...tasks];
   const known = new Set(ready);
@@ -69,15 +70,9 @@ export function forecast(
   const result: Forecast = { seconds: 0, starts: [], leftOut: [] };
   let now = 0;
   for (;;) {
-    const step = nextStep(
-      pending,
-      {
-        ready: known,
-        running: [...running.keys()].map(({ lab }) => lab),
-        leftSeconds: budgetSeconds === undefined ? undefined : Math.max(0, budgetSeconds - now),
-      },
-      fits,
-    );
+    const leftSeconds = budgetSeconds === undefined ? undefined : Math.max(0, budgetSeconds - now);
+    const labs = [...running.keys()].map(({ lab }) => lab);
+    const step = nextStep(pending, { ready: known, running: labs, leftSeconds }, fits);
     if (step.kind === 'wait') {
       const [task, ends] = [...running].sort((a, b) => a[1] - b[1])[0] ?? [];
       if (task === undefined || ends === undefined) return result;
@@ -99,11 +94,10 @@ export function forecast(
 
 /** Counts the skipped repeats of each cell and reason. */
 export function summedUp(left: readonly { task: Task; why: string }[]): Night['leftOut'] {
-  const sums: Night['leftOut'] = [];
-  for (const { task, why } of left) {
-    const known = sums.find((each) => each.cell === task.cell.key && each.why === why);
-    if (known === undefined) sums.push({ cell: task.cell.key, repeats: 1, why });
-    else known.repeats += 1;
-  }
-  return sums;
+  const groups = groupBy(left, ({ task, why }) => `${task.cell.key} ${why}`);
+  return [...groups.values()].map((own) => ({
+    cell: own[0].task.cell.key,
+    repeats: own.length,
+    why: own[0].why,
+  }));
 }

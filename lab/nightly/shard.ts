@@ -1,13 +1,10 @@
 import { UsageError, inQuotes } from '../util/errors.ts';
-import { mostShards, type NightCell } from '../results/night.ts';
+import { mostShards, type Night, type NightCell } from '../results/night.ts';
 import { typicalSeconds } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';
+import { groupBy } from '../util/group-by.ts';
 
-export interface Shard {
-  /** From 1. */
-  index: number;
-  of: number;
-}
+export type Shard = NonNullable<Night['shard']>;
 
 /** `2/3`. @throws UsageError for anything else */
 export function parseShard(text: string): Shard {
@@ -40,9 +37,7 @@ export function splitCells<T extends Splittable>(cells: readonly T[], of: number
     const { runSeconds, provisionSeconds } = typicalSeconds(cell);
     return { cell, lab: labNameOf(cell), seconds: cell.repeats * runSeconds, provisionSeconds };
   });
-  const labs = [...new Set(timed.map(({ lab }) => lab))].map((lab) =>
-    timed.filter((each) => each.lab === lab),
-  );
+  const labs = [...groupBy(timed, ({ lab }) => lab).values()];
   labs.sort((a, b) => secondsOf(b) - secondsOf(a));
   const parts = Array.from({ length: of }, (): Timed<T>[] => []);
   for (const lab of labs) {

@@ -4,30 +4,13 @@ import { pause } from '../util/wait.ts';
 import type { Judgement } from '../results/judgement.ts';
 import type { Night } from '../results/night.ts';
 
-/** The JSON that is posted after a night. docs/files.md describes it. */
-export interface Notification {
-  schema: 1;
-  night: string;
-  verdict: Judgement['verdict'];
-  /** The result in one sentence. */
-  sentence: string;
-  hostClass: string;
-  startedAt: string;
-  /** One entry for each regression. */
-  regressions: { cell: string; kind: string; message: string }[];
-  counts: {
-    cells: number;
-    /** Runs without infrastructure failures. */
-    measured: number;
-    infrastructure: number;
-    /** Skipped runs. */
-    leftOut: number;
-  };
-  /** Path of the report on the host that ran the night, if there is one. */
-  page: string | null;
-}
+export type Notification = ReturnType<typeof notificationOf>;
 
-export function notificationOf(night: Night, judgement: Judgement, page: string | null): Notification {
+/**
+ * The JSON that is posted after a night. docs/files.md describes it.
+ * @param page path of the report on the host that ran the night, if there is one
+ */
+export function notificationOf(night: Night, judgement: Judgement, page: string | null) {
   const attempts = (outcome: Night['attempts'][number]['outcome']): number =>
     night.attempts.filter((attempt) => attempt.outcome === outcome).length;
   return {
@@ -137,9 +120,5 @@ export function parseRetryAfter(header: string | null, now = Date.now()): number
 }
 
 function hostOf(url: string): string {
-  try {
-    return new URL(url).host;
-  } catch {
-    return 'the webhook';
-  }
+  return URL.canParse(url) ? new URL(url).host : 'the webhook';
 }

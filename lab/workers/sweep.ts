@@ -1,6 +1,5 @@
 import { InterruptedError, messageOf } from '../util/errors.ts';
-import type { Cell } from '../stack/settings-grid.ts';
-import { cellName } from '../stack/settings-grid.ts';
+import { cellName, type Cell } from '../stack/settings-grid.ts';
 import type { Progress } from '../util/progress.ts';
 import type { RunRecord } from '../results/record.ts';
 import type { Repeat } from '../run/fault-delay.ts';

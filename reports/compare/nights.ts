@@ -1,11 +1,18 @@
 import { withImplied } from '../../lab/results/implied-settings.ts';
-import type { Night, NightCell } from '../../lab/results/night.ts';
-import type { RunRecord } from '../../lab/results/record.ts';
+import type { Night } from '../../lab/results/night.ts';
+import type { RunRecord, Verdict } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
-import { differing, errorsOf, hostWarning, pairOf, versionsDiffering } from './runs.ts';
-import type { Difference, SecondsPair } from './runs.ts';
-import { phaseChanges, phaseMedians } from '../night/phases.ts';
-import type { PhaseChange } from '../night/phases.ts';
+import {
+  differing,
+  errorsOf,
+  hostWarning,
+  pairOf,
+  versionsDiffering,
+  type Difference,
+  type RunComparison,
+  type SecondsPair,
+} from './runs.ts';
+import { phaseChanges, phaseMedians, type PhaseChange } from '../night/phases.ts';
 import { distributionOf, sumByName } from '../../lab/util/statistics.ts';
 import { sum } from '../run/verdict.ts';
 
@@ -15,12 +22,9 @@ export interface ComparedNight {
   runs: readonly RunSummary[];
 }
 
-/** A cell of one night. */
-export interface CellSide {
+/** A cell of one night, with the verdicts of its measured runs. */
+export interface CellSide extends Record<Verdict, number> {
   runs: number;
-  pass: number;
-  fail: number;
-  unknown: number;
   infrastructure: number;
   lost: number;
   damaged: number;
@@ -38,7 +42,7 @@ export interface CellComparison {
   phases: PhaseChange[];
   /** The phase that differs most; null without a known difference. */
   mostChanged: string | null;
-  errors: { error: string; a: number; b: number }[];
+  errors: RunComparison['errors'];
   settings: Difference[];
   versions: Difference[] | null;
 }
@@ -52,19 +56,13 @@ export interface NightComparison {
   cells: CellComparison[];
 }
 
-interface NightSide {
-  night: string;
-  startedAt: string;
-  hostClass: string;
-  provider: string;
-  seed: number;
-}
+type NightSide = { night: string } & Pick<Night, 'startedAt' | 'hostClass' | 'provider' | 'seed'>;
 
 /** Compares two nights cell by cell. @param versions by digest, as far as records list them */
 export function compareNights(
   a: ComparedNight,
   b: ComparedNight,
-  versions: ReadonlyMap<string, RunRecord['versions']>,
+  versions: ReadonlyMap<string, RunRecord['versions'] | undefined>,
 ): NightComparison {
   const comparable = a.night.hostClass === b.night.hostClass;
   const keys = [...new Set([...a.night.cells, ...b.night.cells].map(({ key }) => key))];
@@ -90,7 +88,6 @@ function sideOf({ id, startedAt, hostClass, provider, seed }: Night): NightSide 
 }
 
 interface CellRuns {
-  cell: NightCell;
   measured: RunSummary[];
   infrastructure: number;
 }
@@ -100,14 +97,13 @@ function compareCell(
   a: ComparedNight,
   b: ComparedNight,
   comparable: boolean,
-  versions: ReadonlyMap<string, RunRecord['versions']>,
+  versions: ReadonlyMap<string, RunRecord['versions'] | undefined>,
 ): CellComparison {
   const [ofA, ofB] = [runsOf(key, a), runsOf(key, b)];
-  const stall = pairOf(medianOf(ofA), medianOf(ofB), comparable);
-  const [lastA, lastB] = [ofA?.measured.at(-1), ofB?.measured.at(-1)];
-  const phases = phaseChanges(phaseMedians(ofA?.measured ?? []), phaseMedians(ofB?.measured ?? [])).map(
-    (change) => (comparable ? change : { ...change, differenceSeconds: null }),
-  );
+  const [runsA, runsB] = [ofA?.measured ?? [], ofB?.measured ?? []];
+  const stall = pairOf(medianOf(runsA), medianOf(runsB), comparable);
+  const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
+  const phases = phaseChanges(phaseMedians(runsA), phaseMedians(runsB), comparable);
   return {
     cell: key,
     a: countsOf(ofA),
@@ -116,10 +112,7 @@ function compareCell(
     share: stall.difference === null || stall.a === null || stall.a === 0 ? null : stall.difference / stall.a,
     phases,
     mostChanged: mostChanged(phases),
-    errors: errorsOf(
-      sumByName((ofA?.measured ?? []).map((run) => run.errors)),
-      sumByName((ofB?.measured ?? []).map((run) => run.errors)),
-    ),
+    errors: errorsOf(sumByName(runsA.map((run) => run.errors)), sumByName(runsB.map((run) => run.errors))),
     settings:
       lastA === undefined || lastB === undefined
         ? []
@@ -132,11 +125,9 @@ function compareCell(
 }
 
 function runsOf(key: string, { night, runs }: ComparedNight): CellRuns | null {
-  const cell = night.cells.find((each) => each.key === key);
-  if (cell === undefined) return null;
+  if (!night.cells.some((each) => each.key === key)) return null;
   const own = night.attempts.filter((attempt) => attempt.cell === key);
   return {
-    cell,
     measured: own
       .filter(({ outcome }) => outcome === 'measured')
       .flatMap(({ run }) => runs.find(({ id }) => id === run) ?? []),
@@ -160,10 +151,8 @@ function countsOf(own: CellRuns | null): CellSide | null {
   };
 }
 
-function medianOf(own: CellRuns | null): number | null {
-  return (
-    distributionOf((own?.measured ?? []).flatMap(({ stallSeconds }) => stallSeconds ?? []))?.median ?? null
-  );
+function medianOf(runs: readonly RunSummary[]): number | null {
+  return distributionOf(runs.flatMap(({ stallSeconds }) => stallSeconds ?? []))?.median ?? null;
 }
 
 function mostChanged(phases: readonly PhaseChange[]): string | null {

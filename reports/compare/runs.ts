@@ -1,12 +1,12 @@
 import { digestOf } from '../../lab/results/digest.ts';
 import { withImplied } from '../../lab/results/implied-settings.ts';
-import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
-import type { RunSummary } from '../../lab/results/run-summary.ts';
+import type { RunRecord, Window } from '../../lab/results/record.ts';
+import type { PhaseSummary, RunSummary } from '../../lab/results/run-summary.ts';
 import { versionsBehind } from '../../lab/results/summarise.ts';
 import { partingOf, type Parting } from './parting.ts';
 import { summedByName } from '../../lab/results/phases.ts';
-import { phaseChanges } from '../night/phases.ts';
-import type { PhaseChange, PhaseMedian } from '../night/phases.ts';
+import { phaseChanges, type PhaseChange } from '../night/phases.ts';
+import { thousandths } from '../../lab/util/statistics.ts';
 
 /** A run to compare. Without its record, clients and versions are unknown. */
 export interface ComparedRun {
@@ -40,26 +40,13 @@ export interface WindowComparison {
   predicted: { a: Band | null; b: Band | null };
 }
 
-interface Band {
-  fromSeconds: number;
-  toSeconds: number;
-}
+type Band = NonNullable<RunSummary['predicted']>;
 
-export interface RunSide {
-  run: string;
-  stack: string;
-  edition: string;
-  scenario: string;
-  startedAt: string;
-  hostClass: string;
-  provider: string;
-  verdict: Verdict;
-  broken: string | null;
-  lost: number | null;
-  damaged: number | null;
-  /** Whether a client kept its NFS lock; null if not checked. */
-  lock: RunSummary['lock'];
-}
+export type RunSide = { run: string } & Pick<
+  RunSummary,
+  'stack' | 'edition' | 'scenario' | 'startedAt' | 'hostClass' | 'provider'
+> &
+  Pick<RunSummary, 'verdict' | 'broken' | 'lost' | 'damaged' | 'lock'>;
 
 export interface RunComparison {
   kind: 'runs';
@@ -124,23 +111,10 @@ export function hostWarning(a: string, b: string): string[] {
 }
 
 function sideOf(summary: RunSummary): RunSide {
-  const { id, stack, edition, scenario, startedAt, hostClass, provider, broken, lost, damaged, lock } =
-    summary;
-  const verdict = broken === null ? summary.verdict : 'unknown';
-  return {
-    run: id,
-    stack,
-    edition,
-    scenario,
-    startedAt,
-    hostClass,
-    provider,
-    verdict,
-    broken,
-    lost,
-    damaged,
-    lock,
-  };
+  const { id: run, stack, edition, scenario, startedAt, hostClass, provider } = summary;
+  const { broken, lost, damaged, lock } = summary;
+  const result = { verdict: broken === null ? summary.verdict : 'unknown', broken, lost, damaged, lock };
+  return { run, stack, edition, scenario, startedAt, hostClass, provider, ...result };
 }
 
 /** A window, from the record or from the summary. */
@@ -148,7 +122,7 @@ interface KnownWindow {
   name: string;
   stallSeconds: number | null;
   stalls: Window['stalls'];
-  phases: PhaseMedian[];
+  phases: PhaseSummary[];
   band: Band | null;
 }
 
@@ -169,9 +143,7 @@ function windowsOf(a: ComparedRun, b: ComparedRun, comparable: boolean): WindowC
         client,
         ...pairOf(stallOf(inA, client), stallOf(inB, client), comparable),
       })),
-      phases: phaseChanges(inA?.phases ?? [], inB?.phases ?? []).map((change) =>
-        comparable ? change : { ...change, differenceSeconds: null },
-      ),
+      phases: phaseChanges(inA?.phases ?? [], inB?.phases ?? [], comparable),
       predicted: { a: inA?.band ?? null, b: inB?.band ?? null },
     };
   });
@@ -183,7 +155,10 @@ function knownWindows({ summary, record }: ComparedRun, other: ComparedRun): Kno
       name: window.name,
       stallSeconds: window.stallSeconds,
       stalls: window.stalls,
-      phases: summedByName(window.phases).map(phaseOf),
+      phases: summedByName(window.phases).map((phase) => ({
+        ...phase,
+        governedBy: phase.governedBy ?? null,
+      })),
       band: window.prediction?.band ?? null,
     }));
   if (summary.stallSeconds === null && summary.phases.length === 0) return [];
@@ -192,30 +167,19 @@ function knownWindows({ summary, record }: ComparedRun, other: ComparedRun): Kno
     name: other.record?.windows[0]?.name ?? 'first window',
     stallSeconds: summary.stallSeconds,
     stalls: [],
-    phases: summary.phases.map(phaseOf),
+    phases: summary.phases,
     band: summary.predicted,
   };
   const rest = summary.windows.map((window) => ({ ...window, stalls: [], phases: [], band: null }));
   return [first, ...rest];
 }
 
-function phaseOf(phase: {
-  name: string;
-  seconds: number | null;
-  governedBy?: string | null | undefined;
-}): PhaseMedian {
-  return { name: phase.name, seconds: phase.seconds, governedBy: phase.governedBy ?? null };
-}
-
 export function pairOf(a: number | null, b: number | null, comparable: boolean): SecondsPair {
   const known = a !== null && b !== null && comparable;
-  return { a, b, difference: known ? Math.round((b - a) * 1000) / 1000 : null };
+  return { a, b, difference: known ? thousandths(b - a) : null };
 }
 
-export function errorsOf(
-  a: RunSummary['errors'],
-  b: RunSummary['errors'],
-): { error: string; a: number; b: number }[] {
+export function errorsOf(a: RunSummary['errors'], b: RunSummary['errors']): RunComparison['errors'] {
   return [...new Set([...Object.keys(a), ...Object.keys(b)])]
     .sort()
     .map((error) => ({ error, a: a[error] ?? 0, b: b[error] ?? 0 }));

@@ -6,22 +6,24 @@ import { counted } from '../../lab/util/counted.ts';
 import type { PhaseChange } from '../night/phases.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
 import { signedPercent, signedSeconds } from '../night/words.ts';
-import { aligned, hanging, painter, verdictStyle, wrap } from '../shared/terminal-text.ts';
-import type { Paint } from '../shared/terminal-text.ts';
+import {
+  aligned,
+  hanging,
+  painter,
+  paragraphs,
+  verdictStyle,
+  wrap,
+  type Layout,
+  type Paint,
+} from '../shared/terminal-text.ts';
 
 /** Renders two runs or two nights side by side for a terminal. */
-export function renderComparison(
-  comparison: RunComparison | NightComparison,
-  options: { colour: boolean; width: number },
-): string {
+export function renderComparison(comparison: RunComparison | NightComparison, options: Layout): string {
   const paint = painter(options.colour);
   const width = Math.max(40, options.width);
   const blocks =
     comparison.kind === 'runs' ? ofRuns(comparison, width, paint) : ofNights(comparison, width, paint);
-  return `${blocks
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  return paragraphs(blocks);
 }
 
 function ofRuns(comparison: RunComparison, width: number, paint: Paint): string[][] {

@@ -1,14 +1,12 @@
 import type { NightReport } from '../../lab/results/night-report.ts';
-import { nightView } from './view.ts';
-import type { CellView, RunView } from './view.ts';
+import { nightView, type CellView, type RunView } from './view.ts';
 import { csvOf, pairs, summaryColumns, type Value } from '../shared/csv.ts';
 import { whyNotMeasured } from './words.ts';
 
+type Column = readonly [string, (cell: CellView, run: RunView | null, report: NightReport) => Value];
+
 /** Columns with their values. A new column is a new line here, and in docs/files.md. */
-const columns: readonly (readonly [
-  string,
-  (cell: CellView, run: RunView | null, report: NightReport) => Value,
-])[] = [
+const columns: readonly Column[] = [
   ['night', (_cell, _run, { night }) => night.id],
   ['cell', ({ cell }) => cell.key],
   ['stack', ({ cell }) => cell.stack],
@@ -21,13 +19,13 @@ const columns: readonly (readonly [
   ['outcome', (_cell, run) => run?.attempt.outcome ?? 'not-run'],
   ['run', (_cell, run) => run?.attempt.run ?? null],
   ['started_at', (_cell, run) => run?.summary?.startedAt ?? null],
-  ['duration_seconds', (_cell, run) => seconds(run?.summary?.durationMs)],
+  ['duration_seconds', (_cell, run) => (run?.summary ? run.summary.durationMs / 1000 : null)],
   ['verdict', (_cell, run) => (run === null ? null : run.verdict)],
-  ...summaryColumns.map(
-    ([name, value]) =>
-      [name, (_cell: CellView, run: RunView | null) => (run?.summary ? value(run.summary) : null)] as const,
-  ),
-  ['problem', (cell, run) => problemOf(cell, run)],
+  ...summaryColumns.map(([name, value]): Column => [
+    name,
+    (_cell, run) => (run?.summary ? value(run.summary) : null),
+  ]),
+  ['problem', problemOf],
   ['seed', (_cell, run) => run?.summary?.seed ?? null],
   ['provider', (_cell, run, { night }) => run?.summary?.provider ?? night.provider],
   ['host_class', (_cell, run, { night }) => run?.summary?.hostClass ?? night.hostClass],
@@ -43,10 +41,6 @@ export function renderNightCsv(report: NightReport): string {
     ),
   );
   return csvOf([columns.map(([name]) => name), ...rows]);
-}
-
-function seconds(ms: number | undefined): number | null {
-  return ms === undefined ? null : ms / 1000;
 }
 
 function problemOf(cell: CellView, run: RunView | null): string | null {

@@ -3,16 +3,14 @@ import type { Night } from '../../lab/results/night.ts';
 import type { NightReport } from '../../lab/results/night-report.ts';
 import { count, counted } from '../../lab/util/counted.ts';
 import { spoken } from '../../lab/util/duration.ts';
-import { h, htmlText } from '../shared/html.ts';
-import type { Html } from '../shared/html.ts';
+import { h, htmlText, type Html } from '../shared/html.ts';
 import { unbroken, wallTime } from '../run/html/head.ts';
 import { pageHead } from '../shared/html-head.ts';
 import { noticeSection, regressionSection } from './page/findings.ts';
 import { matrixSection } from './page/matrix.ts';
 import { cellSection, factSection, gapSection } from './page/rest.ts';
 import { nightStyle } from './page/style.ts';
-import { nightView } from './view.ts';
-import type { NightView } from './view.ts';
+import { nightView, type NightView } from './view.ts';
 import { nightWords } from './words.ts';
 
 /** Renders a night as a self-contained page that links to the pages of its runs. */

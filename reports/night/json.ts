@@ -58,40 +58,32 @@ export const NightDocument = z.object({
 export type NightDocument = z.infer<typeof NightDocument>;
 
 function nightDocument(report: NightReport): NightDocument {
-  const { cells, attempts: _attempts, leftOut: _leftOut, ...night } = report.night;
+  const { cells: _cells, attempts: _attempts, leftOut: _leftOut, ...night } = report.night;
   const { cells: _judged, ...judgement } = report.judgement;
-  const view = nightView(report);
   return {
     schema,
     kind: 'lab-night',
     night,
     judgement,
-    cells: cells.flatMap((cell) => {
-      const own = view.cells.find((each) => each.cell === cell);
-      if (own === undefined) return [];
-      const { judged, medianSeconds, beforeSeconds, verdicts, runs, history, trend, leftOut } = own;
-      return [
-        {
-          cell,
-          judgement: judged,
-          medianSeconds,
-          beforeSeconds,
-          verdicts,
-          runs: runs.map(({ attempt: { run, repeat, attempt, outcome }, verdict, page, summary }) => ({
-            run,
-            repeat,
-            attempt,
-            outcome,
-            verdict,
-            page,
-            summary,
-          })),
-          history: history.map(({ id }) => id),
-          trend: [...trend],
-          leftOut: [...leftOut],
-        },
-      ];
-    }),
+    cells: nightView(report).cells.map((each) => ({
+      cell: each.cell,
+      judgement: each.judged,
+      medianSeconds: each.medianSeconds,
+      beforeSeconds: each.beforeSeconds,
+      verdicts: each.verdicts,
+      runs: each.runs.map(({ attempt: { run, repeat, attempt, outcome }, verdict, page, summary }) => ({
+        run,
+        repeat,
+        attempt,
+        outcome,
+        verdict,
+        page,
+        summary,
+      })),
+      history: each.history.map(({ id }) => id),
+      trend: [...each.trend],
+      leftOut: [...each.leftOut],
+    })),
     setAside: [...report.setAside],
   };
 }

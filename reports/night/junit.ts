@@ -2,8 +2,7 @@ import type { NightReport } from '../../lab/results/night-report.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { errorList } from '../run/verdict.ts';
-import { nightView } from './view.ts';
-import type { CellView, RunView } from './view.ts';
+import { nightView, type CellView, type RunView } from './view.ts';
 import { cellWords, detailsOf, findingWords, runName, stallChange, whyNotMeasured } from './words.ts';
 import { renderJunit, type Problem, type TestCase } from '../shared/junit.ts';
 
@@ -52,19 +51,11 @@ function caseOf(cell: CellView): TestCase {
 
 /** A cell that fails as often as before passes: a night only looks for regressions. */
 function problemOf(cell: CellView): Problem | undefined {
-  switch (cell.judged.verdict) {
-    case 'regressed':
-      return failureOf(cell);
-    case 'unknown':
-      return errorOf(cell);
-    case 'not-run':
-      if (cell.runs.length > 0) return errorOf(cell);
-      return { kind: 'skipped', text: cell.leftOut.map(({ why }) => why).join('; ') || 'not run' };
-    case 'improved':
-    case 'unchanged':
-    case 'first-night':
-      return undefined;
-  }
+  const { verdict } = cell.judged;
+  if (verdict === 'regressed') return failureOf(cell);
+  if (verdict === 'not-run' && cell.runs.length === 0)
+    return { kind: 'skipped', text: cell.leftOut.map(({ why }) => why).join('; ') || 'not run' };
+  return verdict === 'not-run' || verdict === 'unknown' ? errorOf(cell) : undefined;
 }
 
 function failureOf(cell: CellView): Problem {

@@ -2,8 +2,7 @@ import type { NightReport } from '../../lab/results/night-report.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { plain, tableLine } from '../shared/markdown.ts';
 import { counted } from '../../lab/util/counted.ts';
-import { nightView } from './view.ts';
-import type { CellView, NightView } from './view.ts';
+import { cellsInRow, nightView, type CellView, type NightView } from './view.ts';
 import { cellWords, detailsOf, gapText, nightWords, signedPercent, stallChange } from './words.ts';
 
 /** GitHub accepts 1 MiB for a job summary. */
@@ -36,10 +35,7 @@ function matrix(view: NightView): string {
   const head = ['Stack', ...view.scenarios.map(plain)];
   const rows = view.rows.map((row) => [
     `**${plain(row)}**`,
-    ...view.scenarios.map((scenario) => {
-      const cell = view.cells.find((each) => each.row === row && each.cell.scenario === scenario);
-      return cell === undefined ? '-' : inMatrix(cell);
-    }),
+    ...cellsInRow(view, row).map((cell) => (cell === undefined ? '-' : inMatrix(cell))),
   ]);
   return [head, head.map(() => '---'), ...rows].map(tableLine).join('\n');
 }

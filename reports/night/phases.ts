@@ -1,25 +1,15 @@
-import type { RunSummary } from '../../lab/results/run-summary.ts';
+import type { PhaseSummary, RunSummary } from '../../lab/results/run-summary.ts';
 import { distributionOf, thousandths } from '../../lab/util/statistics.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
 
-export interface PhaseMedian {
-  name: string;
-  /** Median of the runs in which its end was observed, if any. */
-  seconds: number | null;
-  /** The setting that governs it in the last run, if any. */
-  governedBy: string | null;
-}
-
-/** Returns the median of each phase in the first window, in order. */
-export function phaseMedians(runs: readonly Pick<RunSummary, 'phases'>[]): PhaseMedian[] {
+/** Returns each phase of the first window in order: its median where its end was observed, and what governs it in the last run. */
+export function phaseMedians(runs: readonly Pick<RunSummary, 'phases'>[]): PhaseSummary[] {
   const all = runs.flatMap(({ phases }) => phases);
-  return [...new Set(all.map(({ name }) => name))].map((name) => {
-    const own = all.filter((phase) => phase.name === name);
-    return {
-      name,
-      seconds: distributionOf(own.flatMap(({ seconds }) => seconds ?? []))?.median ?? null,
-      governedBy: own.at(-1)?.governedBy ?? null,
-    };
-  });
+  return [...groupBy(all, ({ name }) => name)].map(([name, own]) => ({
+    name,
+    seconds: distributionOf(own.flatMap(({ seconds }) => seconds ?? []))?.median ?? null,
+    governedBy: own.at(-1)?.governedBy ?? null,
+  }));
 }
 
 export interface PhaseChange {
@@ -32,8 +22,12 @@ export interface PhaseChange {
   governedBy: string | null;
 }
 
-/** Compares phases by name. */
-export function phaseChanges(before: readonly PhaseMedian[], now: readonly PhaseMedian[]): PhaseChange[] {
+/** Compares phases by name. @param comparable false for different kinds of hosts, between which no difference is calculated */
+export function phaseChanges(
+  before: readonly PhaseSummary[],
+  now: readonly PhaseSummary[],
+  comparable = true,
+): PhaseChange[] {
   const names = [...new Set([...now, ...before].map(({ name }) => name))];
   return names.map((name) => {
     const was = before.find((phase) => phase.name === name);
@@ -45,7 +39,9 @@ export function phaseChanges(before: readonly PhaseMedian[], now: readonly Phase
       beforeSeconds,
       nowSeconds,
       differenceSeconds:
-        beforeSeconds === null || nowSeconds === null ? null : thousandths(nowSeconds - beforeSeconds),
+        beforeSeconds === null || nowSeconds === null || !comparable
+          ? null
+          : thousandths(nowSeconds - beforeSeconds),
       governedBy: governor(was?.governedBy ?? null, is?.governedBy ?? null),
     };
   });

@@ -1,10 +1,17 @@
 import type { NightReport } from '../../lab/results/night-report.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { shortSeconds } from '../shared/figures.ts';
-import { aligned, hanging, painter, wrap } from '../shared/terminal-text.ts';
-import type { Paint, Style } from '../shared/terminal-text.ts';
-import { nightView } from './view.ts';
-import type { CellView, NightView } from './view.ts';
+import {
+  aligned,
+  hanging,
+  painter,
+  paragraphs,
+  wrap,
+  type Layout,
+  type Paint,
+  type Style,
+} from '../shared/terminal-text.ts';
+import { cellsInRow, nightView, type CellView, type NightView } from './view.ts';
 import { cellWords, detailsOf, gapText, nightWords, signedPercent, stallChange } from './words.ts';
 
 const bad: Style = ['bold', 'red'];
@@ -19,7 +26,7 @@ const styles: Readonly<Record<string, Style>> = {
 };
 
 /** Renders a night for a terminal: verdict, matrix, regressions, notices and gaps. */
-export function renderNightText(report: NightReport, options: { colour: boolean; width: number }): string {
+export function renderNightText(report: NightReport, options: Layout): string {
   const paint = painter(options.colour);
   const width = Math.max(40, options.width);
   const view = nightView(report);
@@ -34,22 +41,15 @@ export function renderNightText(report: NightReport, options: { colour: boolean;
     cellList('Improvements and notices', view.noticed, width, paint),
     gapList(view, width, paint),
   ];
-  return `${blocks
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  return paragraphs(blocks);
 }
 
 /** A table if the terminal is wide enough, else a line for each cell. */
 function matrixLines(view: NightView, width: number, paint: Paint): string[] {
   if (view.cells.length === 0) return [];
-  const rows = view.rows.map((row) => [
-    row,
-    ...view.scenarios.map((scenario) => {
-      const cell = view.cells.find((each) => each.row === row && each.cell.scenario === scenario);
-      return cell === undefined ? '-' : `${figuresOf(cell)}${cellWords[cell.judged.verdict].sign}`;
-    }),
-  ]);
+  const inMatrix = (cell: CellView | undefined): string =>
+    cell === undefined ? '-' : `${figuresOf(cell)}${cellWords[cell.judged.verdict].sign}`;
+  const rows = view.rows.map((row) => [row, ...cellsInRow(view, row).map(inMatrix)]);
   const [head = '', ...lines] = aligned([['', ...view.scenarios], ...rows]);
   if (Math.max(head.length, ...lines.map((line) => line.length)) <= width) {
     const { sign } = cellWords.regressed;

@@ -49,12 +49,6 @@ export interface Gap {
   why: string;
 }
 
-/** A setting, package or provider that differs from the accepted history. */
-interface Change {
-  change: string;
-  cells: readonly CellView[];
-}
-
 /** A night as every format shows it. */
 export interface NightView {
   report: NightReport;
@@ -66,8 +60,8 @@ export interface NightView {
   /** Cells that did not regress, with an improvement or a notice. */
   noticed: readonly CellView[];
   gaps: readonly Gap[];
-  /** Those of most cells first. */
-  changes: readonly Change[];
+  /** Settings, packages and providers that differ from the accepted history; those of most cells first. */
+  changes: readonly { change: string; cells: readonly CellView[] }[];
 }
 
 export function nightView(report: NightReport): NightView {
@@ -87,6 +81,13 @@ export function nightView(report: NightReport): NightView {
     gaps: gapsOf(cells, report),
     changes: changesOf(cells),
   };
+}
+
+/** Returns what is in a row of the matrix, for each scenario. */
+export function cellsInRow({ scenarios, cells }: NightView, row: string): (CellView | undefined)[] {
+  return scenarios.map((scenario) =>
+    cells.find((each) => each.row === row && each.cell.scenario === scenario),
+  );
 }
 
 function gapsOf(cells: readonly CellView[], { setAside }: NightReport): Gap[] {
@@ -116,7 +117,7 @@ function gapsOf(cells: readonly CellView[], { setAside }: NightReport): Gap[] {
   ];
 }
 
-function changesOf(cells: readonly CellView[]): Change[] {
+function changesOf(cells: readonly CellView[]): NightView['changes'] {
   return [...new Set(cells.flatMap(({ judged }) => judged.suspects))]
     .map((change) => ({ change, cells: cells.filter(({ judged }) => judged.suspects.includes(change)) }))
     .sort((a, b) => b.cells.length - a.cells.length);

@@ -20,9 +20,7 @@ export const cellWords: Readonly<Record<CellJudgement['verdict'], VerdictWord>> 
 };
 
 export const nightWords: Readonly<Record<Judgement['verdict'], VerdictWord>> = {
-  regressed: { word: 'regressed', sign: '✕' },
-  unchanged: { word: 'unchanged', sign: '=' },
-  'first-night': { word: 'first night', sign: '◇' },
+  ...cellWords,
   incomplete: { word: 'incomplete', sign: '?' },
 };
 

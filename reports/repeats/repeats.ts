@@ -1,8 +1,7 @@
 import { summedByName } from '../../lab/results/phases.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
-import { distributionOf } from '../../lab/util/statistics.ts';
-import type { Distribution } from '../../lab/util/statistics.ts';
+import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
 import { shownVerdict, stillOpen } from '../run/verdict.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
@@ -78,16 +77,16 @@ export function seedsOf(records: readonly RunRecord[]): number[] {
 
 function windowSummary(name: string, windows: readonly Window[]): WindowSummary {
   const stalled = windows.filter((window) => window.stallSeconds !== null);
-  const names = [...new Set(stalled.flatMap((window) => window.phases.map((phase) => phase.name)))];
+  const phases = groupBy(
+    stalled.flatMap((window) => summedByName(window.phases)),
+    (phase) => phase.name,
+  );
   return {
     name,
     stallSeconds: distributionOf(stalled.map((window) => window.stallSeconds ?? 0)),
     open: stalled.filter(stillOpen).length,
     surprising: stalled.filter(isSurprising).length,
-    phases: names.map((phase) => {
-      const own = stalled.flatMap((window) =>
-        summedByName(window.phases).filter((each) => each.name === phase),
-      );
+    phases: [...phases].map(([phase, own]) => {
       const seconds = own.flatMap((each) => each.seconds ?? []);
       return { name: phase, seconds: distributionOf(seconds), unobserved: own.length - seconds.length };
     }),

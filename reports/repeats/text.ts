@@ -5,14 +5,10 @@ import { printable } from '../../lab/util/printable.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
-import { aligned, painter, wrap } from '../shared/terminal-text.ts';
-import type { Paint } from '../shared/terminal-text.ts';
+import { aligned, painter, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
 
 /** Renders repeated runs for a terminal: verdicts, then the distribution of each stall and its phases. */
-export function renderRepeats(
-  summaries: readonly RepeatSummary[],
-  options: { colour: boolean; width: number },
-): string {
+export function renderRepeats(summaries: readonly RepeatSummary[], options: Layout): string {
   const paint = painter(options.colour);
   const width = Math.max(40, options.width);
   return `${summaries.map((summary) => lines(summary, summaries, width, paint).join('\n')).join('\n\n')}\n`;

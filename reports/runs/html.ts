@@ -10,10 +10,10 @@ import { unbroken, verdictBadge } from '../run/html/head.ts';
 import { shownVerdict, sum } from '../run/verdict.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../shared/figures.ts';
 import { pageHead } from '../shared/html-head.ts';
-import { h, htmlText } from '../shared/html.ts';
-import type { Content, Html } from '../shared/html.ts';
+import { h, htmlText, type Content, type Html } from '../shared/html.ts';
 import { reasonsOf, runsSentence, worstVerdict, type ListedRun } from './listed-run.ts';
 import { trialSentence } from '../run/trial-sentence.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
 
 const runsStyle = `
 @media (min-width:46rem){.stalls td:last-child{width:55%}}
@@ -75,21 +75,21 @@ function changeSection(runs: readonly ListedRun[]): Html {
   const changes = runs.flatMap(({ record }) =>
     changesOf(record).filter(({ option, savesSeconds }) => option !== null && (savesSeconds ?? 0) > 0),
   );
-  const options = [...new Set(changes.map(({ option }) => option))];
-  const rows = options
-    .map((option) => {
-      const own = changes.filter((change) => change.option === option);
-      return { option, own, mean: sum(own.map(({ savesSeconds }) => savesSeconds ?? 0)) / own.length };
-    })
+  const rows = [...groupBy(changes, ({ option }) => option ?? '')]
+    .map(([option, own]) => ({
+      option,
+      own,
+      mean: sum(own.map(({ savesSeconds }) => savesSeconds ?? 0)) / own.length,
+    }))
     .sort((a, b) => b.mean * b.own.length - a.mean * a.own.length);
   if (rows.length === 0) return h``;
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>${changeTable(
     rows.map(({ option, own, mean }) => ({
       saves: h`<b>${unbroken(aboutSeconds(mean))}</b><span>in ${counted(own.length, 'run')}</span>`,
-      reason: capitalised(own[0]?.reason ?? ''),
-      risk: capitalised(own[0]?.risk ?? ''),
+      reason: capitalised(own[0].reason),
+      risk: capitalised(own[0].risk),
       change: h`<code>${option}</code>`,
-      tested: own[0] === undefined ? '' : trialSentence(own[0]),
+      tested: trialSentence(own[0]),
     })),
   )}</section>`;
 }

@@ -1,8 +1,7 @@
-import type { RunRecord, Verdict } from '../../lab/results/record.ts';
-import { worstOf } from '../../lab/results/record.ts';
+import { worstOf, type RunRecord, type Verdict } from '../../lab/results/record.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { shortSeconds } from '../shared/figures.ts';
-import { shownVerdict } from '../run/verdict.ts';
+import { countVerdicts } from '../repeats/repeats.ts';
 
 /** A run in a report of several runs. */
 export interface ListedRun {
@@ -11,25 +10,16 @@ export interface ListedRun {
   page: string;
 }
 
-export const signs: Readonly<Record<Verdict, string>> = { pass: '✓', fail: '✕', unknown: '?' };
-
 /** The verdict of several runs: the worst one. */
 export function worstVerdict(runs: readonly ListedRun[]): Verdict {
-  return (
-    (['fail', 'unknown', 'pass'] as const).find((verdict) =>
-      runs.some(({ record }) => shownVerdict(record) === verdict),
-    ) ?? 'unknown'
-  );
+  const counts = countVerdicts(runs.map(({ record }) => record));
+  return (['fail', 'unknown', 'pass'] as const).find((verdict) => counts[verdict] > 0) ?? 'unknown';
 }
 
 /** `5 runs: 4 pass, 1 fail. Writes stall for up to 13.3 s, in hard-halt on heartbeat-sarge.` */
 export function runsSentence(runs: readonly ListedRun[]): string {
-  const tally = (['pass', 'fail', 'unknown'] as const)
-    .map(
-      (verdict) => [runs.filter(({ record }) => shownVerdict(record) === verdict).length, verdict] as const,
-    )
-    .filter(([number]) => number > 0)
-    .map(([number, verdict]) => `${number} ${verdict}`);
+  const counts = Object.entries(countVerdicts(runs.map(({ record }) => record)));
+  const tally = counts.flatMap(([verdict, number]) => (number === 0 ? [] : `${number} ${verdict}`));
   const worst = worstOf(
     runs.map(({ record }) => ({ record, stallSeconds: worstOf(record.windows)?.stallSeconds ?? null })),
   );

@@ -5,10 +5,10 @@ export type Value = string | number | null;
 /** What clients went through in a run. */
 export const summaryColumns: readonly (readonly [string, (summary: RunSummary) => Value])[] = [
   ['stall_seconds', ({ stallSeconds }) => stallSeconds],
-  ['phases_seconds', ({ phases }) => named(phases.map(({ name, seconds }) => [name, seconds]))],
+  ['phases_seconds', ({ phases }) => phases.map(({ name, seconds }) => `${name}=${seconds ?? ''}`).join(';')],
   [
     'other_stalls_seconds',
-    ({ windows }) => named(windows.map(({ name, stallSeconds }) => [name, stallSeconds])),
+    ({ windows }) => windows.map(({ name, stallSeconds }) => `${name}=${stallSeconds ?? ''}`).join(';'),
   ],
   ['errors', ({ errors }) => pairs(errors)],
   ['lost', ({ lost }) => lost],
@@ -38,12 +38,7 @@ export function field(value: Value): string {
   return /[",\r\n]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
 }
 
-function named(values: readonly (readonly [string, number | null])[]): string {
-  return values.map(([name, seconds]) => `${name}=${seconds ?? ''}`).join(';');
-}
-
-export function pairs(table: Readonly<Record<string, unknown>> | undefined): string | null {
-  if (table === undefined) return null;
+export function pairs(table: Readonly<Record<string, unknown>>): string {
   return Object.entries(table)
     .map(([name, value]) => `${name}=${String(value)}`)
     .join(';');

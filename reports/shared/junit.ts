@@ -1,5 +1,3 @@
-import { element, xmlDocument, type Xml } from './xml.ts';
-
 /** `time` is in seconds, and is written as it is given. */
 interface Timed {
   name: string;
@@ -29,7 +27,8 @@ export type Problem =
  */
 export function renderJunit(whole: Timed, suites: readonly TestSuite[]): string {
   const cases = suites.flatMap((suite) => suite.cases);
-  return xmlDocument(element('testsuites', totals(whole, cases), suites.map(suiteElement)));
+  const root = element('testsuites', totals(whole, cases), suites.map(suiteElement));
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${root.lines.join('\n')}\n`;
 }
 
 /** GitLab would attach a file for `[[ATTACHMENT|file]]` in the output of a test, so that is broken up. */
@@ -76,4 +75,43 @@ function caseElement({ name, classname, time, problem, output }: TestCase): Xml 
 
 function problemElement({ kind, text, ...attributes }: Problem): Xml {
   return element(kind, attributes, text);
+}
+
+const entities: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&apos;',
+  '\t': '&#9;',
+  '\n': '&#10;',
+  '\r': '&#13;',
+};
+
+/** Escaped markup. Only `element` creates it. */
+interface Xml {
+  readonly lines: readonly string[];
+}
+
+/** Creates an element that contains text or other elements. */
+function element(
+  name: string,
+  attributes: Readonly<Record<string, string | number>>,
+  content: string | readonly Xml[] = [],
+): Xml {
+  const given = Object.entries(attributes).map(
+    ([key, value]) => ` ${key}="${escaped(String(value), /[&<>"'\t\n\r]/g)}"`,
+  );
+  const open = `${name}${given.join('')}`;
+  if (content.length === 0) return { lines: [`<${open}/>`] };
+  if (typeof content === 'string') return { lines: [`<${open}>${escaped(content, /[&<>"'\r]/g)}</${name}>`] };
+  const inner = content.flatMap(({ lines }) => lines.map((line) => `  ${line}`));
+  return { lines: [`<${open}>`, ...inner, `</${name}>`] };
+}
+
+/** Escapes text, and removes characters that XML 1.0 does not allow. */
+function escaped(text: string, special: RegExp): string {
+  return text
+    .replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '')
+    .replace(special, (character) => entities[character] ?? '');
 }

@@ -4,6 +4,12 @@ import { printable } from '../../lab/util/printable.ts';
 
 export type Style = Parameters<typeof styleText>[0];
 
+/** How a terminal shows a report. */
+export interface Layout {
+  colour: boolean;
+  width: number;
+}
+
 /** Colours a text, or leaves it as it is. */
 export type Paint = (style: Style, text: string) => string;
 
@@ -60,4 +66,10 @@ export function aligned(rows: readonly (readonly string[])[]): string[] {
       .join('  ')
       .trimEnd(),
   );
+}
+
+/** Joins blocks of lines, with an empty line between them. Empty blocks are left out. */
+export function paragraphs(blocks: readonly (readonly string[])[]): string {
+  const texts = blocks.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
+  return `${texts.join('\n\n')}\n`;
 }

@@ -1,14 +1,13 @@
-import { shortSeconds } from '../shared/figures.ts';
 import { count, counted } from '../../lab/util/counted.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
-import { sweepTitle } from './sweep.ts';
-import type { Sweep, SweptCell } from './sweep.ts';
-import { cellText } from './text.ts';
-import { h, htmlText } from '../shared/html.ts';
-import type { Content, Html } from '../shared/html.ts';
+import { sweepTitle, type Sweep, type SweptCell, type SweptWindow } from './sweep.ts';
+import { cellText, figureCells } from './text.ts';
+import { h, htmlText, type Content, type Html } from '../shared/html.ts';
 import { table } from '../run/html/facts.ts';
 import { pageHead } from '../shared/html-head.ts';
-import { chartLegend, sweepCharts } from './chart.ts';
+import { roundSeconds, shortSeconds } from '../shared/figures.ts';
+import { timeTicks } from '../shared/chart-axis.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
 
 /** Renders a sweep as a self-contained page that links to the pages of its runs. */
 export function renderSweepHtml(sweep: Sweep): string {
@@ -55,19 +54,9 @@ ${table(
 
 function cellRow(cell: SweptCell, name: string, { axes }: Sweep): Content[] {
   const window = cell.windows.find((each) => each.name === name);
-  const found = window?.distribution ?? null;
-  const predicted = window?.predicted ?? null;
-  const band = predicted?.band ?? null;
-  const expected = predicted?.expectedSeconds ?? null;
-  const open = window?.measured.some((each) => each.open) === true;
   return [
     ...axes.map((axis) => String(cell.at[axis.name] ?? '')),
-    found === null ? '–' : shortSeconds(found.median),
-    found === null ? '–' : `${open ? '> ' : ''}${shortSeconds(found.worst)}`,
-    found === null || found.count === 1 ? '–' : shortSeconds(found.spread),
-    predicted === null ? '–' : shortSeconds(predicted.floorSeconds),
-    expected === null ? '–' : shortSeconds(expected),
-    band === null ? '–' : `${band.fromSeconds.toFixed(0)} to ${band.toSeconds.toFixed(0)} s`,
+    ...figureCells(window, { none: '–', to: ' to ' }),
     cell.runs.map((run, i) => {
       const standing = window?.measured.find((each) => each.id === run.id)?.standing;
       const flagged =
@@ -89,6 +78,124 @@ function brokenSection(cells: readonly SweptCell[]): Html {
     ]),
   )}</section>`;
 }
+
+/** The drawing is stretched to the room there is; strokes keep their size. */
+const across = 1000;
+const down = 100;
+/** Half the width of a bar that shows a band. */
+const halfBar = 11;
+
+interface Point {
+  cell: SweptCell;
+  window: SweptWindow;
+  /** 0 to 1. */
+  x: number;
+}
+
+/**
+ * Plots the stall against a setting, with one chart for each combination of the other settings. Shows runs, medians and predictions.
+ */
+function sweepCharts(sweep: Sweep, window: string): Html[] {
+  const axis =
+    sweep.axes.find(({ values }) => values.every((value) => typeof value === 'number')) ?? sweep.axes[0];
+  if (axis === undefined) return [];
+  const numbers = axis.values.filter((value) => typeof value === 'number');
+  const numeric = numbers.length === axis.values.length;
+  const last = Math.max(...numbers);
+  const placeOf = (value: unknown): number =>
+    numeric
+      ? Number(value) / (last * 1.06)
+      : (axis.values.findIndex((each) => each === value) + 0.5) / axis.values.length;
+  const others = sweep.axes.filter((each) => each !== axis);
+  const points = sweep.cells.flatMap((cell) => {
+    const own = cell.windows.find((each) => each.name === window);
+    return own === undefined ? [] : { cell, window: own, x: placeOf(cell.at[axis.name]) };
+  });
+  const series = groupBy(points, ({ cell }) =>
+    others.map(({ name }) => `${name}=${String(cell.at[name] ?? '')}`).join(' '),
+  );
+  const values = axis.values.map((value) => ({ text: String(value), x: placeOf(value) }));
+  return [...series].map(([key, own]) => chart(key, axis.name, own, topOf(points), values));
+}
+
+/** All charts of a window have one scale, so that they can be compared. */
+function topOf(points: readonly Point[]): number {
+  const seconds = points.flatMap(({ window }) => [
+    ...window.measured.map((each) => each.seconds),
+    window.predicted?.floorSeconds ?? 0,
+    window.predicted?.expectedSeconds ?? 0,
+    window.predicted?.band?.toSeconds ?? 0,
+  ]);
+  return 1.05 * Math.max(1, ...seconds);
+}
+
+function chart(
+  series: string,
+  setting: string,
+  points: readonly Point[],
+  top: number,
+  values: readonly { text: string; x: number }[],
+): Html {
+  const x = (at: number): string => (at * across).toFixed(1);
+  const y = (seconds: number): string => ((1 - seconds / top) * down).toFixed(2);
+  const levels = timeTicks(top * 1000, 5).map((ms) => ms / 1000);
+  const line = (of: (point: Point) => number | null | undefined): string =>
+    points
+      .flatMap((point) => {
+        const seconds = of(point);
+        return seconds === null || seconds === undefined ? [] : [`${x(point.x)} ${y(seconds)}`];
+      })
+      .map((place, i) => `${i === 0 ? 'M' : 'L'}${place}`)
+      .join('');
+  const dots = (failed: boolean): string =>
+    points
+      .flatMap((point) =>
+        point.window.measured
+          .filter((each) => (each.verdict === 'fail') === failed)
+          .map((each) => `M${x(point.x)} ${y(each.seconds)}h0`),
+      )
+      .join('');
+  return h`<figure class="sweep">${series !== '' && h`<h3>${series}</h3>`}
+<div class="row panel"><div class="label">${levels.map(
+    (seconds) => h`<span class="level" style="${`top:${y(seconds)}%`}">${roundSeconds(seconds)}</span>`,
+  )}</div>
+<div class="plot"><svg role="img" aria-label="${inWords(setting, points)}" viewBox="0 0 ${across} ${down}" preserveAspectRatio="none">
+<path class="grid" d="${levels.map((seconds) => `M0 ${y(seconds)}H${across}`).join('')}"/>
+${points.map(({ x: at, window }) => {
+  const band = window.predicted?.band ?? null;
+  return (
+    band !== null &&
+    h`<rect class="band" x="${(at * across - halfBar).toFixed(1)}" y="${y(band.toSeconds)}" width="${2 * halfBar}" height="${(((band.toSeconds - band.fromSeconds) / top) * down).toFixed(2)}"/>`
+  );
+})}
+<path class="floor" d="${line(({ window }) => window.predicted?.floorSeconds)}"/>
+<path class="expected" d="${line(({ window }) => window.predicted?.expectedSeconds)}"/>
+<path class="median" d="${line(({ window }) => window.distribution?.median)}"/>
+<path class="dots" d="${dots(false)}"/>
+<path class="errors" d="${dots(true)}"/></svg></div></div>
+<div class="row lane axis"><div class="label"></div><div class="track">${values.map(
+    ({ text, x: at }) =>
+      h`<span class="tick middle" style="${`left:${(at * 100).toFixed(2)}%`}">${text}</span>`,
+  )}</div></div><p class="note axis-name">${setting}</p></figure>`;
+}
+
+function inWords(setting: string, points: readonly Point[]): string {
+  return points
+    .map(({ cell, window }) => {
+      const { distribution, predicted } = window;
+      const measured =
+        distribution === null
+          ? 'nothing measured'
+          : `median ${shortSeconds(distribution.median)}, worst ${shortSeconds(distribution.worst)} of ${distribution.count}`;
+      const expected = predicted?.expectedSeconds ?? null;
+      return `${setting} ${String(cell.at[setting] ?? '')}: ${measured}${expected === null ? '' : `, predicted ${shortSeconds(expected)}`}`;
+    })
+    .join('; ');
+}
+
+const chartLegend: Html = h`<ul class="marks"><li><i class="mark dot"></i> run</li><li><i class="mark failed"></i> failed run</li>
+<li><i class="mark median"></i> median</li><li><i class="mark expected"></i> prediction before the first run</li>
+<li><i class="mark band"></i> predicted range</li><li><i class="mark floor"></i> minimum from timers alone</li></ul>`;
 
 const sweepStyle = `
 .sweep{margin-top:1rem}

@@ -1,10 +1,8 @@
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
-import { standingOf } from '../run/explain/prediction.ts';
-import type { Standing } from '../run/explain/prediction.ts';
+import { standingOf, type Standing } from '../run/explain/prediction.ts';
 import { UsageError } from '../../lab/util/errors.ts';
-import { distributionOf } from '../../lab/util/statistics.ts';
-import type { Distribution } from '../../lab/util/statistics.ts';
+import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
 import { shownVerdict, stillOpen } from '../run/verdict.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { countVerdicts, seedsOf } from '../repeats/repeats.ts';
@@ -32,15 +30,10 @@ export interface SweptCell {
   /** Values of the axes. */
   at: Record<string, Value>;
   verdicts: Record<Verdict, number>;
-  runs: SweptRun[];
+  runs: { id: string; verdict: Verdict }[];
   windows: SweptWindow[];
   /** Reasons of infrastructure failures. */
   broken: string[];
-}
-
-interface SweptRun {
-  id: string;
-  verdict: Verdict;
 }
 
 export interface SweptWindow {

@@ -2,13 +2,11 @@ import { printable } from '../../lab/util/printable.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
-import { sweepTitle } from './sweep.ts';
-import type { Sweep, SweptCell, SweptWindow } from './sweep.ts';
-import { aligned, painter, wrap } from '../shared/terminal-text.ts';
-import type { Paint } from '../shared/terminal-text.ts';
+import { sweepTitle, type Sweep, type SweptCell, type SweptWindow } from './sweep.ts';
+import { aligned, painter, paragraphs, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
 
 /** Renders a sweep for a terminal: a table for each window, with a row for each combination of settings. */
-export function renderSweep(sweep: Sweep, options: { colour: boolean; width: number }): string {
+export function renderSweep(sweep: Sweep, options: Layout): string {
   const paint = painter(options.colour);
   const width = Math.max(40, options.width);
   const runs = sweep.cells.reduce((sum, cell) => sum + cell.runs.length, 0);
@@ -22,8 +20,8 @@ export function renderSweep(sweep: Sweep, options: { colour: boolean; width: num
       wrap(`${cellText(cell)}: infrastructure failure: ${why}`, width),
     ),
   );
-  const tables = sweep.windows.map((name) => windowTable(name, sweep, paint).join('\n'));
-  return `${[`${head}\n${printable(sweepTitle(sweep))}`, ...tables, ...(broken.length === 0 ? [] : [broken.join('\n')])].join('\n\n')}\n`;
+  const tables = sweep.windows.map((name) => windowTable(name, sweep, paint));
+  return paragraphs([[head, printable(sweepTitle(sweep))], ...tables, broken]);
 }
 
 function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string[] {
@@ -46,8 +44,7 @@ function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string
     return [
       ...axes.map((axis) => String(cell.at[axis.name] ?? '')),
       ...[pass, fail, unknown].map(String),
-      ...measuredCells(window),
-      ...predictedCells(window),
+      ...figureCells(window, { none: '-', to: '-' }),
       noteOf(window),
     ];
   });
@@ -55,25 +52,22 @@ function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string
   return [paint('bold', printable(name)), paint('dim', headLine), ...lines];
 }
 
-function measuredCells(window: SweptWindow | undefined): string[] {
-  const found = window?.distribution ?? null;
-  if (found === null) return ['-', '-', '-'];
-  const least = window?.measured.some((each) => each.open) === true ? '> ' : '';
+/** Median, worst, spread, floor, prediction and band. @param words stand for a missing figure, and between the ends of the band */
+export function figureCells(
+  window: SweptWindow | undefined,
+  { none, to }: { none: string; to: string },
+): string[] {
+  const { distribution: found, predicted, measured = [] } = window ?? {};
+  const text = (seconds: number | null = null): string => (seconds === null ? none : shortSeconds(seconds));
+  const least = found && measured.some((each) => each.open) ? '> ' : '';
+  const band = predicted?.band;
   return [
-    shortSeconds(found.median),
-    `${least}${shortSeconds(found.worst)}`,
-    found.count === 1 ? '-' : shortSeconds(found.spread),
-  ];
-}
-
-function predictedCells(window: SweptWindow | undefined): string[] {
-  const predicted = window?.predicted ?? null;
-  if (predicted === null) return ['-', '-', '-'];
-  const { floorSeconds, expectedSeconds, band } = predicted;
-  return [
-    shortSeconds(floorSeconds),
-    expectedSeconds === null ? '-' : shortSeconds(expectedSeconds),
-    band === null ? '-' : `${band.fromSeconds.toFixed(0)}-${band.toSeconds.toFixed(0)} s`,
+    text(found?.median),
+    `${least}${text(found?.worst)}`,
+    text(found?.count === 1 ? null : found?.spread),
+    text(predicted?.floorSeconds),
+    text(predicted?.expectedSeconds),
+    band ? `${band.fromSeconds.toFixed(0)}${to}${band.toSeconds.toFixed(0)} s` : none,
   ];
 }
 

@@ -11,8 +11,8 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { outOption } from '../options.ts';
-import { print, printJson, table, tell } from '../output.ts';
-import type { Program } from '../program.ts';
+import { print, printJson, printResult, table, tell } from '../output.ts';
+import type { GlobalOptions, Program } from '../program.ts';
 
 export const baselineActions = ['show', 'accept', 'reset'] as const;
 
@@ -20,7 +20,7 @@ interface Asked {
   folder: string;
   /** A night to accept, or a cell to show or reset. */
   name: string | undefined;
-  json: boolean;
+  options: GlobalOptions & { yes?: true };
 }
 
 export function defineBaseline(program: Program, context: CliContext): void {
@@ -51,20 +51,16 @@ export function defineBaseline(program: Program, context: CliContext): void {
       const folder = resolve(context.cwd, options.out);
       if (!existsSync(folder))
         throw new UsageError(`there is no folder ${folder}`, 'name the results directory with --out');
-      const asked = { folder, name, json: options.json === true };
+      const asked = { folder, name, options };
       if (action === 'show') await show(context, asked);
       else if (action === 'accept') await accept(context, asked);
-      else await reset(context, asked, options.yes === true);
+      else await reset(context, asked);
     });
 }
 
-async function show(context: CliContext, { folder, name, json }: Asked): Promise<void> {
+async function show(context: CliContext, { folder, name, options }: Asked): Promise<void> {
   const baseline = await readBaseline(folder);
   const cells = chosenCells(name, baseline);
-  if (json) {
-    printJson(context, { ...baseline, cells: Object.fromEntries(cells) });
-    return;
-  }
   const rows = cells.flatMap(([cell, hosts]) =>
     Object.entries(hosts).map(([hostClass, { runs, last }]) => [
       cell,
@@ -73,23 +69,16 @@ async function show(context: CliContext, { folder, name, json }: Asked): Promise
       hostClass,
     ]),
   );
-  print(
-    context,
+  const text =
     rows.length === 0
       ? "No runs are accepted yet. 'lab baseline accept' accepts the newest night."
-      : table([['cell', 'runs', 'last accepted', 'kind of host'], ...rows]),
-  );
+      : table([['cell', 'runs', 'last accepted', 'kind of host'], ...rows]);
+  printResult(context, options, { ...baseline, cells: Object.fromEntries(cells) }, text);
 }
 
-async function accept(context: CliContext, { folder, name, json }: Asked): Promise<void> {
-  const { night, acceptance } = await acceptByHand(folder, name, (text) => {
-    tell(context, text);
-  });
+async function accept(context: CliContext, { folder, name, options }: Asked): Promise<void> {
+  const { night, acceptance } = await acceptByHand(folder, name, tell.bind(undefined, context));
   const { accepted, left } = acceptance;
-  if (json) {
-    printJson(context, { night: night.id, accepted, left });
-    return;
-  }
   const rows = [
     ...accepted.map(({ cell, runs, afresh }) => [
       cell,
@@ -97,14 +86,15 @@ async function accept(context: CliContext, { folder, name, json }: Asked): Promi
     ]),
     ...left.map(({ cell, why }) => [cell, `not accepted: ${why}`]),
   ];
-  print(context, `Accepted ${counted(accepted.length, 'cell')} of ${night.id}`);
-  if (rows.length > 0) print(context, table(rows));
+  const text = `Accepted ${counted(accepted.length, 'cell')} of ${night.id}\n${table(rows)}`;
+  printResult(context, options, { night: night.id, accepted, left }, text);
 }
 
-async function reset(context: CliContext, { folder, name, json }: Asked, confirmed: boolean): Promise<void> {
+async function reset(context: CliContext, { folder, name, options }: Asked): Promise<void> {
+  const confirmed = options.yes === true;
   const cells = chosenCells(name, await readBaseline(folder)).map(([cell]) => cell);
   if (confirmed) await changeBaseline(folder, (current) => resetBaseline(current, name));
-  if (json) printJson(context, { forgotten: confirmed, cells });
+  if (options.json === true) printJson(context, { forgotten: confirmed, cells });
   else if (cells.length === 0) print(context, 'No runs are accepted, so there is nothing to reset.');
   else if (confirmed) print(context, `Reset: ${cells.join(', ')}`);
   else print(context, `This would reset ${cells.join(', ')}. Confirm with --yes.`);

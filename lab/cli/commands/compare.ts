@@ -1,24 +1,20 @@
 import { basename, resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Night } from '../../results/night.ts';
-import type { RunRecord } from '../../results/record.ts';
-import type { RunSummary } from '../../results/run-summary.ts';
-import type { Store } from '../../results/store.ts';
 import { readNights } from '../../store/night-files.ts';
 import { openStore } from '../../store/open-store.ts';
-import { summaryOf, versionsBehind } from '../../results/summarise.ts';
-import { compareRuns } from '../../../reports/compare/runs.ts';
-import type { ComparedRun, RunComparison } from '../../../reports/compare/runs.ts';
-import { compareNights } from '../../../reports/compare/nights.ts';
-import type { ComparedNight, NightComparison } from '../../../reports/compare/nights.ts';
+import { summaryOf } from '../../results/summarise.ts';
+import { compareRuns, type ComparedRun, type RunComparison } from '../../../reports/compare/runs.ts';
+import { compareNights, type ComparedNight, type NightComparison } from '../../../reports/compare/nights.ts';
 import { renderComparison } from '../../../reports/compare/text.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { outOption } from '../options.ts';
-import { isLively, printColoured, printJson, tell } from '../output.ts';
+import { layoutOf, printColoured, printJson, tell } from '../output.ts';
 import type { Program } from '../program.ts';
 import { readRun } from '../results/records.ts';
 import { judgedAgain } from './report.ts';
+import { versionsOf } from '../../judgement/read-nights.ts';
 
 export function defineCompare(program: Program, context: CliContext): void {
   program
@@ -48,14 +44,7 @@ export function defineCompare(program: Program, context: CliContext): void {
         throw new UsageError('one run to compare is missing', "e.g. 'lab compare <run> <run>'");
       const comparison = await compared(context, results, a, b);
       if (options.json === true) printJson(context, comparison);
-      else
-        printColoured(
-          context,
-          renderComparison(comparison, {
-            colour: isLively(context.stdout, context.env, options),
-            width: context.stdout.columns ?? 100,
-          }),
-        );
+      else printColoured(context, renderComparison(comparison, layoutOf(context, options)));
     });
 }
 
@@ -106,9 +95,8 @@ async function compared(
 
 /** Judged with the checks of this release, as every report is. */
 async function runOf(context: CliContext, results: string, asked: string): Promise<ComparedRun> {
-  const { record } = await readRun(context.cwd, results, asked);
-  const judged = judgedAgain(record);
-  return { record: judged, summary: summaryOf(judged, null) };
+  const record = judgedAgain((await readRun(context.cwd, results, asked)).record);
+  return { record, summary: summaryOf(record, null) };
 }
 
 async function comparedNights(
@@ -125,20 +113,12 @@ async function comparedNights(
     return { night, runs: runs.filter(({ id }) => own.has(id)) };
   };
   const [first, second] = [of(a), of(b)];
-  return compareNights(first, second, await versionsOf(store, [...first.runs, ...second.runs]));
-}
-
-/** The versions behind each digest, from one record each; none where all are the same. One that cannot be read is left out. */
-async function versionsOf(
-  store: Store,
-  runs: readonly RunSummary[],
-): Promise<ReadonlyMap<string, RunRecord['versions']>> {
-  const byDigest = new Map(runs.map(({ versionsDigest, id }) => [versionsDigest, id]));
-  const versions = new Map<string, RunRecord['versions']>();
-  if (byDigest.size > 1)
-    for (const [digest, run] of byDigest) {
-      const record = await store.readRecord(run).catch(() => null);
-      if (record !== null) versions.set(digest, versionsBehind(record));
-    }
-  return versions;
+  // One record tells the versions behind a digest; none is needed where all are the same.
+  const runOfDigest = new Map([...first.runs, ...second.runs].map((run) => [run.versionsDigest, run.id]));
+  const read = await versionsOf(store, runOfDigest.size > 1 ? runOfDigest.values() : []);
+  return compareNights(
+    first,
+    second,
+    new Map([...runOfDigest].map(([digest, run]) => [digest, read.get(run)])),
+  );
 }

@@ -7,9 +7,9 @@ import { isRunning, listLabs, providerOfLab } from '../labs/known-labs.ts';
 import { failedLabs, failedLogsDirectory, labDirectory, labsHome } from '../../run/lab-folder.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
-import { print, printJson } from '../output.ts';
-import type { Program } from '../program.ts';
-import { progressOf } from '../terminal/progress.ts';
+import { printResult } from '../output.ts';
+import type { GlobalOptions, Program } from '../program.ts';
+import { withProgress } from '../terminal/progress.ts';
 import { openProvider } from '../registry.ts';
 import { checkedName, existingLab } from '../labs/request.ts';
 
@@ -36,19 +36,14 @@ export function defineDown(program: Program, context: CliContext): void {
           "use 'lab down <lab>' or 'lab down --all'",
         );
       const purge = options.purge === true;
-      const progress = progressOf(context, options);
-      try {
+      const ended = await withProgress(context, options, async (progress) => {
         await (await import('../../workers/copies.ts')).removeOrphans(labsHome(context.cwd));
-        const ended =
-          options.all === true
-            ? await progress.step('stop all labs', () => takeAllDown(context, purge))
-            : await takeOneDown(context, { ...options, ...(name === undefined ? {} : { name }) }, purge);
-        progress.end();
-        if (options.json === true) printJson(context, { ended, purged: purge });
-        else print(context, ended.length === 0 ? 'no lab was running' : `stopped: ${ended.join(', ')}`);
-      } finally {
-        progress.end();
-      }
+        return options.all === true
+          ? await progress.step('stop all labs', () => takeAllDown(context, purge))
+          : await takeOneDown(context, { ...options, ...(name === undefined ? {} : { name }) }, purge);
+      });
+      const text = ended.length === 0 ? 'no lab was running' : `stopped: ${ended.join(', ')}`;
+      printResult(context, options, { ended, purged: purge }, text);
     });
 }
 
@@ -94,11 +89,7 @@ async function purgeHere(context: CliContext): Promise<void> {
 }
 
 /** A lab that is named may be half-built, and then has no description yet. */
-async function takeOneDown(
-  context: CliContext,
-  options: Parameters<typeof existingLab>[1],
-  purge: boolean,
-): Promise<string[]> {
+async function takeOneDown(context: CliContext, options: GlobalOptions, purge: boolean): Promise<string[]> {
   const home = labsHome(context.cwd);
   // The path of a twin or of a user's own stack also names its lab.
   const isStack = (await listLabs(home)).some(

@@ -3,9 +3,9 @@ import { onRunningLab } from '../../run/run.ts';
 import { letSettle } from '../../run/settle.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
-import { print, printJson } from '../output.ts';
+import { printResult } from '../output.ts';
 import type { Program } from '../program.ts';
-import { progressOf } from '../terminal/progress.ts';
+import { withProgress } from '../terminal/progress.ts';
 import { existingLab, specOf } from '../labs/request.ts';
 
 export function defineHeal(program: Program, context: CliContext): void {
@@ -25,20 +25,20 @@ export function defineHeal(program: Program, context: CliContext): void {
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
       const spec = await specOf(await existingLab(context, options), context);
-      const progress = progressOf(context, options);
-      let healed: string[];
-      try {
-        healed = await progress.step('find and heal faults', () =>
+      const healed = await withProgress(context, options, (progress) =>
+        progress.step('find and heal faults', () =>
           onRunningLab(spec, 'healing it', context.signal, async (lab) => {
             const found = await healLab(lab, context.signal);
             await letSettle(lab, spec, { progress, signal: context.signal });
             return found;
           }),
-        );
-      } finally {
-        progress.end();
-      }
-      if (options.json === true) printJson(context, { healed });
-      else print(context, healed.length === 0 ? 'nothing was broken' : healed.join('\n'));
+        ),
+      );
+      printResult(
+        context,
+        options,
+        { healed },
+        healed.length === 0 ? 'nothing was broken' : healed.join('\n'),
+      );
     });
 }

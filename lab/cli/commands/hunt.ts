@@ -1,25 +1,33 @@
 import { randomInt } from 'node:crypto';
 import { dirname, join, relative, resolve } from 'node:path';
-import { huntText } from '../../../reports/hunt/text.ts';
+import { huntText } from '../../../reports/hunt/formats.ts';
 import { actionsFor } from '../../hunt/actions.ts';
-import { remediesFor } from '../../hunt/remedies.ts';
+import { remediesFor } from '../../hunt/findings.ts';
 import { parseShard } from '../../nightly/shard.ts';
-import { huntVerdict, type Hunt } from '../../results/hunt.ts';
+import { huntVerdict, type Harm, type Hunt } from '../../results/hunt.ts';
 import { down } from '../../run/run.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
-import { named } from '../../util/did-you-mean.ts';
 import { durationSeconds } from '../../util/duration.ts';
 import { UsageError, exitCode } from '../../util/errors.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
-import { latestHuntFolder, newHuntFolder, readHunt, saveHunt, writeReports } from '../hunts/hunt-folder.ts';
-import { runHunt } from '../hunts/run-hunt.ts';
-import { clusterHash, expectSameHunt, merged } from '../hunts/same-hunt.ts';
+import {
+  clusterHash,
+  expectSameHunt,
+  latestHuntFolder,
+  merged,
+  newHuntFolder,
+  readHunt,
+  saveHunt,
+  writeReports,
+} from '../hunts/hunt-folder.ts';
+import { runHunt, type HuntRig } from '../hunts/run-hunt.ts';
 import { isRunning, readyHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import {
+  choiceOf,
   countOf,
   jobsOption,
   maxStallOption,
@@ -32,7 +40,7 @@ import {
 import { print, printJson, tell } from '../output.ts';
 import type { GlobalOptions, Program } from '../program.ts';
 import { progressOf } from '../terminal/progress.ts';
-import { jobsOf, openWorkers } from '../workers/jobs.ts';
+import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
 /** With up to so many jobs, a seed gives the same hunt. */
@@ -159,51 +167,42 @@ export function defineHunt(program: Program, context: CliContext): void {
       await saveHunt(folder, hunt);
       const isTemporary = !(await isRunning(spec));
       const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
-      const [pool, spare] = [
-        await openWorkers(spec.home, { keepsClusters: true }),
-        await openWorkers(spec.home, { keepsClusters: false }),
-      ];
+      const advise = async (harms: Harm[], runner: Runner): ReturnType<HuntRig['advise']> => {
+        const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
+        return set.length === 0
+          ? undefined
+          : { spec: await advisedSpec(set), runner, setting: set.join(' and ') };
+      };
+      const place = { home: spec.home, inWorkers: true };
       try {
-        await runHunt(hunt, {
-          folder,
-          jobs,
-          shrinks: options.shrink,
-          cluster: { spec: { ...spec, isTemporary }, pool },
-          advise: async (harms) => {
-            const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
-            return set.length === 0
-              ? undefined
-              : { spec: await advisedSpec(set), pool: spare, setting: set.join(' and ') };
-          },
-          progress: view,
-          signal: context.signal,
-        });
-      } finally {
-        view.end();
-        progress.end();
-        await finish(context, options, folder, hunt).finally(() =>
-          Promise.all([
-            lock.release(),
-            pool.close(),
-            spare.close(),
-            isTemporary && down(spec, { purge: false }),
-          ]),
+        await withRunner(context, { ...place, keepsClusters: true }, (runner) =>
+          withRunner(context, { ...place, keepsClusters: false }, (spare) =>
+            runHunt(hunt, {
+              folder,
+              jobs,
+              shrinks: options.shrink,
+              cluster: { spec: { ...spec, isTemporary }, runner },
+              advise: (harms) => advise(harms, spare),
+              progress: view,
+              signal: context.signal,
+            }).finally(() => {
+              view.end();
+              progress.end();
+              return finish(context, options, folder, hunt);
+            }),
+          ),
         );
+      } finally {
+        await Promise.all([lock.release(), isTemporary && down(spec, { purge: false })]);
       }
     });
 }
 
 function chosenActions({ stack, edition, settings }: LabSpec, names: string | undefined): string[] {
   const all = actionsFor(faultTargetsOf(stack, edition, settings));
-  const known = all.map((name) => ({ name }));
-  return names === undefined
-    ? all
-    : [
-        ...new Set([
-          ...names.split(',').map((each) => named('fault of this hunt', each.trim(), known).name),
-          'heal',
-        ]),
-      ];
+  if (names === undefined) return all;
+  const chosen = names.split(',').map((each) => choiceOf(all, each.trim(), 'unknown fault of this hunt'));
+  return [...new Set([...chosen, 'heal'])];
 }
 
 async function finish(

@@ -6,24 +6,24 @@ import { cacheFolder } from '../../host/folders.ts';
 import { ensureHostPackages } from '../../host/install.ts';
 import { thisHost } from '../../host/programs.ts';
 import { boxRequirements } from '../../host/requirements.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { named } from '../../util/did-you-mean.ts';
 import type { Platform } from '../../platforms/platform.ts';
 import { currentSystems } from '../../platforms/current-systems.ts';
 import { debian12 } from '../../platforms/debian-12.ts';
 import { debianSarge } from '../../platforms/debian-sarge.ts';
 import { centos7 } from '../../platforms/centos-7.ts';
-import { boxProviders } from '../../providers/vagrant/box/formats.ts';
-import type { BoxProvider } from '../../providers/vagrant/box/formats.ts';
+import { boxProviders, type BoxProvider } from '../../providers/vagrant/box/formats.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { readConfig } from '../labs/config.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { isBox } from '../../providers/vagrant/box/is-box.ts';
 import { refusal } from '../files/write-out.ts';
-import { print, printJson } from '../output.ts';
+import { printResult } from '../output.ts';
 import type { GlobalOptions, Program } from '../program.ts';
-import { progressOf } from '../terminal/progress.ts';
+import { withProgress } from '../terminal/progress.ts';
 import { makeFolder } from '../../util/make-folder.ts';
+import { choiceOf } from '../options.ts';
 
 export const products = ['box', 'system'] as const;
 const platforms: readonly Platform[] = [...currentSystems, debianSarge, centos7];
@@ -47,64 +47,45 @@ export function defineImage(program: Program, context: CliContext): void {
     )
     .action(async (product, _options, command) => {
       const options = command.optsWithGlobals();
-      if (!products.some((each) => each === product))
-        throw new UsageError(`lab cannot build ${inQuotes(product)}`, didYouMean(product, products));
-      if (product === 'system') {
-        await buildSystem(context, options);
-        return;
-      }
-      const config = await readConfig(context.cwd);
-      const provider = checkedProvider(options.provider ?? config.provider);
-      const platform = checkedPlatform(options.platform);
-      const out =
-        options.out === undefined
-          ? undefined
-          : await checkedTarget(resolve(context.cwd, options.out), options.force === true);
-      const progress = progressOf(context, options);
-      try {
-        await ensureHostPackages({
-          host: thisHost(context.env),
-          env: context.env,
-          folder: cacheFolder(context.env),
-          progress,
-          signal: context.signal,
-          wanted: boxRequirements,
-        });
-        const { ensureBox } = await import('../../providers/vagrant/box/ensure-box.ts');
-        const box = await ensureBox(platform, provider, progress, context.signal, config.image);
-        if (out !== undefined) await copyTo(box.file, out);
-        progress.end();
-        const file = out ?? box.file;
-        const next = `vagrant box add --name ${box.name} --provider ${provider} ${shellQuote(file)}`;
-        if (options.json === true)
-          printJson(context, { ...box, file, provider, platform: platform.name, next });
-        else print(context, [file, `${sizeOf(box.bytes)}, sha256 ${box.sha256}`, `next: ${next}`].join('\n'));
-      } finally {
-        progress.end();
-      }
+      const build = choiceOf(products, product, 'lab cannot build') === 'box' ? buildBox : buildSystem;
+      await build(context, options);
     });
 }
 
-async function buildSystem(
-  context: CliContext,
-  options: GlobalOptions & { platform: string; out?: string },
-): Promise<void> {
+type ImageOptions = GlobalOptions & { platform: string; out?: string; force?: true };
+
+async function buildBox(context: CliContext, options: ImageOptions): Promise<void> {
+  const { env, signal } = context;
+  const config = await readConfig(context.cwd);
+  const provider = checkedProvider(options.provider ?? config.provider);
+  const platform = checkedPlatform(options.platform);
+  const out = options.out === undefined ? undefined : resolve(context.cwd, options.out);
+  if (out !== undefined) await ensureReplaceable(out, options.force === true);
+  const box = await withProgress(context, options, async (progress) => {
+    const folder = cacheFolder(env);
+    await ensureHostPackages({ host: thisHost(env), env, folder, progress, signal, wanted: boxRequirements });
+    const { ensureBox } = await import('../../providers/vagrant/box/ensure-box.ts');
+    return await ensureBox(platform, provider, progress, signal, config.image);
+  });
+  if (out !== undefined) await copyTo(box.file, out);
+  const file = out ?? box.file;
+  const next = `vagrant box add --name ${box.name} --provider ${provider} ${shellQuote(file)}`;
+  const text = `${file}\n${Math.round(box.bytes / 1e6)} MB, sha256 ${box.sha256}\nnext: ${next}`;
+  printResult(context, options, { ...box, file, provider, platform: platform.name, next }, text);
+}
+
+async function buildSystem(context: CliContext, options: ImageOptions): Promise<void> {
   if (options.out !== undefined)
     throw new UsageError('--out copies only a box', 'XDG_CACHE_HOME chooses the folder of system images');
   const { env, signal } = context;
   const platform = checkedPlatform(options.platform);
   const config = await readConfig(context.cwd);
-  const progress = progressOf(context, options);
-  try {
+  const folder = await withProgress(context, options, async (progress) => {
     await ensureHostPackages({ host: thisHost(env), env, folder: cacheFolder(env), progress, signal });
     const { ensureImage } = await import('../../providers/qemu/image.ts');
-    const folder = dirname((await ensureImage(platform, progress, signal, config.image)).disk);
-    progress.end();
-    if (options.json === true) printJson(context, { folder, platform: platform.name });
-    else print(context, folder);
-  } finally {
-    progress.end();
-  }
+    return dirname((await ensureImage(platform, progress, signal, config.image)).disk);
+  });
+  printResult(context, options, { folder, platform: platform.name }, folder);
 }
 
 function checkedProvider(name: string | undefined): BoxProvider {
@@ -121,9 +102,7 @@ function checkedProvider(name: string | undefined): BoxProvider {
 }
 
 function checkedPlatform(name: string): Platform {
-  const platform = platforms.find((each) => each.name === name);
-  if (platform === undefined)
-    throw new UsageError(`unknown platform ${inQuotes(name)}`, didYouMean(name, platformNames));
+  const platform = named('platform', name, platforms);
   if (platform.image === undefined)
     throw new UsageError(
       `there is no system image of ${platform.title}`,
@@ -132,12 +111,11 @@ function checkedPlatform(name: string): Platform {
   return platform;
 }
 
-async function checkedTarget(file: string, force: boolean): Promise<string> {
+async function ensureReplaceable(file: string, force: boolean): Promise<void> {
   const found = await stat(file).catch(() => undefined);
   if (found?.isDirectory() === true)
     throw new UsageError(`${file} is a folder`, 'give a file name, e.g. --out lab.box');
   if (found?.isFile() === true && found.size > 0 && !force && !(await isBox(file))) throw refusal(file);
-  return file;
 }
 
 /** Copies to a temporary name first, so that an interrupted copy is not mistaken for a box. */
@@ -151,8 +129,4 @@ async function copyTo(box: string, file: string): Promise<void> {
     await rm(aside, { force: true }).catch(() => undefined);
     throw new HostError(`cannot write ${file}: ${messageOf(error)}`, 'choose another --out', error);
   }
-}
-
-function sizeOf(bytes: number): string {
-  return `${Math.round(bytes / 1e6)} MB`;
 }

@@ -5,10 +5,10 @@ import { inject } from '../../run/run.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { faultNamed } from '../../faults/parts/catalogue.ts';
-import { secondsOf } from '../options.ts';
-import { print, printJson } from '../output.ts';
+import { assignments, secondsOf } from '../options.ts';
+import { printResult } from '../output.ts';
 import type { Program } from '../program.ts';
-import { progressOf } from '../terminal/progress.ts';
+import { withProgress } from '../terminal/progress.ts';
 import { checkedNode, existingLab, specOf } from '../labs/request.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
 
@@ -51,17 +51,13 @@ export function defineInject(program: Program, context: CliContext): void {
         { node, anatomy, topology },
         { ttlMs: Math.max(leastTtlMs, 2 * (holdMs ?? 0)) },
       );
-      const progress = progressOf(context, options);
-      let proof: string[];
-      try {
-        proof = await inject(spec, fault, node, {
+      const proof = await withProgress(context, options, (progress) =>
+        inject(spec, fault, node, {
           progress,
           signal: context.signal,
-          ...(holdMs === undefined ? {} : { holdMs }),
-        });
-      } finally {
-        progress.end();
-      }
+          ...(holdMs !== undefined && { holdMs }),
+        }),
+      );
       const stands = holdMs === undefined;
       const endsAfterSeconds = stands && fault.ttlMs !== undefined ? fault.ttlMs / 1000 : null;
       const isFenced =
@@ -69,34 +65,17 @@ export function defineInject(program: Program, context: CliContext): void {
         anatomy.sbd === undefined &&
         serversOf(topology).some(({ name: server }) => server === node);
       const ending = stands ? howItEnds(fault, { node, isFenced }) : null;
-      if (options.json === true)
-        printJson(context, {
-          fault: fault.name,
-          node,
-          title: fault.title,
-          proof,
-          stands,
-          endsAfterSeconds,
-          ending,
-        });
-      else
-        print(
-          context,
-          [`${fault.title} on ${node}`, ...proof.map((each) => `  ${each}`), ending ?? 'Healed.'].join('\n'),
-        );
+      const data = { fault: fault.name, node, title: fault.title, proof, stands, endsAfterSeconds, ending };
+      const lines = [`${fault.title} on ${node}`, ...proof.map((each) => `  ${each}`), ending ?? 'Healed.'];
+      printResult(context, options, data, lines.join('\n'));
     });
 }
 
 function optionsOf(fault: string, words: readonly string[]): Record<string, string> {
-  return Object.fromEntries(
-    words.map((word) => {
-      const at = word.indexOf('=');
-      if (at > 0) return [word.slice(0, at), word.slice(at + 1)];
-      const known = Object.keys(faultNamed(fault).options);
-      throw new UsageError(
-        `an option of the fault needs name=value, not ${inQuotes(word)}`,
-        known.length === 0 ? `${fault} has no options` : `options of ${fault}: ${known.join(', ')}`,
-      );
-    }),
+  const known = Object.keys(faultNamed(fault).options);
+  const hint = known.length === 0 ? `${fault} has no options` : `options of ${fault}: ${known.join(', ')}`;
+  return assignments(
+    words,
+    (word) => new UsageError(`an option of the fault needs name=value, not ${inQuotes(word)}`, hint),
   );
 }

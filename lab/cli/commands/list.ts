@@ -9,14 +9,14 @@ import { openStore } from '../../store/open-store.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { namedFaults, type NamedFault } from '../../faults/parts/catalogue.ts';
-import { outOption } from '../options.ts';
-import { print, printJson, table, tell } from '../output.ts';
+import { choiceOf, outOption } from '../options.ts';
+import { printResult, table, tell } from '../output.ts';
 import type { Program } from '../program.ts';
 import { providers, scenarios, stacks } from '../registry.ts';
-import { filteredRuns, runRows, type RunFilter } from '../results/run-list.ts';
 import { isPath } from '../scenarios/own-file.ts';
-import { describeRuns, stackRuns } from '../results/stack-runs.ts';
-import type { StackRuns } from '../results/stack-runs.ts';
+import { describeRuns, stackRuns, type StackRuns } from '../results/stack-runs.ts';
+import { worstOf } from '../../results/record.ts';
+import type { RunSummary } from '../../results/run-summary.ts';
 
 /** A line of a table, by column. */
 type Row = Readonly<Record<string, unknown>>;
@@ -55,7 +55,7 @@ export function defineList(program: Program, context: CliContext): void {
     .action(async (topic, stackWord, _options, command) => {
       const options = command.optsWithGlobals();
       const wanted: readonly Topic[] =
-        topic === undefined ? ['stacks', 'scenarios', 'providers'] : [checkedTopic(topic)];
+        topic === undefined ? ['stacks', 'scenarios', 'providers'] : [choiceOf(topics, topic, 'cannot list')];
       if (stackWord !== undefined && topic !== 'settings' && topic !== 'runs')
         throw new UsageError(
           `unexpected argument ${inQuotes(stackWord)}`,
@@ -68,7 +68,6 @@ export function defineList(program: Program, context: CliContext): void {
         topic === 'runs' && named !== undefined && isPath(named)
           ? (await (await import('../scenarios/own-stack.ts')).stackFrom(named, context)).stack.name
           : undefined;
-      const stackOfRuns = ownStack ?? named;
       const { scenario, night } = options;
       if (topic !== 'runs' && (scenario !== undefined || night !== undefined || options.rebuild === true))
         throw new UsageError(
@@ -77,77 +76,55 @@ export function defineList(program: Program, context: CliContext): void {
         );
       const asked: Asked = {
         stack: stackWord ?? options.stack,
-        out: options.out,
-        filter: {
-          ...(stackOfRuns === undefined ? {} : { stack: stackOfRuns }),
-          ...(scenario === undefined ? {} : { scenario }),
-          ...(night === undefined ? {} : { night }),
-        },
+        results: resolve(context.cwd, options.out),
+        filter: { stack: ownStack ?? named, scenario, night },
         ownStacks: ownStack === undefined ? [] : [ownStack],
         rebuild: options.rebuild === true,
       };
       const lists: [Topic, Listing][] = [];
       for (const each of wanted) lists.push([each, await listingOf(each, context, asked)]);
-      if (options.json === true)
-        printJson(
-          context,
-          topic === undefined
-            ? Object.fromEntries(lists.map(([name, { data }]) => [name, data]))
-            : lists[0]?.[1].data,
-        );
-      else print(context, lists.map(([name, { rows }]) => drawn(name, rows, lists.length > 1)).join('\n\n'));
+      const all = Object.fromEntries(lists.map(([name, { data }]) => [name, data]));
+      const text = lists.map(([name, { rows }]) => drawn(name, rows, lists.length > 1)).join('\n\n');
+      printResult(context, options, topic === undefined ? all : all[topic], text);
     });
 }
 
 interface Asked {
   stack: string | undefined;
-  out: string;
-  filter: RunFilter;
+  results: string;
+  /** Which runs are wanted; what is absent lets every run pass. */
+  filter: Record<'stack' | 'scenario' | 'night', string | undefined>;
   /** Name of the stack that was given by its file. */
   ownStacks: readonly string[];
   rebuild: boolean;
 }
 
-async function listingOf(topic: Topic, context: CliContext, options: Asked): Promise<Listing> {
-  if (topic === 'runs') return await runListing(context, options);
-  if (topic === 'faults')
-    return {
-      data: namedFaults.map(({ name, summary, options }) => ({ name, summary, options })),
-      rows: namedFaults.flatMap(faultRows),
-    };
-  if (topic === 'stacks') {
-    const data = await stacksWithRuns(context, resolve(context.cwd, options.out));
-    return { data, rows: data.flatMap(editionRows) };
-  }
-  const rows = await rowsOf(topic, context, options);
-  return { data: rows, rows };
-}
-
-async function rowsOf(
-  topic: Exclude<Topic, 'stacks' | 'faults' | 'runs'>,
-  context: CliContext,
-  options: Asked,
-): Promise<Row[]> {
+async function listingOf(topic: Topic, context: CliContext, asked: Asked): Promise<Listing> {
+  const plain = (rows: readonly Row[]): Listing => ({ data: rows, rows });
   switch (topic) {
+    case 'stacks':
+      return await stackListing(context, asked);
+    case 'runs':
+      return await runListing(context, asked);
+    case 'faults':
+      return {
+        data: namedFaults.map(({ name, summary, options }) => ({ name, summary, options })),
+        rows: namedFaults.flatMap(faultRows),
+      };
     case 'scenarios':
-      return scenarios.map(({ name, title, question, needs }) => ({ name, title, question, needs }));
+      return plain(scenarios.map(({ name, title, question, needs }) => ({ name, title, question, needs })));
     case 'providers':
-      return providers.map(({ name, title }) => ({
-        name,
-        title,
-        capabilities: [...providerCapabilities[name]],
-      }));
-    case 'settings':
-      return settingRows(await stackOf(context, options.stack));
-    case 'labs':
-      return (await (await import('../labs/known-labs.ts')).listLabs(labsHome(context.cwd))).map(
-        ({ description, state }) => ({
-          name: description.name,
-          stack: description.stack,
-          edition: description.edition,
-          state,
-        }),
+      return plain(
+        providers.map(({ name, title }) => ({ name, title, capabilities: [...providerCapabilities[name]] })),
       );
+    case 'settings':
+      return plain(settingRows(await stackOf(context, asked.stack)));
+    case 'labs': {
+      const labs = await (await import('../labs/known-labs.ts')).listLabs(labsHome(context.cwd));
+      return plain(
+        labs.map(({ description: { name, stack, edition }, state }) => ({ name, stack, edition, state })),
+      );
+    }
   }
 }
 
@@ -175,24 +152,65 @@ function settingRows(stack: Stack): Row[] {
 }
 
 /** All stacks with their latest results; records that cannot be read are reported on stderr. */
-async function stacksWithRuns(context: CliContext, results: string): Promise<StackRuns[]> {
+async function stackListing(context: CliContext, { results }: Asked): Promise<Listing> {
   const { runs, setAside } = await openStore(results).read();
   for (const { run, problem } of setAside)
     tell(context, `note: skipped ${run}, whose record cannot be read: ${problem}`);
-  return stacks.map((stack) => stackRuns(stack, runs));
+  const data = stacks.map((stack) => stackRuns(stack, runs));
+  return { data, rows: data.flatMap(editionRows) };
 }
 
-/** --json prints everything that the index has about each run. */
-async function runListing(context: CliContext, { out, filter, ownStacks, rebuild }: Asked): Promise<Listing> {
-  const store = openStore(resolve(context.cwd, out));
+/**
+ * --json prints everything that the index has about each run. A run that cannot be read comes last, with the reason; no filter hides
+ * it, since nobody knows what it is.
+ * @throws UsageError for a name that neither this release nor any run has
+ */
+async function runListing(
+  context: CliContext,
+  { results, filter, ownStacks, rebuild }: Asked,
+): Promise<Listing> {
+  const store = openStore(results);
   const { runs, setAside, notes } = rebuild ? await store.rebuild() : await store.read();
   for (const note of notes) tell(context, `note: ${note}`);
-  const wanted = filteredRuns(runs, filter, {
-    stacks: [...stacks.map(({ name }) => name), ...ownStacks],
-    scenarios: scenarios.map(({ name }) => name),
-  });
-  const unreadable = setAside.map(({ run, problem }) => ({ id: run, verdict: 'unreadable', problem }));
-  return { data: [...wanted, ...unreadable], rows: runRows(wanted, setAside) };
+  const known = {
+    stack: [...stacks.map(({ name }) => name), ...ownStacks],
+    scenario: scenarios.map(({ name }) => name),
+    night: [],
+  };
+  const keys = ['stack', 'scenario', 'night'] as const;
+  for (const key of keys)
+    ensureKnown(key, filter[key], [...known[key], ...runs.flatMap((run) => run[key] ?? [])]);
+  const wanted = runs.filter((run) => keys.every((key) => (filter[key] ?? run[key]) === run[key]));
+  return {
+    data: [...wanted, ...setAside.map(({ run, problem }) => ({ id: run, verdict: 'unreadable', problem }))],
+    rows: [
+      ...wanted.map(runRow),
+      ...setAside.map(({ run, problem }) => ({ run, verdict: 'unreadable', problem })),
+    ],
+  };
+}
+
+function ensureKnown(what: string, name: string | undefined, known: readonly string[]): void {
+  if (name === undefined || known.includes(name)) return;
+  const names = [...new Set(known)].sort();
+  throw new UsageError(
+    `unknown ${what} ${inQuotes(name)}`,
+    names.length === 0 ? `none of the recorded runs belongs to a ${what}` : didYouMean(name, names),
+  );
+}
+
+/** The stall is the longest of the run, in whichever window it was. */
+function runRow(run: RunSummary): Row {
+  const seconds = worstOf([run, ...run.windows])?.stallSeconds ?? null;
+  return {
+    run: run.id,
+    stack: run.stack,
+    scenario: run.scenario,
+    verdict: run.verdict,
+    stall: seconds === null ? '-' : `${seconds.toFixed(1)} s`,
+    when: `${run.startedAt.slice(0, 10)} ${run.startedAt.slice(11, 16)}`,
+    night: run.night ?? '-',
+  };
 }
 
 async function stackOf(context: CliContext, asked: string | undefined): Promise<Stack> {
@@ -232,10 +250,4 @@ function cell(value: unknown): string {
   if (Array.isArray(value)) return value.join(', ');
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
-}
-
-function checkedTopic(text: string): Topic {
-  const topic = topics.find((each) => each === text);
-  if (topic !== undefined) return topic;
-  throw new UsageError(`cannot list ${inQuotes(text)}`, didYouMean(text, topics));
 }

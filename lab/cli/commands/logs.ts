@@ -33,8 +33,7 @@ export function defineLogs(program: Program, context: CliContext): void {
     .action(async (node, _options, command) => {
       const options = command.optsWithGlobals();
       const lines = countOf('--lines', options.lines, 1, 100_000);
-      const known = await existingLab(context, options);
-      const spec = await specOf(known, context);
+      const spec = await specOf(await existingLab(context, options), context);
       if (node !== undefined) checkedNode(spec, node);
       const lab = await attach(spec, context.signal);
       try {

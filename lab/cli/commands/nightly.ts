@@ -1,6 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
 import { cacheFolder } from '../../host/folders.ts';
-import type { NightHost } from '../../nightly/night-host.ts';
+import type { NightHost } from '../../nightly/plan-night.ts';
 import {
   failedCells,
   newNight,
@@ -17,14 +17,8 @@ import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { listLabs } from '../labs/known-labs.ts';
 import { listFormats, printPlan } from '../nights/night-list.ts';
-import {
-  nightProvider,
-  nightRequest,
-  type NightOptions,
-  type NightRequest,
-} from '../nights/night-request.ts';
-import { withOwnParts } from '../nights/own-parts.ts';
-import { nightView, type NightViewOptions } from '../nights/night-view.ts';
+import { nightProvider, nightRequest, withOwnParts, type NightRequest } from '../nights/night-request.ts';
+import { nightView } from '../nights/night-view.ts';
 import {
   configuredOutOption,
   jobsOption,
@@ -33,15 +27,16 @@ import {
   repeatOption,
   setOption,
 } from '../options.ts';
-import { isLively, print, printJson, tell } from '../output.ts';
+import { print, printResult, tell } from '../output.ts';
 import { finishNight } from '../nights/print-night.ts';
-import { writePage } from '../results/print-run.ts';
-import type { Program } from '../program.ts';
-import { readyHost } from '../labs/ready-host.ts';
-import { openWorkers } from '../workers/jobs.ts';
+import type { GlobalOptions, Program } from '../program.ts';
+import { withRunner } from '../workers/runner.ts';
+import { styleOf } from '../terminal/progress.ts';
 
-export function defineNightly(program: Program, context: CliContext): void {
-  program
+export type NightOptions = GlobalOptions & Partial<ReturnType<ReturnType<typeof nightlyCommand>['opts']>>;
+
+function nightlyCommand(program: Program) {
+  return program
     .command('nightly')
     .description(
       'Run all scenarios on all stacks, compare the results with earlier nights, and report regressions.',
@@ -84,49 +79,61 @@ export function defineNightly(program: Program, context: CliContext): void {
         ['lab nightly --shard 2/3 --seed 7', 'the second of three machines'],
         ['lab nightly --list --format github --shards 3', 'a job matrix for GitHub Actions'],
       ]),
-    )
-    .action(async (_options, command) => {
-      const options: NightOptions = command.optsWithGlobals();
-      if (options.resume !== undefined || options.failed === true) refuseOthers(options);
-      const { request, ...parts } = await withOwnParts(
-        await nightRequest(context, options),
-        context,
-        options.config,
-      );
-      const host = nightHost(context, request.out, { ...parts, jobs: options.jobs });
-      const { prepared, why } = await prepareNight(context, options, request, host);
-      if (prepared === undefined) {
-        if (options.json === true) printJson(context, null);
-        else print(context, `nothing to repeat: ${why}`);
-        return;
-      }
-      if (options.list === true) {
-        printPlan(context, options, request, prepared);
-        return;
-      }
-      const { rules, accept } = request.read.config;
-      const night = await runPrepared(host, prepared, {
-        resumed: options.resume !== undefined,
-        rules,
-        budgetSeconds: request.budgetSeconds,
-        signal: context.signal,
-        display: (each) => {
-          const style = styleOf(context, options);
-          if (style !== 'quiet') tell(context, `provider: ${prepared.provider.name} (${why})`);
-          return nightView({ night: each, stream: context.stderr, style, fits: prepared.plan.fits });
-        },
-      });
-      const { exitCode, report } = await finishNight(context, options, {
-        out: request.out,
-        nightId: night.id,
-        rules,
-        accept,
-        notifyUrl: request.notifyUrl,
-      });
-      if (options.json !== true && failedCells(report.night, report.runs).length > 0)
-        print(context, 'Repeat: lab nightly --failed');
-      context.exitWith(exitCode);
+    );
+}
+
+export function defineNightly(program: Program, context: CliContext): void {
+  nightlyCommand(program).action(async (_options, command) => {
+    const options: NightOptions = command.optsWithGlobals();
+    if (options.resume !== undefined || options.failed === true) refuseOthers(options);
+    const { request, ...parts } = await withOwnParts(
+      await nightRequest(context, options),
+      context,
+      options.config,
+    );
+    const home = labsHome(context.cwd);
+    const host: NightHost = {
+      ...parts,
+      home,
+      cache: cacheFolder(context.env),
+      out: request.out,
+      jobs: options.jobs,
+      listLabs: () => listLabs(home),
+      withRunner: (inWorkers, work) => withRunner(context, { home, inWorkers, keepsClusters: true }, work),
+      note: tell.bind(undefined, context),
+    };
+    const { prepared, why } = await prepareNight(context, options, request, host);
+    if (prepared === undefined) {
+      printResult(context, options, null, `nothing to repeat: ${why}`);
+      return;
+    }
+    if (options.list === true) {
+      printPlan(context, options, request, prepared);
+      return;
+    }
+    const { rules, accept } = request.read.config;
+    const night = await runPrepared(host, prepared, {
+      resumed: options.resume !== undefined,
+      rules,
+      budgetSeconds: request.budgetSeconds,
+      signal: context.signal,
+      display: (each) => {
+        const style = options.quiet === true ? 'quiet' : styleOf(context, options);
+        if (style !== 'quiet') tell(context, `provider: ${prepared.provider.name} (${why})`);
+        return nightView({ night: each, stream: context.stderr, style, fits: prepared.plan.fits });
+      },
     });
+    const { exitCode, report } = await finishNight(context, options, {
+      out: request.out,
+      nightId: night.id,
+      rules,
+      accept,
+      notifyUrl: request.notifyUrl,
+    });
+    if (options.json !== true && failedCells(report.night, report.runs).length > 0)
+      print(context, 'Repeat: lab nightly --failed');
+    context.exitWith(exitCode);
+  });
 }
 
 /** Plans a new night, the rest of the one to resume, or what failed in the newest one, if anything did. */
@@ -151,32 +158,6 @@ async function prepareNight(
   }
   const prepared = await resumedNight(host, resume === true ? undefined : resume, open);
   return { prepared, why: `${prepared.night.id} was started on it` };
-}
-
-function styleOf(context: CliContext, options: NightOptions): NightViewOptions['style'] {
-  if (options.quiet === true) return 'quiet';
-  return isLively(context.stderr, context.env, options) ? 'live' : 'plain';
-}
-
-function nightHost(
-  context: CliContext,
-  out: string,
-  parts: Pick<NightHost, 'stacks' | 'scenarios' | 'ownStacks' | 'jobs'>,
-): NightHost {
-  const home = labsHome(context.cwd);
-  return {
-    home,
-    cache: cacheFolder(context.env),
-    out,
-    ...parts,
-    listLabs: () => listLabs(home),
-    ready: (spec, progress) => readyHost(context, spec, progress),
-    openWorkers: () => openWorkers(home, { keepsClusters: true }),
-    writePage,
-    note: (text) => {
-      tell(context, text);
-    },
-  };
 }
 
 /** @throws UsageError for an option that would change what a resumed or repeated night runs */

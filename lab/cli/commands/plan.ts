@@ -1,12 +1,10 @@
 import { join, resolve } from 'node:path';
-import { UsageError, inQuotes } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Plan } from '../../plans/plan.ts';
 import { renderMarkdown } from '../../plans/markdown.ts';
 import { renderShell } from '../../plans/shell.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
-import { editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
+import { choiceOf, editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
 import { print, printJson } from '../output.ts';
 import type { Program } from '../program.ts';
 import { planRequest } from '../labs/request.ts';
@@ -37,25 +35,19 @@ export function definePlan(program: Program, context: CliContext): void {
     )
     .action(async (stackName, _options, command) => {
       const options = command.optsWithGlobals();
-      const format = options.json === true ? 'json' : checkedFormat(options.format);
+      const format = options.json === true ? 'json' : choiceOf(formats, options.format, 'unknown format');
       const { stack, edition, settings } = await planRequest(context, {
         ...options,
         stack: oneStack(stackName, options.stack) ?? context.env['LAB_STACK'],
       });
       const placeholders = Object.fromEntries(stack.secretNames.map((name) => [name, `<${name}>`]));
       const plan = stack.plan(edition, settings, placeholders);
+      const files = filesOf(plan, format);
       if (options.out === undefined) {
         if (format === 'json') printJson(context, plan);
-        else
-          print(
-            context,
-            filesOf(plan, format)
-              .map(([, text]) => text)
-              .join('\n'),
-          );
+        else print(context, files.map(([, text]) => text).join('\n'));
         return;
       }
-      const files = filesOf(plan, format);
       await writeOut(
         resolve(context.cwd, options.out),
         files.map(([path, text]) => ({ path, text, mode: format === 'sh' ? 0o755 : 0o644 })),
@@ -81,10 +73,4 @@ function isPlan(text: string): boolean {
   } catch {
     return false;
   }
-}
-
-function checkedFormat(text: string): Format {
-  const format = formats.find((each) => each === text);
-  if (format !== undefined) return format;
-  throw new UsageError(`unknown format ${inQuotes(text)}`, didYouMean(text, formats));
 }

@@ -10,14 +10,7 @@ import { columns, examples } from '../help.ts';
 import { countOf, outOption } from '../options.ts';
 import { print, printJson, table, tell } from '../output.ts';
 import type { Program } from '../program.ts';
-import {
-  clusterLines,
-  deletable,
-  imageLines,
-  pruneSpace,
-  total,
-  type Space,
-} from '../pruning/prune-space.ts';
+import { pruneSpace, type CachedImage, type SavedCluster, type Space } from '../pruning/prune-space.ts';
 
 export function definePrune(program: Program, context: CliContext): void {
   program
@@ -115,18 +108,13 @@ function describedSpace<T extends { bytes: number; remove: boolean }>(
     ...(going.length === 0 ? [] : [lines(going)]),
     ...(staying.length === 0 ? [] : [...(going.length === 0 ? [] : ['']), 'kept:', lines(staying)]),
     ...(all.length === 0 ? [] : ['']),
-    going.length === 0
-      ? `no ${what} to delete`
-      : removed
-        ? `deleted: ${total(going, what)}`
-        : `to delete: ${total(going, what)}; add --yes to delete them`,
+    going.length === 0 ? `no ${what} to delete` : conclusion(total(going, what), removed),
   ].join('\n');
 }
 
 function described({ remove, protected: kept, nights, leftovers }: Pruning, removed: boolean): string {
   const bytes = remove.reduce((sum, each) => sum + each.bytes, 0);
   const size = `${(bytes / 1_048_576).toFixed(1)} MiB`;
-  const total = `${counted(remove.length, 'run')}, ${size}`;
   const others = [...nights.map((night) => `nights/${night}`), ...leftovers];
   return [
     ...(remove.length === 0 ? [] : [table(remove.map(({ run, why }) => [run, why]))]),
@@ -135,10 +123,12 @@ function described({ remove, protected: kept, nights, leftovers }: Pruning, remo
     ...(remove.length + kept.length + others.length === 0 ? [] : ['']),
     remove.length + others.length === 0
       ? 'nothing to delete'
-      : removed
-        ? `deleted: ${total}`
-        : `to delete: ${total}; add --yes to delete them`,
+      : conclusion(`${counted(remove.length, 'run')}, ${size}`, removed),
   ].join('\n');
+}
+
+function conclusion(amount: string, removed: boolean): string {
+  return removed ? `deleted: ${amount}` : `to delete: ${amount}; add --yes to delete them`;
 }
 
 /** @throws UsageError */
@@ -148,5 +138,37 @@ function daysOf(text: string): number {
   throw new UsageError(
     `--older-than must be a number of days, not ${inQuotes(text)}`,
     'e.g. --older-than 90d',
+  );
+}
+
+/** `2 frozen clusters, 3.1 GiB (--frozen)`, for each kind of which something could be deleted. */
+function deletable({ frozen, images }: Space): string[] {
+  const unused = (all: readonly (SavedCluster | CachedImage)[]): typeof all =>
+    all.filter(({ inUse }) => inUse === null);
+  return [
+    ...(unused(frozen).length === 0 ? [] : [`${total(unused(frozen), 'frozen cluster')} (--frozen)`]),
+    ...(unused(images).length === 0 ? [] : [`${total(unused(images), 'unused image')} (--images)`]),
+  ];
+}
+
+function total(all: readonly { bytes: number }[], one: string): string {
+  return `${counted(all.length, one)}, ${sizeInWords(all.reduce((sum, { bytes }) => sum + bytes, 0))}`;
+}
+
+/** One line for each cluster: folder, size, and last use or what uses it. */
+function clusterLines(clusters: readonly SavedCluster[]): string {
+  return table(
+    clusters.map(({ path, bytes, usedAt, inUse }) => [
+      path,
+      sizeInWords(bytes),
+      inUse === null ? `last used ${usedAt.toISOString().slice(0, 10)}` : `in use: ${inUse}`,
+    ]),
+  );
+}
+
+/** One line for each image. */
+function imageLines(images: readonly CachedImage[]): string {
+  return table(
+    images.map(({ kind, path, bytes, inUse }) => [path, kind, sizeInWords(bytes), inUse ?? 'unused']),
   );
 }

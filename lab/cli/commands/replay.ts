@@ -5,20 +5,31 @@ import { moment } from '../../../reports/shared/figures.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { observerVersion } from '../../run/host-facts.ts';
 import { runUntil } from '../../run/run-once.ts';
-import { UsageError } from '../../util/errors.ts';
+import { HostError, UsageError } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { aboutKept } from '../labs/kept-cluster.ts';
 import { readyHost } from '../labs/ready-host.ts';
 import { outOption } from '../options.ts';
-import { print, printJson, tell } from '../output.ts';
+import { printResult, tell } from '../output.ts';
 import type { GlobalOptions, Program } from '../program.ts';
 import { momentOf } from '../results/moments.ts';
 import { exitCodeOf } from '../results/print-run.ts';
 import { readRunOrLatest } from '../results/records.ts';
-import { replayOf, type Replay } from '../results/replay-request.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
-import { progressOf } from '../terminal/progress.ts';
+import { withProgress } from '../terminal/progress.ts';
+import { imageId } from '../../providers/qemu/image.ts';
+import { keptHardware, VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
+import type { Repeat } from '../../run/fault-delay.ts';
+import { labDirectory, labsHome, readDescription } from '../../run/lab-folder.ts';
+import type { Scenario } from '../../scenario.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
+import { providerSettings, readConfig } from '../labs/config.ts';
+import type { RequestedLab } from '../labs/request.ts';
+import { openProvider, scenarios, stacks } from '../registry.ts';
+import { scenarioFrom } from '../scenarios/own-scenario.ts';
+import { ensureSuited } from '../scenarios/scenario-support.ts';
+import { labOf, timingOf } from '../results/failed-runs.ts';
 
 const byAnotherRelease =
   'was recorded by a release of lab that ran other commands in the machines, so the times of the replay may differ';
@@ -67,6 +78,97 @@ export function defineReplay(program: Program, context: CliContext): void {
     });
 }
 
+interface Replay extends RequestedLab {
+  scenario: Scenario;
+  /** Undefined: the fault comes at once. */
+  repeat: Repeat | undefined;
+  /** False if the original cluster is gone. Its replacement may use another build of the image. */
+  isSameLab: boolean;
+}
+
+/**
+ * Plans to repeat a run on its cluster.
+ * @param file of the user's own scenario
+ * @throws UsageError or HostError if the run cannot be repeated here
+ */
+async function replayOf(
+  context: CliContext,
+  options: GlobalOptions,
+  record: RunRecord,
+  file: string | undefined,
+): Promise<Replay> {
+  const { id, stack, edition, settings, blow, accelerator, twin } = record;
+  const builtIn = scenarios.find(({ name }) => name === record.scenario);
+  const path = shellQuote(file ?? twin?.scenarioFile ?? builtIn?.name ?? './my-scenario.ts');
+  const again = `lab scenario ${path} --stack ${shellQuote(twin?.path ?? stack)} --time virtual --seed ${blow?.seed ?? 1}`;
+  if (accelerator !== 'virtual')
+    throw new UsageError(
+      `${id} was not recorded in virtual time, so it cannot be repeated exactly`,
+      `record a run that can: ${again}`,
+    );
+  const found = file === undefined ? builtIn : await scenarioFrom(file, context.cwd);
+  // Older runs of a scenario.yaml have the name of the file, and the moment of the first fault follows from the name.
+  const isOlder = record.scenario === 'scenario' && /\bscenario\.ya?ml$/i.test(file ?? '');
+  const scenario = found && isOlder ? { ...found, name: record.scenario } : found;
+  if (scenario?.name !== record.scenario)
+    throw new UsageError(
+      `${id} is a run of ${record.scenario}, which is ${file === undefined ? 'not built in' : `not in ${file}`}`,
+      `name its file: lab replay ${id} ${shellQuote(twin?.scenarioFile ?? './my-scenario.ts')}`,
+    );
+  const name = options.name ?? record.lab?.name ?? stack;
+  const home = labsHome(context.cwd);
+  const known = await readDescription(labDirectory(home, name));
+  const isOwn = !stacks.some((each) => each.name === stack);
+  if (isOwn && known?.stack !== stack)
+    throw new UsageError(
+      `${id} ran on your own stack ${stack}, and its cluster is gone`,
+      'start it again with lab up <file>',
+    );
+  const request = await labOf(
+    context,
+    { ...options, name, provider: 'qemu', time: 'virtual' },
+    { stack: isOwn ? undefined : stack, edition, settings },
+  );
+  const spec = {
+    ...request.spec,
+    provider: await openProvider('qemu', {
+      home,
+      time: 'virtual',
+      ...providerSettings(await readConfig(context.cwd)),
+      virtualTime: hardwareOf(record),
+    }),
+  };
+  ensureSuited(scenario, spec);
+  const isSameLab =
+    known !== undefined &&
+    // Older records do not name their cluster.
+    (record.lab === null ? known.createdAt < record.startedAt : known.createdAt === record.lab.createdAt);
+  const today = {
+    qemu: (await spec.provider.expectedHost?.())?.host['qemu'],
+    image: isSameLab ? undefined : imageId(spec.stack.platform(edition, spec.settings)),
+  };
+  for (const [what, title] of [
+    ['qemu', 'QEMU'],
+    ['image', 'system image'],
+  ] as const) {
+    const [then, now] = [record.host[what], today[what]];
+    if (then !== undefined && now !== undefined && then !== now)
+      throw new HostError(
+        `${id} was recorded with ${title} ${then}, and this host has ${now}`,
+        `record a new run: ${again}`,
+      );
+  }
+  const provider = { ...request.provider, why: `as in ${id}` };
+  return { spec, provider, scenario, repeat: timingOf(blow), isSameLab };
+}
+
+/** The modelled hardware. Records of earlier releases do not name it. */
+function hardwareOf({ host: { mips, flushMs } }: RunRecord): VirtualHardware {
+  return VirtualHardware.parse(
+    mips === undefined ? keptHardware({}) : { mips: Number(mips), flushMs: Number(flushMs) },
+  );
+}
+
 type ReplayOptions = GlobalOptions & { out: string; keep?: true; pcap?: true };
 
 async function replayAll(
@@ -77,23 +179,12 @@ async function replayAll(
 ): Promise<void> {
   const batch = { ...request, runs: [{ scenario, repeats: [repeat] }] };
   const records: RunRecord[] = [];
-  const progress = progressOf(context, options);
-  try {
-    await runBatch(
-      context,
-      { ...options, keep: options.keep === true, isOnly: true },
-      batch,
-      records,
-      progress,
-    );
-  } finally {
-    progress.end();
-  }
+  const how = { ...options, keep: options.keep === true, isOnly: true };
+  await withProgress(context, options, (progress) => runBatch(context, how, batch, records, progress));
   const [record = null] = records;
   const parting = partingOf(recorded, record);
-  const width = context.stdout.columns ?? 100;
-  if (options.json === true) printJson(context, { recorded: recorded.id, parting, record });
-  else print(context, `\n${partingLines(parting, width, { a: 'recorded', b: 'replayed' }).join('\n')}`);
+  const lines = partingLines(parting, context.stdout.columns ?? 100, { a: 'recorded', b: 'replayed' });
+  printResult(context, options, { recorded: recorded.id, parting, record }, `\n${lines.join('\n')}`);
   context.exitWith(exitCodeOf(records));
 }
 
@@ -104,11 +195,9 @@ async function replayUntil(
   { spec, scenario, repeat }: Replay,
   untilMs: number,
 ): Promise<void> {
-  const progress = progressOf(context, options);
-  let hasStopped: boolean;
-  try {
+  const hasStopped = await withProgress(context, options, async (progress) => {
     await readyHost(context, spec, progress);
-    hasStopped = await progress.step(`${scenario.name} until ${moment(untilMs)}`, (inner) =>
+    return await progress.step(`${scenario.name} until ${moment(untilMs)}`, (inner) =>
       runUntil(spec, scenario, untilMs, {
         outDirectory: resolve(context.cwd, options.out),
         ...(repeat === undefined ? {} : { repeat }),
@@ -116,20 +205,15 @@ async function replayUntil(
         signal: context.signal,
       }),
     );
-  } finally {
-    progress.end();
-  }
+  });
   const state = hasStopped
     ? `stands still at ${moment(untilMs)}. Its clock only runs while a command uses it, and at the pace of the host during 'lab ssh'`
     : `is still running; the run ended before ${moment(untilMs)}`;
-  if (options.json === true) printJson(context, { lab: spec.name, atMs: hasStopped ? untilMs : null });
-  else
-    print(
-      context,
-      aboutKept(
-        spec,
-        state,
-        faults.map(({ node }) => node),
-      ),
-    );
+  const broken = faults.map(({ node }) => node);
+  printResult(
+    context,
+    options,
+    { lab: spec.name, atMs: hasStopped ? untilMs : null },
+    aboutKept(spec, state, broken),
+  );
 }

@@ -9,14 +9,14 @@ import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { notifyOption, outOption, reportsOption } from '../options.ts';
 import { tell } from '../output.ts';
-import { exitCodeOf, present, printRecords, printRepeats } from '../results/print-run.ts';
+import { exitCodeOf, present, printRuns } from '../results/print-run.ts';
 import type { GlobalOptions, Program } from '../program.ts';
 import { sweepsIn } from '../../store/sweep-folders.ts';
 import { isNoRun, readRuns, runsIn, type KeptRecord } from '../results/records.ts';
-import { writeReports } from '../results/run-reports.ts';
+import { drawSweep, printSweep, writeReports } from '../results/run-reports.ts';
 import { scenarios } from '../registry.ts';
-import { drawNight, mergeCommand } from '../nights/night-commands.ts';
-import { drawSweep, printSweep } from '../scenarios/sweep-page.ts';
+import { drawNight, mergeAndPrint } from '../nights/print-night.ts';
+import { checkedUrl, readNightConfig } from '../../nightly/config.ts';
 
 export function defineReport(program: Program, context: CliContext): void {
   const report = program
@@ -43,41 +43,8 @@ export function defineReport(program: Program, context: CliContext): void {
     .action(async (asked, _options, command) => {
       const options = command.optsWithGlobals();
       const results = resolve(context.cwd, options.out);
-      if (options.sweep === true) {
-        context.exitWith(await reportSweep(context, options, results, asked));
-        return;
-      }
-      if (options.night === true) {
-        context.exitWith(
-          await drawNight(context, options, { out: results, reports: options.reports }, asked),
-        );
-        return;
-      }
-      const named = asked.length === 1 ? asked : asked.filter((path) => !isNoRun(path));
-      const runs = asked.length > 0 ? named : (await runsIn(results)).slice(-1);
-      if (runs.length === 0)
-        throw new UsageError(
-          `there are no runs in ${results}`,
-          "record one with 'lab scenario hard-halt --stack heartbeat-sarge'",
-        );
-      const judgedRuns: KeptRecord[] = [];
-      const { kept, leftOut } = await readRuns(context, results, runs);
-      for (const { record, directory } of kept) {
-        const judged = judgedAgain(record);
-        if (judged.verdict !== record.verdict)
-          tell(
-            context,
-            `note: the verdict of ${record.id} was ${record.verdict} and is now ${judged.verdict}`,
-          );
-        if (options.summary !== true)
-          await present(context, options, judged, directory, { isOnly: runs.length === 1 });
-        judgedRuns.push({ record: judged, directory });
-      }
-      const records = judgedRuns.map(({ record }) => record);
-      await writeReports(context, options, judgedRuns);
-      if (options.summary === true) printRepeats(context, options, records);
-      else printRecords(context, options, records);
-      context.exitWith(exitCodeWithout(leftOut, records));
+      const draw = options.sweep === true ? reportSweep : options.night === true ? drawNight : reportRuns;
+      context.exitWith(await draw(context, options, results, asked));
     });
   report
     .command('merge')
@@ -107,9 +74,48 @@ export function defineReport(program: Program, context: CliContext): void {
     )
     .action(async (folders, _options, command) => {
       const options = command.optsWithGlobals();
-      const out = resolve(context.cwd, options.out);
-      context.exitWith(await mergeCommand(context, options, { ...options, out }, folders));
+      const { accept, notify, reports } = options;
+      const config = (await readNightConfig(context.cwd, options.config))?.config;
+      const request = {
+        folders: folders.map((folder) => resolve(context.cwd, folder)),
+        out: resolve(context.cwd, options.out),
+        rules: config?.rules,
+        accept: accept ?? config?.accept ?? 'unchanged',
+        notifyUrl: notify === undefined ? config?.notify : checkedUrl(notify, '--notify'),
+        reports: reports === undefined ? undefined : resolve(context.cwd, reports),
+      };
+      context.exitWith(await mergeAndPrint(context, options, request));
     });
+}
+
+/** Draws runs again from their records, judged again. @returns the exit code */
+async function reportRuns(
+  context: CliContext,
+  options: GlobalOptions & { out: string; reports?: string; summary?: true },
+  results: string,
+  asked: readonly string[],
+): Promise<number> {
+  const named = asked.length === 1 ? asked : asked.filter((path) => !isNoRun(path));
+  const runs = asked.length > 0 ? named : (await runsIn(results)).slice(-1);
+  if (runs.length === 0)
+    throw new UsageError(
+      `there are no runs in ${results}`,
+      "record one with 'lab scenario hard-halt --stack heartbeat-sarge'",
+    );
+  const judgedRuns: KeptRecord[] = [];
+  const { kept, leftOut } = await readRuns(context, results, runs);
+  for (const { record, directory } of kept) {
+    const judged = judgedAgain(record);
+    if (judged.verdict !== record.verdict)
+      tell(context, `note: the verdict of ${record.id} was ${record.verdict} and is now ${judged.verdict}`);
+    if (options.summary !== true)
+      await present(context, { ...options, isOnly: runs.length === 1 }, judged, directory);
+    judgedRuns.push({ record: judged, directory });
+  }
+  const records = judgedRuns.map(({ record }) => record);
+  await writeReports(context, options, judgedRuns);
+  printRuns(context, options, records, { asRepeats: options.summary === true });
+  return exitCodeWithout(leftOut, records);
 }
 
 /** Runs that cannot be read count as unknown. */

@@ -20,13 +20,11 @@ import {
 } from '../options.ts';
 import { print, tell } from '../output.ts';
 import { askedScenarios, type AskedScenarios } from '../scenarios/own-scenario.ts';
-import { exitCodeOf, printRecords, printRepeats } from '../results/print-run.ts';
+import { exitCodeOf, printRuns } from '../results/print-run.ts';
 import { failedBatches, repeatCommand, type Batch } from '../results/failed-runs.ts';
 import { writeReports } from '../results/run-reports.ts';
 import type { GlobalOptions, Program } from '../program.ts';
-import type { LabSpec } from '../../run/spec.ts';
-import type { Scenario } from '../../scenario.ts';
-import { progressOf } from '../terminal/progress.ts';
+import { withProgress } from '../terminal/progress.ts';
 import { labRequest, type Asked } from '../labs/request.ts';
 import { scenarios } from '../registry.ts';
 import { checkOwn, printChecked } from '../scenarios/check-own.ts';
@@ -108,20 +106,19 @@ export function defineScenario(program: Program, context: CliContext): void {
               isIncomplete: false,
             };
       const isOnly = batches.flatMap(({ runs }) => runs.flatMap(({ repeats }) => repeats)).length === 1;
-      const progress = progressOf(context, options);
       const records: RunRecord[] = [];
       try {
-        for (const [i, batch] of batches.entries()) {
-          const keep = options.keep === true && i === batches.length - 1;
-          if (await runBatch(context, { ...options, keep, isOnly }, batch, records, progress)) break;
-        }
+        await withProgress(context, options, async (progress) => {
+          for (const [i, batch] of batches.entries()) {
+            const keep = options.keep === true && i === batches.length - 1;
+            if (await runBatch(context, { ...options, keep, isOnly }, batch, records, progress)) break;
+          }
+        });
       } finally {
-        progress.end();
         const results = resolve(context.cwd, options.out);
         const kept = records.map((record) => ({ record, directory: join(results, record.id) }));
         await writeReports(context, options, kept);
-        if (repeat === 1) printRecords(context, options, records);
-        else printRepeats(context, options, records);
+        printRuns(context, options, records, { asRepeats: repeat > 1 });
       }
       if (options.json !== true) {
         if (records.length === 0)
@@ -151,20 +148,19 @@ async function askedBatch(
   const request = await labRequest(context, options, options);
   const { spec } = request;
   for (const scenario of asked.named) ensureSuited(scenario, spec);
-  const chosen = [...asked.named, ...asked.matched.filter((scenario) => isSuited(context, scenario, spec))];
+  const chosen = [...asked.named];
+  // A scenario that was matched by a pattern is skipped if it does not apply.
+  for (const scenario of asked.matched) {
+    const why = whyUnsuited(scenario, spec);
+    if (why === undefined) chosen.push(scenario);
+    else tell(context, `note: ${scenario.name} is skipped: ${why}`);
+  }
   if (chosen.length === 0)
     throw new UsageError(`none of these scenarios applies to ${spec.stack.name}`, "see 'lab list scenarios'");
   const repeats = Array.from({ length: repeat }, (_, i) =>
     seed === undefined ? undefined : { seed, run: i + 1, of: repeat },
   );
   return { ...request, runs: chosen.map((scenario) => ({ scenario, repeats })) };
-}
-
-/** A scenario that was matched by a pattern is skipped, with a note, if it does not apply. */
-function isSuited(context: CliContext, scenario: Scenario, spec: LabSpec): boolean {
-  const why = whyUnsuited(scenario, spec);
-  if (why !== undefined) tell(context, `note: ${scenario.name} is skipped: ${why}`);
-  return why === undefined;
 }
 
 function tally(records: readonly RunRecord[]): string {

@@ -39,8 +39,7 @@ export function defineSsh(program: Program, context: CliContext): void {
     .action(async (node, words, _options, command) => {
       const options = command.optsWithGlobals();
       const timeoutMs = secondsOf('--timeout', options.timeout);
-      const known = await existingLab(context, options);
-      const spec = await specOf(known, context);
+      const spec = await specOf(await existingLab(context, options), context);
       checkedNode(spec, node);
       const lab = await attach(spec, context.signal);
       try {

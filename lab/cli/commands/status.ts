@@ -2,12 +2,11 @@ import { standingFaults } from '../../faults/parts/standing-faults.ts';
 import { attach } from '../../run/run.ts';
 import { exitCode, messageOf } from '../../util/errors.ts';
 import { listLabs } from '../labs/known-labs.ts';
-import { labsHome } from '../../run/lab-folder.ts';
-import type { KnownLab } from '../../run/lab-folder.ts';
+import { labsHome, type KnownLab } from '../../run/lab-folder.ts';
 import type { Health } from '../../stack.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
-import { healthLines, print, printJson, table } from '../output.ts';
+import { healthLines, printResult, table } from '../output.ts';
 import type { Program } from '../program.ts';
 import { specOf } from '../labs/request.ts';
 
@@ -36,48 +35,37 @@ export function defineStatus(program: Program, context: CliContext): void {
         for (const lab of labs.filter((each) => each.state === 'running'))
           health.set(lab.description.name, await healthOf({ ...lab, home }, context));
       if ([...health.values()].flat().some((condition) => !condition.ok)) context.exitWith(exitCode.fail);
-      if (options.json === true)
-        printJson(
-          context,
-          labs.map(({ description, ...rest }) => ({
-            ...description,
-            ...rest,
-            ...(health.has(description.name) ? { health: health.get(description.name) } : {}),
-          })),
-        );
-      else print(context, labs.length === 0 ? `no labs in ${home}` : drawn(labs, health));
+      const data = labs.map(({ description, ...rest }) => ({
+        ...description,
+        ...rest,
+        ...(health.has(description.name) ? { health: health.get(description.name) } : {}),
+      }));
+      printResult(context, options, data, labs.length === 0 ? `no labs in ${home}` : drawn(labs, health));
     });
 }
 
 /** If a lab does not respond, that is its only condition. */
 async function healthOf(lab: KnownLab & { home: string }, context: CliContext): Promise<Condition[]> {
+  const { signal } = context;
   try {
     const spec = await specOf(lab, context);
-    const attached = await attach(spec, context.signal);
+    const attached = await attach(spec, signal);
     try {
-      const health = await spec.stack.health(attached, spec.settings, {
-        thorough: false,
-        signal: context.signal,
-      });
+      const health = await spec.stack.health(attached, spec.settings, { thorough: false, signal });
       // A cluster that has worked around a fault meets all of its own conditions.
-      const faults = await standingFaults(attached, context.signal);
-      return [
-        ...health,
-        ...faults.map((found) => ({
-          what: 'no fault is left',
-          ok: false,
-          found,
-          problem: `not healed: ${found}`,
-        })),
-      ];
+      const faults = await standingFaults(attached, signal);
+      return [...health, ...faults.map((found) => unmet('no fault is left', 'not healed', found))];
     } finally {
       attached.close();
     }
   } catch (error) {
-    if (context.signal.aborted) throw error;
-    const found = messageOf(error);
-    return [{ what: 'the lab responds', ok: false, found, problem: `the lab does not respond: ${found}` }];
+    if (signal.aborted) throw error;
+    return [unmet('the lab responds', 'the lab does not respond', messageOf(error))];
   }
+}
+
+function unmet(what: string, problem: string, found: string): Condition {
+  return { what, ok: false, found, problem: `${problem}: ${found}` };
 }
 
 function drawn(labs: readonly KnownLab[], health: ReadonlyMap<string, Condition[]>): string {

@@ -4,16 +4,14 @@ import { cacheFolder } from '../../host/folders.ts';
 import { durationsOf } from '../../nightly/plan-night.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { runUnattended } from '../../run/run-once.ts';
-import { down } from '../../run/run.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
-import { axesOf, cellsOf } from '../../stack/settings-grid.ts';
+import { axesOf, cellsOf, type Cell } from '../../stack/settings-grid.ts';
 import { earlierRuns } from '../../store/earlier-runs.ts';
 import { openStore } from '../../store/open-store.ts';
 import { newSweepFolder } from '../../store/sweep-folders.ts';
 import { HostError } from '../../util/errors.ts';
-import type { Pool } from '../../workers/pool.ts';
-import { runSweep } from '../../workers/sweep.ts';
+import { runSweep, type SweepWork } from '../../workers/sweep.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { aboutKept, isWorthKeeping } from '../labs/kept-cluster.ts';
@@ -32,19 +30,22 @@ import {
   seedOption,
   stackOption,
 } from '../options.ts';
-import { print, printJson, tell } from '../output.ts';
-import { exitCodeOf, writePage } from '../results/print-run.ts';
+import { printResult, tell } from '../output.ts';
+import { exitCodeOf } from '../results/print-run.ts';
 import type { GlobalOptions, Program } from '../program.ts';
-import { progressOf } from '../terminal/progress.ts';
+import { withProgress } from '../terminal/progress.ts';
 import { readyHost } from '../labs/ready-host.ts';
 import { labRequest, type Asked } from '../labs/request.ts';
 import { scenarioFrom } from '../scenarios/own-scenario.ts';
 import { stackFrom } from '../scenarios/own-stack.ts';
 import { ensureSuited } from '../scenarios/scenario-support.ts';
-import { sweepCost } from '../scenarios/sweep-cost.ts';
-import { drawSweep, printSweep } from '../scenarios/sweep-page.ts';
-import { jobsOf, openWorkers } from '../workers/jobs.ts';
+import { drawSweep, printSweep } from '../results/run-reports.ts';
+import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
+import { estimateOf, timesFrom } from '../../nightly/estimate.ts';
+import { spoken } from '../../util/duration.ts';
+import { summaryOf } from '../../results/summarise.ts';
+import { counted } from '../../util/counted.ts';
 
 export function defineSweep(program: Program, context: CliContext): void {
   program
@@ -87,75 +88,92 @@ export function defineSweep(program: Program, context: CliContext): void {
       await refuseTaken(spec);
 
       const results = resolve(context.cwd, options.out);
-      const earlier = await earlierRuns(results, spec.stack.name, scenario.name, (note) => {
-        tell(context, note);
-      });
-      const durations = durationsOf({ cache: cacheFolder(context.env) });
+      const earlier = await earlierRuns(
+        results,
+        spec.stack.name,
+        scenario.name,
+        tell.bind(undefined, context),
+      );
       const runs = cells.length * repeat;
       const jobs = await jobsOf(context, options, spec, runs);
-      const cost = sweepCost(
-        cells,
-        { repeat, jobs },
+      const { seconds, basis } = estimated(
+        context,
         { ...spec, scenario: scenario.name },
+        cells,
+        repeat,
         earlier,
-        durations,
       );
+      const size = `${counted(cells.length, 'combination')}, ${counted(runs, 'run')}`;
+      const cost = `${size}${jobs === 1 ? '' : `, ${jobs} at a time`}: about ${spoken(seconds / jobs)} (estimated from ${basis})`;
       if (options.dryRun === true) {
-        const combinations = cells.map((cell) => cell.at);
-        if (options.json === true) printJson(context, { combinations, repeat, cost });
-        else print(context, cost);
+        printResult(context, options, { combinations: cells.map((cell) => cell.at), repeat, cost }, cost);
         return;
       }
       tell(context, cost);
 
       const folder = join(results, newSweepFolder(spec.stack.name, scenario.name));
-      const progress = progressOf(context, options);
-      const view = progressOfRuns(context, options, { runs, jobs }, progress);
       // In the order of the combinations, whichever run ends first.
       const finished = new Array<RunRecord | undefined>(runs);
       const records = (): RunRecord[] => finished.filter((record) => record !== undefined);
-      let pool: Pool | undefined;
       let drawing = Promise.resolve();
+      const workOf = (runner: Runner): SweepWork => ({
+        cells,
+        repeat,
+        seed,
+        jobs,
+        run: async (cell, drawn, progress) => {
+          const record = await runUnattended(
+            { ...spec, settings: cell.settings, isTemporary: options.keepFailed !== true },
+            scenario,
+            { outDirectory: folder, earlier, repeat: drawn, progress, signal: context.signal },
+            runner,
+          );
+          finished[cells.indexOf(cell) * repeat + drawn.run - 1] = record;
+          earlier.push(record);
+          await (drawing = drawing.then(() => drawSweep(context, folder, records())));
+          return record;
+        },
+        keeps: options.keepFailed === true ? isWorthKeeping : undefined,
+        end: ({ settings }, progress) => runner.remove({ ...spec, settings }, progress),
+      });
       try {
-        await readyHost(context, spec, progress);
-        await openStore(folder).makeReady();
-        if (jobs > 1) pool = await openWorkers(spec.home, { keepsClusters: false });
-        const host = { ready: readyHost.bind(undefined, context), writePage, run: pool?.run };
-        const isKept = await runSweep(
-          {
-            cells,
-            repeat,
-            seed,
-            jobs,
-            run: async (cell, drawn, inner) => {
-              const record = await runUnattended(
-                { ...spec, settings: cell.settings, isTemporary: options.keepFailed !== true },
-                scenario,
-                { outDirectory: folder, earlier, repeat: drawn, progress: inner, signal: context.signal },
-                host,
-              );
-              finished[cells.indexOf(cell) * repeat + drawn.run - 1] = record;
-              earlier.push(record);
-              await (drawing = drawing.then(() => drawSweep(context, folder, records())));
-              return record;
-            },
-            keeps: options.keepFailed === true ? isWorthKeeping : undefined,
-            end: ({ settings }, inner) =>
-              pool?.forget({ ...spec, settings }) ??
-              inner.step('remove the lab', () => down(spec, { purge: true })),
-          },
-          view,
-          context.signal,
-        );
-        if (isKept && options.quiet !== true) tell(context, aboutKept(spec));
+        await withProgress(context, options, async (progress) => {
+          const view = progressOfRuns(context, options, { runs, jobs }, progress);
+          await readyHost(context, spec, progress);
+          await openStore(folder).makeReady();
+          const place = { home: spec.home, inWorkers: jobs > 1, keepsClusters: false, view };
+          const isKept = await withRunner(context, place, (runner) =>
+            runSweep(workOf(runner), view, context.signal),
+          );
+          if (isKept && options.quiet !== true) tell(context, aboutKept(spec));
+        });
       } finally {
-        view.end();
-        progress.end();
-        await pool?.close();
         if (records().length > 0) printSweep(context, options, folder, records());
       }
       context.exitWith(exitCodeOf(records()));
     });
+}
+
+/** Returns how long all runs take one after the other, and what this is estimated from. */
+function estimated(
+  { env }: CliContext,
+  { stack, edition, scenario }: LabSpec & { scenario: string },
+  cells: readonly Cell[],
+  repeat: number,
+  earlier: readonly RunRecord[],
+): { seconds: number; basis: string } {
+  const known = {
+    ...timesFrom(durationsOf({ cache: cacheFolder(env) })),
+    runs: earlier.map((record) => summaryOf(record, null)),
+    isFrozen: () => false,
+  };
+  const estimates = cells.map(({ settings }) =>
+    estimateOf({ stack: stack.name, edition, label: null, scenario, all: settings }, known),
+  );
+  return {
+    seconds: estimates.reduce((sum, each) => sum + each.provisionSeconds + repeat * each.runSeconds, 0),
+    basis: [...new Set(estimates.map(({ from }) => from))].join('; '),
+  };
 }
 
 /** The lab of a sweep: separate from the user's own labs, with the settings of lab.yaml. */

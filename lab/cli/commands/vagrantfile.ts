@@ -1,25 +1,22 @@
 import { join, resolve } from 'node:path';
 import { vagrantFolder, vagrantfile } from '../../../Vagrantfile.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
-import type { Box } from '../../platforms/box.ts';
-import { parseBox } from '../../platforms/box.ts';
+import { parseBox, type Box } from '../../platforms/box.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { sourceVariables, type PackageSource } from '../../platforms/package-source.ts';
 import { defaultBox, publicBox, type Platform } from '../../platforms/platform.ts';
 import { providerCapabilities } from '../../providers/capabilities.ts';
-import type { VagrantProvider } from '../../vagrantfile/request.ts';
+import type { VagrantProvider, VagrantfileRequest } from '../../vagrantfile/request.ts';
 import { configFile, readConfig } from '../labs/config.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
-import { print, printJson } from '../output.ts';
+import { printResult } from '../output.ts';
 import type { Program } from '../program.ts';
-import type { PlanRequest } from '../labs/request.ts';
-import { checkedName, planRequest } from '../labs/request.ts';
-import { standaloneFolder } from '../../vagrantfile/standalone.ts';
+import { checkedName, planRequest, type PlanRequest } from '../labs/request.ts';
+import { standaloneFolder, type StandaloneCluster } from '../../vagrantfile/standalone.ts';
 import type { VagrantFolderFile } from '../../vagrantfile/ruby-files.ts';
-import type { StandaloneCluster } from '../../vagrantfile/standalone.ts';
 import { writeOut } from '../files/write-out.ts';
 
 const vagrantProviders: readonly VagrantProvider[] = ['virtualbox', 'libvirt'];
@@ -68,24 +65,30 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
       const options = command.optsWithGlobals();
       const config = await readConfig(context.cwd);
       const provider = checkedProvider(options.provider ?? config.provider);
-      const request = await planRequest(context, {
+      const { stack, edition, settings } = await planRequest(context, {
         ...options,
         stack: oneStack(stackName, options.stack) ?? context.env['LAB_STACK'],
       });
-      if (request.stack.twin !== undefined)
+      if (stack.twin !== undefined)
         throw new UsageError(
-          `${request.stack.name} is a twin, and twins have no Vagrantfile`,
+          `${stack.name} is a twin, and twins have no Vagrantfile`,
           'start it with lab up',
         );
-      const platform = request.stack.platform(request.edition, request.settings);
-      const files = filesOf(request, {
-        name: checkedName(options.name ?? request.stack.name),
+      const platform = stack.platform(edition, settings);
+      const request = {
+        lab: checkedName(options.name ?? stack.name),
+        topology: stack.topology(edition, settings),
+        platform,
         provider,
         box: chosenBox(options, platform, provider, config.boxes?.[platform.name]),
-        sources: sharedSources(config.image ?? {}, context.cwd),
-        oneFile: options.out === undefined,
-        standalone: standaloneOf(options),
-      });
+        options: { sources: sharedSources(config.image ?? {}, context.cwd) },
+      };
+      const files = filesOf(
+        { stack, edition, settings },
+        request,
+        standaloneOf(options),
+        options.out === undefined,
+      );
       if (options.out !== undefined) {
         const folder = resolve(context.cwd, options.out);
         await writeOut(
@@ -94,21 +97,12 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
           { force: options.force === true },
         );
         const written = files.map(({ path }) => join(folder, path));
-        if (options.json === true) printJson(context, { provider, written });
-        else for (const path of written) print(context, path);
-      } else if (options.json === true) printJson(context, { provider, files });
-      else print(context, files[0]?.text ?? '');
+        printResult(context, options, { provider, written }, written.join('\n'));
+      } else printResult(context, options, { provider, files }, files[0]?.text ?? '');
     });
 }
 
-interface FolderOptions {
-  name: string;
-  provider: VagrantProvider;
-  box: Box;
-  sources: Record<string, string>;
-  oneFile: boolean;
-  standalone: Pick<StandaloneCluster, 'chosen' | 'realDisks'> | undefined;
-}
+type Standalone = Pick<StandaloneCluster, 'chosen' | 'realDisks'>;
 
 type StandaloneFlags = Partial<
   Record<'memory' | 'cpus' | 'clients' | 'clientPrefix' | 'servers' | 'network', string | undefined> &
@@ -116,7 +110,7 @@ type StandaloneFlags = Partial<
 >;
 
 /** @throws UsageError for a flag that needs --standalone */
-function standaloneOf(flags: StandaloneFlags): FolderOptions['standalone'] {
+function standaloneOf(flags: StandaloneFlags): Standalone | undefined {
   const { memory, cpus, clients, servers, network, disk } = flags;
   const chosen = {
     ...{ memory, cpus, clients, servers, network: network?.replace(/\.0\/24$/, '') },
@@ -136,22 +130,16 @@ function standaloneOf(flags: StandaloneFlags): FolderOptions['standalone'] {
 /** The Vagrantfile, and what it needs beside it. */
 function filesOf(
   { stack, edition, settings }: PlanRequest,
-  { name, provider, box, sources, oneFile, standalone }: FolderOptions,
+  request: VagrantfileRequest,
+  standalone: Standalone | undefined,
+  oneFile: boolean,
 ): VagrantFolderFile[] {
+  const { provider } = request;
   const anatomy = stack.anatomy(edition, settings);
   const capabilities = new Set(providerCapabilities[provider]);
   // A standalone cluster brings its own power switch.
   if (standalone !== undefined && anatomy?.fences === true) capabilities.add('fence');
   ensureAble({ name: provider, capabilities }, stack, settings);
-  const platform = stack.platform(edition, settings);
-  const request = {
-    lab: name,
-    topology: stack.topology(edition, settings),
-    platform,
-    provider,
-    box,
-    options: { sources },
-  };
   if (standalone === undefined)
     return oneFile ? [{ path: 'Vagrantfile', text: vagrantfile(request) }] : vagrantFolder(request);
   return standaloneFolder(request, {

@@ -1,5 +1,11 @@
-import type { CompletionModel, Values } from './model.ts';
-import { flagsOf, optionsWithValue, quotedWords } from './model.ts';
+import {
+  flagsOf,
+  globalsWithValue,
+  optionsWithValue,
+  quotedWords,
+  type CompletionModel,
+  type Values,
+} from './model.ts';
 
 /** Programmable completion, bash(1); also for the bash 3.2 of macOS. */
 export function renderBash(model: CompletionModel): string {
@@ -42,10 +48,7 @@ _lab() {
   for ((i = 1; i < COMP_CWORD; i++)); do
     case \${COMP_WORDS[i]} in
       --) return ;;
-      ${model.globals
-        .filter((option) => option.values !== null)
-        .flatMap((option) => option.flags)
-        .join('|')}) i=$((i + 1)) ;;
+      ${globalsWithValue(model)}) i=$((i + 1)) ;;
       -*) ;;
       *) if [ -z "$verb" ]; then verb=\${COMP_WORDS[i]}; fi ;;
     esac

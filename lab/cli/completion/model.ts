@@ -35,6 +35,11 @@ export function optionsWithValue(model: CompletionModel): OptionModel[] {
   return [...seen.values()];
 }
 
+/** A pattern of `case` for the global options that take a value, which is no verb. */
+export function globalsWithValue({ globals }: CompletionModel): string {
+  return globals.flatMap(({ flags, values }) => (values === null ? [] : flags)).join('|');
+}
+
 /** Flags that may be typed after a verb. */
 export function flagsOf(model: CompletionModel, verb: VerbModel | undefined): string[] {
   return [...(verb?.options ?? []), ...model.globals].flatMap((option) => option.flags);

@@ -1,5 +1,11 @@
-import type { CompletionModel, Values } from './model.ts';
-import { flagsOf, optionsWithValue, quotedWords } from './model.ts';
+import {
+  flagsOf,
+  globalsWithValue,
+  optionsWithValue,
+  quotedWords,
+  type CompletionModel,
+  type Values,
+} from './model.ts';
 
 /** The completion system of zsh, zshcompsys(1) and zshcompwid(1). */
 export function renderZsh(model: CompletionModel): string {
@@ -10,10 +16,7 @@ _lab() {
   for ((i = 2; i < CURRENT; i++)); do
     case $words[i] in
       --) return ;;
-      ${model.globals
-        .filter((option) => option.values !== null)
-        .flatMap((option) => option.flags)
-        .join('|')}) i=$((i + 1)) ;;
+      ${globalsWithValue(model)}) i=$((i + 1)) ;;
       -*) ;;
       *) if [[ -z $verb ]]; then verb=$words[i]; fi ;;
     esac

@@ -4,7 +4,7 @@ import { readIfExists, replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
 /** A file for a folder that the user named with --out. */
-export interface OutFile {
+interface OutFile {
   /** Relative to the folder. */
   path: string;
   text: string;

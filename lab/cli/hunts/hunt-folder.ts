@@ -1,7 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { huntHtml } from '../../../reports/hunt/html.ts';
-import { huntJunit } from '../../../reports/hunt/junit.ts';
+import { huntHtml, huntJunit } from '../../../reports/hunt/formats.ts';
 import { headlineOf } from '../../../reports/hunt/words.ts';
 import { Hunt, findingName } from '../../results/hunt.ts';
 import { UsageError } from '../../util/errors.ts';
@@ -9,6 +8,9 @@ import { readIfExists, replaceFile } from '../../util/files.ts';
 import { idTime } from '../../util/id-time.ts';
 import { reasonOf } from '../../util/strict-schema.ts';
 import { stepsFileText } from '../scenarios/steps-file.ts';
+import { createHash } from 'node:crypto';
+import { grouped } from '../../hunt/findings.ts';
+import type { LabSpec } from '../../run/spec.ts';
 
 export async function newHuntFolder(results: string, { name, shard }: Hunt): Promise<string> {
   const folder = join(
@@ -59,4 +61,67 @@ export async function writeReports(folder: string, hunt: Hunt): Promise<void> {
   await writeFindings(folder, hunt);
   await replaceFile(join(folder, 'report.html'), huntHtml(hunt));
   await replaceFile(join(folder, 'junit.xml'), huntJunit(hunt));
+}
+
+export function clusterHash({ stack, ownStack, edition, settings, maxStallSeconds }: LabSpec): string {
+  return createHash('sha256')
+    .update(JSON.stringify([ownStack?.plan ?? stack.name, edition, settings, maxStallSeconds]))
+    .digest('hex')
+    .slice(0, 12);
+}
+
+/** The tries of two hunts count together only if these are equal. Older hunts lack the hash. */
+const traits: Readonly<Record<string, (hunt: Hunt) => string | undefined>> = {
+  'the name': ({ name }) => name,
+  '--set': ({ set }) => set.toSorted().join(' ') || 'none',
+  '--seed': ({ seed }) => String(seed),
+  '--max-stall': ({ maxStall }) => maxStall ?? 'none',
+  '--faults': ({ actions }) => actions.toSorted().join(','),
+  '--random': ({ isRandom }) => (isRandom === true ? 'on' : 'off'),
+  "the hash of the cluster's files and settings": ({ cluster }) => cluster,
+  'the number of shards': ({ shard }) => String(shard.of),
+};
+
+function differenceOf(hunts: readonly Hunt[], compared = traits): string | undefined {
+  return Object.entries(compared).flatMap(([what, of]) => {
+    const values = [...new Set(hunts.flatMap((hunt) => of(hunt) ?? []))];
+    return values.length > 1 ? `${what} differs (${values.join(' and ')})` : [];
+  })[0];
+}
+
+/** @throws UsageError if the stored tries say nothing about the hunt that is asked for now */
+export function expectSameHunt(stored: Hunt, asked: Hunt): void {
+  const difference = differenceOf([stored, asked], {
+    ...traits,
+    '--shard': ({ shard }) => `${shard.index}/${shard.of}`,
+  });
+  if (difference !== undefined)
+    throw new UsageError(
+      `cannot resume the hunt on ${stored.name}: ${difference}`,
+      'undo the change, or start a new hunt without --resume',
+    );
+}
+
+/** @throws UsageError unless they are all shards of one hunt */
+export function merged(shards: readonly Hunt[]): Hunt {
+  const [first] = shards;
+  const difference = differenceOf(shards);
+  if (
+    first === undefined ||
+    difference !== undefined ||
+    new Set(shards.map(({ shard }) => shard.index)).size < shards.length
+  )
+    throw new UsageError(
+      `these are not different shards of one hunt: ${difference ?? 'a shard is there twice'}`,
+      'give each shard the same stack and options, and its own --shard',
+    );
+  return {
+    ...first,
+    shard: { index: 1, of: 1 },
+    seconds: Math.max(...shards.map(({ seconds }) => seconds)),
+    isComplete: shards.length === first.shard.of && shards.every(({ isComplete }) => isComplete),
+    tries: shards.flatMap(({ tries }) => tries),
+    findings: grouped(shards.flatMap(({ findings }) => findings)),
+    runs: Object.fromEntries(shards.flatMap(({ runs }) => Object.entries(runs))),
+  };
 }

@@ -11,15 +11,14 @@ import { cannotComeUp } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { RigError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import type { Pool } from '../../workers/pool.ts';
-import { writePage } from '../results/print-run.ts';
 import { loadScenario } from '../scenarios/own-scenario.ts';
 import { stepsFileText } from '../scenarios/steps-file.ts';
 import { saveHunt, writeFindings } from './hunt-folder.ts';
+import type { Runner } from '../workers/runner.ts';
 
 interface Cluster {
   spec: LabSpec;
-  pool: Pool;
+  runner: Runner;
 }
 
 export interface HuntRig {
@@ -36,7 +35,7 @@ export interface HuntRig {
 /** Searches, and then shrinks and confirms each finding. `hunt` has all that is known so far, also if this throws. */
 export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   const slots = slotsFor(rig.jobs);
-  const run = runner(hunt, rig, slots);
+  const run = stepsRunner(hunt, rig, slots);
   const [beganMs, before] = [performance.now(), hunt.seconds];
   const tries: (Try | undefined)[] = [];
   let number = 0;
@@ -115,7 +114,7 @@ const keyOf = (variant: string, steps: readonly Step[]): string =>
     .slice(0, 12);
 
 /** Returns a function that runs steps, unless that was done before. The variant names other settings, or a finding. */
-function runner(
+function stepsRunner(
   hunt: Hunt,
   { folder, cluster, progress, signal }: HuntRig,
   slots: Slots,
@@ -126,7 +125,7 @@ function runner(
     title: string,
     steps: Step[],
     variant: string,
-    { spec, pool }: Cluster,
+    { spec, runner }: Cluster,
   ): Promise<Outcome> => {
     signal.throwIfAborted();
     const own = join(folder, 'runs', keyOf(variant, steps));
@@ -139,12 +138,12 @@ function runner(
     }
     const outcome = await progress.step(`${title}: ${steps.map(stepInWords).join('; ')}`, async (inner) => {
       const options = { outDirectory: isFinding ? dirname(folder) : own, progress: inner, signal };
-      const { record, directory } = await pool.run(spec, await loadScenario(file), options);
+      const { record, directory } = await runner.run(spec, await loadScenario(file), options);
       if (cannotComeUp(record) && spec === cluster.spec)
         throw new RigError(record.broken ?? '', `its logs are in ${directory}`);
       const found = outcomeOf(record, steps);
       if (isFinding || (found.harm ?? found.doubt ?? found.excused) !== undefined)
-        await writePage(record, directory);
+        await runner.writePage(record, directory);
       else await rm(own, { recursive: true });
       if (found.harm !== undefined) inner.note(headlineOf(found.harm));
       return found;
@@ -164,21 +163,19 @@ function runner(
   };
 }
 
-interface Slots {
-  untilFree(): Promise<void>;
-  use<T>(work: () => Promise<T>): Promise<T>;
-}
+type Slots = ReturnType<typeof slotsFor>;
 
-function slotsFor(jobs: number): Slots {
+/** Lets at most so many runs happen at a time. */
+function slotsFor(jobs: number) {
   const running = new Set<Promise<unknown>>();
   const oneEnds = (): Promise<unknown> => Promise.race(running).catch(() => undefined);
   return {
     untilFree: async () => {
       while (running.size >= jobs) await oneEnds();
     },
-    use: async (work) => {
+    use: async (work: () => Promise<Outcome>) => {
       while (running.size >= jobs) await oneEnds();
-      const begun = work().finally(() => running.delete(begun));
+      const begun: Promise<Outcome> = work().finally(() => running.delete(begun));
       running.add(begun);
       return await begun;
     },

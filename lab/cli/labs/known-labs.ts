@@ -37,12 +37,9 @@ export async function providerOfLab(home: string, name: string): Promise<Provide
   const description = await readDescription(directory);
   if (description !== undefined) return description.provider;
   if (existsSync(join(directory, 'machines.json'))) return 'qemu';
-  for (const provider of ['virtualbox', 'libvirt'] as const)
-    for (const node of await machineFolders(directory))
-      if (existsSync(join(directory, '.vagrant', 'machines', node, provider, 'id'))) return provider;
-  return undefined;
-}
-
-async function machineFolders(directory: string): Promise<string[]> {
-  return await readdir(join(directory, '.vagrant', 'machines')).catch(() => []);
+  const machines = join(directory, '.vagrant', 'machines');
+  const nodes = await readdir(machines).catch(() => []);
+  return (['virtualbox', 'libvirt'] as const).find((provider) =>
+    nodes.some((node) => existsSync(join(machines, node, provider, 'id'))),
+  );
 }

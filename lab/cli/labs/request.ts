@@ -3,17 +3,15 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../host/candidates.ts';
 import { vagrantCandidates } from './candidates.ts';
 import { listLabs, providerOfLab } from './known-labs.ts';
-import { labsHome } from '../../run/lab-folder.ts';
-import type { KnownLab, LabDescription, OwnStack } from '../../run/lab-folder.ts';
+import { labsHome, type KnownLab, type LabDescription } from '../../run/lab-folder.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Edition } from '../../plans/plan.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
-import type { LabConfig } from './config.ts';
-import { configFile, providerSettings, readConfig } from './config.ts';
+import { configFile, providerSettings, readConfig, type LabConfig } from './config.ts';
 import type { CliContext } from '../context.ts';
-import { maxStallOf } from '../options.ts';
+import { assignments, choiceOf, maxStallOf } from '../options.ts';
 import type { GlobalOptions } from '../program.ts';
 import { askedProvider } from './provider-choice.ts';
 import { openProvider, stackNamed } from '../registry.ts';
@@ -29,10 +27,7 @@ export interface Asked {
   set?: string[] | undefined;
 }
 
-export interface PlanRequest {
-  stack: Stack;
-  /** If a user wrote the stack. */
-  ownStack?: OwnStack;
+export interface PlanRequest extends ChosenStack {
   edition: Edition;
   settings: Settings;
 }
@@ -80,17 +75,13 @@ export async function labRequest(
   const choice = await choiceFor(context, options, config, home, name, stack);
   const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
   const existing = running.find((lab) => lab.description.name === name);
-  if (
+  const keepsSettings =
     existing !== undefined &&
     existing.description.stack === stack.name &&
     existing.description.ownStack?.plan === chosen.ownStack?.plan &&
-    asksNothing(asked, config, chosen)
-  )
-    return {
-      spec: { home, name, provider, maxStallSeconds, ...describedRequest(existing.description, chosen) },
-      provider: choice,
-    };
-  return { spec: { home, name, provider, maxStallSeconds, ...resolved }, provider: choice };
+    asksNothing(asked, config, chosen);
+  const { edition, settings } = keepsSettings ? existing.description : resolved;
+  return { spec: { home, name, provider, maxStallSeconds, ...chosen, edition, settings }, provider: choice };
 }
 
 /**
@@ -127,15 +118,11 @@ export async function existingLab(
   const labs = await listLabs(home);
   const names = labs.map((lab) => lab.description.name);
   const wanted = options.name ?? (await readConfig(context.cwd)).stack;
-  const found =
+  const found = labs.find(({ description: { name, ownStack } }) =>
     wanted === undefined
       ? labs.length === 1
-        ? labs[0]
-        : undefined
-      : labs.find(
-          ({ description: { name, ownStack } }) =>
-            name === wanted || ownStack?.file === resolvePath(context.cwd, wanted),
-        );
+      : name === wanted || ownStack?.file === resolvePath(context.cwd, wanted),
+  );
   if (found !== undefined) return { ...found, home };
   if (names.length === 0)
     throw new UsageError(
@@ -149,20 +136,16 @@ export async function existingLab(
 
 /** Stack, settings and provider of an existing lab. */
 export async function specOf(lab: KnownLab & { home: string }, context: CliContext): Promise<LabSpec> {
-  const provider = await openProvider(lab.description.provider, { home: lab.home, boxFor: () => undefined });
-  return {
-    home: lab.home,
-    name: lab.description.name,
-    provider,
-    ...describedRequest(lab.description, await stackOfLab(lab, context)),
-  };
+  const { home, description } = lab;
+  const { name, edition, settings } = description;
+  const provider = await openProvider(description.provider, { home, boxFor: () => undefined });
+  return { home, name, provider, ...(await stackOfLab(lab, context)), edition, settings };
 }
 
 /** @throws UsageError if the lab has no such node */
 export function checkedNode(spec: Pick<LabSpec, 'name' | 'stack' | 'edition'>, node: string): void {
   const nodes = spec.stack.topology(spec.edition).nodes.map((each) => each.name);
-  if (!nodes.includes(node))
-    throw new UsageError(`${spec.name} has no node ${inQuotes(node)}`, didYouMean(node, nodes));
+  choiceOf(nodes, node, `${spec.name} has no node`);
 }
 
 /** The stack of the command line, the environment or lab.yaml. */
@@ -181,10 +164,6 @@ async function stackOfLab({ description, directory }: KnownLab, context: CliCont
   if (ownStack === undefined) return { stack: stackNamed(stack) };
   ensureTrusted(join(directory, 'lab.json'), ownStack.file, 'run lab as the user who started the cluster');
   return { stack: await stackAt(ownStack.file, context), ownStack };
-}
-
-function describedRequest({ edition, settings }: LabDescription, chosen: ChosenStack): PlanRequest {
-  return { ...chosen, edition, settings };
 }
 
 function asksNothing(asked: Asked, config: LabConfig, chosen: ChosenStack): boolean {
@@ -217,22 +196,8 @@ function resolve(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequ
   };
 }
 
-/** `name=value` texts of --set; a later one wins. */
-export function assignments(texts: readonly string[]): Record<string, string> {
-  return Object.fromEntries(
-    texts.map((text) => {
-      const at = text.indexOf('=');
-      if (at < 1)
-        throw new UsageError(`--set needs name=value, not ${inQuotes(text)}`, 'e.g. --set deadtime=6');
-      return [text.slice(0, at), text.slice(at + 1)];
-    }),
-  );
-}
-
 function checkedEdition(stack: Stack, text: string): Edition {
-  const edition = editions.find((each) => each === text);
-  if (edition === undefined)
-    throw new UsageError(`unknown edition ${inQuotes(text)}`, didYouMean(text, editions));
+  const edition = choiceOf(editions, text, 'unknown edition');
   if (!stack.editions.includes(edition))
     throw new UsageError(
       `${stack.name} has no ${edition} edition`,

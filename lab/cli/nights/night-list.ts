@@ -11,8 +11,10 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import type { CliContext } from '../context.ts';
 import type { PreparedNight } from '../../nightly/prepare-night.ts';
-import type { NightOptions, NightRequest } from './night-request.ts';
+import type { NightRequest } from './night-request.ts';
+import type { NightOptions } from '../commands/nightly.ts';
 import { print, printJson, table } from '../output.ts';
+import { paragraphs } from '../../../reports/shared/terminal-text.ts';
 
 export const listFormats = ['text', 'json', 'github', 'gitlab'] as const;
 
@@ -52,10 +54,7 @@ type Listed = ReturnType<typeof listed>;
 function listed(request: NightRequest, { night, plan, without }: PreparedNight) {
   const tasks = plan.tasks.filter(({ cell, repeat }) => nextAttempt(night, cell.key, repeat) !== null);
   const { budgetSeconds } = request;
-  const expected = forecast(tasks, {
-    fits: plan.fits,
-    ...(budgetSeconds === undefined ? {} : { budgetSeconds }),
-  });
+  const expected = forecast(tasks, { fits: plan.fits, budgetSeconds });
   return {
     cells: night.cells,
     runs: expected.starts.map(({ task, atSeconds }) => ({
@@ -93,7 +92,7 @@ function textOf(data: Listed): string {
     spoken(run.seconds),
     run.from,
   ]);
-  const blocks = [
+  return paragraphs([
     [
       `${counted(runs.length, 'run')}${part}: about ${spoken(data.seconds)} on ${data.provider}, ${labs} (${room})`,
     ],
@@ -102,11 +101,7 @@ function textOf(data: Listed): string {
       : [table([['#', 'stack/scenario', 'run', 'start', 'time', 'estimated from'], ...rows])],
     leftOut.map(({ cell, repeats, why }) => `skipped: ${cell}, ${counted(repeats, 'run')}: ${why}`),
     without.map(({ cell, why }) => `not applicable: ${cell}: ${why}`),
-  ];
-  return blocks
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n');
+  ]);
 }
 
 /**

@@ -2,54 +2,31 @@ import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../host/candidates.ts';
 import { labsHome } from '../../run/lab-folder.ts';
-import type { ReadNightConfig } from '../../nightly/config.ts';
 import { checkedUrl, defaultNight, nightlyFile, readNightConfig } from '../../nightly/config.ts';
 import { durationSeconds } from '../../util/duration.ts';
-import type { NightChoice } from '../../nightly/matrix.ts';
-import type { Shard } from '../../nightly/shard.ts';
 import { parseShard } from '../../nightly/shard.ts';
 import type { Provider } from '../../provider.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, readConfig } from '../labs/config.ts';
 import type { CliContext } from '../context.ts';
-import { defaultOut, maxStallOf, repeatOf, seedOf } from '../options.ts';
-import type { LabTime } from '../../providers/qemu/virtual-time/choice.ts';
+import { assignments, defaultOut, maxStallOf, repeatOf, seedOf } from '../options.ts';
 import type { GlobalOptions } from '../program.ts';
 import { askedProvider } from '../labs/provider-choice.ts';
-import { openProvider } from '../registry.ts';
-import { assignments } from '../labs/request.ts';
-
-/** Options of `lab nightly`. */
-export interface NightOptions extends GlobalOptions {
-  config?: string;
-  stacks?: string;
-  scenarios?: string;
-  set?: string[];
-  repeat?: string;
-  jobs?: number;
-  seed?: string;
-  maxStall?: string;
-  budget?: string;
-  shard?: string;
-  shards?: string;
-  resume?: string | true;
-  failed?: true;
-  list?: true;
-  format?: string;
-  notify?: string;
-  out?: string;
-}
+import { openProvider, scenarios, stacks } from '../registry.ts';
+import type { NightOptions } from '../commands/nightly.ts';
+import type { NewNight } from '../../nightly/prepare-night.ts';
+import type { Scenario } from '../../scenario.ts';
+import { isPath } from '../scenarios/own-file.ts';
+import { loadScenario } from '../scenarios/own-scenario.ts';
+import { stackFrom, type ChosenStack } from '../scenarios/own-stack.ts';
+import { ensureTrusted } from '../scenarios/trusted-file.ts';
+import type { NightHost } from '../../nightly/plan-night.ts';
 
 /** What options, environment and nightly.yaml ask for. */
-export interface NightRequest {
-  read: ReadNightConfig;
-  choice: NightChoice;
+export interface NightRequest extends NewNight {
   /** Absolute path of the results folder. */
   out: string;
-  seed: number | undefined;
-  maxStallSeconds: number | undefined;
   budgetSeconds: number | undefined;
-  shard: Shard | null;
   notifyUrl: string | undefined;
 }
 
@@ -61,6 +38,7 @@ export async function nightRequest(
   const read = (await readNightConfig(context.cwd, options.config)) ?? defaultNight;
   const { config, lineOf } = read;
   const budget = options.budget ?? config.budget;
+  const budgetAt = options.budget === undefined ? `${lineOf(['budget'])}: budget` : '--budget';
   const stacks = listOf(options.stacks, '--stacks');
   const scenarios = listOf(options.scenarios, '--scenarios');
   return {
@@ -74,13 +52,7 @@ export async function nightRequest(
     out: resolve(context.cwd, options.out ?? config.out ?? defaultOut),
     seed: seedOf(options.seed, 1) ?? config.seed,
     maxStallSeconds: maxStallOf(options.maxStall) ?? config.maxStall,
-    budgetSeconds:
-      budget === undefined
-        ? undefined
-        : durationSeconds(
-            budget,
-            options.budget === undefined ? `${lineOf(['budget'])}: budget` : '--budget',
-          ),
+    budgetSeconds: budget === undefined ? undefined : durationSeconds(budget, budgetAt),
     shard: options.shard === undefined ? null : parseShard(options.shard),
     notifyUrl: options.notify === undefined ? config.notify : checkedUrl(options.notify, '--notify'),
   };
@@ -97,10 +69,6 @@ function listOf(text: string | undefined, flag: string): string[] | undefined {
   return [...new Set(names)];
 }
 
-async function expectedTime(): Promise<LabTime | undefined> {
-  return (await import('../../providers/qemu/choose-accelerator.ts')).expectedTime();
-}
-
 /** Opens the provider of `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, else the best one of this host. */
 export async function nightProvider(
   context: CliContext,
@@ -114,11 +82,89 @@ export async function nightProvider(
     askedProvider(options, context.env, labConfig) ??
     bestProvider(await vagrantCandidates(context.env));
   // All clusters of a night have the same kind of time, also those that are there already.
-  const time = options.time ?? (choice.name === 'qemu' ? await expectedTime() : undefined);
+  const time =
+    options.time ??
+    (choice.name === 'qemu'
+      ? await (await import('../../providers/qemu/choose-accelerator.ts')).expectedTime()
+      : undefined);
   const provider = await openProvider(choice.name, {
     home: labsHome(context.cwd),
     time,
     ...providerSettings(labConfig),
   });
   return { provider, choice };
+}
+
+interface OwnParts extends Pick<NightHost, 'stacks' | 'scenarios' | 'ownStacks'> {
+  /** With the name of each stack and scenario instead of its file. */
+  request: NightRequest;
+}
+
+/**
+ * Loads the stacks and scenarios that nightly.yaml and the command line name by their files.
+ * @param file path of nightly.yaml, if it is not the usual one
+ * @throws UsageError if one cannot be loaded
+ */
+export async function withOwnParts(
+  request: NightRequest,
+  context: CliContext,
+  file = nightlyFile,
+): Promise<OwnParts> {
+  const { cwd } = context;
+  const { read, choice } = request;
+  const { config } = read;
+  const own = { stacks: new Map<string, ChosenStack>(), scenarios: new Map<string, Scenario>() };
+
+  const stackName = async (text: string, namedIn?: string): Promise<string> => {
+    if (!isPath(text)) return text;
+    const path = resolve(cwd, text);
+    const chosen = own.stacks.get(path) ?? (await stackFrom(text, context, namedIn));
+    own.stacks.set(path, chosen);
+    return chosen.stack.name;
+  };
+  const scenarioName = async (text: string, namedIn?: string): Promise<string> => {
+    if (!isPath(text)) return text;
+    const path = resolve(cwd, text);
+    if (namedIn !== undefined)
+      ensureTrusted(resolve(cwd, namedIn), text, `if you trust it, name it on the command line: ${text}`);
+    const scenario = own.scenarios.get(path) ?? (await loadScenario(path));
+    own.scenarios.set(path, scenario);
+    return scenario.name;
+  };
+
+  const chosen = {
+    ...(choice.stacks === undefined ? {} : { stacks: await inOrder(choice.stacks, stackName) }),
+    ...(choice.scenarios === undefined ? {} : { scenarios: await inOrder(choice.scenarios, scenarioName) }),
+  };
+  const inFile = (names: readonly string[]): Promise<string[]> =>
+    inOrder(names, (each) => scenarioName(each, file));
+  const entries = await inOrder(config.stacks ?? [], async (entry) => {
+    if (typeof entry === 'string') return await stackName(entry, file);
+    const stack = await stackName(entry.stack, file);
+    return { ...entry, stack, scenarios: entry.scenarios && (await inFile(entry.scenarios)) };
+  });
+  // Without a list, all built-in scenarios run.
+  const listed =
+    config.scenarios ?? (own.scenarios.size === 0 ? undefined : scenarios.map(({ name }) => name));
+  const changed = {
+    ...config,
+    stacks: config.stacks && entries,
+    scenarios: listed && (await inFile(listed)),
+  };
+  return {
+    request: { ...request, read: { ...read, config: changed }, choice: { ...choice, ...chosen } },
+    stacks: [...stacks, ...[...own.stacks.values()].map(({ stack }) => stack)],
+    scenarios: [...scenarios, ...own.scenarios.values()],
+    ownStacks: new Map([...own.stacks.values()].map(({ stack, ownStack }) => [stack.name, ownStack])),
+  };
+}
+
+/** Like Promise.all, but one after the other: two loads of one file would be two stacks. */
+async function inOrder<T, Result>(
+  list: readonly T[],
+  change: (each: T) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (const each of list) results.push(await change(each));
+  return results;
 }

@@ -3,19 +3,33 @@ import { spoken } from '../../util/duration.ts';
 import type { AttemptResult } from '../../nightly/engine.ts';
 import type { NightDisplay } from '../../nightly/run-prepared.ts';
 import type { Task } from '../../nightly/order.ts';
-import type { Fits } from '../../nightly/schedule.ts';
-import { forecast, readyLabs } from '../../nightly/schedule.ts';
+import { forecast, readyLabs, type Fits } from '../../nightly/schedule.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { silent } from '../../util/progress.ts';
 import type { OutputStream } from '../context.ts';
-import type { Row } from '../terminal/live-region.ts';
-import { LiveRegion } from '../terminal/live-region.ts';
+import { openScreen, type Row } from '../terminal/screen.ts';
 import { flatSteps } from '../terminal/progress.ts';
-import type { RepeatState } from './night-matrix.ts';
-import { matrixLines } from './night-matrix.ts';
 import { painter } from '../output.ts';
+import { variantOf } from '../../nightly/lab-name.ts';
 
-export interface NightViewOptions {
+type RepeatState =
+  'pending' | 'measured' | 'running' | 'pass' | 'fail' | 'unknown' | 'infrastructure' | 'left-out';
+
+const signs: Record<RepeatState, string> = {
+  pending: '·',
+  measured: '•',
+  running: '▶',
+  pass: '✔',
+  fail: '✘',
+  unknown: '?',
+  infrastructure: '!',
+  'left-out': '–',
+};
+
+/** Up to this many repeats have a sign each; more are counted. */
+const mostSigns = 4;
+
+interface NightViewOptions {
   night: Pick<Night, 'id' | 'cells' | 'attempts'>;
   stream: OutputStream;
   style: 'live' | 'plain' | 'quiet';
@@ -42,24 +56,21 @@ export function nightView({
       },
       end: () => undefined,
     };
-  const zeroMs = nowMs();
   const paint = painter(style === 'live');
   const states = statesOf(night);
-  const labels = new Map<Task, Row & { end(): void }>();
-  const running = new Map<Task, number>();
+  const running = new Map<Task, Row>();
   let pending: readonly Task[] = [];
   const left = (): string => {
     const ready = readyLabs(pending);
     for (const { lab } of running.keys()) ready.add(lab);
-    const rest = [...running].map(([task, sinceMs]) =>
-      Math.max(0, task.cell.estimate.runSeconds - (nowMs() - sinceMs) / 1000),
+    const rest = [...running].map(([task, { startedMs }]) =>
+      Math.max(0, task.cell.estimate.runSeconds - (nowMs() - startedMs) / 1000),
     );
     return spoken(Math.max(0, ...rest) + forecast(pending, { ready, fits }).seconds);
   };
   const done = (): string => {
     const all = [...states.values()].flat();
-    const over = all.filter((state) => state !== 'pending' && state !== 'running').length;
-    return `${over} of ${all.length} runs`;
+    return `${all.filter(isOver).length} of ${all.length} runs`;
   };
   const head = (): string[] => [
     '',
@@ -67,12 +78,8 @@ export function nightView({
     ...matrixLines(night.cells, (cell) => states.get(cell.key) ?? [], stream.columns ?? 80),
     '',
   ];
-  const region = style === 'live' ? new LiveRegion(stream, nowMs, head) : undefined;
-  const stamp = (): string => `[+${((nowMs() - zeroMs) / 1000).toFixed(1)} s]`;
-  const line = (text: string): void => {
-    if (region === undefined) stream.write(`${stamp()} ${text}\n`);
-    else region.printAbove(text);
-  };
+  const screen = openScreen({ stream, style, nowMs }, head);
+  const { line } = screen;
   const mark = ({ cell, repeat }: Task, state: RepeatState): void => {
     const row = states.get(cell.key);
     if (row !== undefined) row[repeat - 1] = state;
@@ -84,43 +91,39 @@ export function nightView({
     },
     begun: (task, attempt) => {
       mark(task, 'running');
-      running.set(task, nowMs());
+      const { runSeconds } = task.cell.estimate;
+      const row = { text: titleOf(task, attempt), startedMs: nowMs(), expectedMs: runSeconds * 1000 };
+      running.set(task, row);
       pending = pending.filter((each) => each !== task);
-      const title = titleOf(task, attempt);
-      const expectedMs = task.cell.estimate.runSeconds * 1000;
-      if (region === undefined)
-        line(
-          `${title}: started, takes about ${spoken(expectedMs / 1000)}; ${done()} done, about ${left()} left`,
-        );
-      else {
-        const row: Row = { text: title, startedMs: nowMs(), expectedMs };
-        labels.set(task, Object.assign(row, region.begin(row)));
-      }
+      screen.add(row);
+      if (style === 'plain')
+        line(`${row.text}: started, takes about ${spoken(runSeconds)}; ${done()} done, about ${left()} left`);
     },
     progressOf: (task) =>
       flatSteps(
         (step) => {
-          const row = labels.get(task);
-          if (row !== undefined) row.text = `${titleOf(task, 1)}: ${step}`;
+          const row = running.get(task);
+          if (style === 'live' && row !== undefined) row.text = `${titleOf(task, 1)}: ${step}`;
           else line(`${titleOf(task, 1)}: ${step}`);
         },
         (text) => {
           line(
-            region === undefined
+            style === 'plain'
               ? `${titleOf(task, 1)}: ${text}`
               : `  ${paint('dim', `${task.cell.key}: ${text}`)}`,
           );
         },
       ),
     ended: (task, attempt, result) => {
-      mark(task, result.outcome === 'infrastructure' ? 'infrastructure' : result.verdict);
-      const tookMs = nowMs() - (running.get(task) ?? nowMs());
+      const state = result.outcome === 'infrastructure' ? 'infrastructure' : result.verdict;
+      mark(task, state);
+      const row = running.get(task);
+      const tookMs = nowMs() - (row?.startedMs ?? nowMs());
       running.delete(task);
-      labels.get(task)?.end();
-      labels.delete(task);
-      const sign = result.outcome === 'infrastructure' ? paint('yellow', '!') : signOf(result, paint);
+      if (row !== undefined) screen.remove(row);
+      const sign = paint(state === 'pass' ? 'green' : state === 'fail' ? 'red' : 'yellow', signs[state]);
       const text = printable(`${titleOf(task, attempt)}: ${wordsOf(result)} (${spoken(tookMs / 1000)})`);
-      line(region === undefined ? text : `${sign} ${text}`);
+      line(style === 'plain' ? text : `${sign} ${text}`);
     },
     leftOut: (task, why) => {
       mark(task, 'left-out');
@@ -129,16 +132,13 @@ export function nightView({
     note: (text) => {
       line(printableLines(text));
     },
-    end: () => region?.end(),
+    end: screen.end,
   };
 }
 
 function statesOf({ cells, attempts }: Pick<Night, 'cells' | 'attempts'>): Map<string, RepeatState[]> {
   const states = new Map(
-    cells.map((cell: NightCell) => [
-      cell.key,
-      Array.from({ length: cell.repeats }, (): RepeatState => 'pending'),
-    ]),
+    cells.map(({ key, repeats }) => [key, new Array<RepeatState>(repeats).fill('pending')]),
   );
   // Attempts of a resumed night have no verdicts: those are in the records.
   for (const { cell, repeat, outcome } of attempts) {
@@ -157,13 +157,62 @@ function runOf(repeat: number, repeats: number): string {
   return repeats === 1 ? '' : `, run ${repeat} of ${repeats}`;
 }
 
-function signOf({ verdict }: AttemptResult, paint: ReturnType<typeof painter>): string {
-  if (verdict === 'pass') return paint('green', '✔');
-  return verdict === 'fail' ? paint('red', '✘') : paint('yellow', '?');
-}
-
 function wordsOf({ outcome, verdict, stallSeconds, why }: AttemptResult): string {
   if (outcome === 'infrastructure') return `infrastructure failure: ${why ?? 'unknown reason'}`;
   const stall = stallSeconds === null ? '' : `, worst stall ${stallSeconds.toFixed(1)} s`;
   return `${verdict}${stall}${verdict === 'pass' || why === null ? '' : `: ${why}`}`;
+}
+
+/**
+ * Draws a table of stacks and scenarios with a sign for each repeat. Columns are numbered because names of scenarios are long.
+ * @param statesOf the repeats of a cell, in order
+ */
+export function matrixLines(
+  cells: readonly NightCell[],
+  statesOf: (cell: NightCell) => readonly RepeatState[],
+  width: number,
+): string[] {
+  const scenarios = [...new Set(cells.map(({ scenario }) => scenario))];
+  const rows = [...new Set(cells.map(variantOf))];
+  const text = (row: string, scenario: string): string => {
+    const cell = cells.find((each) => variantOf(each) === row && each.scenario === scenario);
+    return cell === undefined ? '' : drawn(statesOf(cell));
+  };
+  const nameWidth = Math.max(...rows.map((row) => row.length));
+  const body = rows.map((row) => scenarios.map((scenario) => text(row, scenario)));
+  const cellWidth = Math.max(2, ...body.flat().map((each) => each.length));
+  const line = (name: string, columns: readonly string[]): string =>
+    `  ${name.padEnd(nameWidth)}  ${columns.map((each) => each.padEnd(cellWidth)).join(' ')}`.trimEnd();
+  return [
+    line(
+      '',
+      scenarios.map((_, i) => String(i + 1)),
+    ),
+    ...rows.map((row, i) => line(row, body[i] ?? [])),
+    ...wrapped(
+      scenarios.map((scenario, i) => `${i + 1} ${scenario}`),
+      width - 2,
+    ).map((each) => `  ${each}`),
+  ];
+}
+
+const isOver = (state: RepeatState): boolean => state !== 'pending' && state !== 'running';
+
+function drawn(states: readonly RepeatState[]): string {
+  if (states.length <= mostSigns) return states.map((state) => signs[state]).join('');
+  const worst = (['running', 'fail', 'unknown', 'infrastructure', 'pass', 'measured'] as const).find(
+    (state) => states.includes(state),
+  );
+  return `${signs[worst ?? 'pending']}${states.filter(isOver).length}/${states.length}`;
+}
+
+function wrapped(words: readonly string[], width: number): string[] {
+  const lines: string[] = [];
+  for (const word of words) {
+    const last = lines.at(-1);
+    if (last !== undefined && last.length + 2 + word.length <= width)
+      lines[lines.length - 1] = `${last}  ${word}`;
+    else lines.push(word);
+  }
+  return lines;
 }

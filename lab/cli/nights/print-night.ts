@@ -1,50 +1,78 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import {
   concludeNight,
+  mergeNights,
   nightPage,
   type FinishRequest,
   type FinishedNight,
+  type MergeRequest,
   type NightOutputs,
 } from '../../nightly/conclude-night.ts';
 import type { NightReport } from '../../results/night-report.ts';
 import { nightDirectory } from '../../store/night-files.ts';
-import { messageOf } from '../../util/errors.ts';
+import { UsageError, exitCode, messageOf } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
-import { dataFile, nightParts, type NightParts } from './night-outputs.ts';
-import { isLively, print, printColoured, printJson, tell } from '../output.ts';
+import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
 import { shown } from '../results/print-run.ts';
 import type { GlobalOptions } from '../program.ts';
+import type { Layout } from '../../../reports/shared/terminal-text.ts';
+import { notificationOf, notify } from '../../nightly/webhook.ts';
+import { renderNightCsv } from '../../../reports/night/csv.ts';
+import { renderNightHtml } from '../../../reports/night/html.ts';
+import { renderNightJson } from '../../../reports/night/json.ts';
+import { renderNightJunit } from '../../../reports/night/junit.ts';
+import { renderNightMarkdown } from '../../../reports/night/markdown.ts';
+import { renderNightText } from '../../../reports/night/text.ts';
+import { nightsInOrder, readJudgement } from '../../judgement/read-nights.ts';
+import { readNightConfig } from '../../nightly/config.ts';
+import { Rules } from '../../results/judgement.ts';
+import type { Merged } from '../../store/merge-folders.ts';
+import { openStore } from '../../store/open-store.ts';
+import { counted } from '../../util/counted.ts';
+
+export interface NightParts extends Pick<NightOutputs, 'writers' | 'notify'> {
+  renderText: (report: NightReport, layout: Layout) => string;
+}
+
+const dataFile = 'report.json';
+
+export const nightParts: NightParts = {
+  writers: [
+    { file: nightPage, render: renderNightHtml },
+    { file: 'junit.xml', render: renderNightJunit },
+    { file: 'night.md', render: renderNightMarkdown },
+    { file: 'night.csv', render: renderNightCsv },
+    { file: dataFile, render: renderNightJson },
+  ],
+  renderText: renderNightText,
+  notify: (url, { night, judgement }, page, signal) =>
+    notify(url, notificationOf(night, judgement, page), { signal }),
+};
 
 /** Judges a night, writes its reports and prints the result. */
 export async function finishNight(
   context: CliContext,
   options: GlobalOptions,
   asked: FinishRequest,
-  parts: NightParts = nightParts,
+  parts = nightParts,
 ): Promise<FinishedNight> {
   const finished = await concludeNight(asked, outputsOf(context, parts));
   printNight(context, options, asked.out, finished.report, parts);
   return finished;
 }
 
-export function outputsOf(context: CliContext, parts: NightParts): NightOutputs {
-  return {
-    ...parts,
-    signal: context.signal,
-    note: (text) => {
-      tell(context, text);
-    },
-  };
+function outputsOf(context: CliContext, parts = nightParts): NightOutputs {
+  return { ...parts, signal: context.signal, note: tell.bind(undefined, context) };
 }
 
 /** Prints a night as text, or as data with --json. */
-export function printNight(
+function printNight(
   context: CliContext,
   options: GlobalOptions,
   out: string,
   report: NightReport,
-  parts: NightParts,
+  parts = nightParts,
 ): void {
   if (options.json === true) {
     printJson(context, dataOf(context, report, parts));
@@ -52,8 +80,7 @@ export function printNight(
   }
   const { judgement } = report;
   try {
-    const colour = isLively(context.stdout, context.env, options);
-    printColoured(context, parts.renderText(report, { colour, width: context.stdout.columns ?? 100 }));
+    printColoured(context, parts.renderText(report, layoutOf(context, options)));
   } catch (error) {
     tell(context, `note: the result could not be shown in full: ${messageOf(error)}`);
     print(context, judgement.sentence);
@@ -63,11 +90,7 @@ export function printNight(
 }
 
 /** A night as data; only its judgement if report.json cannot be made. */
-export function dataOf(
-  context: CliContext,
-  report: NightReport,
-  { writers }: Pick<NightParts, 'writers'>,
-): unknown {
+function dataOf(context: CliContext, report: NightReport, { writers } = nightParts): unknown {
   try {
     const writer = writers.find(({ file }) => file === dataFile);
     if (writer === undefined) throw new Error(`no report is called ${dataFile}`);
@@ -75,5 +98,68 @@ export function dataOf(
   } catch (error) {
     tell(context, `note: ${dataFile} of ${report.night.id} could not be made: ${messageOf(error)}`);
     return { judgement: report.judgement };
+  }
+}
+
+/**
+ * `lab report --night`: judges a night again from its records, with the rules of nightly.yaml or else those it was judged with, and
+ * draws its reports.
+ * @returns the exit code
+ * @throws UsageError if there is no such night
+ */
+export async function drawNight(
+  context: CliContext,
+  options: GlobalOptions & { reports?: string },
+  out: string,
+  asked: readonly string[],
+): Promise<number> {
+  const known = await nightsInOrder(out, await openStore(out).summaries(), tell.bind(undefined, context));
+  const [nightId = known.at(-1)?.id, ...more] = asked;
+  if (nightId === undefined) throw new UsageError(`there is no night in ${out}`, "'lab nightly' runs one");
+  if (more.length > 0)
+    throw new UsageError('--night takes one night at a time', `lab report --night ${nightId}`);
+  const kept = known.some(({ id }) => id === nightId) ? await readJudgement(out, nightId) : undefined;
+  const read = await readNightConfig(context.cwd, undefined);
+  const finished = await finishNight(context, options, {
+    out,
+    nightId,
+    rules: read?.config.rules ?? kept?.rules ?? Rules.parse({}),
+    accept: 'never',
+    reports: options.reports === undefined ? undefined : resolve(context.cwd, options.reports),
+    again: true,
+  });
+  const { verdict } = finished.judgement;
+  if (kept !== undefined && kept.verdict !== verdict)
+    tell(context, `note: ${nightId} was ${kept.verdict} when it ended and is ${verdict} now`);
+  return finished.exitCode;
+}
+
+/** `lab report merge`. @returns the exit code: that of the worst night @throws UsageError if the folders do not fit together */
+export async function mergeAndPrint(
+  context: CliContext,
+  options: GlobalOptions,
+  asked: MergeRequest,
+): Promise<number> {
+  const { merged, nights } = await mergeNights(asked, outputsOf(context));
+  const { copied, present } = merged;
+  tellProblems(context, merged);
+  if (options.json === true)
+    printJson(context, { copied, present, nights: nights.map(({ report }) => dataOf(context, report)) });
+  else {
+    const counts = `${counted(copied.length, 'run')} copied, ${present.length} already there`;
+    print(context, `${shown(context, asked.out)}: ${counts}`);
+    for (const { report } of nights) printNight(context, options, asked.out, report);
+  }
+  const codes = nights.map((night) => night.exitCode);
+  return [exitCode.fail, exitCode.unknown].find((code) => codes.includes(code)) ?? exitCode.pass;
+}
+
+function tellProblems(context: CliContext, { joined, setAside }: Merged): void {
+  for (const { folder, run, problem } of setAside)
+    tell(context, `note: ${shown(context, join(folder, run))} was skipped: ${problem}`);
+  for (const { id, cells, leftOut } of joined) {
+    const known = new Set(cells.map(({ key }) => key));
+    for (const { cell, why } of leftOut)
+      if (!known.has(cell)) tell(context, `note: ${id} is incomplete: ${cell} is missing: ${why}`);
   }
 }

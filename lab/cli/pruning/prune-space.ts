@@ -1,14 +1,39 @@
 import { cacheFolder } from '../../host/folders.ts';
-import { counted } from '../../util/counted.ts';
-import { openFiles, sizeInWords } from '../../util/disk-usage.ts';
+import { openFiles, spaceOf } from '../../util/disk-usage.ts';
 import { HostError, messageOf } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
 import { knownHomes } from '../labs/lab-homes.ts';
-import { table } from '../output.ts';
-import { cachedImages, deleteImage, type CachedImage } from './cached-images.ts';
-import { deleteCluster, savedClusters, type SavedCluster } from './saved-clusters.ts';
+import { existsSync } from 'node:fs';
+import { readdir, realpath, rename, rm, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { qemuProvider } from '../../providers/qemu.ts';
+import { failedLogsDirectory, labDirectory, withLock } from '../../run/lab-folder.ts';
+import { lockPurpose } from '../../util/file-lock.ts';
+import { isRunning, providerOfLab } from '../labs/known-labs.ts';
+import { filesBelow } from '../../providers/qemu/disk-chain.ts';
+import { stateOfBuild } from '../../util/cached-build.ts';
 
-export interface SpaceRequest {
+/** A folder that takes space on the disk. */
+interface Stored {
+  path: string;
+  bytes: number;
+  usedAt: Date;
+  /** Why it cannot be deleted, e.g. `running` or `needed by <folder of a cluster>`; null if nothing uses it. */
+  inUse: string | null;
+}
+
+/** A cluster of the QEMU provider with its disks, in any folder of this user. */
+export interface SavedCluster extends Stored {
+  home: string;
+  name: string;
+}
+
+/** Something that lab builds again when it is needed. */
+export interface CachedImage extends Stored {
+  kind: string;
+}
+
+interface SpaceRequest {
   frozen: boolean;
   images: boolean;
   /** Only what was not used for so many days. */
@@ -31,15 +56,14 @@ export interface Space {
 /** Lists frozen clusters of all folders and cached images, and deletes what is asked for. Whatever a cluster uses stays. */
 export async function pruneSpace(context: CliContext, request: SpaceRequest): Promise<Space> {
   const now = Date.now();
-  const isGoing = (isAsked: boolean, { inUse, usedAt }: Pick<SavedCluster, 'inUse' | 'usedAt'>): boolean =>
+  const isGoing = (isAsked: boolean, { inUse, usedAt }: Stored): boolean =>
     isAsked && inUse === null && now - usedAt.getTime() >= (request.olderThanDays ?? 0) * 86_400_000;
-  const clusters = await savedClusters(await knownHomes(context), openFiles);
+  const clusters = await savedClusters(await knownHomes(context));
   const frozen = clusters.map((each) => ({ ...each, remove: isGoing(request.frozen, each) }));
   if (request.remove)
-    for (const each of frozen)
-      if (each.remove) each.remove = await explained(each.path, deleteCluster(each, openFiles));
+    for (const each of frozen) if (each.remove) each.remove = await explained(each.path, deleteCluster(each));
   const staying = frozen.filter((each) => !each.remove);
-  const found = await cachedImages(cacheFolder(context.env), staying, await openFiles());
+  const found = await cachedImages(cacheFolder(context.env), staying);
   const images = found.map((each) => ({ ...each, remove: isGoing(request.images, each) }));
   if (request.remove)
     for (const each of images) if (each.remove) await explained(each.path, deleteImage(each));
@@ -55,38 +79,89 @@ async function explained<T>(path: string, work: Promise<T>): Promise<T> {
   }
 }
 
-/** `2 frozen clusters, 3.1 GiB (--frozen)`, for each kind of which something could be deleted. */
-export function deletable({ frozen, images }: Space): string[] {
-  const unused = (all: readonly (SavedCluster | CachedImage)[]): typeof all =>
-    all.filter(({ inUse }) => inUse === null);
-  return [
-    ...(unused(frozen).length === 0 ? [] : [`${total(unused(frozen), 'frozen cluster')} (--frozen)`]),
-    ...(unused(images).length === 0 ? [] : [`${total(unused(images), 'unused image')} (--images)`]),
-  ];
+/** Lists the clusters of all these folders. Those of Vagrant are missing, because their disks belong to the hypervisor. */
+async function savedClusters(homes: readonly string[]): Promise<SavedCluster[]> {
+  const open = await openFiles();
+  const clusters: SavedCluster[] = [];
+  for (const home of homes)
+    for (const name of (await readdir(home).catch(() => [])).sort()) {
+      const path = labDirectory(home, name);
+      if ((await providerOfLab(home, name)) !== 'qemu') continue;
+      const used = await stat(path).catch(() => undefined);
+      if (used === undefined) continue;
+      const bytes = await spaceOf(path);
+      clusters.push({ home, name, path, bytes, usedAt: used.mtime, inUse: await whyInUse(home, name, open) });
+    }
+  return clusters;
 }
 
-export function total(all: readonly { bytes: number }[], one: string): string {
-  return `${counted(all.length, one)}, ${sizeInWords(all.reduce((sum, { bytes }) => sum + bytes, 0))}`;
+/** Deletes a frozen cluster with its snapshot, disks and keys. @returns false if it was started meanwhile */
+async function deleteCluster({ home, name, path }: SavedCluster): Promise<boolean> {
+  if (!existsSync(path)) return true;
+  return await withLock(path, 'deleting it', async () => {
+    if (await runs(home, name, await openFiles())) return false;
+    await qemuProvider({ home }).destroy(name, { purge: true });
+    await rm(failedLogsDirectory(home, name), { recursive: true, force: true });
+    return true;
+  });
 }
 
-/** One line for each cluster: folder, size, and last use or what uses it. */
-export function clusterLines(clusters: readonly SavedCluster[]): string {
-  return table(
-    clusters.map(({ path, bytes, usedAt, inUse }) => [
-      path,
-      sizeInWords(bytes),
-      inUse === null ? `last used ${day(usedAt)}` : `in use: ${inUse}`,
-    ]),
-  );
+async function whyInUse(home: string, name: string, open: ReadonlySet<string>): Promise<string | null> {
+  const busyWith = await lockPurpose(join(labDirectory(home, name), 'lock'));
+  if (busyWith !== undefined) return busyWith;
+  return (await runs(home, name, open)) ? 'running' : null;
 }
 
-/** One line for each image. */
-export function imageLines(images: readonly CachedImage[]): string {
-  return table(
-    images.map(({ kind, path, bytes, inUse }) => [path, kind, sizeInWords(bytes), inUse ?? 'unused']),
-  );
+/** Its runtime folder is elsewhere for a cron job, for which open files show that it runs. */
+async function runs(home: string, name: string, open: ReadonlySet<string>): Promise<boolean> {
+  if (await isRunning(home, { name, provider: 'qemu' })) return true;
+  const path = labDirectory(home, name);
+  const folder = `${await realpath(path).catch(() => path)}/`;
+  return [...open].some((file) => file.startsWith(folder));
 }
 
-function day(date: Date): string {
-  return date.toISOString().slice(0, 10);
+const kinds = { images: 'system image', bases: 'base machine', boxes: 'Vagrant box' } as const;
+const leavingPrefix = '.removing-';
+
+/**
+ * Lists the images in the cache. One is in use if a cluster is built on it, frozen ones included, or a process has it open. While a
+ * command uses a cluster or builds an image, all are in use.
+ * @param clusters those that stay
+ */
+async function cachedImages(cache: string, clusters: readonly SavedCluster[]): Promise<CachedImage[]> {
+  const open = await openFiles();
+  const users: { files: ReadonlySet<string>; why: string }[] = [];
+  for (const { path } of clusters) users.push({ files: await filesBelow(path), why: `needed by ${path}` });
+  users.push({ files: open, why: 'open in a running program' });
+  const busy = clusters.find(({ inUse }) => inUse !== null && inUse !== 'running');
+  let everythingInUse = busy === undefined ? null : `kept while ${busy.path} is busy`;
+  const images: CachedImage[] = [];
+  for (const [folder, kind] of Object.entries(kinds))
+    for (const entry of await readdir(join(cache, folder), { withFileTypes: true }).catch(() => [])) {
+      if (!entry.isDirectory()) continue;
+      const path = join(cache, folder, entry.name);
+      const state = await stateOfBuild(join(cache, folder), entry.name);
+      if (state === 'under way') {
+        everythingInUse ??= 'kept while an image is being built';
+        continue;
+      }
+      const real = await realpath(path).catch(() => path);
+      const user = users.find(({ files }) => [...files].some((file) => file.startsWith(`${real}/`)));
+      images.push({
+        kind: state === 'killed' || entry.name.startsWith(leavingPrefix) ? 'unfinished' : kind,
+        path,
+        bytes: await spaceOf(path),
+        usedAt: (await stat(path).catch(() => undefined))?.mtime ?? new Date(),
+        inUse: user?.why ?? null,
+      });
+    }
+  return images.map((image) => ({ ...image, inUse: image.inUse ?? everythingInUse }));
+}
+
+/** Deletes an image. It is renamed first, so that a command that starts now builds it again. */
+async function deleteImage({ path }: CachedImage): Promise<void> {
+  const name = basename(path);
+  const leaving = join(dirname(path), name.startsWith(leavingPrefix) ? name : `${leavingPrefix}${name}`);
+  if (leaving !== path) await rename(path, leaving);
+  await rm(leaving, { recursive: true, force: true });
 }

@@ -15,6 +15,7 @@ import { tell } from '../output.ts';
 import type { GlobalOptions } from '../program.ts';
 import { stackFrom } from '../scenarios/own-stack.ts';
 import { ensureSuited } from '../scenarios/scenario-support.ts';
+import type { RunRecord } from '../../results/record.ts';
 
 /** Runs on one cluster, in order. */
 export interface Batch extends RequestedLab {
@@ -34,12 +35,6 @@ interface Wanted {
   onlyThese: boolean;
   /** How often each failed run is repeated. */
   repeat: number;
-}
-
-interface FailedRuns {
-  batches: Batch[];
-  /** True if a failed run cannot be repeated. */
-  isIncomplete: boolean;
 }
 
 type Series = Pick<RunSummary, 'stack' | 'edition' | 'scenario' | 'settings' | 'seed'>;
@@ -62,14 +57,15 @@ export function newestSeries<Run extends Series>(runs: readonly Run[]): Run[][] 
 }
 
 /**
- * Plans to repeat what did not pass, with the same settings and timing. Runs that cannot be repeated are skipped, with a note.
+ * Plans to repeat what did not pass, with the same settings and timing. Runs that cannot be repeated are skipped, with a note,
+ * and make the plan incomplete.
  * @throws UsageError if there is no run of these scenarios
  */
 export async function failedBatches(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
   { out, stack, scenarios, onlyThese, repeat }: Wanted,
-): Promise<FailedRuns> {
+): Promise<{ batches: Batch[]; isIncomplete: boolean }> {
   const store = openStore(resolve(context.cwd, out));
   const chosen = stack === undefined ? undefined : await stackFrom(stack, context);
   const wanted = newestSeries(await store.summaries()).filter(
@@ -124,12 +120,14 @@ async function failedTimings(
   const newest = new Map<number, { timing: Repeat | undefined; passed: boolean }>();
   for (const { id, seed, verdict } of series) {
     const blow = seed === null ? null : (await store.readRecord(id)).blow;
-    newest.set(blow?.run ?? 0, {
-      timing: blow === null ? undefined : { seed: blow.seed, run: blow.run, of: blow.of },
-      passed: verdict === 'pass',
-    });
+    newest.set(blow?.run ?? 0, { timing: timingOf(blow), passed: verdict === 'pass' });
   }
   return [...newest.values()].filter(({ passed }) => !passed).map(({ timing }) => timing);
+}
+
+/** What gives another run the timing of a recorded one. */
+export function timingOf(blow: RunRecord['blow']): Repeat | undefined {
+  return blow === null ? undefined : { seed: blow.seed, run: blow.run, of: blow.of };
 }
 
 function sameLab(one: Pick<Series, 'stack' | 'edition' | 'settings'>, other: typeof one): boolean {

@@ -13,7 +13,7 @@ import { renderTerminal } from '../../../reports/run/terminal.ts';
 import { latestLink } from '../../store/latest-link.ts';
 import type { CliContext } from '../context.ts';
 import { defaultOut } from '../options.ts';
-import { isLively, print, printColoured, printJson, tell } from '../output.ts';
+import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
 import type { GlobalOptions } from '../program.ts';
 
 /** The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. */
@@ -25,14 +25,13 @@ export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[]): numb
 /**
  * Draws a record on the terminal and as a page beside record.json. A report that cannot be drawn or written is reported and
  * fails nothing: the record is there.
- * @param isOnly true if no other run follows, so that `latest` still means this one when the result is read
+ * @param options `isOnly` is true if no other run follows, so that `latest` still means this one when the result is read
  */
 export async function present(
   context: CliContext,
-  options: GlobalOptions & { out: string },
+  options: GlobalOptions & { out: string; isOnly: boolean },
   record: RunRecord,
   directory: string,
-  { isOnly }: { isOnly: boolean },
 ): Promise<void> {
   const page = await writePage(record, directory).catch((error: unknown) => {
     tell(context, `note: the report of ${record.id} could not be written: ${messageOf(error)}`);
@@ -46,8 +45,7 @@ export async function present(
     );
     return;
   }
-  const colour = isLively(context.stdout, context.env, options);
-  const layout = { colour, width: context.stdout.columns ?? 100 };
+  const layout = layoutOf(context, options);
   printColoured(context, renderTerminal(record, layout));
   if (options.verbose === true && record.windows.length > 0) {
     print(context, '');
@@ -57,7 +55,7 @@ export async function present(
     );
   }
   const results = resolve(context.cwd, options.out);
-  const isLatest = isOnly && (await leadsTo(join(results, latestLink), directory));
+  const isLatest = options.isOnly && (await leadsTo(join(results, latestLink), directory));
   const folder = shown(context, isLatest ? join(results, latestLink) : directory);
   const isDefault = isLatest && options.out === (context.env['LAB_OUT'] ?? defaultOut);
   print(
@@ -82,26 +80,17 @@ export async function writePage(record: RunRecord, directory: string): Promise<s
   return page;
 }
 
-export function printRecords(
+/** Prints repeated runs as a distribution, with --json beside the records. Other runs were presented one by one. */
+export function printRuns(
   context: CliContext,
   options: GlobalOptions,
   records: readonly RunRecord[],
+  { asRepeats }: { asRepeats: boolean },
 ): void {
-  if (options.json === true) printJson(context, records);
-}
-
-/** Repeated runs as a distribution; with --json the summaries beside the records. */
-export function printRepeats(
-  context: CliContext,
-  options: GlobalOptions,
-  records: readonly RunRecord[],
-): void {
-  const summaries = summariseRepeats(records);
-  if (options.json === true) printJson(context, { summaries, records });
-  else if (records.length > 0) {
-    const colour = isLively(context.stdout, context.env, options);
-    printColoured(context, renderRepeats(summaries, { colour, width: context.stdout.columns ?? 100 }));
-  }
+  const summaries = asRepeats ? summariseRepeats(records) : undefined;
+  if (options.json === true) printJson(context, summaries === undefined ? records : { summaries, records });
+  else if (summaries !== undefined && records.length > 0)
+    printColoured(context, renderRepeats(summaries, layoutOf(context, options)));
 }
 
 /** A path as the user would type it. */

@@ -1,20 +1,22 @@
 import { join, relative, resolve, sep } from 'node:path';
-import { renderRunsCsv } from '../../../reports/runs/csv.ts';
+import { renderRunsCsv, renderRunsJunit, renderRunsMarkdown } from '../../../reports/runs/for-ci.ts';
 import { renderRunsHtml } from '../../../reports/runs/html.ts';
-import { renderRunsJunit } from '../../../reports/runs/junit.ts';
 import type { ListedRun } from '../../../reports/runs/listed-run.ts';
-import { renderRunsMarkdown } from '../../../reports/runs/markdown.ts';
 import { messageOf } from '../../util/errors.ts';
-import { replaceOwnFile } from '../../util/files.ts';
+import { replaceFile, replaceOwnFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import type { CliContext } from '../context.ts';
-import { print, tell } from '../output.ts';
+import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
 import type { GlobalOptions } from '../program.ts';
 import { shown } from './print-run.ts';
 import type { KeptRecord } from './records.ts';
+import type { RunRecord } from '../../results/record.ts';
+import { renderSweepHtml } from '../../../reports/sweep/html.ts';
+import { renderSweep } from '../../../reports/sweep/text.ts';
+import { sweepOf } from '../../../reports/sweep/sweep.ts';
 
 /** The page of several runs, in the results folder. */
-export const runsPage = 'runs.html';
+const runsPage = 'runs.html';
 
 const writers: readonly { file: string; render: (runs: readonly ListedRun[]) => string }[] = [
   { file: runsPage, render: renderRunsHtml },
@@ -60,4 +62,33 @@ function isReport(text: string): boolean {
   return /Runs of one command|<testsuites name="lab scenario"|^run,stack,|^\| Scenario \| Stack \| Verdict /m.test(
     text,
   );
+}
+
+/** Writes sweep.html and sweep.json. If that fails, a note says so. */
+export async function drawSweep(
+  context: CliContext,
+  folder: string,
+  records: readonly RunRecord[],
+): Promise<void> {
+  try {
+    const sweep = sweepOf(records);
+    await replaceFile(join(folder, 'sweep.html'), renderSweepHtml(sweep));
+    await replaceFile(join(folder, 'sweep.json'), `${JSON.stringify(sweep, null, 2)}\n`);
+  } catch (error) {
+    tell(context, `note: cannot write the report of the sweep: ${messageOf(error)}`);
+  }
+}
+
+export function printSweep(
+  context: CliContext,
+  options: GlobalOptions,
+  folder: string,
+  records: readonly RunRecord[],
+): void {
+  const sweep = sweepOf(records);
+  if (options.json === true) printJson(context, sweep);
+  else {
+    printColoured(context, renderSweep(sweep, layoutOf(context, options)));
+    print(context, `Report: ${shown(context, join(folder, 'sweep.html'))}`);
+  }
 }

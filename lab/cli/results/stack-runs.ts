@@ -1,4 +1,3 @@
-import type { Edition } from '../../plans/plan.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import type { Stack } from '../../stack.ts';
 
@@ -8,53 +7,25 @@ type RunOfStack = Pick<
   'id' | 'stack' | 'edition' | 'scenario' | 'provider' | 'verdict' | 'startedAt'
 >;
 
-export interface ToldRun {
-  run: string;
-  scenario: string;
-  provider: string;
-  startedAt: string;
-}
+export type StackRuns = ReturnType<typeof stackRuns>;
+type ToldRun = ReturnType<typeof newest>;
 
-/** The latest results of an edition. Runs with the verdict `unknown` do not count. */
-export interface EditionRuns {
-  edition: Edition;
-  platform: string;
-  /** Whether any run has passed or failed. */
-  ran: boolean;
-  newestPass: ToldRun | null;
-  newestFail: ToldRun | null;
-}
-
-export interface StackRuns {
-  name: string;
-  title: string;
-  article: NonNullable<Stack['article']> | null;
-  editions: EditionRuns[];
-}
-
-/** @param runs in the order of the history */
-export function stackRuns(stack: Stack, runs: readonly RunOfStack[]): StackRuns {
+/**
+ * Returns the latest results of each edition. Runs with the verdict `unknown` do not count.
+ * @param runs in the order of the history
+ */
+export function stackRuns(stack: Stack, runs: readonly RunOfStack[]) {
   const { name, title, article = null } = stack;
-  return {
-    name,
-    title,
-    article,
-    editions: stack.editions.map((edition) => {
-      const own = runs.filter((run) => run.stack === name && run.edition === edition);
-      const newestPass = newest(own, 'pass');
-      const newestFail = newest(own, 'fail');
-      return {
-        edition,
-        platform: stack.platform(edition).name,
-        ran: newestPass !== null || newestFail !== null,
-        newestPass,
-        newestFail,
-      };
-    }),
-  };
+  const editions = stack.editions.map((edition) => {
+    const own = runs.filter((run) => run.stack === name && run.edition === edition);
+    const [newestPass, newestFail] = [newest(own, 'pass'), newest(own, 'fail')];
+    const ran = newestPass !== null || newestFail !== null;
+    return { edition, platform: stack.platform(edition).name, ran, newestPass, newestFail };
+  });
+  return { name, title, article, editions };
 }
 
-function newest(runs: readonly RunOfStack[], verdict: RunSummary['verdict']): ToldRun | null {
+function newest(runs: readonly RunOfStack[], verdict: RunSummary['verdict']) {
   const latest = runs.findLast((run) => run.verdict === verdict);
   if (latest === undefined) return null;
   const { id, scenario, provider, startedAt } = latest;
@@ -62,9 +33,14 @@ function newest(runs: readonly RunOfStack[], verdict: RunSummary['verdict']): To
 }
 
 /** `hard-halt passed 2026-11-21; link-flap failed 2026-11-20` */
-export function describeRuns({ edition, ran, newestPass, newestFail }: EditionRuns): string {
+export function describeRuns({
+  edition,
+  ran,
+  newestPass,
+  newestFail,
+}: StackRuns['editions'][number]): string {
   if (!ran) return edition === 'period' ? 'none; for lab plan only' : 'none yet';
-  const told = (run: ToldRun | null, how: string): string[] =>
+  const told = (run: ToldRun, how: string): string[] =>
     run === null ? [] : [`${run.scenario} ${how} ${run.startedAt.slice(0, 10)}`];
   return [...told(newestPass, 'passed'), ...told(newestFail, 'failed')].join('; ');
 }

@@ -10,6 +10,7 @@ import { checkedExport, isPath, ownExports } from './own-file.ts';
 import { oneOf, strictShape } from '../../util/strict-schema.ts';
 import { scenarioNamed, scenarios, stacks } from '../registry.ts';
 
+const stackNames = stacks.map(({ name }) => name);
 const words = z.string().min(1, 'must not be empty');
 const isFunction = <T>(what: string): z.ZodType<T> =>
   z.custom<T>((value) => typeof value === 'function', `expected a function: ${what}`);
@@ -33,10 +34,7 @@ const OwnScenario = strictShape({
 export async function scenarioFrom(text: string, cwd: string): Promise<Scenario> {
   if (isPath(text)) return await loadScenario(resolve(cwd, text));
   const names = scenarios.map(({ name }) => name);
-  const stack = nearest(
-    text,
-    stacks.map(({ name }) => name),
-  )[0];
+  const [stack] = nearest(text, stackNames);
   // The name of a stack can stand beside those of scenarios.
   if (stack !== undefined && !names.includes(text) && nearest(text, names).length === 0)
     throw new UsageError(`unknown scenario or stack ${inQuotes(text)}`, `did you mean ${stack}?`);
@@ -62,7 +60,7 @@ export interface AskedScenarios {
 
 /** Reads the arguments of `lab scenario`: names, files, patterns, and perhaps the name of a stack. */
 export async function askedScenarios(words: readonly string[], cwd: string): Promise<AskedScenarios> {
-  const [stack, ...more] = words.filter((word) => stacks.some(({ name }) => name === word));
+  const [stack, ...more] = words.filter((word) => stackNames.includes(word));
   if (more.length > 0)
     throw new UsageError('scenarios run on one stack at a time', `e.g. --stack ${stack ?? ''}`);
   const rest = words.filter((word) => word !== stack);
@@ -84,12 +82,8 @@ export async function loadScenario(
   file: string,
   exported?: Readonly<Record<string, unknown>>,
 ): Promise<Scenario> {
-  const scenario = checkedExport(
-    file,
-    'scenario',
-    exported ?? (await ownExports(file)),
-    OwnScenario,
-  ) as Scenario;
+  exported ??= await ownExports(file);
+  const scenario = checkedExport(file, 'scenario', exported, OwnScenario) as Scenario;
   if (scenarios.some(({ name }) => name === scenario.name))
     throw new UsageError(
       `${file}: there is a built-in scenario called ${scenario.name}`,

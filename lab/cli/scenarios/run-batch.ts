@@ -1,10 +1,8 @@
 import { resolve } from 'node:path';
 import type { RunRecord } from '../../results/record.ts';
-import { runOnce } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
-import type { Pool } from '../../workers/pool.ts';
 import { sideBySide } from '../../workers/side-by-side.ts';
 import type { CliContext } from '../context.ts';
 import { aboutKept, isWorthKeeping } from '../labs/kept-cluster.ts';
@@ -14,10 +12,10 @@ import type { GlobalOptions } from '../program.ts';
 import type { Batch } from '../results/failed-runs.ts';
 import { present } from '../results/print-run.ts';
 import type { DrawnProgress } from '../terminal/progress.ts';
-import { jobsOf, openWorkers } from '../workers/jobs.ts';
+import { jobsOf, withRunner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
-export type BatchOptions = GlobalOptions & {
+type BatchOptions = GlobalOptions & {
   out: string;
   keep: boolean;
   keepFailed?: true;
@@ -40,13 +38,8 @@ export async function runBatch(
   progress: DrawnProgress,
 ): Promise<boolean> {
   const outDirectory = resolve(context.cwd, options.out);
-  const note = (text: string): void => {
-    tell(context, text);
-  };
+  const note = tell.bind(undefined, context);
   let takeDown = false;
-  let isKept = options.keep;
-  let pool: Pool | undefined;
-  let view: DrawnProgress | undefined;
   const tasks = runs.flatMap(({ scenario, repeats }) =>
     repeats.map((repeat, i) => ({
       scenario,
@@ -62,40 +55,38 @@ export async function runBatch(
     takeDown = !options.keep && !(await isRunning(spec));
     const isTemporary = takeDown && options.keepFailed !== true;
     const jobs = await jobsOf(context, options, spec, tasks.length);
-    if (jobs > 1) pool = await openWorkers(spec.home, { keepsClusters: true });
-    const shown = (view = progressOfRuns(context, options, { runs: tasks.length, jobs }, progress));
+    const view = progressOfRuns(context, options, { runs: tasks.length, jobs }, progress);
     const known = new Map<Scenario, Promise<RunRecord[]>>();
     const schedule = { jobs, clusterOf: () => spec, isWanted: () => failed.length === 0 };
-    await sideBySide(tasks, schedule, async (task) => {
-      const { scenario, repeat, title } = task;
-      const reading = known.get(scenario) ?? earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
-      known.set(scenario, reading);
-      const earlier = await reading;
-      const { record, directory } = await shown.step(`scenario ${title}`, (inner) =>
-        (pool?.run ?? runOnce)({ ...spec, isTemporary }, scenario, {
-          outDirectory,
-          capture: options.pcap === true,
-          earlier,
-          ...(repeat === undefined ? {} : { repeat }),
-          progress: inner,
-          signal: context.signal,
-        }),
-      );
-      finished.set(task, record);
-      earlier.push(record);
-      await shown.aside(() => present(context, options, record, directory, { isOnly: options.isOnly }));
-      context.signal.throwIfAborted();
-      if (options.keepFailed === true && isWorthKeeping(record)) {
-        failed.push(record);
-        [takeDown, isKept] = [false, true];
-      }
-    });
+    await withRunner(context, { home: spec.home, inWorkers: jobs > 1, keepsClusters: true, view }, (runner) =>
+      sideBySide(tasks, schedule, async (task) => {
+        const { scenario, repeat, title } = task;
+        const reading =
+          known.get(scenario) ?? earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
+        known.set(scenario, reading);
+        const earlier = await reading;
+        const { record, directory } = await view.step(`scenario ${title}`, (inner) =>
+          runner.run({ ...spec, isTemporary }, scenario, {
+            outDirectory,
+            capture: options.pcap === true,
+            earlier,
+            ...(repeat && { repeat }),
+            progress: inner,
+            signal: context.signal,
+          }),
+        );
+        finished.set(task, record);
+        earlier.push(record);
+        await view.aside(() => present(context, options, record, directory));
+        context.signal.throwIfAborted();
+        if (options.keepFailed === true && isWorthKeeping(record)) failed.push(record);
+      }),
+    );
     return failed.length > 0;
   } finally {
     records.push(...tasks.flatMap((task) => finished.get(task) ?? []));
-    view?.end();
-    await pool?.close();
-    if (takeDown) await progress.step('stop the cluster', () => down(spec, { purge: false }));
-    else if (isKept && options.quiet !== true && (await isRunning(spec))) note(aboutKept(spec));
+    if (options.keep || failed.length > 0) {
+      if (options.quiet !== true && (await isRunning(spec))) note(aboutKept(spec));
+    } else if (takeDown) await progress.step('stop the cluster', () => down(spec, { purge: false }));
   }
 }

@@ -15,14 +15,10 @@ export function whyUnsuited(scenario: Scenario, { stack, edition, settings }: Cl
 export function ensureSuited(scenario: Scenario, cluster: Cluster): void {
   const reason = whyUnsuited(scenario, cluster);
   if (reason === undefined) return;
-  const suited = stacks.filter(
-    (each) =>
-      scenario.unsuited?.({
-        stack: each,
-        edition: 'current',
-        settings: resolveSettings(each, 'current', {}),
-      }) === undefined,
-  );
+  const suited = stacks.filter((stack) => {
+    const settings = resolveSettings(stack, 'current', {});
+    return whyUnsuited(scenario, { stack, edition: 'current', settings }) === undefined;
+  });
   throw new UsageError(
     `${scenario.name} does not apply to ${cluster.stack.name}: ${reason}`,
     suited.length === 0

@@ -1,11 +1,9 @@
 import { join } from 'node:path';
 import { cacheFolder } from '../../host/folders.ts';
-import { silent } from '../../util/progress.ts';
-import type { Progress } from '../../util/progress.ts';
-import type { CliContext, OutputStream } from '../context.ts';
-import type { Durations } from '../../util/durations.ts';
-import { durationsIn } from '../../util/durations.ts';
-import { LiveRegion } from './live-region.ts';
+import { silent, type Progress } from '../../util/progress.ts';
+import type { CliContext } from '../context.ts';
+import { durationsIn, type Durations } from '../../util/durations.ts';
+import { openScreen, type ScreenOptions } from './screen.ts';
 import { isLively, painter } from '../output.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import type { GlobalOptions } from '../program.ts';
@@ -17,21 +15,32 @@ export interface DrawnProgress extends Progress {
   end(): void;
 }
 
-export interface ProgressOptions {
-  stream: OutputStream;
-  style: 'live' | 'plain';
-  durations: Durations;
-  nowMs?: () => number;
-}
-
 /** Progress as the options and the terminal ask for it. */
 export function progressOf(context: CliContext, options: GlobalOptions): DrawnProgress {
   if (options.quiet === true) return { ...silent, aside: (work) => work(), end: () => undefined };
   return drawProgress({
     stream: context.stderr,
-    style: isLively(context.stderr, context.env, options) ? 'live' : 'plain',
+    style: styleOf(context, options),
     durations: durationsIn(join(cacheFolder(context.env), 'durations.json')),
   });
+}
+
+/** Draws progress while the work runs, and ends it before a result or an error is printed. */
+export async function withProgress<T>(
+  context: CliContext,
+  options: GlobalOptions,
+  work: (progress: DrawnProgress) => Promise<T>,
+): Promise<T> {
+  const progress = progressOf(context, options);
+  try {
+    return await work(progress);
+  } finally {
+    progress.end();
+  }
+}
+
+export function styleOf({ stderr, env }: CliContext, options: GlobalOptions): ScreenOptions['style'] {
+  return isLively(stderr, env, options) ? 'live' : 'plain';
 }
 
 /** Steps that are nested more deeply leave no line in a terminal, unless they have steps of their own or fail. */
@@ -46,22 +55,16 @@ export function drawProgress({
   style,
   durations,
   nowMs = () => performance.now(),
-}: ProgressOptions): DrawnProgress {
-  const zeroMs = nowMs();
-  const paint = painter(style === 'live');
-  const region = style === 'live' ? new LiveRegion(stream, nowMs) : undefined;
-  const stamp = (): string => `[+${seconds(nowMs() - zeroMs)}]`;
-  const line = (text: string): void => {
-    if (region === undefined) stream.write(`${text}\n`);
-    else region.printAbove(text);
-  };
+}: ScreenOptions & { durations: Durations }): DrawnProgress {
+  const isPlain = style === 'plain';
+  const paint = painter(!isPlain);
+  const screen = openScreen({ stream, style, nowMs });
+  const { line } = screen;
 
   /** @param onStep called when a step begins in this one, which makes it a section */
   const inside = (path: readonly string[], onStep: () => void): Progress => ({
-    note: (outside) => {
-      const text = printableLines(outside);
-      if (region === undefined) line(`${stamp()} ${indent(path.length)}${text}`);
-      else line(`${indent(path.length)}${paint('dim', text)}`);
+    note: (text) => {
+      line(`${indent(path.length)}${paint('dim', printableLines(text))}`);
     },
     step: async (outside, work) => {
       onStep();
@@ -71,11 +74,9 @@ export function drawProgress({
       const expectedMs = durations.expectedMs(key);
       const margin = indent(path.length);
       const startedMs = nowMs();
-      const row = region?.begin({ text: `${margin}${title}`, startedMs, expectedMs });
-      if (region === undefined)
-        line(
-          `${stamp()} ${margin}${title}${expectedMs === undefined ? '' : ` (about ${seconds(expectedMs)})`}`,
-        );
+      const row = { text: `${margin}${title}`, startedMs, expectedMs };
+      screen.add(row);
+      if (isPlain) line(`${row.text}${expectedMs === undefined ? '' : ` (about ${seconds(expectedMs)})`}`);
       try {
         const value = await work(
           inside([...path, title], () => {
@@ -84,16 +85,18 @@ export function drawProgress({
         );
         const tookMs = nowMs() - startedMs;
         durations.remember(key, tookMs);
-        row?.end();
-        if (region === undefined) line(`${stamp()} ${margin}${title}: done in ${seconds(tookMs)}`);
+        screen.remove(row);
+        if (isPlain) line(`${row.text}: done in ${seconds(tookMs)}`);
         else if (isSection) line(`${margin}${paint('green', '✔')} ${title} ${paint('dim', seconds(tookMs))}`);
         return value;
       } catch (error) {
-        const tookMs = nowMs() - startedMs;
-        row?.end();
-        if (region === undefined) line(`${stamp()} ${margin}${title}: failed after ${seconds(tookMs)}`);
-        else
-          line(`${margin}${paint('red', '✘')} ${title} ${paint('dim', `failed after ${seconds(tookMs)}`)}`);
+        const failed = `failed after ${seconds(nowMs() - startedMs)}`;
+        screen.remove(row);
+        line(
+          isPlain
+            ? `${row.text}: ${failed}`
+            : `${margin}${paint('red', '✘')} ${title} ${paint('dim', failed)}`,
+        );
         throw error;
       }
     },
@@ -101,9 +104,9 @@ export function drawProgress({
 
   return {
     ...inside([], () => undefined),
-    aside: (work) => region?.aside(work) ?? work(),
+    aside: screen.aside,
     end: () => {
-      region?.end();
+      screen.end();
       durations.save();
     },
   };

@@ -1,34 +1,30 @@
 import { spoken } from '../../util/duration.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { median } from '../../util/statistics.ts';
-import type { CliContext, OutputStream } from '../context.ts';
-import { isLively, painter } from '../output.ts';
+import type { CliContext } from '../context.ts';
+import { painter } from '../output.ts';
 import type { GlobalOptions } from '../program.ts';
-import { LiveRegion, type Row } from '../terminal/live-region.ts';
-import { flatSteps, type DrawnProgress } from '../terminal/progress.ts';
+import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';
+import { flatSteps, styleOf, type DrawnProgress } from '../terminal/progress.ts';
 
-export interface WorkersViewOptions {
-  stream: OutputStream;
-  style: 'live' | 'plain';
+interface Size {
   /** Infinity if their number is not known. */
   runs: number;
   jobs: number;
-  nowMs?: () => number;
 }
 
 /** Progress for so many runs. @param usual shows them if there is one at a time, or nothing is to be shown */
 export function progressOfRuns(
   context: CliContext,
   options: GlobalOptions,
-  size: { runs: number; jobs: number },
+  size: Size,
   usual: DrawnProgress,
 ): DrawnProgress {
   if (size.jobs === 1 || options.quiet === true) return { ...usual, end: () => undefined };
   usual.note(
     size.runs === Infinity ? `${size.jobs} runs at a time` : `${size.runs} runs, ${size.jobs} at a time`,
   );
-  const style = isLively(context.stderr, context.env, options) ? 'live' : 'plain';
-  return workersView({ stream: context.stderr, style, ...size });
+  return workersView({ stream: context.stderr, style: styleOf(context, options), ...size });
 }
 
 /**
@@ -41,8 +37,7 @@ export function workersView({
   runs,
   jobs,
   nowMs = () => performance.now(),
-}: WorkersViewOptions): DrawnProgress {
-  const zeroMs = nowMs();
+}: ScreenOptions & Size): DrawnProgress {
   const paint = painter(style === 'live');
   const tookMs: number[] = [];
   const rows = new Set<Row>();
@@ -57,14 +52,11 @@ export function workersView({
       freeMs.push(eachMs + (freeMs.sort((a, b) => b - a).pop() ?? 0));
     return `${done}, about ${spoken(Math.max(1000, ...freeMs) / 1000)} left`;
   };
-  const region = style === 'live' ? new LiveRegion(stream, nowMs, () => [tally()]) : undefined;
-  const line = (text: string, isDim = false): void => {
-    if (region === undefined) stream.write(`[+${((nowMs() - zeroMs) / 1000).toFixed(1)} s] ${text}\n`);
-    else region.printAbove(isDim ? paint('dim', text) : text);
-  };
+  const screen = openScreen({ stream, style, nowMs }, () => [tally()]);
+  const { line } = screen;
   return {
     note: (text) => {
-      line(printableLines(text), true);
+      line(paint('dim', printableLines(text)));
     },
     step: async (outside, work) => {
       const title = printable(outside);
@@ -73,32 +65,32 @@ export function workersView({
         startedMs: nowMs(),
         expectedMs: tookMs.length === 0 ? undefined : median(tookMs),
       };
-      const shown = region?.begin(row);
+      screen.add(row);
       rows.add(row);
       let failed = true;
       const begins = (step: string): void => {
         row.text = `${title}: ${step}`;
-        if (region === undefined) line(row.text);
+        if (style === 'plain') line(row.text);
       };
       try {
         const value = await work(
           flatSteps(begins, (text) => {
-            line(`${title}: ${text}`, true);
+            line(paint('dim', `${title}: ${text}`));
           }),
         );
         failed = false;
         return value;
       } finally {
-        shown?.end();
+        screen.remove(row);
         rows.delete(row);
         const ms = nowMs() - row.startedMs;
         if (!failed) tookMs.push(ms);
         const end = `${failed ? 'failed after' : 'done in'} ${spoken(ms / 1000)}`;
-        if (region === undefined) line(`${title}: ${end}; ${tally()}`);
+        if (style === 'plain') line(`${title}: ${end}; ${tally()}`);
         else line(`${failed ? paint('red', '✘') : paint('green', '✔')} ${title} ${paint('dim', end)}`);
       }
     },
-    aside: (work) => region?.aside(work) ?? work(),
-    end: () => region?.end(),
+    aside: screen.aside,
+    end: screen.end,
   };
 }

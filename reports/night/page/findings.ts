@@ -1,13 +1,13 @@
-import { shortSeconds } from '../../shared/figures.ts';
+import { exactSeconds, shortSeconds } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/counted.ts';
-import { h } from '../../shared/html.ts';
-import type { Content, Html } from '../../shared/html.ts';
+import { h, type Content, type Html } from '../../shared/html.ts';
 import { verdictBadge } from '../../run/html/head.ts';
 import type { CellView, NightView, RunView } from '../view.ts';
 import { cellWords, findingWords, runName, signedPercent, signedSeconds } from '../words.ts';
 import { errorList } from '../../run/verdict.ts';
-import { phaseComparison } from './phase-bars.ts';
-import { stripPlot } from './strip.ts';
+import { phaseColour, phaseLabel } from '../../../lab/results/phases.ts';
+import { phaseChanges, phaseMedians, type PhaseChange } from '../phases.ts';
+import { distributionOf } from '../../../lab/util/statistics.ts';
 
 /** Each regression with its plots, phases and runs. */
 export function regressionSection({ regressed: cells }: NightView): Html {
@@ -102,4 +102,151 @@ function runLink({ page, attempt }: RunView, name: string): Html {
   return page === null
     ? h`<span title="${attempt.run}">${name}</span>`
     : h`<a href="${page}" title="${attempt.run}">${name}</a>`;
+}
+
+/** The phases before and tonight as two bars of one scale, and as a table; the one that changed most is marked. */
+function phaseComparison(cell: CellView): Html {
+  const changes = phaseChanges(
+    phaseMedians(cell.history),
+    phaseMedians(cell.measured.flatMap(({ summary }) => summary ?? [])),
+  );
+  if (changes.length === 0) return h``;
+  const before = sumOf(changes, 'beforeSeconds');
+  const now = sumOf(changes, 'nowSeconds');
+  const longest = Math.max(before, now);
+  const grown = cell.judged.phase?.name;
+  return h`<h4>Phases</h4>
+${longest > 0 && [bar('Before', changes, 'beforeSeconds', longest), bar('Tonight', changes, 'nowSeconds', longest)]}
+<div class="scroll" role="region" tabindex="0" aria-label="${`Phases of ${cell.cell.scenario} on ${cell.row}`}"><table class="phase-table" role="table">
+<thead role="rowgroup"><tr role="row"><th scope="col" role="columnheader">Phase</th>${[
+    'Before',
+    'Tonight',
+    'Change',
+  ].map(
+    (name) => h`<th scope="col" role="columnheader" class="num">${name}</th>`,
+  )}<th scope="col" role="columnheader" class="governed">Governed by</th></tr></thead>
+<tbody role="rowgroup">${changes.map((change, i) => phaseRow(change, i, change.name === grown))}</tbody></table></div>
+<p class="note">Medians of each phase over the runs in which its end was observed; they need not add up to the median stall. – is not observed.</p>`;
+}
+
+function phaseRow(change: PhaseChange, i: number, isGrown: boolean): Html {
+  const seconds = (value: number | null): string => (value === null ? '–' : exactSeconds(value));
+  const { beforeSeconds, nowSeconds, differenceSeconds, governedBy } = change;
+  return h`<tr role="row"><th scope="row" role="rowheader"><span class="key p${phaseColour(change.name)}" aria-hidden="true">${i + 1}</span>${phaseLabel(change.name)}${
+    isGrown && h` <em class="tag grown">changed most</em>`
+  }</th><td role="cell" class="num">${seconds(beforeSeconds)}</td><td role="cell" class="num">${seconds(nowSeconds)}</td><td role="cell" class="num">${
+    differenceSeconds === null ? '–' : signedSeconds(differenceSeconds)
+  }</td><td role="cell" class="governed">${governedBy !== null && h`<code>${governedBy}</code>`}</td></tr>
+`;
+}
+
+type Side = 'beforeSeconds' | 'nowSeconds';
+
+function bar(name: string, changes: readonly PhaseChange[], side: Side, longest: number): Html {
+  const total = sumOf(changes, side);
+  const told = changes
+    .flatMap((change) => {
+      const seconds = change[side];
+      return seconds === null ? [] : [`${phaseLabel(change.name)} ${shortSeconds(seconds)}`];
+    })
+    .join(', ');
+  if (total === 0)
+    return h`<div class="row bars"><div class="label">${name}</div><p class="note">nothing observed</p></div>`;
+  return h`<div class="row bars"><div class="label">${name}</div><div class="bar" role="img" aria-label="${`${name}: ${told}`}" style="${`width:${((total / longest) * 100).toFixed(2)}%`}">${changes.map(
+    (change, i) => {
+      const seconds = change[side];
+      return (
+        seconds !== null &&
+        seconds > 0 &&
+        h`<span class="part p${phaseColour(change.name)}" style="${`flex-grow:${((seconds / total) * 1000).toFixed(3)}`}" title="${`${phaseLabel(change.name)} ${shortSeconds(seconds)}`}"><b>${i + 1}</b><i>${phaseLabel(change.name)}</i></span>`
+      );
+    },
+  )}</div></div>`;
+}
+
+function sumOf(changes: readonly PhaseChange[], side: Side): number {
+  return changes.reduce((sum, change) => sum + (change[side] ?? 0), 0);
+}
+
+const across = 1000;
+const down = 100;
+/** Dots that would be closer than this are drawn above each other. */
+const apart = 16;
+const lanes = 5;
+
+/** Plots the stalls before and tonight, with a dot for each run and a line for the median. */
+function stripPlot(before: readonly number[], now: readonly number[]): Html {
+  const all = [...before, ...now];
+  if (all.length === 0) return h``;
+  const scale = scaleOf(all);
+  const rows = [
+    { name: `Before, ${counted(before.length, 'run')}`, values: before, kind: 'dots' },
+    { name: `Tonight, ${counted(now.length, 'run')}`, values: now, kind: 'dots tonight' },
+  ];
+  return h`<figure class="strip"><div role="img" aria-label="${inWords(before, now)}">
+${rows.map(
+  ({ name, values, kind }) => h`<div class="row"><div class="label">${name}</div>
+<div class="plot"><svg viewBox="0 0 ${across} ${down}" preserveAspectRatio="none" aria-hidden="true"><path class="grid" d="${scale.ticks.map((tick) => `M${scale.x(tick)} 0V${down}`).join('')}"/>${median(values, scale)}<path class="${kind}" d="${dots(values, scale)}"/></svg></div></div>
+`,
+)}<div class="row lane axis"><div class="label"></div><div class="track">${scale.ticks.map(
+    (tick) =>
+      h`<span class="tick middle" style="${`left:${(Number(scale.x(tick)) / 10).toFixed(2)}%`}">${scale.label(tick)}</span>`,
+  )}</div></div></div>
+<figcaption>Stall of each run; the line is the median.</figcaption></figure>`;
+}
+
+interface Scale {
+  ticks: number[];
+  x(seconds: number): string;
+  label(seconds: number): string;
+}
+
+/** Returns an axis for the values, with steps of 1, 2 or 5. */
+function scaleOf(values: readonly number[]): Scale {
+  const least = Math.min(...values);
+  const most = Math.max(...values);
+  const span = Math.max(most - least, most * 0.1, 0.1);
+  const from = Math.max(0, least - span * 0.12);
+  const to = most + span * 0.12;
+  const rough = (to - from) / 5;
+  const decade = 10 ** Math.floor(Math.log10(rough));
+  const step = decade * ([1, 2, 5].find((each) => each * decade >= rough) ?? 10);
+  const ticks: number[] = [];
+  for (let i = Math.ceil(from / step); i * step <= to; i++) ticks.push(i * step);
+  const digits = Math.max(0, -Math.floor(Math.log10(step) + 1e-9));
+  return {
+    ticks,
+    x: (seconds) => (((seconds - from) / (to - from)) * across).toFixed(1),
+    label: (seconds) => `${seconds.toFixed(digits)} s`,
+  };
+}
+
+function dots(values: readonly number[], scale: Scale): string {
+  const taken = Array.from({ length: lanes }, () => -Infinity);
+  return [...values]
+    .sort((a, b) => a - b)
+    .map((seconds) => {
+      const x = Number(scale.x(seconds));
+      const free = taken.findIndex((last) => x - last >= apart);
+      const lane = free >= 0 ? free : taken.indexOf(Math.min(...taken));
+      taken[lane] = x;
+      // From the middle outwards: 0, 1 above, 1 below, 2 above, 2 below.
+      const offset = Math.ceil(lane / 2) * (lane % 2 === 1 ? -1 : 1);
+      return `M${x.toFixed(1)} ${down / 2 + offset * 16}h0`;
+    })
+    .join('');
+}
+
+function median(values: readonly number[], scale: Scale): Html {
+  const found = distributionOf(values);
+  return found === null ? h`` : h`<path class="median" d="${`M${scale.x(found.median)} 6V94`}"/>`;
+}
+
+function inWords(before: readonly number[], now: readonly number[]): string {
+  const summary = (name: string, values: readonly number[]): string => {
+    const found = distributionOf(values);
+    if (found === null) return `${name}: nothing measured`;
+    return `${name}, ${counted(found.count, 'run')}: median ${shortSeconds(found.median)}, from ${shortSeconds(found.least)} to ${shortSeconds(found.worst)}`;
+  };
+  return `Stall. ${summary('Before', before)}. ${summary('Tonight', now)}.`;
 }

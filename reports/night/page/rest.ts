@@ -1,8 +1,7 @@
 import { shortSeconds } from '../../shared/figures.ts';
 import { isVirtual } from '../../../lab/results/host-class.ts';
 import { counted } from '../../../lab/util/counted.ts';
-import { h } from '../../shared/html.ts';
-import type { Content, Html } from '../../shared/html.ts';
+import { h, type Content, type Html } from '../../shared/html.ts';
 import { table } from '../../run/html/facts.ts';
 import { wallTime } from '../../run/html/head.ts';
 import type { CellView, NightView } from '../view.ts';

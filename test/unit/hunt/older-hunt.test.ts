@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { readHunt, saveHunt } from '../../../lab/cli/hunts/hunt-folder.ts';
 import { fits } from '../../../lab/hunt/actions.ts';
-import { remediesFor } from '../../../lab/hunt/remedies.ts';
+import { remediesFor } from '../../../lab/hunt/findings.ts';
 import { gapsOf, headlineOf, summaryOf } from '../../../reports/hunt/words.ts';
 import { inFolder } from '../cli/run-lab.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { remediesFor } from '../../../lab/hunt/remedies.ts';
+import { remediesFor } from '../../../lab/hunt/findings.ts';
 import { inFolder, runLab } from '../cli/run-lab.ts';
 
 describe('the remedies of a hunt', () => {

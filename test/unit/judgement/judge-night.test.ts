@@ -1,8 +1,6 @@
 import { expect } from 'chai';
-import type { CellJudgement, Finding } from '../../../lab/results/judgement.ts';
-import { Judgement, Rules } from '../../../lab/results/judgement.ts';
-import { confirmations } from '../../../lab/judgement/confirmations.ts';
-import { judgeNight, type Judged } from '../../../lab/judgement/judge-night.ts';
+import { Judgement, Rules, type CellJudgement, type Finding } from '../../../lab/results/judgement.ts';
+import { confirmations, judgeNight, type Judged } from '../../../lab/judgement/judge-night.ts';
 import { runsWithOtherVersions } from '../../../lab/judgement/suspects.ts';
 import type { RunSummary } from '../../../lab/results/run-summary.ts';
 import { expectGolden } from '../../golden.ts';

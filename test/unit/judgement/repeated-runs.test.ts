@@ -1,6 +1,5 @@
 import { expect } from 'chai';
-import { confirmations } from '../../../lab/judgement/confirmations.ts';
-import { judgeNight, type Judged } from '../../../lab/judgement/judge-night.ts';
+import { confirmations, judgeNight, type Judged } from '../../../lab/judgement/judge-night.ts';
 import { Judgement } from '../../../lab/results/judgement.ts';
 import type { RunSummary } from '../../../lab/results/run-summary.ts';
 import { versionsBehind, versionsDigest } from '../../../lab/results/summarise.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { durationKeys, timesFrom } from '../../../lab/nightly/estimate.ts';
 import type { Durations } from '../../../lab/util/durations.ts';
-import { rememberTimes, resultOf } from '../../../lab/nightly/run-attempt.ts';
+import { rememberTimes, resultOf } from '../../../lab/nightly/run-prepared.ts';
 import { brokenRecord } from '../../fixtures/bad-records.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 

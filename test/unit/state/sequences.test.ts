@@ -7,7 +7,7 @@ import { withStaleArp } from '../../../lab/analysis/stale-arp.ts';
 import { markersOf } from '../../../lab/analysis/window-markers.ts';
 import { serviceOnExpectedNode } from '../../../lab/checks/service-on-expected-node.ts';
 import { stackNamed } from '../../../lab/cli/registry.ts';
-import { resultOf } from '../../../lab/nightly/run-attempt.ts';
+import { resultOf } from '../../../lab/nightly/run-prepared.ts';
 import { longestLockWait } from '../../../lab/results/lock-wait.ts';
 import { parseRecord, type Phase, type RunRecord } from '../../../lab/results/record.ts';
 import type { Takeover } from '../../../lab/stack.ts';

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { nightRequest, type NightOptions } from '../../../../lab/cli/nights/night-request.ts';
+import { nightRequest } from '../../../../lab/cli/nights/night-request.ts';
+import type { NightOptions } from '../../../../lab/cli/commands/nightly.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { inFolder } from '../run-lab.ts';
 

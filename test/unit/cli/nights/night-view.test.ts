@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 import { stripVTControlCharacters } from 'node:util';
-import { matrixLines } from '../../../../lab/cli/nights/night-matrix.ts';
-import { nightView } from '../../../../lab/cli/nights/night-view.ts';
+import { matrixLines, nightView } from '../../../../lab/cli/nights/night-view.ts';
 import type { AttemptResult } from '../../../../lab/nightly/engine.ts';
 import { exampleCell, exampleNight, tasksOf } from '../../../fixtures/night-plans.ts';
 import { expectGolden } from '../../../golden.ts';

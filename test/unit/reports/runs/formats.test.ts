@@ -1,9 +1,7 @@
 import { expect } from 'chai';
-import { renderRunsCsv } from '../../../../reports/runs/csv.ts';
+import { renderRunsCsv, renderRunsJunit, renderRunsMarkdown } from '../../../../reports/runs/for-ci.ts';
 import { renderRunsHtml } from '../../../../reports/runs/html.ts';
-import { renderRunsJunit } from '../../../../reports/runs/junit.ts';
 import type { ListedRun } from '../../../../reports/runs/listed-run.ts';
-import { renderRunsMarkdown } from '../../../../reports/runs/markdown.ts';
 import { brokenRecord, recordWithLoss } from '../../../fixtures/bad-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { leftOpen } from '../../../fixtures/xml.ts';

@@ -1,0 +1,97 @@
+import { stripVTControlCharacters } from 'node:util';
+import { printable } from '../../util/printable.ts';
+import type { OutputStream } from '../context.ts';
+
+export interface Row {
+  /** May be changed while it is shown. */
+  text: string;
+  startedMs: number;
+  expectedMs: number | undefined;
+}
+
+export interface ScreenOptions {
+  stream: OutputStream;
+  style: 'live' | 'plain';
+  nowMs?: () => number;
+}
+
+/** Where progress is drawn. */
+export interface Screen {
+  /** Prints a line that stays. */
+  line: (text: string) => void;
+  /** Shows a row until it is removed. */
+  add: (row: Row) => void;
+  remove: (row: Row) => void;
+  /** Hides the rows while the work prints, also to another stream of the same terminal. */
+  aside: <T>(work: () => Promise<T>) => Promise<T>;
+  end: () => void;
+}
+
+const frames = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '⠏'];
+const redrawEveryMs = 100;
+
+/**
+ * A `live` screen has rows at its bottom that change, one per running step; everything above them stays. A `plain` one shows no rows,
+ * and begins each line with the time since the start.
+ * @param head lines above the rows that are redrawn with them; left out where the terminal is too low for all
+ */
+export function openScreen(
+  { stream, style, nowMs }: Required<ScreenOptions>,
+  head: () => readonly string[] = () => [],
+): Screen {
+  const zeroMs = nowMs();
+  const rows = new Set<Row>();
+  let drawn = 0;
+  let frame = 0;
+  let asides = 0;
+  let timer: NodeJS.Timeout | undefined;
+
+  /** A line that wrapped would take two rows, and the next redraw would leave one behind. */
+  const cut = (line: string): string =>
+    printable(stripVTControlCharacters(line)).slice(0, Math.max(10, (stream.columns ?? 80) - 1));
+  const lineOf = ({ text, startedMs, expectedMs }: Row): string => {
+    const margin = /^ */.exec(text)?.[0] ?? '';
+    const elapsed = `${((nowMs() - startedMs) / 1000).toFixed(0)} s`;
+    const expected = expectedMs === undefined ? '' : ` of about ${(expectedMs / 1000).toFixed(0)} s`;
+    const spinner = frames[frame % frames.length] ?? '';
+    return cut(`${margin}${spinner} ${text.slice(margin.length)} ${elapsed}${expected}`);
+  };
+  /** ECMA-48: CUU moves up, ED 0 clears to the end of the screen. */
+  const redraw = (above = ''): void => {
+    if (style === 'plain' || (drawn === 0 && rows.size === 0 && above === '')) return;
+    const back = drawn === 0 ? '' : `\u001b[${drawn}A\r\u001b[0J`;
+    const shown = asides > 0 ? [] : [...rows].map(lineOf);
+    const top = shown.length === 0 ? [] : head().map(cut);
+    // What has scrolled out of the terminal cannot be drawn over.
+    const lines = top.length + shown.length < (stream.rows ?? 24) ? [...top, ...shown] : shown;
+    drawn = lines.length;
+    stream.write(back + above + lines.map((line) => `${line}\n`).join(''));
+  };
+  const animate = (): void => {
+    frame += 1;
+    redraw();
+  };
+
+  return {
+    line: (text) => {
+      if (style === 'live') redraw(`${text}\n`);
+      else stream.write(`[+${((nowMs() - zeroMs) / 1000).toFixed(1)} s] ${text}\n`);
+    },
+    add: (row) => {
+      if (style === 'live') timer ??= setInterval(animate, redrawEveryMs).unref();
+      rows.add(row);
+      redraw();
+    },
+    remove: (row) => rows.delete(row),
+    aside: (work) => {
+      asides += 1;
+      redraw();
+      return work().finally(() => (asides -= 1));
+    },
+    end: () => {
+      clearInterval(timer);
+      rows.clear();
+      redraw();
+    },
+  };
+}

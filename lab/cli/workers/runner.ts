@@ -1,0 +1,88 @@
+import { cacheFolder } from '../../host/folders.ts';
+import type { LabSpec } from '../../run/spec.ts';
+import type { Pool, PoolOptions } from '../../workers/pool.ts';
+import { hostRoom, jobsFor, reduced, type Jobs } from '../../workers/room.ts';
+import type { CliContext } from '../context.ts';
+import { tell } from '../output.ts';
+import { sourceOf } from '../scenarios/own-scenario.ts';
+import { runOnce, type RunHost } from '../../run/run-once.ts';
+import { down } from '../../run/run.ts';
+import type { Progress } from '../../util/progress.ts';
+import { readyHost } from '../labs/ready-host.ts';
+import { writePage } from '../results/print-run.ts';
+import type { DrawnProgress } from '../terminal/progress.ts';
+
+/** Makes the runs of repeats, sweeps, nights and hunts. Which run comes next, and how many at a time, is up to each of them. */
+export interface Runner extends RunHost {
+  run: typeof runOnce;
+  /** Deletes a cluster that no further run needs. */
+  remove: (spec: LabSpec, progress: Progress) => Promise<void>;
+}
+
+interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
+  /** Gives each run a process and a copy of the cluster, so that several can happen at a time. */
+  inWorkers: boolean;
+  /** Shows the runs, and ends with them. */
+  view?: DrawnProgress;
+}
+
+/** Lends a runner to the work. However the work ends, the machines and files of the workers are removed afterwards. */
+export async function withRunner<T>(
+  context: CliContext,
+  { inWorkers, view, ...place }: RunnerOptions,
+  work: (runner: Runner) => Promise<T>,
+): Promise<T> {
+  let pool: Pool | undefined;
+  try {
+    if (inWorkers) {
+      const { openPool } = await import('../../workers/pool.ts');
+      pool = await openPool({ ...place, program: new URL('main.ts', import.meta.url), sourceOf });
+    }
+    return await work({
+      ready: (spec, progress) => readyHost(context, spec, progress),
+      run: pool?.run ?? runOnce,
+      writePage,
+      remove: (spec, progress) =>
+        pool?.forget(spec) ?? progress.step('remove the lab', () => down(spec, { purge: true })),
+    });
+  } finally {
+    view?.end();
+    await pool?.close();
+  }
+}
+
+interface Asked {
+  jobs?: number | undefined;
+  keep?: boolean | undefined;
+  keepFailed?: boolean | undefined;
+}
+
+/** How many of so many runs there are at a time. Says so if they are fewer than the user asked for. */
+export async function jobsOf(
+  context: CliContext,
+  asked: Asked,
+  spec: LabSpec,
+  runs: number,
+): Promise<number> {
+  if (runs === 1 || asked.jobs === 1) return 1;
+  const { count, note } = await fitting(
+    context,
+    { ...asked, jobs: asked.jobs && Math.min(asked.jobs, runs) },
+    spec,
+  );
+  if (note !== undefined) tell(context, note);
+  return Math.min(count, runs);
+}
+
+async function fitting(context: CliContext, { jobs, keep, keepFailed }: Asked, spec: LabSpec): Promise<Jobs> {
+  const { home, name, provider, stack, edition, settings } = spec;
+  if (keep === true || keepFailed === true)
+    return reduced(jobs ?? 1, 1, `--keep${keep === true ? '' : '-failed'} needs all runs on one cluster`);
+  if (provider.copyOptions === undefined)
+    return reduced(jobs ?? 1, 1, `provider ${provider.name} cannot copy a cluster`);
+  const topology = stack.topology(edition, settings);
+  const { expectedAccelerator } = await import('../../providers/qemu/choose-accelerator.ts');
+  const accelerator = await expectedAccelerator({ ...provider.copyOptions, home }, { name, topology });
+  const room = await hostRoom({ cache: cacheFolder(context.env), labs: home }, accelerator);
+  return jobsFor(jobs, room, [topology]);
+}

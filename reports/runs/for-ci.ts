@@ -1,0 +1,115 @@
+import type { RunSummary } from '../../lab/results/run-summary.ts';
+import { summaryOf } from '../../lab/results/summarise.ts';
+import { csvOf, pairs, summaryColumns, type Value } from '../shared/csv.ts';
+import { reasonsOf, runsSentence, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
+import { renderJunit, withoutAttachments, type Problem, type TestCase } from '../shared/junit.ts';
+import { shownVerdict, verdictSentence } from '../run/verdict.ts';
+import { plain, tableLine } from '../shared/markdown.ts';
+import type { Verdict } from '../../lab/results/record.ts';
+
+/** Columns with their values, named as in the CSV of a night. */
+const columns: readonly (readonly [string, (summary: RunSummary) => Value])[] = [
+  ['run', ({ id }) => id],
+  ['stack', ({ stack }) => stack],
+  ['edition', ({ edition }) => edition],
+  ['scenario', ({ scenario }) => scenario],
+  ['started_at', ({ startedAt }) => startedAt],
+  ['duration_seconds', ({ durationMs }) => Math.round(durationMs) / 1000],
+  ['verdict', ({ verdict, broken }) => (broken === null ? verdict : 'unknown')],
+  ...summaryColumns,
+  ['problem', ({ broken }) => broken],
+  ['seed', ({ seed }) => seed],
+  ['provider', ({ provider }) => provider],
+  ['host_class', ({ hostClass }) => hostClass],
+  ['settings', ({ settings }) => pairs(settings)],
+];
+
+/** Renders a row for each run (RFC 4180). */
+export function renderRunsCsv(runs: readonly ListedRun[]): string {
+  const rows = runs.map(({ record }) => {
+    const summary = summaryOf(record, null);
+    return columns.map(([, value]) => value(summary));
+  });
+  return csvOf([columns.map(([name]) => name), ...rows]);
+}
+
+/** Renders runs as JUnit XML, with a suite for each stack and a test case for each run. */
+export function renderRunsJunit(runs: readonly ListedRun[]): string {
+  const suites = [...groupBy(runs, ({ record }) => record.stack)].map(([stack, own]) => ({
+    name: stack,
+    time: timeOf(own),
+    startedAt: own[0].record.startedAt,
+    cases: own.map(caseOf),
+  }));
+  return renderJunit({ name: 'lab scenario', time: timeOf(runs) }, suites);
+}
+
+function timeOf(runs: readonly ListedRun[]): string {
+  return (runs.reduce((sum, { record }) => sum + record.durationMs, 0) / 1000).toFixed(3);
+}
+
+/** GitLab wants each name once in a suite, so repeated scenarios are numbered. */
+function caseOf(run: ListedRun, i: number, all: readonly ListedRun[]): TestCase {
+  const { record, page } = run;
+  const same = all.filter((each) => each.record.scenario === record.scenario);
+  const number = all.slice(0, i + 1).filter((each) => each.record.scenario === record.scenario).length;
+  return {
+    name: same.length === 1 ? record.scenario : `${record.scenario}, run ${number} of ${same.length}`,
+    classname: record.stack,
+    time: timeOf([run]),
+    problem: problemOf(record),
+    output: [verdictSentence(record), `longest stall: ${stallText(record)}`, `run: ${record.id}`, page],
+  };
+}
+
+function problemOf(record: ListedRun['record']): Problem | undefined {
+  const verdict = shownVerdict(record);
+  if (verdict === 'pass') return undefined;
+  const reasons = reasonsOf(record).map(withoutAttachments);
+  const type =
+    record.broken === null
+      ? (record.checks.find((check) => check.verdict === verdict)?.name ?? verdict)
+      : 'infrastructure';
+  const message = reasons[0] ?? 'no check was run';
+  return {
+    kind: verdict === 'fail' ? 'failure' : 'error',
+    type,
+    message,
+    text: reasons.join('\n') || message,
+  };
+}
+
+const signs: Readonly<Record<Verdict, string>> = { pass: '✓', fail: '✕', unknown: '?' };
+
+/** GitHub accepts 1 MiB for a job summary. */
+const mostRuns = 500;
+
+/** Renders runs as the summary of a CI job, in GitHub's Markdown. */
+export function renderRunsMarkdown(runs: readonly ListedRun[]): string {
+  const verdict = worstVerdict(runs);
+  const shown = runs.slice(0, mostRuns);
+  const rows = shown.map(({ record }) => [
+    plain(record.scenario),
+    plain(record.stack),
+    `${signs[shownVerdict(record)]} ${shownVerdict(record)}`,
+    plain(stallText(record)),
+    plain(record.id),
+  ]);
+  const head = ['Scenario', 'Stack', 'Verdict', 'Longest stall', 'Run'];
+  const reasons = shown.flatMap(({ record }) =>
+    shownVerdict(record) === 'pass'
+      ? []
+      : [
+          `- **${plain(`${record.scenario} on ${record.stack}`)}**`,
+          ...reasonsOf(record).map((reason) => `  - ${plain(reason)}`),
+        ],
+  );
+  const parts = [
+    `## ${signs[verdict]} ${verdict}: ${plain(runsSentence(runs))}`,
+    [head, head.map(() => '---'), ...rows].map(tableLine).join('\n'),
+    ...(runs.length > mostRuns ? [`and ${runs.length - mostRuns} more runs`] : []),
+    ...(reasons.length === 0 ? [] : [`### Not passed\n\n${reasons.join('\n')}`]),
+  ];
+  return `${parts.join('\n\n')}\n`;
+}
