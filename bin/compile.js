@@ -9,7 +9,7 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 
 /** What the compiled program consists of, relative to the project's folder. */
 const sources = ['lab', 'provisioners', 'reports', 'scenarios', 'Vagrantfile.ts', 'index.ts', 'package.json'];
@@ -45,7 +45,7 @@ export async function compile(folder, target = folder) {
 
 /** Removes what is left in dist/ of deleted sources, and drafts of processes that were killed. */
 export function removeOrphans(folder) {
-  const hasSource = (path) => sources.includes(path.split('/')[0]) && existsSync(join(folder, path));
+  const hasSource = (path) => sources.includes(path.split(sep)[0]) && existsSync(join(folder, path));
   for (const file of filesIn(join(folder, 'dist'), '.')) {
     if (file === 'types.tsbuildinfo' || hasSource(file)) continue;
     if (hasSource(file.replace(/(\.d)?\.[jt]s$/, '.ts'))) continue;

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import {
   closeSync,
   existsSync,
@@ -6,7 +6,9 @@ import {
   openSync,
   readFileSync,
   renameSync,
+  statSync,
   unlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -90,6 +92,7 @@ async function takeLock(lockFile) {
     let told = false;
     for (;;) {
       try {
+        utimesSync(mine, new Date(), new Date());
         linkSync(mine, lockFile);
         return () => {
           removeIfThere(lockFile);
@@ -98,7 +101,7 @@ async function takeLock(lockFile) {
         if (error.code !== 'EEXIST') throw error;
       }
       const holder = holderOf(lockFile);
-      if (holder !== undefined && !isAlive(holder)) {
+      if (holder !== undefined && (!isAlive(holder) || isExpired(lockFile))) {
         takeAway(lockFile, holder);
         continue;
       }
@@ -133,6 +136,12 @@ function takeAway(lockFile, deadHolder) {
   } finally {
     removeIfThere(aside);
   }
+}
+
+/** No installation lasts this long, so the id in the lock now belongs to another process. */
+function isExpired(lockFile) {
+  const takenMs = statSync(lockFile, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
+  return Date.now() - takenMs > waitTimeoutMs;
 }
 
 function isAlive(pid) {
@@ -191,13 +200,19 @@ function runNpm(packageFolder, parameters, logFile) {
     const stopTicker = showElapsed();
     let interruptedBy;
     let expired = false;
+    const end = (signal) => {
+      // The child is only the shell there.
+      if (process.platform === 'win32')
+        spawnSync('taskkill', ['/T', '/F', '/PID', String(npm.pid)], { timeout: 30_000 });
+      npm.kill(signal);
+    };
     const interrupt = (signal) => {
       interruptedBy = signal;
-      npm.kill('SIGTERM');
+      end('SIGTERM');
     };
     const timer = setTimeout(() => {
       expired = true;
-      npm.kill('SIGKILL');
+      end('SIGKILL');
     }, installTimeoutMs);
     const finish = (outcome) => {
       clearTimeout(timer);

@@ -15,11 +15,16 @@ export function privateFolder(packageFolder) {
   mkdirSync(cache, { recursive: true });
   unlessThere(() => mkdirSync(folder, { mode: 0o700 }));
   const found = lstatSync(folder);
-  if (!found.isDirectory() || found.uid !== process.geteuid() || (found.mode & 0o022) !== 0)
+  // Windows has neither owners nor modes of this kind; the access list of a user's profile keeps others out.
+  const isShared =
+    process.platform !== 'win32' && (found.uid !== process.geteuid() || (found.mode & 0o022) !== 0);
+  if (!found.isDirectory() || isShared)
     throw Object.assign(new Error(`other users can write ${folder}`), { syscall: 'mkdir' });
-  // What the program imports, and where its sources are.
-  unlessThere(() => symlinkSync(join(packageFolder, 'node_modules'), join(folder, 'node_modules')));
-  unlessThere(() => symlinkSync(packageFolder, join(folder, 'sources')));
+  // What the program imports, and where its sources are. On Windows, only a junction needs no privilege.
+  unlessThere(() =>
+    symlinkSync(join(packageFolder, 'node_modules'), join(folder, 'node_modules'), 'junction'),
+  );
+  unlessThere(() => symlinkSync(packageFolder, join(folder, 'sources'), 'junction'));
   return folder;
 }
 

@@ -1,23 +1,27 @@
 // `npm test`: installs what is missing, then runs the checks, the unit tests, a failover, a hunt and a twin on real virtual machines.
-// `npm test -- --complete` adds the installed package, Vagrant, VirtualBox, the other suites on machines, and the tests marked "[long]".
+// `npm test -- --complete` adds the installed package, Vagrant, VirtualBox, Wine, the other suites on machines, and the tests marked "[long]".
 // `npm test -- --ci` is the same, but leaves out the marked tests if this host would need too long for them.
+// `npm test -- --unit [files]` runs only unit tests. On Windows and macOS, suites that need Linux are named and not run.
 // Suites run side by side, and each prints when it has ended. The output ends with the failures, the time of each suite,
 // and the line "N passed, N failed".
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureDependencies } from '../bin/dependencies.js';
+import { unitTestsOf } from './portable-tests.js';
 import { staticChecks } from './static-checks.js';
 import { sweptFolder } from './swept-folder.js';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
+const isLinux = process.platform === 'linux';
+const unitOnly = process.argv[2] === '--unit' ? process.argv.slice(3) : undefined;
 const isCi = process.argv.includes('--ci');
 const hasAllSuites = isCi || process.argv.includes('--complete');
 let isComplete = hasAllSuites;
-/** On two cores, all tests take 24 to 28 times as long as the static checks. The limit leaves a margin to the 75 minutes of CI. */
-const forecast = { timesStaticChecks: 28, mostMinutes: 60 };
+/** On two cores, all tests take 24 to 28 times as long as the static checks, plus Wine. The limit leaves a margin to the 75 minutes of CI. */
+const forecast = { timesStaticChecks: 29, mostMinutes: 60 };
 /** A suite takes a core and up to two clusters. */
 const lanes = Math.min(4, availableParallelism());
 let passed = 0;
@@ -47,7 +51,7 @@ function run(title, [program, ...args]) {
       ...process.env,
       NO_COLOR: '1',
       FORCE_COLOR: '0',
-      TMPDIR: scratch,
+      [process.platform === 'win32' ? 'TEMP' : 'TMPDIR']: scratch,
       LAB_TEST_FROZEN: scratch,
     };
     const child = spawn(program, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -84,6 +88,7 @@ async function tally([title, command]) {
 }
 
 const mocha = join(folder, 'node_modules', '.bin', 'mocha');
+const unitTests = unitTestsOf(folder, unitOnly);
 const matching = (pattern = '') => [
   '--fail-zero',
   '--grep',
@@ -100,13 +105,20 @@ const suite = (name, pattern) => [
 ];
 const script = (file, ...args) => [process.execPath, '--import', 'tsx', join(folder, 'test', file), ...args];
 const stack = (name) => [`a failover of ${name}`, suite('stacks', `one failover of ${name} `)];
+/** Debian has no Node for Windows, and no program that gets it from conda-forge. */
+const hasWindowsNode =
+  Boolean(process.env.LAB_TEST_WINDOWS_NODE) || spawnSync('micromamba', ['--version']).error === undefined;
+const windows = [
+  'Windows, under Wine',
+  [mocha, '--config', join('test', 'windows', '.mocharc.json'), '--fail-zero'],
+];
 const withAllSuites = (...suites) => (hasAllSuites ? suites : []);
 
 /**
  * The suites that lend their clusters come first, then the longest, so that all lanes end at about the same time. VirtualBox follows
  * the clock of the host, so it runs beside a single cluster. `failover` has the sixth stack.
  */
-const allSuites = () => [
+const linuxSuites = () => [
   ...withAllSuites(['VirtualBox, without Linux guests', script('virtualbox/run.ts', ...matching())]),
   ['a failover on real machines', suite('failover')],
   hasAllSuites
@@ -116,19 +128,36 @@ const allSuites = () => [
   ...withAllSuites(
     ['every fault in a real cluster', suite('contract')],
     ...['pacemaker-centos7', 'pacemaker-nfs', 'heartbeat-etch-iscsi'].map(stack),
+    ...(hasWindowsNode ? [windows] : []),
     ['commands on real machines', suite('e2e')],
     ...['heartbeat-lenny-vm', 'heartbeat-etch-apache'].map(stack),
     ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
     ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],
   ),
-  ['unit tests', [mocha]],
 ];
+const runsAll = isLinux && unitOnly === undefined;
+const allSuites = () => [
+  ...(runsAll ? linuxSuites() : []),
+  ['unit tests', [process.execPath, ...unitTests.args]],
+];
+/** What does not apply to this host. It counts neither as passed nor as failed. */
+const notRun = isLinux
+  ? withAllSuites(
+      ...(hasWindowsNode ? [] : [`${windows[0]}: NOT RUN, needs micromamba or LAB_TEST_WINDOWS_NODE`]),
+    )
+  : [
+      ...withAllSuites('the installed package'),
+      ...linuxSuites().map(([title]) => title),
+      `in test/unit, ${unitTests.leftOut.join(', ')}`,
+    ].map((title) => `${title}: needs Linux`);
 let suites = allSuites();
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 process.on('exit', () => {
   const left = suites.map(([title]) => `== ${title}: not started`);
-  process.stdout.write(`\n${[...failures, ...headings, ...left].join('\n')}\n`);
+  process.stdout.write(
+    `\n${[...failures, ...headings, ...notRun.map((line) => `== ${line}`), ...left].join('\n')}\n`,
+  );
   if (!isComplete) process.stdout.write('Tests marked [long] did not run; --complete has them.\n');
   process.stdout.write(`\n${String(passed)} passed, ${String(failed + left.length)} failed\n`);
 });
@@ -137,24 +166,26 @@ if (problem !== undefined) {
   process.stderr.write(`${problem.message}\nhint: ${problem.hint}\n`);
   process.exit(problem.exitCode);
 }
-const doctor = await run('programs of this host', [
-  process.execPath,
-  join(folder, 'bin', 'lab.js'),
-  'doctor',
-  '--fix',
-]);
-if (doctor.status === 0) passed += 1;
-else failed += 1;
+if (runsAll) {
+  const doctor = await run('programs of this host', [
+    process.execPath,
+    join(folder, 'bin', 'lab.js'),
+    'doctor',
+    '--fix',
+  ]);
+  if (doctor.status === 0) passed += 1;
+  else failed += 1;
+}
 const prepare = async () => {
-  for (const name of ['shellcheck', ...withAllSuites('vagrant')])
+  for (const name of ['shellcheck', ...withAllSuites('vagrant', 'wine')])
     await run(`install ${name}`, script('install-packages.ts', name));
   // It packs the checkout, which writes dist/ again, so no other suite may run meanwhile.
   if (hasAllSuites) await tally(['the installed package', suite('package')]);
 };
-const images = run('build the images', ['nice', ...script('build-images.ts')]);
-const prepared = prepare();
+const images = runsAll && run('build the images', ['nice', ...script('build-images.ts')]);
+const prepared = runsAll && prepare();
 const checksBeganMs = performance.now();
-const found = await staticChecks(folder, { cached: false });
+const found = unitOnly ? { passed: 0, failed: 0 } : await staticChecks(folder, { cached: false });
 const minutes = Math.round((forecast.timesStaticChecks * (performance.now() - checksBeganMs)) / 60_000);
 passed += found.passed;
 failed += found.failed;

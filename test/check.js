@@ -2,14 +2,17 @@
 import { spawn } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { unitTestsOf } from './portable-tests.js';
 import { staticChecks } from './static-checks.js';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
 
 /** The tests have priority. The other checks use the CPU time that they leave. */
 function unitTests() {
-  const mocha = join(folder, 'node_modules', '.bin', 'mocha');
-  const child = spawn(mocha, ['--reporter', 'dot'], { cwd: folder, stdio: 'inherit' });
+  const { args, leftOut } = unitTestsOf(folder);
+  if (leftOut.length > 0)
+    process.stdout.write(`These parts of test/unit need Linux: ${leftOut.join(', ')}\n`);
+  const child = spawn(process.execPath, [...args, '--reporter', 'dot'], { cwd: folder, stdio: 'inherit' });
   return new Promise((resolve) => {
     child.on('error', () => resolve(1));
     child.on('close', (status) => resolve(status ?? 1));

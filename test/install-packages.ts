@@ -1,10 +1,10 @@
-// `npm test` installs programs that only the tests need: `install-packages.ts shellcheck`, or `vagrant`. A failure is only a note.
+// `npm test` installs programs that only the tests need: `install-packages.ts shellcheck`, `vagrant` or `wine`. A failure is only a note.
 import { cacheFolder } from '../lab/host/folders.ts';
 import { ensureHostPackages } from '../lab/host/install.ts';
 import { thisHost } from '../lab/host/programs.ts';
 import { HostError } from '../lab/util/errors.ts';
 import { silent } from '../lab/util/progress.ts';
-import { shellcheckNeeds, vagrantNeeds } from './needs.ts';
+import { shellcheckNeeds, vagrantNeeds, wineNeeds } from './needs.ts';
 
 try {
   await ensureHostPackages({
@@ -13,7 +13,7 @@ try {
     folder: cacheFolder(process.env),
     progress: silent,
     signal: AbortSignal.timeout(10 * 60_000),
-    wanted: process.argv[2] === 'vagrant' ? vagrantNeeds : shellcheckNeeds,
+    wanted: { vagrant: vagrantNeeds, wine: wineNeeds }[process.argv[2] ?? ''] ?? shellcheckNeeds,
   });
 } catch (error) {
   if (!(error instanceof HostError)) throw error;

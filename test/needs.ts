@@ -33,3 +33,10 @@ export const vagrantNeeds = needs({
   sfdisk: 'fdisk',
   'mkfs.vfat': 'dosfstools',
 });
+
+/** For test:windows, which also needs Node for Windows. */
+export const wineNeeds = needs({
+  wine: 'wine',
+  '/usr/lib/wine/wine64': 'wine64',
+  'x86_64-w64-mingw32-gcc': 'gcc-mingw-w64-x86-64-win32',
+});

@@ -5,6 +5,13 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 
+/** On Windows, node_modules/.bin has only scripts for shells. */
+const programs = {
+  tsc: 'typescript/bin/tsc',
+  eslint: 'eslint/bin/eslint.js',
+  prettier: 'prettier/bin/prettier.cjs',
+};
+
 const types = { title: 'types', command: () => ['tsc'] };
 const lint = { title: 'lint', command: () => ['eslint', '.'] };
 const format = (...options) => ({
@@ -72,7 +79,7 @@ export async function staticChecks(
 function check(folder, title, [name, ...args], { inTheBackground, print }) {
   const startedMs = performance.now();
   return new Promise((resolve) => {
-    const child = spawn(join(folder, 'node_modules', '.bin', name), args, {
+    const child = spawn(process.execPath, [join(folder, 'node_modules', programs[name]), ...args], {
       cwd: folder,
       env: { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0' },
       stdio: ['ignore', 'pipe', 'pipe'],

@@ -7,11 +7,17 @@ import { mkdtempSync } from 'node:fs';
  * tries for 10 s.
  */
 const sweep = 'cat; for try in $(seq 50); do rm -rf --one-file-system "$1" && exit; sleep 0.2; done';
+/** The same without a shell and GNU's rm. */
+const sweepWithNode = `process.stdin.resume().on('close', () =>
+  fs.rmSync(process.argv[1], { recursive: true, force: true, maxRetries: 10, retryDelay: 200 }))`;
 
 /** Makes a folder that is removed when this process ends, even by kill -9. */
 export function sweptFolder(prefix) {
   const folder = mkdtempSync(prefix);
-  const sweeper = spawn('sh', ['-c', sweep, 'sh', folder], {
+  const [program, ...args] =
+    process.platform === 'linux' ? ['sh', '-c', sweep, 'sh'] : [process.execPath, '-e', sweepWithNode];
+  const sweeper = spawn(program, [...args, folder], {
+    windowsHide: true,
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   });

@@ -12,7 +12,7 @@ const marker = 'LAB_TEST_FOLDER';
 if (process.env[marker] === undefined) {
   const system = tmpdir();
   /** TMPDIR may be too long for sockets. */
-  const short = '/tmp';
+  const short = process.platform === 'win32' ? system : '/tmp';
   for (const place of new Set([system, short]))
     for (const name of readdirSync(place)) {
       const pid = /^lab-test-(\d+)-/.exec(name)?.[1];
@@ -21,13 +21,15 @@ if (process.env[marker] === undefined) {
     }
   const folder = mkdtempSync(join(system, `lab-test-${process.pid}-`));
   const runtime = mkdtempSync(join(short, `lab-test-${process.pid}-`));
-  usePrivateRuntime(runtime);
-  // What tsx has translated before: without it every process that a test starts would translate everything anew.
-  const translated = `tsx-${userInfo().uid}`;
-  mkdirSync(join(system, translated), { recursive: true });
-  symlinkSync(join(system, translated), join(folder, translated));
+  if (process.platform !== 'win32') {
+    usePrivateRuntime(runtime);
+    // What tsx has translated before: without it every process that a test starts would translate everything anew.
+    const translated = `tsx-${userInfo().uid}`;
+    mkdirSync(join(system, translated), { recursive: true });
+    symlinkSync(join(system, translated), join(folder, translated));
+  }
   process.env[marker] = folder;
-  process.env['TMPDIR'] = folder;
+  process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = folder;
   process.on('exit', () => {
     rmSync(folder, { recursive: true, force: true });
     rmSync(runtime, { recursive: true, force: true });

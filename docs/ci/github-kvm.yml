@@ -22,7 +22,9 @@ jobs:
       # The system image is built in a user namespace, which Ubuntu forbids, and /dev/kvm belongs to root.
       - run: |
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-          sudo chmod 666 /dev/kvm
+          echo 'KERNEL=="kvm", MODE="0666"' | sudo tee /etc/udev/rules.d/99-kvm.rules
+          sudo udevadm control --reload
+          sudo udevadm trigger --settle --name-match=kvm
       - run: ./bin/lab.js scenario hard-halt --stack heartbeat-sarge
       # Without this, a runner whose KVM does not work would pass on emulated machines.
       - if: ${{ !cancelled() }}

@@ -54,7 +54,9 @@ jobs:
       # Twins have an image of their own, which needs a user namespace, and /dev/kvm belongs to root.
       - run: |
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-          sudo chmod 666 /dev/kvm || echo '::warning::This runner has no KVM. The machines are emulated, which is much slower.'
+          echo 'KERNEL=="kvm", MODE="0666"' | sudo tee /etc/udev/rules.d/99-kvm.rules
+          sudo udevadm control --reload
+          sudo udevadm trigger --settle --name-match=kvm || echo '::warning::This runner has no KVM. The machines are emulated, which is much slower.'
       - run: ./node_modules/.bin/lab doctor
       - uses: actions/cache/restore@v5
         with:

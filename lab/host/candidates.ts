@@ -1,3 +1,5 @@
+import { HostError } from '../util/errors.ts';
+
 /** Whether a provider through Vagrant can run labs on this host. */
 export interface Candidate {
   name: 'virtualbox' | 'libvirt';
@@ -8,6 +10,8 @@ export interface Candidate {
   why: string;
   /** How to make it usable; empty if it is. */
   hint: string;
+  /** What else it lacks, beside `why`. */
+  further?: readonly Warning[];
   /** A machine has really started with it on this host. */
   hasStarted?: boolean;
   warning?: Warning | undefined;
@@ -17,6 +21,12 @@ export interface Candidate {
 export interface Warning {
   why: string;
   hint: string;
+}
+
+/** One error for all that is in the way, so that the user needs only one more attempt. */
+export function errorOfAll(obstacles: readonly Warning[], before = ''): HostError {
+  const hints = new Set(obstacles.map(({ hint }) => hint));
+  return new HostError(before + obstacles.map(({ why }) => why).join('\n'), [...hints].join('\nhint: '));
 }
 
 export const kvmHint =

@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import { availableParallelism, cpus, freemem } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { HostError } from '../util/errors.ts';
+import type { Warning } from './candidates.ts';
 import { limitsOf } from './limits.ts';
 
 /** The built system is a tree of 0.9 GB and a disk of about the same, and both exist at once while it is built. */
@@ -56,21 +56,27 @@ export function neededMemoryMib(nodesMib: readonly number[]): number {
   return nodesMib.reduce((sum, mib) => sum + mib + overheadMib, 0);
 }
 
-/** @throws HostError with the figures when a lab of this size does not fit */
-export function ensureCapacity(
+/** Returns what a lab of this size lacks, with the figures. */
+export function shortages(
   capacity: Capacity,
   needed: { memoryMib: number; imageIsBuilt: boolean },
   folders: { cache: string; labs: string },
-): void {
+): Warning[] {
+  const found: Warning[] = [];
   if (capacity.memoryMib < needed.memoryMib)
-    throw new HostError(
-      `not enough memory: the cluster needs ${needed.memoryMib} MiB, but only ${capacity.memoryMib} MiB are free`,
-      "close other programs, or stop your other labs with 'lab down --all'",
-    );
+    found.push({
+      why: `not enough memory: the cluster needs ${needed.memoryMib} MiB, but only ${capacity.memoryMib} MiB are free`,
+      hint: "close other programs, or stop your other labs with 'lab down --all'",
+    });
   if (!needed.imageIsBuilt && capacity.cacheMib < imageSpaceMib)
-    throw noSpace(folders.cache, 'the system image', imageSpaceMib, capacity.cacheMib, 'set XDG_CACHE_HOME');
+    found.push(
+      noSpace(folders.cache, 'the system image', imageSpaceMib, capacity.cacheMib, 'set XDG_CACHE_HOME'),
+    );
   if (capacity.labsMib < labSpaceMib)
-    throw noSpace(folders.labs, 'a cluster', labSpaceMib, capacity.labsMib, 'run lab in another folder');
+    found.push(
+      noSpace(folders.labs, 'a cluster', labSpaceMib, capacity.labsMib, 'run lab in another folder'),
+    );
+  return found;
 }
 
 function noSpace(
@@ -79,11 +85,11 @@ function noSpace(
   neededMib: number,
   freeMib: number,
   otherDisk: string,
-): HostError {
-  return new HostError(
-    `not enough disk space in ${folder}: ${what} needs ${neededMib} MiB, but only ${freeMib} MiB are free`,
-    `free some space, e.g. with 'lab down --all --purge', or use another disk: ${otherDisk}`,
-  );
+): Warning {
+  return {
+    why: `not enough disk space in ${folder}: ${what} needs ${neededMib} MiB, but only ${freeMib} MiB are free`,
+    hint: `free some space, e.g. with 'lab down --all --purge', or use another disk: ${otherDisk}`,
+  };
 }
 
 /** MemAvailable of proc(5), within the limit of a container; elsewhere what the system calls free. */

@@ -182,13 +182,13 @@ function kvmRow({ kvm, host }: Findings): Diagnosed {
 
 const candidateTitles = { virtualbox: 'VirtualBox with Vagrant', libvirt: 'libvirt with Vagrant' };
 
-function candidateRow({ name, usable, found, why, hint, warning }: Candidate): Diagnosed {
+function candidateRow({ name, usable, found, why, hint, further = [], warning }: Candidate): Diagnosed {
   const what = candidateTitles[name];
   const seen = found.length === 0 ? 'not found' : found.join(', ');
   if (warning !== undefined && usable) return row(what, seen, 'note', warning.why, warning.hint);
-  return usable
-    ? row(what, seen, 'ok')
-    : row(what, seen, 'note', [why, warning?.why].filter(Boolean).join('; '), hint);
+  if (usable) return row(what, seen, 'ok');
+  const reasons = [why, ...further.map((each) => each.why), warning?.why].filter(Boolean);
+  return row(what, seen, 'note', reasons.join('; '), [hint, ...further.map((each) => each.hint)].join('; '));
 }
 
 function acceleratorRow({ accelerator }: Findings): Diagnosed {

@@ -10,9 +10,9 @@ export function cacheFolder(env: NodeJS.ProcessEnv): string {
 /** Where lab remembers what it made in other folders: `$XDG_STATE_HOME/lab`, else `~/.local/state/lab`. */
 export function stateFolder(env: NodeJS.ProcessEnv): string {
   const configured = env['XDG_STATE_HOME'];
+  // On Windows, only some shells set HOME.
+  const home = (process.platform === 'win32' ? undefined : env['HOME']) ?? homedir();
   const base =
-    configured !== undefined && isAbsolute(configured)
-      ? configured
-      : join(env['HOME'] ?? homedir(), '.local', 'state');
+    configured !== undefined && isAbsolute(configured) ? configured : join(home, '.local', 'state');
   return join(base, 'lab');
 }

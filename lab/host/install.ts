@@ -1,11 +1,12 @@
 import { appendFile, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import pRetry from 'p-retry';
-import { HostError, InterruptedError } from '../util/errors.ts';
+import { HostError } from '../util/errors.ts';
 import { holdLock } from '../util/file-lock.ts';
 import type { Progress } from '../util/progress.ts';
+import { lastLines, runProgram } from '../util/run-program.ts';
 import { pause } from '../util/wait.ts';
+import { errorOfAll, type Warning } from './candidates.ts';
 import { missingRequirements } from './programs.ts';
 import type { HostKind } from './programs.ts';
 import { debianPackages, mendCommand, packageManagerOf } from './requirements.ts';
@@ -37,8 +38,7 @@ const listsAgeMs = 24 * 3_600_000;
 export async function ensureHostPackages(options: InstallOptions): Promise<void> {
   const missing = missingRequirements(options.host, options.wanted);
   if (missing.length === 0) return;
-  const manager = packageManagerOf(options.host.osRelease, options.host.platform);
-  if (manager !== 'apt' || !options.host.root) throw cannotInstall(missing, options.host);
+  if (!canInstall(options.host)) throw errorOfAll([lackOf(missing, options.host)]);
   await makeFolder(options.folder);
   const lock = await holdLock(join(options.folder, 'apt.lock'), 'installing host packages', {
     waitMs: installTimeoutMs,
@@ -52,18 +52,22 @@ export async function ensureHostPackages(options: InstallOptions): Promise<void>
   }
 }
 
-function cannotInstall(missing: readonly Requirement[], host: HostKind): HostError {
-  return new HostError(
-    `lab needs ${missing.map((each) => each.name).join(', ')}, which this host does not have`,
-    mendCommand(missing, packageManagerOf(host.osRelease, host.platform), { root: host.root }),
-  );
+export function canInstall({ root, osRelease, platform }: HostKind): boolean {
+  return root && packageManagerOf(osRelease, platform) === 'apt';
+}
+
+export function lackOf(missing: readonly Requirement[], host: HostKind): Warning {
+  return {
+    why: `lab needs ${missing.map((each) => each.name).join(', ')}, which this host does not have`,
+    hint: mendCommand(missing, packageManagerOf(host.osRelease, host.platform), { root: host.root }),
+  };
 }
 
 async function installPackages(missing: readonly Requirement[], options: InstallOptions): Promise<void> {
   const packages = debianPackages(missing);
   await options.progress.step(`install host packages: ${packages.join(' ')}`, async (progress) => {
     for (const each of missing) progress.note(`${each.name} is missing: it ${each.why}`);
-    const apt = aptGet(options);
+    const apt = aptGet({ ...options, progress });
     let updated = false;
     if (!(await hasFreshLists(options.aptLists ?? '/var/lib/apt/lists'))) {
       await progress.step('apt-get update', () => update(apt, options.signal));
@@ -111,35 +115,29 @@ function aptGet(options: InstallOptions): (parameters: readonly string[]) => Pro
   return async (parameters) => {
     const deadline = performance.now() + busyTimeoutMs;
     for (;;) {
-      const result = await execa('apt-get', parameters, {
+      const end = await runProgram('apt-get', parameters, {
         env: {
           ...options.env,
           PATH: options.host.path,
           DEBIAN_FRONTEND: 'noninteractive',
           LC_ALL: 'C.UTF-8',
         },
-        extendEnv: false,
-        stdin: 'ignore',
-        all: true,
-        reject: false,
-        timeout: installTimeoutMs,
-        forceKillAfterDelay: 10_000,
-        cancelSignal: options.signal,
+        timeoutMs: installTimeoutMs,
+        graceMs: 10_000,
+        signal: options.signal,
+        onLine: (line) => {
+          if (/^(Need to get|Fetched) /.test(line)) options.progress.note(line);
+        },
       });
-      await appendFile(logFile, `$ apt-get ${parameters.join(' ')}\n${result.all}\n`);
-      if (options.signal.aborted) throw new InterruptedError();
-      if (!result.failed) return;
-      const busy = /Could not get lock|Unable to lock/.test(result.all);
+      await appendFile(logFile, `$ apt-get ${parameters.join(' ')}\n${end.output}\n`);
+      if (end.succeeded) return;
+      const busy = /Could not get lock|Unable to lock/.test(end.output);
       if (busy && performance.now() < deadline) {
         await pause(2000, options.signal);
         continue;
       }
-      const tail = result.all.trimEnd().split('\n').slice(-12).join('\n');
-      const how = result.timedOut
-        ? `timed out after ${installTimeoutMs / 60_000} min`
-        : `failed with ${result.exitCode === undefined ? (result.code ?? 'a signal') : `status ${result.exitCode}`}`;
       throw new HostError(
-        `apt-get ${parameters.join(' ')} ${how}:\n${tail}`,
+        `apt-get ${parameters.join(' ')} ${end.how}:\n${lastLines(end.output, 12)}`,
         `the full output is in ${logFile}; 'dpkg --configure -a' repairs an interrupted installation`,
       );
     }

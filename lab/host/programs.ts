@@ -107,7 +107,7 @@ export function isAtLeast(version: string, least: string): boolean {
   return true;
 }
 
-function isExecutable(file: string): boolean {
+export function isExecutable(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);
     return statSync(file).isFile();

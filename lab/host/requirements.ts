@@ -16,134 +16,76 @@ export interface Requirement {
   packages: { debian: string; fedora: string | null; homebrew: string | null };
 }
 
-/** What the embedded provider needs. Package names are those of Debian 12 and Ubuntu 24.04, Fedora and Homebrew. */
+/**
+ * @param name of a program, or the path of a file
+ * @param packages of Debian 12 and Ubuntu 24.04, of Fedora, and of Homebrew
+ */
+function needed(
+  name: string,
+  why: string,
+  [debian, fedora, homebrew]: readonly [string, string, string?],
+  more: Partial<Requirement> = {},
+): Requirement {
+  const kind = name.startsWith('/') ? 'file' : 'program';
+  return {
+    kind,
+    name,
+    why,
+    who: 'everyone',
+    packages: { debian, fedora, homebrew: homebrew ?? null },
+    ...more,
+  };
+}
+
+const qemuVersion = { least: oldestQemu, argument: '--version' };
+const e2fsprogs = ['e2fsprogs', 'e2fsprogs', 'e2fsprogs'] as const;
+
+/** What the embedded provider needs. */
 export const requirements: readonly Requirement[] = [
-  {
-    kind: 'program',
-    name: 'qemu-system-x86_64',
+  needed('qemu-system-x86_64', 'runs the virtual machines', ['qemu-system-x86', 'qemu-kvm-core', 'qemu'], {
     elsewhere: redHatQemu,
-    why: 'runs the virtual machines',
-    version: { least: oldestQemu, argument: '--version' },
-    who: 'everyone',
-    packages: { debian: 'qemu-system-x86', fedora: 'qemu-kvm-core', homebrew: 'qemu' },
-  },
-  {
-    kind: 'program',
-    name: 'qemu-img',
-    why: 'creates the disks of the virtual machines',
-    version: { least: oldestQemu, argument: '--version' },
-    who: 'everyone',
-    packages: { debian: 'qemu-utils', fedora: 'qemu-img', homebrew: 'qemu' },
-  },
-  {
-    kind: 'program',
-    name: 'mmdebstrap',
-    why: 'builds the system image from Debian packages',
-    who: 'everyone',
-    packages: { debian: 'mmdebstrap', fedora: 'mmdebstrap', homebrew: null },
-  },
-  {
-    kind: 'program',
-    name: 'mke2fs',
-    why: 'creates the file system of the system image',
+    version: qemuVersion,
+  }),
+  needed('qemu-img', 'creates the disks of the virtual machines', ['qemu-utils', 'qemu-img', 'qemu'], {
+    version: qemuVersion,
+  }),
+  needed('mmdebstrap', 'builds the system image from Debian packages', ['mmdebstrap', 'mmdebstrap']),
+  needed('mke2fs', 'creates the file system of the system image', e2fsprogs, {
     version: { least: '1.43', argument: '-V' },
-    who: 'everyone',
-    packages: { debian: 'e2fsprogs', fedora: 'e2fsprogs', homebrew: 'e2fsprogs' },
-  },
-  {
-    kind: 'program',
-    name: 'unshare',
-    why: 'isolates the build of the system image',
+  }),
+  needed('unshare', 'isolates the build of the system image', ['util-linux', 'util-linux'], {
     version: { least: '2.38', argument: '--version' },
-    who: 'everyone',
-    packages: { debian: 'util-linux', fedora: 'util-linux', homebrew: null },
-  },
-  {
-    kind: 'program',
-    name: 'setpriv',
-    why: 'ends programs when lab is killed',
-    who: 'everyone',
-    packages: { debian: 'util-linux', fedora: 'util-linux', homebrew: null },
-  },
-  {
-    kind: 'program',
-    name: 'mount',
-    why: 'builds the system image',
-    who: 'everyone',
-    packages: { debian: 'mount', fedora: 'util-linux-core', homebrew: null },
-  },
-  {
-    kind: 'program',
-    name: 'ps',
-    why: 'checks whether a virtual machine is running',
-    who: 'everyone',
-    packages: { debian: 'procps', fedora: 'procps-ng', homebrew: null },
-  },
-  {
-    kind: 'file',
-    name: '/usr/share/keyrings/debian-archive-keyring.gpg',
-    why: 'verifies the Debian packages of the system image',
-    who: 'everyone',
-    packages: { debian: 'debian-archive-keyring', fedora: 'debian-keyring', homebrew: null },
-  },
-  {
-    kind: 'program',
-    name: 'newuidmap',
-    why: 'builds the system image without root',
+  }),
+  needed('setpriv', 'ends programs when lab is killed', ['util-linux', 'util-linux']),
+  needed('mount', 'builds the system image', ['mount', 'util-linux-core']),
+  needed('ps', 'checks whether a virtual machine is running', ['procps', 'procps-ng']),
+  needed(
+    '/usr/share/keyrings/debian-archive-keyring.gpg',
+    'verifies the Debian packages of the system image',
+    ['debian-archive-keyring', 'debian-keyring'],
+  ),
+  needed('newuidmap', 'builds the system image without root', ['uidmap', 'shadow-utils'], {
     who: 'not root',
-    packages: { debian: 'uidmap', fedora: 'shadow-utils', homebrew: null },
-  },
+  }),
 ];
 
 /** What a checkout needs to build the plugin for virtual time. */
 export const compilerRequirements: readonly Requirement[] = [
-  {
-    kind: 'program',
-    name: 'gcc',
-    why: 'builds the plugin for virtual time',
-    who: 'everyone',
-    packages: { debian: 'gcc', fedora: 'gcc', homebrew: null },
-  },
-  {
-    kind: 'file',
-    name: '/usr/include/pthread.h',
-    why: 'belongs to the C library, with which the plugin for virtual time is built',
-    who: 'everyone',
-    packages: { debian: 'libc6-dev', fedora: 'glibc-devel', homebrew: null },
-  },
+  needed('gcc', 'builds the plugin for virtual time', ['gcc', 'gcc']),
+  needed(
+    '/usr/include/pthread.h',
+    'belongs to the C library, with which the plugin for virtual time is built',
+    ['libc6-dev', 'glibc-devel'],
+  ),
 ];
 
 /** What packing a Vagrant box needs: all that builds an image, and what makes a bootable disk and an archive of it. */
 export const boxRequirements: readonly Requirement[] = [
   ...requirements.filter((each) => each.name !== 'qemu-system-x86_64'),
-  {
-    kind: 'program',
-    name: 'debugfs',
-    why: "changes the files of a box's disk without mounting it",
-    who: 'everyone',
-    packages: { debian: 'e2fsprogs', fedora: 'e2fsprogs', homebrew: 'e2fsprogs' },
-  },
-  {
-    kind: 'program',
-    name: 'e2fsck',
-    why: "verifies the file system of a box's disk",
-    who: 'everyone',
-    packages: { debian: 'e2fsprogs', fedora: 'e2fsprogs', homebrew: 'e2fsprogs' },
-  },
-  {
-    kind: 'program',
-    name: 'dd',
-    why: "copies the file system to a box's disk",
-    who: 'everyone',
-    packages: { debian: 'coreutils', fedora: 'coreutils', homebrew: 'coreutils' },
-  },
-  {
-    kind: 'program',
-    name: 'tar',
-    why: 'packs a box',
-    who: 'everyone',
-    packages: { debian: 'tar', fedora: 'tar', homebrew: 'gnu-tar' },
-  },
+  needed('debugfs', "changes the files of a box's disk without mounting it", e2fsprogs),
+  needed('e2fsck', "verifies the file system of a box's disk", e2fsprogs),
+  needed('dd', "copies the file system to a box's disk", ['coreutils', 'coreutils', 'coreutils']),
+  needed('tar', 'packs a box', ['tar', 'tar', 'gnu-tar']),
 ];
 
 export type PackageManager = 'apt' | 'dnf' | 'homebrew' | 'unknown';

@@ -1,5 +1,6 @@
+import { ensureRunsOn } from '../stack/arm-support.ts';
 import { ensureAble, unsupported } from '../stack/provider-support.ts';
-import { LabError, UsageError, inQuotes } from '../util/errors.ts';
+import { HostError, LabError, UsageError, inQuotes } from '../util/errors.ts';
 import { didYouMean } from '../util/did-you-mean.ts';
 import type { NightCell } from '../results/night.ts';
 import { cellKey } from '../results/night.ts';
@@ -23,8 +24,8 @@ export interface PlannedCell {
 
 export interface Matrix {
   cells: PlannedCell[];
-  /** Combinations that do not apply, and why. */
-  without: { cell: string; why: string }[];
+  /** Combinations that do not apply, and why. With `isUnsupported`, another provider or host could run them. */
+  without: { cell: string; why: string; isUnsupported?: true }[];
 }
 
 /** Choices of the command line. They win over the file. */
@@ -53,7 +54,7 @@ interface Variant {
 
 /**
  * Combines stacks and scenarios. A combination that does not apply is skipped, or refused if the entry of the stack names the scenario.
- * @throws UsageError with the line of the mistake; HostError for settings that the provider does not support
+ * @throws UsageError with the line of the mistake; HostError if the provider cannot run a stack that the user named
  */
 export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: KnownParts): Matrix {
   const { config, lineOf } = read;
@@ -73,7 +74,13 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
   for (const { entry, stack, edition, label, at } of variants) {
     const { asked, settings } = settingsOf(read, choice, { entry, stack, edition, label, at });
     ensureRuns(stack, edition, known.provider, lineOf([...at, 'edition']));
-    ensureAble(known.provider, stack, settings);
+    const refusal = refusalOf(known.provider, { stack, edition, settings });
+    if (refusal !== undefined) {
+      if ((choice.stacks ?? config.stacks) !== undefined) throw refusal;
+      const cell = cellKey({ stack: stack.name, edition, label, scenario: '*' });
+      matrix.without.push({ cell, why: refusal.message, isUnsupported: true });
+      continue;
+    }
     const own = entry.scenarios?.map((name, i) => checked(name, lineOf([...at, 'scenarios', i])));
     // If the entry has its own scenarios, the command line chooses among those.
     const wanted =
@@ -82,13 +89,14 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
       const scenario = known.scenarios.find((each) => each.name === name);
       if (scenario === undefined) continue;
       const key = cellKey({ stack: stack.name, edition, label, scenario: name });
-      const why = whyNot(scenario, { stack, edition, settings }, known.provider);
+      const lack = unsupported(known.provider, scenario.needs);
+      const why = lack ?? scenario.unsuited?.({ stack, edition, settings });
       if (why !== undefined && own !== undefined)
         throw new UsageError(
           `${lineOf([...at, 'scenarios', own.indexOf(name)])}: ${name} does not apply to ${variantOf({ stack: stack.name, edition, label })}: ${why}`,
           'remove it here, or list it under the top-level `scenarios:`, where combinations that do not apply are skipped',
         );
-      if (why !== undefined) matrix.without.push({ cell: key, why });
+      if (why !== undefined) matrix.without.push({ cell: key, why, ...(lack && { isUnsupported: true }) });
       else
         matrix.cells.push({
           cell: {
@@ -231,10 +239,17 @@ function ensureRuns(stack: Stack, edition: Edition, provider: Pick<Provider, 'na
   );
 }
 
-function whyNot(
-  scenario: Scenario,
-  cluster: { stack: Stack; edition: Edition; settings: Settings },
+/** Returns why the provider cannot run a cluster on this host; undefined if it can. */
+function refusalOf(
   provider: KnownParts['provider'],
-): string | undefined {
-  return unsupported(provider, scenario.needs) ?? scenario.unsuited?.(cluster);
+  cluster: { stack: Stack; edition: Edition; settings: Settings },
+): HostError | undefined {
+  try {
+    ensureAble(provider, cluster.stack, cluster.settings);
+    if (provider.name !== 'qemu') ensureRunsOn(process.arch, cluster);
+    return undefined;
+  } catch (error) {
+    if (error instanceof HostError) return error;
+    throw error;
+  }
 }

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { copyFile, mkdir, open, readFile, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, open, readFile, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HostError, UsageError, messageOf } from '../util/errors.ts';
+import { renameWhenFree } from '../util/files.ts';
 import { recordFile, samplesFile } from './record-files.ts';
 import { keepingPrefix, summaryFile } from './run-folder.ts';
 
@@ -73,7 +74,7 @@ export async function copyRun(
     if (summary !== undefined) await writeFile(join(making, summaryFile), summary);
     if (await stat(join(into, run)).catch(() => undefined))
       throw new Error('a run with this id already exists');
-    await rename(making, join(into, run));
+    await renameWhenFree(making, join(into, run));
   } catch (error) {
     await rm(making, { recursive: true, force: true }).catch(() => undefined);
     throw new HostError(
@@ -84,13 +85,13 @@ export async function copyRun(
   }
 }
 
-/** Copies a file and waits until it is on disk. */
+/** Copies a file and waits until it is on disk. Windows only flushes a file through a handle that may write. */
 async function copyToDisk(from: string, to: string): Promise<void> {
-  await copyFile(from, to);
-  const file = await open(to, 'r');
+  const source = await open(from);
   try {
-    await file.sync();
+    const { mode } = await source.stat();
+    await writeFile(to, source.createReadStream(), { flush: true, mode });
   } finally {
-    await file.close();
+    await source.close();
   }
 }

@@ -1,4 +1,4 @@
-import { open, rename } from 'node:fs/promises';
+import { open, rename, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
@@ -56,15 +56,17 @@ function parseLine(line: string): IndexEntry | undefined {
 /** Appends to the index, after removing an unfinished line. Requires its lock. */
 export async function appendToIndex(folder: string, entries: readonly IndexEntry[]): Promise<void> {
   if (entries.length === 0) return;
-  const file = await open(join(folder, indexFile), 'a+');
+  const path = join(folder, indexFile);
+  const file = await open(path, 'a+');
   try {
     const whole = await wholeLength(file);
-    if (whole !== (await file.stat()).size) await file.truncate(whole);
+    // By its path, because Windows does not truncate through a handle that appends.
+    if (whole !== (await file.stat()).size) await truncate(path, whole);
     try {
       await file.writeFile(linesOf(entries));
       await file.sync();
     } catch (error) {
-      await file.truncate(whole).catch(() => undefined);
+      await truncate(path, whole).catch(() => undefined);
       throw error;
     }
   } finally {

@@ -15,12 +15,12 @@ export async function linkLatest(folder: string, run: string | undefined): Promi
   const present = await lstat(link).catch(() => undefined);
   if (present?.isSymbolicLink() === false) return;
   try {
-    if (run === undefined) await rm(link, { force: true });
-    else {
-      await rm(join(folder, newLink), { force: true });
-      await symlink(run, join(folder, newLink));
-      await rename(join(folder, newLink), link);
-    }
+    // On Windows, only a junction needs no privilege, and none can be renamed over another.
+    if (run === undefined || process.platform === 'win32') await rm(link, { force: true });
+    if (run === undefined) return;
+    await rm(join(folder, newLink), { force: true });
+    await symlink(run, join(folder, newLink), 'junction');
+    await rename(join(folder, newLink), link);
   } catch {
     // It is only a convenience.
   }

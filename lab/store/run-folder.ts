@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { HostError, messageOf } from '../util/errors.ts';
@@ -8,7 +8,7 @@ import type { RunRecord } from '../results/record.ts';
 import { RunSummary } from '../results/run-summary.ts';
 import type { IndexEntry } from './index-file.ts';
 import { recordFile, writeRecord } from './record-files.ts';
-import { replaceFile } from '../util/files.ts';
+import { renameWhenFree, replaceFile } from '../util/files.ts';
 import { makeFolder } from '../util/make-folder.ts';
 
 export const summaryFile = 'summary.json';
@@ -49,7 +49,7 @@ export async function writeRun(
       await writeFile(join(making, name), text);
     }
     await writeRecord(making, record);
-    await rename(making, directory);
+    await renameWhenFree(making, directory);
     return directory;
   } catch (error) {
     if (made) await rm(making, { recursive: true, force: true }).catch(() => undefined);

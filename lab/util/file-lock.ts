@@ -1,6 +1,8 @@
+import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { open, readFile, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { HostError, LabError, messageOf } from './errors.ts';
 import { placeInWords, samePlace, thisPlace, type ProcessPlace } from './process-place.ts';
 import { seeLife, showLife, type SignOfLife } from './sign-of-life.ts';
@@ -25,7 +27,7 @@ interface Claim {
   startTime: string;
   /** undefined in claims of earlier releases, which only knew processes of their own place. */
   place: ProcessPlace | undefined;
-  /** Socket that shows other containers whether the process is alive. */
+  /** Socket that shows other containers, and Windows, whether the process is alive. */
   socket: string;
 }
 
@@ -90,7 +92,7 @@ async function tryToHold(
     const holder = await livingHolder(file, mine, here);
     if (holder !== undefined) return holder;
     // First, because a claim without a sign of life counts as alive in other containers.
-    if (here !== undefined) life = await showLife(mine.socket);
+    if (here !== undefined || process.platform === 'win32') life = await showLife(mine.socket);
     await writeClaim(mine.file, purpose);
     const rival = await livingHolder(file, mine, here);
     if (rival === undefined) return { release };
@@ -166,6 +168,8 @@ async function stateOf(
   { pid, startTime, place, socket }: Claim,
   here: ProcessPlace | undefined,
 ): Promise<'alive' | 'ended' | 'unknown'> {
+  // Windows soon reuses an id, and takes seconds to report when a process started.
+  if (process.platform === 'win32' && place === undefined) return await seeLife(socket);
   if (place === undefined || here === undefined || samePlace(place, here))
     return (await isAlive(pid, startTime)) ? 'alive' : 'ended';
   if (place.boot === here.boot) return await seeLife(socket);
@@ -201,12 +205,21 @@ async function isAlive(pid: number, startTime: string): Promise<boolean> {
   }
   const now = await readProcess(pid);
   if (now.state === 'Z' || now.state === 'X') return false;
-  return now.startTime === '' || now.startTime === startTime;
+  return now.startTime === '' || startTime === '' || now.startTime === startTime;
 }
 
-/** Reads state and start time (in clock ticks since boot) from /proc/PID/stat, see proc(5). Both are empty without /proc. */
+/** Reads state and start time (in clock ticks since boot) from /proc/PID/stat, see proc(5). Both are empty if unknown. */
 async function readProcess(pid: number | 'self'): Promise<{ state: string; startTime: string }> {
+  if (process.platform === 'darwin') return await askPs(pid === 'self' ? process.pid : pid);
   const text = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   return { state: fields[0] ?? '', startTime: fields[19] ?? '' };
+}
+
+/** The same without /proc. The start time consists of the digits of the date that ps(1) prints. */
+async function askPs(pid: number): ReturnType<typeof readProcess> {
+  const options = { env: { LC_ALL: 'C', TZ: 'UTC' }, timeout: 5000 };
+  const asking = promisify(execFile)('/bin/ps', ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)], options);
+  const { stdout } = await asking.catch(() => ({ stdout: '' }));
+  return { state: stdout.trim().charAt(0), startTime: stdout.replaceAll(/\D/g, '') };
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { lstat, readFile, rename, unlink, writeFile } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Returns the text of a file, or undefined if there is no such file. */
 export async function readIfExists(file: string): Promise<string | undefined> {
@@ -29,7 +30,19 @@ export async function replaceFile(
   // It may be a link that somebody left there.
   await unlink(`${file}.new`).catch(() => undefined);
   await writeFile(`${file}.new`, text, { flush, mode });
-  await rename(`${file}.new`, file);
+  await renameWhenFree(`${file}.new`, file);
+}
+
+/** Windows refuses to rename while a reader or a virus scanner has one of the files open, so this tries for 5 s there. */
+export async function renameWhenFree(from: string, to: string, triesLeft = 50): Promise<void> {
+  try {
+    await rename(from, to);
+  } catch (error) {
+    const isInUse = ['EPERM', 'EACCES', 'EBUSY'].includes((error as NodeJS.ErrnoException).code ?? '');
+    if (process.platform !== 'win32' || !isInUse || triesLeft === 0) throw error;
+    await sleep(100);
+    await renameWhenFree(from, to, triesLeft - 1);
+  }
 }
 
 /**

@@ -7,7 +7,7 @@ export interface ProgramOptions {
   timeoutMs: number;
   cwd?: string;
   /** Added to the environment of this process. */
-  env?: Readonly<Record<string, string>>;
+  env?: Readonly<NodeJS.ProcessEnv>;
   /** Its standard input; empty by default. */
   input?: string;
   signal?: AbortSignal | undefined;
@@ -47,30 +47,42 @@ export async function runProgram(
   const { timeoutMs, cwd, env, input, signal, endWith, graceMs = 5000, detaches = false, onLine } = options;
   if (signal?.aborted === true) throw new InterruptedError();
   const [file, ...words] = [...(endWith === undefined ? [] : diesWithParent(endWith)), program];
-  // Windows has no signals: execa, whose listener comes after this one, would end vagrant.exe and leave its Ruby running.
-  const endTree = (): void => {
-    execaSync('taskkill', ['/T', '/F', '/PID', String(running.pid)], { reject: false, timeout: graceMs });
-  };
-  if (process.platform === 'win32') signal?.addEventListener('abort', endTree);
   const running = execa(file, [...words, ...args], {
     all: true,
     reject: false,
-    timeout: timeoutMs,
     killSignal: `SIG${endWith ?? 'TERM'}`,
     forceKillAfterDelay: graceMs,
     cleanup: !detaches,
     ...(input === undefined ? { stdin: 'ignore' } : { input }),
     ...(cwd === undefined ? {} : { cwd }),
     ...(env === undefined ? {} : { env }),
-    ...(signal === undefined ? {} : { cancelSignal: signal }),
   });
+  let letGo: NodeJS.Timeout | undefined;
+  const stop = (): void => {
+    if (letGo !== undefined) return;
+    // A process that it started may survive, and keep its output open.
+    letGo = setTimeout(() => {
+      for (const stream of [running.stdout, running.stderr]) stream.destroy();
+    }, graceMs + 1000);
+    if (running.exitCode === null && running.signalCode === null) endChildren(String(running.pid), endWith);
+    running.kill();
+  };
+  const limit = setTimeout(stop, timeoutMs);
+  signal?.addEventListener('abort', stop);
   const end = async (): Promise<Awaited<typeof running>> => {
     if (onLine !== undefined) for await (const line of running.iterable({ from: 'all' })) onLine(line);
     return await running;
   };
-  const result = await hostWork(end().finally(() => signal?.removeEventListener('abort', endTree)));
-  if (result.isCanceled || isAborted(signal)) throw new InterruptedError();
-  const { exitCode: status, timedOut, stdout, stderr, all: output } = result;
+  const result = await hostWork(
+    end().finally(() => {
+      signal?.removeEventListener('abort', stop);
+      clearTimeout(limit);
+      clearTimeout(letGo);
+    }),
+  );
+  if (isAborted(signal)) throw new InterruptedError();
+  const { exitCode: status, stdout, stderr, all: output } = result;
+  const timedOut = letGo !== undefined;
   // With setpriv(1) before it, a program that is missing ends with 127 and a line of setpriv.
   const isMissing = result.code === 'ENOENT' && (cwd === undefined || existsSync(cwd));
   if (isMissing || (endWith !== undefined && status === 127 && /^setpriv: /.test(output)))
@@ -86,6 +98,13 @@ export async function runProgram(
       ? `was ended by ${result.signal ?? 'a signal'}`
       : `ended with status ${status}`;
   return { succeeded: status === 0 && !timedOut, status, timedOut, how, stdout, stderr, output };
+}
+
+/** On Windows and macOS, `vagrant` is a launcher whose Ruby would run on without it. */
+function endChildren(pid: string, signal = 'TERM'): void {
+  const options = { reject: false, timeout: 10_000 };
+  if (process.platform === 'win32') execaSync('taskkill', ['/T', '/F', '/PID', pid], options);
+  if (process.platform === 'darwin') execaSync('pkill', [`-${signal}`, '-P', pid], options);
 }
 
 /** A function, because the compiler would take what it knew before a wait for what is true after it. */

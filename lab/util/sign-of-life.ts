@@ -8,19 +8,19 @@ export interface SignOfLife {
 
 /**
  * Listens on a Unix socket until this process ends, however it ends. Other processes of this host can see it from any container
- * that has the folder, where process ids tell them nothing.
+ * that has the folder, where process ids tell them nothing. On Windows it is a named pipe.
  * @returns undefined where the file system has no sockets
  */
 export async function showLife(path: string): Promise<SignOfLife | undefined> {
   const server = createServer((connection) => connection.destroy());
   try {
-    await throughFolder(
+    await withAddress(
       path,
       (short) =>
         new Promise<void>((resolve, reject) => {
           server.once('error', reject);
           // Other users may connect too; they learn only that this process lives.
-          server.listen({ path: short, writableAll: true }, resolve);
+          server.listen({ path: short, writableAll: process.platform !== 'win32' }, resolve);
         }),
     );
   } catch {
@@ -39,17 +39,19 @@ export async function showLife(path: string): Promise<SignOfLife | undefined> {
 /** Whether the process that made the socket is alive. Only a process of the same boot can tell. */
 export async function seeLife(path: string): Promise<'alive' | 'ended' | 'unknown'> {
   try {
-    return await throughFolder(
+    return await withAddress(
       path,
       (short) =>
         new Promise((resolve) => {
-          const connection = createConnection({ path: short });
+          const connection = createConnection({ path: short, signal: AbortSignal.timeout(5000) });
           connection.once('connect', () => {
             connection.destroy();
             resolve('alive');
           });
           connection.once('error', (error: NodeJS.ErrnoException) => {
-            resolve(error.code === 'ECONNREFUSED' ? 'ended' : 'unknown');
+            resolve(
+              error.code === (process.platform === 'win32' ? 'ENOENT' : 'ECONNREFUSED') ? 'ended' : 'unknown',
+            );
           });
         }),
     );
@@ -59,7 +61,8 @@ export async function seeLife(path: string): Promise<'alive' | 'ended' | 'unknow
 }
 
 /** Paths of sockets hold at most 107 bytes (unix(7)), so a folder of any depth is named by its descriptor. */
-async function throughFolder<T>(path: string, work: (short: string) => Promise<T>): Promise<T> {
+async function withAddress<T>(path: string, work: (short: string) => Promise<T>): Promise<T> {
+  if (process.platform === 'win32') return await work(`\\\\.\\pipe\\lab-${basename(path)}`);
   const folder = await open(dirname(path), 'r');
   try {
     return await work(`/proc/self/fd/${folder.fd}/${basename(path)}`);

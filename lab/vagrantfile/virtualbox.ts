@@ -72,7 +72,7 @@ function console(request: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** On Windows a named pipe, elsewhere a socket beside the Vagrantfile. */
+/** On Windows a named pipe, elsewhere a socket beside the Vagrantfile, if its path fits into the 103 bytes of macOS. */
 function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   const end = serialEnd(lab, topology, node);
   if (end === undefined) return [];
@@ -82,6 +82,7 @@ function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
       `ttyS1, a null-modem cable to ${end.peer}${end.first ? '' : ', which must be started first'}`,
     ),
     `cable = File.join(__dir__, ${rubyString(`${end.cable}.serial`)})`,
+    `cable = File.join(Vagrant.user_data_path, ${rubyString(`${networkName(lab, end.cable)}.serial`)}) if cable.bytesize > 103`,
     `cable = ${pipe} if Vagrant::Util::Platform.windows?`,
     customize('--uart2', '"0x2F8"', '"3"', '"--uartmode2"', end.first ? '"server"' : '"client"', 'cable'),
   ];

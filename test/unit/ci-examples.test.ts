@@ -220,7 +220,7 @@ const demands: Record<string, (files: Files) => boolean> = {
       return (
         night < 0 ||
         (/sysctl -w kernel\.apparmor_restrict_unprivileged_userns=0$/m.test(before) &&
-          /chmod 666 \/dev\/kvm \|\| echo '::warning::/.test(before))
+          /KERNEL=="kvm", MODE="0666"[^]*udevadm trigger .*kvm \|\| echo '::warning::/.test(before))
       );
     }),
   'GitLab: a container without privileges is reported at once': (files) =>

@@ -13,7 +13,7 @@ export async function expectGeneratedPage(
   parts: string[],
 ): Promise<string> {
   const page = join(root, 'docs', name);
-  const note = `This page is generated from the program. To write it again, run \`LAB_UPDATE_GOLDEN=1 npx mocha ${relative(root, test)}\`.`;
+  const note = `This page is generated from the program. To write it again, run \`LAB_UPDATE_GOLDEN=1 npx mocha ${relative(root, test).replaceAll('\\', '/')}\`.`;
   const text = await format([`# ${title}`, note, ...parts].join('\n\n'), {
     ...(await resolveConfig(page)),
     parser: 'markdown',

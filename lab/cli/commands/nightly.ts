@@ -104,6 +104,8 @@ export function defineNightly(program: Program, context: CliContext): void {
         printPlan(context, options, request, prepared);
         return;
       }
+      for (const { cell, why, isUnsupported } of prepared.without)
+        if (isUnsupported) tell(context, `skipped: ${cell}: ${why}`);
       const { rules, accept } = request.read.config;
       const night = await runPrepared(host, prepared, {
         resumed: options.resume !== undefined,

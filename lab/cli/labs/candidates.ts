@@ -8,10 +8,19 @@ import { kernelOfLastStart } from '../../host/started.ts';
  */
 export async function vagrantCandidates(env: NodeJS.ProcessEnv): Promise<Candidate[]> {
   const { diagnoseLibvirt, diagnoseVagrant } = await import('../../providers/vagrant/diagnose.ts');
-  const { diagnoseVirtualbox } = await import('../../providers/virtualbox/diagnose.ts');
+  const { diagnoseVirtualbox, noVirtualbox } = await import('../../providers/virtualbox/diagnose.ts');
+  const { findVBoxManage } = await import('../../providers/virtualbox/tools.ts');
   const path = env['PATH'] ?? '';
   const vagrant = await diagnoseVagrant(path);
-  if (!vagrant.usable) return (['virtualbox', 'libvirt'] as const).map((name) => ({ name, ...vagrant }));
+  if (!vagrant.usable)
+    return [
+      {
+        name: 'virtualbox',
+        ...vagrant,
+        further: findVBoxManage(env, process.platform) ? [] : [noVirtualbox()],
+      },
+      { name: 'libvirt', ...(await diagnoseLibvirt(path, vagrant)) },
+    ];
   const [virtualbox, libvirt] = await Promise.all([
     diagnoseVirtualbox(env, vagrant.version),
     diagnoseLibvirt(path, vagrant),

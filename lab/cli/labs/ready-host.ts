@@ -1,9 +1,11 @@
-import { capacityOf, ensureCapacity, neededMemoryMib } from '../../host/capacity.ts';
+import { errorOfAll, type Warning } from '../../host/candidates.ts';
+import { capacityOf, neededMemoryMib, shortages } from '../../host/capacity.ts';
 import { imageIsBuilt } from '../../host/findings.ts';
 import { cacheFolder } from '../../host/folders.ts';
-import { ensureHostPackages } from '../../host/install.ts';
+import { canInstall, ensureHostPackages, lackOf } from '../../host/install.ts';
 import { missingRequirements, outdatedRequirements, thisHost } from '../../host/programs.ts';
 import type { HostKind } from '../../host/programs.ts';
+import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { ensureQemuParts } from '../../providers/qemu/versions.ts';
 import { HostError } from '../../util/errors.ts';
 import { vagrantCandidates } from './candidates.ts';
@@ -14,66 +16,84 @@ import type { Progress } from '../../util/progress.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { CliContext } from '../context.ts';
 import { ensureRunsOn } from '../../stack/arm-support.ts';
+import { ensureAble } from '../../stack/provider-support.ts';
 import { standInText } from '../../results/twin-facts.ts';
 
 /**
  * Checks that this host has the programs, memory and disk space for the lab, and installs missing programs if possible.
- * @throws HostError if something is still missing
+ * @throws HostError with what the provider cannot do, or else with all that is still missing
  */
 export async function readyHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
+  ensurePossible(spec);
   await rememberHome(context, spec.home);
   await spec.stack.audit?.();
   for (const each of spec.stack.twin?.(spec.settings).standIns ?? [])
     progress.note(`stand-in: ${standInText(each)}`);
-  if (spec.provider.name !== 'qemu') {
-    await readyForVagrant(context, spec);
-    return;
-  }
+  if (spec.provider.name === 'qemu') await readyForQemu(context, spec, progress);
+  else if (!(await isRunning(spec))) await readyForVagrant(context, spec);
+}
+
+/** @throws HostError for what no installation would change */
+function ensurePossible(spec: LabSpec): void {
+  const { provider, stack, edition, settings } = spec;
+  if (provider.name !== 'virtualbox' && process.platform !== 'linux')
+    throw new HostError(`provider ${provider.name} needs Linux`, 'use --provider virtualbox');
+  ensureAble(provider, stack, settings);
+  if (provider.name !== 'qemu') ensureRunsOn(process.arch, spec);
+  else if (process.arch !== 'x64')
+    throw new HostError(`provider qemu needs an x86-64 host, not ${process.arch}`, 'use --provider libvirt');
+  else if (stack.platform(edition).image === undefined)
+    throw new HostError(
+      `the ${edition} edition of ${stack.name} cannot run with qemu, which has no image of its operating system`,
+      `lab plan ${stack.name} --edition ${edition} prints its installation; lab up ${stack.name} runs the current edition`,
+    );
+}
+
+async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
   const host = thisHost(context.env);
   const cache = cacheFolder(context.env);
-  if (missingRequirements(host).length > 0)
+  if (canInstall(host))
     await ensureHostPackages({ host, env: context.env, folder: cache, progress, signal: context.signal });
+  const missing = missingRequirements(host);
   const known = (await listLabs(spec.home)).find((lab) => lab.description.name === spec.name);
-  if (known?.state === 'running') return;
-  if (known === undefined) await refuseOutdated(host).then(ensureQemuParts);
+  if (known?.state === 'running' && missing.length === 0) return;
   const folders = { cache, labs: labsHome(context.cwd) };
   const nodes = spec.stack.topology(spec.edition).nodes;
-  ensureCapacity(
-    capacityOf(folders),
-    {
-      memoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
-      imageIsBuilt: imageIsBuilt(cache),
-    },
-    folders,
-  );
+  const needed = {
+    memoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
+    imageIsBuilt: imageIsBuilt(cache),
+  };
+  // An existing lab has worked with the installed versions.
+  const outdated = known === undefined ? await outdatedRequirements(host) : [];
+  const unusable = [...missing, ...outdated.map(({ requirement }) => requirement)].map(({ name }) => name);
+  const obstacles = [
+    ...(missing.length === 0 ? [] : [lackOf(missing, host)]),
+    ...outdated.map(({ requirement: { name, version: wanted }, version }) => ({
+      why: `${name} ${version} is too old; lab needs ${wanted?.least ?? ''} or newer`,
+      hint: "install a newer version, or use a newer release of this system; 'lab doctor' shows all requirements",
+    })),
+    ...(needed.imageIsBuilt ? [] : await refusedNamespaces(host, unusable)),
+    ...shortages(capacityOf(folders), needed, folders),
+  ];
+  if (obstacles.length > 0) throw errorOfAll(obstacles);
+  if (known === undefined) await ensureQemuParts();
+  if (!needed.imageIsBuilt) progress.note("the first start downloads about 250 MB of Debian's packages");
+}
+
+/** @param unusable names of programs that are missing or too old */
+async function refusedNamespaces(host: HostKind, unusable: readonly string[]): Promise<Warning[]> {
+  const refusal = unusable.includes('unshare') ? undefined : await namespaceRefusal(host);
+  // Without newuidmap the attempt fails anyway. Then only a setting of the host, which sudo changes, is a known cause.
+  if (refusal === undefined || (unusable.includes('newuidmap') && !refusal.remedy.startsWith('sudo ')))
+    return [];
+  return [{ why: `the system image cannot be built: ${refusal.why}`, hint: refusal.remedy }];
 }
 
 /** @throws HostError if Vagrant or the hypervisor does not work */
-async function readyForVagrant(context: CliContext, spec: LabSpec): Promise<void> {
-  const { name: provider } = spec.provider;
-  const known = (await listLabs(spec.home)).find((lab) => lab.description.name === spec.name);
-  if (known?.state === 'running') return;
-  ensureRunsOn(process.arch, spec);
-  const candidate = (await vagrantCandidates(context.env)).find(({ name }) => name === provider);
-  if (candidate?.usable === true) return;
-  throw new HostError(
-    `provider ${provider} does not work here: ${candidate?.why ?? 'it is unknown'}`,
-    candidate?.hint ?? "see 'lab doctor'",
-  );
-}
-
-/** Only for new labs: an existing one has worked with the installed versions. */
-async function refuseOutdated(host: HostKind): Promise<void> {
-  const outdated = await outdatedRequirements(host);
-  if (outdated.length === 0) return;
-  const told = outdated.map(
-    ({ requirement: { name, version: wanted }, version }) =>
-      `${name} ${version} is too old; lab needs ${wanted?.least ?? ''} or newer`,
-  );
-  throw new HostError(
-    told.join('\n'),
-    "install a newer version, or use a newer release of this system; 'lab doctor' shows all requirements",
-  );
+async function readyForVagrant(context: CliContext, { provider }: LabSpec): Promise<void> {
+  const found = (await vagrantCandidates(context.env)).find(({ name }) => name === provider.name);
+  if (found?.usable === false)
+    throw errorOfAll([found, ...(found.further ?? [])], `provider ${provider.name} does not work here: `);
 }
 
 export async function isRunning(spec: Pick<LabSpec, 'home' | 'name'>): Promise<boolean> {

@@ -155,7 +155,7 @@ export function repeatCommand(
   names: readonly string[],
   { out, name, maxStall }: Pick<GlobalOptions, 'name'> & { out: string; maxStall?: string | undefined },
 ): string {
-  const files = names.filter((name) => name.includes('/') || /\.[cm]?[jt]s$/.test(name));
+  const files = names.filter((name) => /[/\\]|\.[cm]?[jt]s$/.test(name));
   const folder = out === defaultOut ? [] : ['--out', out];
   const lab = name === undefined ? [] : ['--name', name];
   const mark = maxStall === undefined ? [] : ['--max-stall', maxStall];

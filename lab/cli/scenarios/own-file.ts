@@ -6,7 +6,7 @@ import { importOwnModule } from './own-module.ts';
 
 /** Whether a word is the path of a file and not the name of something built in. */
 export function isPath(text: string): boolean {
-  return text.includes('/') || /^\.\.?$|\.(?:[cm]?[jt]s|tar(?:\.\w+)?|t[gbx]z2?|ya?ml)$/.test(text);
+  return /[/\\]/.test(text) || /^\.\.?$|\.(?:[cm]?[jt]s|tar(?:\.\w+)?|t[gbx]z2?|ya?ml)$/.test(text);
 }
 
 /** What a user's file exports, by name. @throws UsageError if there is no such file, or it cannot be loaded */

@@ -19,12 +19,12 @@ export function placeOf(error: unknown): string | undefined {
   const frames = error instanceof Error ? (error.stack ?? '').matchAll(framePattern) : [];
   for (const [, place = '', line = ''] of frames) {
     const path = place.startsWith('file:') ? fileURLToPath(place) : place;
-    if (!isOfLab(path) && !path.includes('/node_modules/')) return `${path}, line ${line}`;
+    if (!isOfLab(path) && !/[/\\]node_modules[/\\]/.test(path)) return `${path}, line ${line}`;
   }
   return undefined;
 }
 
-const framePattern = /^ +at (?:.* \()?((?:file:\/\/)?\/.+?):(\d+):\d+\)?$/gm;
+const framePattern = /^ +at (?:.* \()?((?:(?:file:\/\/)?\/|[A-Za-z]:\\|\\\\).+?):(\d+):\d+\)?$/gm;
 
 function atWord(file: string, word: string): string {
   const lines = readFileSync(file, 'utf8').split('\n');

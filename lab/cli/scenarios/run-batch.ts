@@ -4,6 +4,8 @@ import { runOnce } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import { earlierRuns } from '../../store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
+import { unsupported } from '../../stack/provider-support.ts';
+import { HostError } from '../../util/errors.ts';
 import type { Pool } from '../../workers/pool.ts';
 import { sideBySide } from '../../workers/side-by-side.ts';
 import type { CliContext } from '../context.ts';
@@ -58,6 +60,8 @@ export async function runBatch(
   const failed: RunRecord[] = [];
   try {
     if (options.quiet !== true) note(`provider: ${spec.provider.name} (${provider.why})`);
+    const noCapture = options.pcap && unsupported(spec.provider, ['fabric']);
+    if (noCapture) throw new HostError(noCapture, 'omit --pcap, or use --provider qemu');
     await readyHost(context, spec, progress);
     takeDown = !options.keep && !(await isRunning(spec));
     const isTemporary = takeDown && options.keepFailed !== true;

@@ -7,6 +7,8 @@ import { UsageError } from '../../util/errors.ts';
  * @throws UsageError with its owner
  */
 export function ensureTrusted(namedIn: string, path: string, hint: string): void {
+  // Windows has access lists, which Node cannot read: it reports user 0 and mode 0666 for every writable file.
+  if (process.platform === 'win32') return;
   const { uid, mode } = statSync(namedIn);
   const isWritable = (mode & 0o002) !== 0;
   if (!isWritable && (uid === 0 || uid === process.geteuid?.())) return;

@@ -1,20 +1,16 @@
 import { createHash } from 'node:crypto';
 import { readFile, readdir, rm, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
-import { isAbsolute, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { z } from 'zod';
+import { stateFolder } from '../../host/folders.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
 /**
  * Which folders hold labs whose machines Vagrant made, for a command that is to find all of them wherever they are. Unlike
- * processes, such machines outlive a restart of the host, so this is kept in `$XDG_STATE_HOME/lab`, else
- * `~/.local/state/lab` (XDG Base Directory Specification).
+ * processes, such machines outlive a restart of the host, so this is kept in the folder for state.
  */
 function indexDirectory(): string {
-  const configured = process.env['XDG_STATE_HOME'];
-  const base =
-    configured !== undefined && isAbsolute(configured) ? configured : join(homedir(), '.local', 'state');
-  return join(base, 'lab', 'vagrant-labs');
+  return join(stateFolder(process.env), 'vagrant-labs');
 }
 
 const Entry = z.strictObject({ directory: z.string(), provider: z.enum(['virtualbox', 'libvirt']) });

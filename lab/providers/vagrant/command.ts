@@ -31,8 +31,20 @@ export function parseMessage(line: string): VagrantMessage | undefined {
   return { target, type, data: data.map(unescape) };
 }
 
+/** A line end before an empty line, an indentation, a sentence or a hint. Names of files hardly begin like that. */
+const plainLineEnd = String.raw`r\\n|n(?:\\[nr]|[\sA-Z]|hint: |$)`;
+const drive = String.raw`[A-Za-z]:(?=\\)`;
+/** A name ends before a closing quote, the next path, or a character that Windows forbids. */
+const fileName = String.raw`(?:(?!${drive}|['\x60]\B)[^\\/:*?"<>|])+`;
+const windowsPath = String.raw`(?<=^|\W|\\[nr])(?:${drive}|\\)(?:\\(?!${plainLineEnd})${fileName})+`;
+const pathOrLineEnd = new RegExp(String.raw`${windowsPath}|\\[nr]`, 'g');
+
+/** Vagrant does not escape backslashes, so those of `C:\runs\nodes` look like line ends. */
 function unescape(field: string): string {
-  return field.replaceAll('%!(VAGRANT_COMMA)', ',').replaceAll('\\n', '\n').replaceAll('\\r', '\r');
+  const lineEnds: Record<string, string> = { '\\n': '\n', '\\r': '\r' };
+  return field
+    .replaceAll('%!(VAGRANT_COMMA)', ',')
+    .replace(pathOrLineEnd, (found) => lineEnds[found] ?? found);
 }
 
 /**

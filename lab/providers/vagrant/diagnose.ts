@@ -1,27 +1,20 @@
 import { tmpdir } from 'node:os';
+import type { Candidate, Warning } from '../../host/candidates.ts';
 import { findProgram, isAtLeast } from '../../host/programs.ts';
 import { runProgram } from '../../util/run-program.ts';
 
 /** Whether labs can run through Vagrant here. */
-export interface VagrantDiagnosis {
-  usable: boolean;
-  /** Versions that were found, as `Vagrant 2.3.4`. */
-  found: string[];
-  /** Why it is usable, or why not. */
-  why: string;
-  /** What to do where it is not; empty where it is. */
-  hint: string;
-}
+export type VagrantDiagnosis = Pick<Candidate, 'usable' | 'found' | 'why' | 'hint' | 'further'>;
 
 /** The first release that was tried. */
 export const oldestVagrant = '2.3';
 
 export function vagrantInstallHint(platform: NodeJS.Platform): string {
   const commands: Partial<Record<NodeJS.Platform, string>> = {
-    darwin: 'brew install --cask vagrant virtualbox',
-    win32: 'winget install Hashicorp.Vagrant Oracle.VirtualBox',
+    darwin: 'brew install --cask vagrant',
+    win32: 'winget install Hashicorp.Vagrant, then open a new terminal',
   };
-  return `${commands[platform] ?? 'sudo apt-get install vagrant'}, or see https://www.vagrantup.com`;
+  return `${commands[platform] ?? 'sudo apt-get install vagrant'} (or see https://www.vagrantup.com)`;
 }
 
 /** Vagrant itself: there, and new enough. Takes Vagrant's own start, most of a second. */
@@ -43,32 +36,35 @@ export async function diagnoseVagrant(path: string): Promise<VagrantDiagnosis & 
   };
 }
 
-/** The plugin vagrant-libvirt, and a daemon of libvirt that answers. */
+const noVirsh: Warning = {
+  why: 'virsh is not installed',
+  hint: 'sudo apt-get install libvirt-clients libvirt-daemon-system qemu-system-x86',
+};
+const noPlugin: Warning = {
+  why: 'the Vagrant plugin vagrant-libvirt is not installed',
+  hint: 'sudo apt-get install vagrant-libvirt, or run vagrant plugin install vagrant-libvirt',
+};
+
+/** The plugin vagrant-libvirt, and a daemon of libvirt that answers. Starts no program unless Vagrant is usable. */
 export async function diagnoseLibvirt(path: string, vagrant: VagrantDiagnosis): Promise<VagrantDiagnosis> {
+  const [virsh, program] = [findProgram('virsh', path), findProgram('vagrant', path)];
+  const lacks = virsh === undefined ? [noVirsh] : [];
+  if (program === undefined) return { ...vagrant, further: [...lacks, noPlugin] };
+  if (!vagrant.usable) return { ...vagrant, further: lacks };
   const found = [...vagrant.found];
-  const not = (why: string, hint: string): VagrantDiagnosis => ({ usable: false, found, why, hint });
-  const virsh = findProgram('virsh', path);
-  if (virsh === undefined) return not('virsh is not installed', 'sudo apt-get install libvirt-clients');
   const uri = process.env['LIBVIRT_DEFAULT_URI'] ?? 'qemu:///system';
-  const daemon = await versionIn(virsh, ['-c', uri, 'version'], /libvirt (\d\S*)/);
-  if (daemon === undefined)
-    return not(
-      `libvirt does not answer at ${uri}`,
-      'sudo systemctl start libvirtd; your user must be in the group libvirt',
-    );
-  found.push(`libvirt ${daemon}`);
-  const plugin = await versionIn(
-    findProgram('vagrant', path) ?? 'vagrant',
-    ['plugin', 'list'],
-    /^vagrant-libvirt \(([^,)\s]+)/m,
-  );
-  if (plugin === undefined)
-    return not(
-      'the Vagrant plugin vagrant-libvirt is not installed',
-      'sudo apt-get install vagrant-libvirt, or run vagrant plugin install vagrant-libvirt',
-    );
-  found.push(`vagrant-libvirt ${plugin}`);
-  return { usable: true, found, why: 'Vagrant, its plugin and libvirt answer', hint: '' };
+  const daemon = virsh && (await versionIn(virsh, ['-c', uri, 'version'], /libvirt (\d\S*)/));
+  if (daemon !== undefined) found.push(`libvirt ${daemon}`);
+  else if (virsh !== undefined)
+    lacks.push({
+      why: `libvirt does not answer at ${uri}`,
+      hint: 'sudo systemctl start libvirtd; your user must be in the group libvirt',
+    });
+  const plugin = await versionIn(program, ['plugin', 'list'], /^vagrant-libvirt \(([^,)\s]+)/m);
+  if (plugin === undefined) lacks.push(noPlugin);
+  else found.push(`vagrant-libvirt ${plugin}`);
+  const [first = { why: 'Vagrant, its plugin and libvirt answer', hint: '' }, ...further] = lacks;
+  return { usable: lacks.length === 0, found, ...first, further };
 }
 
 async function versionIn(

@@ -1,4 +1,4 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { vagrantfile } from '../../../Vagrantfile.ts';
 import type { Box } from '../../platforms/box.ts';
@@ -15,6 +15,7 @@ import type { Hypervisor } from './hypervisor.ts';
 import { parseSshConfig, type VagrantAccess } from './ssh-config.ts';
 import { writeState, type VagrantState } from './state.ts';
 import { destroyMachines, madeMachines } from './unmake.ts';
+import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
 const upTimeoutMs = 60 * 60_000;
@@ -58,8 +59,7 @@ export async function makeMachines(making: Making): Promise<void> {
     );
   for (const { name } of request.topology.nodes)
     await makeFolder(join(directory, 'nodes', name), { mode: 0o700 });
-  await writeFile(`${file}.new`, text);
-  await rename(`${file}.new`, file);
+  await replaceFile(file, text);
   await progress.step('vagrant up', (inner) =>
     vagrant(['up', `--provider=${hypervisor.name}`, '--no-provision'], {
       cwd: directory,

@@ -1,7 +1,8 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Topology } from '../../machines/topology.ts';
+import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
 const Endpoint = z.strictObject({ host: z.string(), port: z.int().min(1).max(65535) });
@@ -49,10 +50,8 @@ export async function readState(
 }
 
 export async function writeState(directory: string, state: VagrantState): Promise<void> {
-  const file = join(directory, stateFile);
   await makeFolder(directory, { mode: 0o700 });
-  await writeFile(`${file}.new`, `${JSON.stringify(state, null, 2)}\n`, { mode: 0o600 });
-  await rename(`${file}.new`, file);
+  await replaceFile(join(directory, stateFile), `${JSON.stringify(state, null, 2)}\n`, { mode: 0o600 });
 }
 
 /**

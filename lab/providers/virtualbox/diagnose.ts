@@ -1,3 +1,5 @@
+import type { Warning } from '../../host/candidates.ts';
+import { isAtLeast } from '../../host/programs.ts';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { moduleHint } from './refusal.ts';
 import { refusedBy } from './releases.ts';
@@ -19,6 +21,17 @@ export interface VirtualBoxDiagnosis {
 
 const versionTimeoutMs = 20_000;
 
+export function noVirtualbox(platform = process.platform): Warning {
+  const commands: Partial<Record<NodeJS.Platform, string>> = {
+    darwin: 'brew install --cask virtualbox',
+    win32: 'winget install Oracle.VirtualBox',
+  };
+  return {
+    why: 'VirtualBox is not installed (VBoxManage was not found)',
+    hint: `${commands[platform] ?? 'install it from your system'} (or see https://www.virtualbox.org/wiki/Downloads)`,
+  };
+}
+
 /**
  * Checks the VirtualBox of this host. Starts no machine.
  * @param vagrant version of the Vagrant that is to use it, e.g. `2.3.4`; undefined when there is none
@@ -28,14 +41,7 @@ export async function diagnoseVirtualbox(
   vagrant: string | undefined,
 ): Promise<VirtualBoxDiagnosis> {
   const found = findVBoxManage(env, process.platform);
-  if (found === undefined)
-    return {
-      found,
-      version: undefined,
-      usable: false,
-      why: 'VirtualBox is not installed (VBoxManage was not found)',
-      hint: 'install it from your system, or from https://www.virtualbox.org/wiki/Downloads',
-    };
+  if (found === undefined) return { found, version: undefined, usable: false, ...noVirtualbox() };
   let stdout;
   try {
     stdout = await runVBoxManage(found, ['--version'], versionTimeoutMs);
@@ -54,7 +60,12 @@ export async function diagnoseVirtualbox(
 }
 
 /** What follows from the answer to `VBoxManage --version`. Pure. */
-export function judge(found: string, stdout: string, vagrant: string | undefined): VirtualBoxDiagnosis {
+export function judge(
+  found: string,
+  stdout: string,
+  vagrant: string | undefined,
+  arch = process.arch,
+): VirtualBoxDiagnosis {
   const { version, warning } = parseVersion(stdout);
   const not = (why: string, hint: string): VirtualBoxDiagnosis => ({
     found,
@@ -70,6 +81,9 @@ export function judge(found: string, stdout: string, vagrant: string | undefined
       `VBoxManage --version prints no version: ${JSON.stringify(stdout.slice(0, 200))}`,
       'reinstall VirtualBox',
     );
+  // Boxes are made by exporting a machine, which older releases are reported to fail at (issue 1582 of chef/bento).
+  if (arch === 'arm64' && !isAtLeast(version.replace(/[^\d.].*/, ''), '7.1.6'))
+    return not(`VirtualBox ${version} is too old; on ARM lab needs 7.1.6 or newer`, 'update VirtualBox');
   const refused = vagrant === undefined ? undefined : refusedBy(version, vagrant);
   if (refused !== undefined) return not(refused.why, refused.hint);
   return { found, version, usable: true, why: '', hint: '' };

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, extname, join, posix, win32 } from 'node:path';
+import { isExecutable } from '../../host/programs.ts';
 import { HostError, RigError } from '../../util/errors.ts';
 import { runProgram } from '../../util/run-program.ts';
 import { reconnecting, refusalOf } from './refusal.ts';
@@ -73,14 +74,7 @@ export function vboxManagePlaces(env: NodeJS.ProcessEnv, platform: NodeJS.Platfo
 }
 
 export function findVBoxManage(env: NodeJS.ProcessEnv, platform: NodeJS.Platform): string | undefined {
-  return vboxManagePlaces(env, platform).find((file) => {
-    try {
-      accessSync(file, constants.X_OK);
-      return statSync(file).isFile();
-    } catch {
-      return false;
-    }
-  });
+  return vboxManagePlaces(env, platform).find(isExecutable);
 }
 
 /**

@@ -64,7 +64,7 @@ module Lab
     end
 
     def download_sums
-      result = @job.try("curl", *CURL, "--max-filesize", 1_000_000, "--output", @sums, beside(@address), seconds: 300)
+      result = curl("--max-filesize", 1_000_000, "--output", @sums, beside(@address), seconds: 300)
       failed(beside(@shown), result, HINT) unless result.exit_code.zero?
       checksum_in(@sums)
     end
@@ -86,9 +86,14 @@ module Lab
     def transfer
       before = @part.size?.to_i
       FileUtils.rm_f(@headers)
-      @job.try("curl", *CURL, "--continue-at", "-", "--dump-header", @headers, "--output", @part, @address, seconds: 86_400) do
+      curl("--continue-at", "-", "--dump-header", @headers, "--output", @part, @address, seconds: 86_400) do
         report(before)
       end
+    end
+
+    # Windows cannot find out whether the certificate of a proxy that inspects TLS is revoked.
+    def curl(*words, **options, &meanwhile)
+      @job.try("curl", *CURL, *("--ssl-revoke-best-effort" if Gem.win_platform?), *words, **options, &meanwhile)
     end
 
     def report(before)

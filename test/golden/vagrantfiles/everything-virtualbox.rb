@@ -78,6 +78,7 @@ Vagrant.configure("2") do |config|
       vb.customize ["modifyvm", :id, "--uart1", "0x3F8", "4", "--uartmode1", "file", console]
       # ttyS1, a null-modem cable to nfs02
       cable = File.join(__dir__, "nfs01-nfs02.serial")
+      cable = File.join(Vagrant.user_data_path, "everything-nfs01-nfs02.serial") if cable.bytesize > 103
       cable = "\\\\.\\pipe\\everything-nfs01-nfs02" if Vagrant::Util::Platform.windows?
       vb.customize ["modifyvm", :id, "--uart2", "0x2F8", "3", "--uartmode2", "server", cable]
     end
@@ -109,6 +110,7 @@ Vagrant.configure("2") do |config|
       vb.customize ["modifyvm", :id, "--uart1", "0x3F8", "4", "--uartmode1", "file", console]
       # ttyS1, a null-modem cable to nfs01, which must be started first
       cable = File.join(__dir__, "nfs01-nfs02.serial")
+      cable = File.join(Vagrant.user_data_path, "everything-nfs01-nfs02.serial") if cable.bytesize > 103
       cable = "\\\\.\\pipe\\everything-nfs01-nfs02" if Vagrant::Util::Platform.windows?
       vb.customize ["modifyvm", :id, "--uart2", "0x2F8", "3", "--uartmode2", "client", cable]
     end

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { chmod, copyFile, mkdir, readFile, readdir, symlink, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, readFile, readdir, symlink, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inFolder } from './run-lab.ts';
@@ -135,6 +135,14 @@ describe('the start of lab', () => {
       const outcomes = await Promise.all([start(at, { NPM_TAKES: '0.7' }), start(at, { NPM_TAKES: '0.7' })]);
       for (const outcome of outcomes) expect(outcome).to.include({ stdout: 'started list', exitCode: 0 });
       expect(await callsOf(at.root)).to.deep.equal([install]);
+    }));
+
+  it('takes over an old lock whose id belongs to another process by now', () =>
+    inFolder(async (folder) => {
+      const at = await packageIn(folder, workingNpm);
+      await writeFile(join(at.root, '.install.lock'), `${process.pid}\n`);
+      await utimes(join(at.root, '.install.lock'), 0, 0);
+      expect((await start(at)).stdout).to.equal('started list');
     }));
 
   it('takes over the lock of a process that is gone', () =>

@@ -147,7 +147,7 @@ describe('a lab through Vagrant, on the command line', () => {
       'there is no Vagrant',
       ({ cwd }) => rm(join(cwd, '..', 'path', 'vagrant')),
       'libvirt',
-      /provider libvirt does not work here: Vagrant is not installed\nhint: sudo apt-get install vagrant/,
+      /provider libvirt does not work here: Vagrant is not installed\n.*vagrant-libvirt is not installed\nhint: sudo apt-get install vagrant .*\nhint: .* vagrant-libvirt/,
     ],
     [
       'Vagrant is too old',
@@ -169,7 +169,7 @@ describe('a lab through Vagrant, on the command line', () => {
       'no daemon answers',
       stopDaemon,
       'libvirt',
-      /libvirt does not answer at qemu:\/\/\/system\nhint: sudo systemctl start libvirtd/,
+      /libvirt does not answer at qemu:\/\/\/system\n.*plugin.*\nhint: sudo systemctl start libvirtd/,
     ],
     [
       'there is no VirtualBox',

@@ -1,11 +1,10 @@
 import { expect } from 'chai';
-import { ensureCapacity, neededMemoryMib } from '../../../lab/host/capacity.ts';
+import { neededMemoryMib, shortages } from '../../../lab/host/capacity.ts';
 import { diagnose } from '../../../lab/host/diagnose.ts';
 import type { Diagnosed } from '../../../lab/host/diagnose.ts';
 import { gatherFindings } from '../../../lab/host/findings.ts';
 import type { Findings } from '../../../lab/host/findings.ts';
 import { requirements } from '../../../lab/host/requirements.ts';
-import { HostError } from '../../../lab/util/errors.ts';
 import { debian, inFakeHost } from './fake-host.ts';
 
 const healthy: Findings = {
@@ -179,21 +178,17 @@ describe('the room for a lab', () => {
   const needed = { memoryMib: 1000, imageIsBuilt: false };
 
   it('is enough, or what lacks is said with both figures', () => {
-    expect(() => {
-      ensureCapacity(plenty, needed, folders);
-    }).not.to.throw();
-    expect(() => {
-      ensureCapacity({ ...plenty, memoryMib: 999 }, needed, folders);
-    }).to.throw(HostError, /needs 1000 MiB, but only 999 MiB are free/);
-    expect(() => {
-      ensureCapacity({ ...plenty, cacheMib: 10 }, needed, folders);
-    }).to.throw(HostError, /space in \/c: the system image needs 3072 MiB, but only 10 MiB/);
-    expect(() => {
-      ensureCapacity({ ...plenty, cacheMib: 10 }, { ...needed, imageIsBuilt: true }, folders);
-    }).not.to.throw();
-    expect(() => {
-      ensureCapacity({ ...plenty, labsMib: 10 }, needed, folders);
-    }).to.throw(HostError, /space in \/l/);
+    const lacks = (capacity: Partial<typeof plenty>, imageIsBuilt = false): string =>
+      shortages({ ...plenty, ...capacity }, { ...needed, imageIsBuilt }, folders)
+        .map(({ why }) => why)
+        .join('\n');
+    expect(lacks({})).to.equal('');
+    expect(lacks({ memoryMib: 999 })).to.match(/needs 1000 MiB, but only 999 MiB are free/);
+    expect(lacks({ cacheMib: 10 })).to.match(
+      /space in \/c: the system image needs 3072 MiB, but only 10 MiB/,
+    );
+    expect(lacks({ cacheMib: 10 }, true)).to.equal('');
+    expect(lacks({ memoryMib: 999, labsMib: 10 })).to.match(/memory.*\n.*space in \/l/);
   });
 
   it('counts what the nodes are given, and what QEMU takes for each', () => {

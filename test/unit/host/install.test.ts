@@ -77,6 +77,14 @@ describe('host packages', () => {
       expect(await callsOf(host)).to.have.length(1);
     }));
 
+  it('show how much is downloaded', () =>
+    inFakeHost(async (host) => {
+      await host.script('apt-get', `echo 'Reading lists'; echo 'Need to get 22 MB of archives.'\n${install}`);
+      const { progress, told } = recorder();
+      await ensureHostPackages({ ...(await optionsFor(host)), progress });
+      expect(told).to.include('Need to get 22 MB of archives.').and.not.include('Reading lists');
+    }));
+
   it('come after an update where there are no package lists', () =>
     inFakeHost(async (host) => {
       await host.script('apt-get', `${record}\ncase $1 in install) ${install} ;; esac`);

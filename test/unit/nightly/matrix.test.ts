@@ -56,6 +56,19 @@ describe('the matrix of a night', () => {
     expect(without[0]?.why).to.match(/^qemu does not support .*unplugging cables/);
   });
 
+  it('leaves out a stack that the provider cannot run, unless the user names it', () => {
+    const can = new Set(capabilities.filter((each) => each !== 'fence'));
+    const { cells, without } = matrixOf('', {}, can);
+    expect([...new Set(cells.map(({ cell }) => cell.stack))]).to.have.length(stacks.length - 1);
+    expect(
+      without
+        .filter(({ isUnsupported }) => isUnsupported)
+        .map(({ cell, why }) => `${cell}: ${why}`)
+        .join('\n'),
+    ).to.match(/^pacemaker-nfs\/\*: qemu does not support fencing/m);
+    expect(() => matrixOf('', { stacks: ['pacemaker-nfs'] }, can)).to.throw(HostError, 'fencing');
+  });
+
   it('has variants of a stack with settings, scenarios and repeats of their own', () => {
     const { cells } = matrixOf(
       'stacks:\n  - heartbeat-sarge\n  - {stack: heartbeat-sarge, label: slow, settings: {deadtime: 30}, scenarios: [hard-halt], repeats: 5}\n' +

@@ -19,6 +19,16 @@ describe('a program of this host', () => {
     expect(late).to.include({ succeeded: false, timedOut: true, how: 'did not end within 0.1 s' });
   });
 
+  it('keeps its time limit although a child of it lives on', async () => {
+    const late = await shell('sleep 600 & echo $!; wait', {
+      timeoutMs: 2000,
+      graceMs: 10,
+      onLine: () => undefined,
+    });
+    process.kill(Number(/^\d+/.exec(late.stdout)?.[0]));
+    expect(late).to.include({ succeeded: false, timedOut: true });
+  });
+
   it('gets its input, and passes on each line of both streams', async () => {
     const lines: string[] = [];
     const end = await shell('cat; echo err >&2', { input: 'a\nb\n', onLine: (line) => lines.push(line) });

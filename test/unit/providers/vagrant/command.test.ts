@@ -381,3 +381,21 @@ while :; do sleep 0.05; done`,
       expect(await readFile(join(folder, 'input'), 'utf8')).to.equal('');
     }));
 });
+
+describe('a path of Windows in a message of Vagrant', () => {
+  for (const text of [
+    'C:\\runs\\nodes',
+    "C:\\Users\\Zoë O'Neil\\new lab\\runs",
+    '\\\\nas\\runs\\nodes',
+    'from C:\\runs to D:\\nodes',
+    'Path:\nC:\\runs\nD:\\nodes\r\n\nIt is gone.\n',
+    "The folder 'C:\\runs' was\nnot found",
+    'IdentityFile C:\\runs\\key\n  IdentitiesOnly yes',
+    'the disk of C:\\runs is full\nhint: free 5 GB',
+    'Error:\nno path\nreally',
+  ])
+    it(`stays as it is: ${JSON.stringify(text)}`, () => {
+      const printed = text.replaceAll('\n', '\\n').replaceAll('\r', '\\r');
+      expect(parseMessage(`1,,ui,${printed}`)?.data).to.deep.equal([text]);
+    });
+});

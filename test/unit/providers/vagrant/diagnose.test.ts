@@ -88,6 +88,16 @@ describe('the diagnosis of libvirt', () => {
       { alone: true },
     ));
 
+  it('names the daemon and the plugin at once', () =>
+    withPrograms(
+      async (programs) => {
+        const found = await diagnosed(programs, { vagrant: vagrantWith({ list: ':' }), virsh: noDaemon });
+        expect(found.why).to.include('libvirt does not answer');
+        expect(found.further?.map(({ why }) => why).join()).to.include('vagrant-libvirt is not installed');
+      },
+      { alone: true },
+    ));
+
   it('looks in the PATH that it is given alone', () =>
     withPrograms(
       async (programs) => {

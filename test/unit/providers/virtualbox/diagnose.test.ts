@@ -123,3 +123,11 @@ describe('the diagnosis of VirtualBox', () => {
     });
   });
 });
+
+describe('VirtualBox on ARM', () => {
+  it('has to be 7.1.6 or newer', () => {
+    expect(judge('VBoxManage', '7.1.4r165100\n', '2.4.9', 'arm64').why).to.include('needs 7.1.6');
+    expect(judge('VBoxManage', '7.1.10r169112\n', '2.4.9', 'arm64').usable).to.equal(true);
+    expect(judge('VBoxManage', '7.1.4r165100\n', '2.4.9', 'x64').usable).to.equal(true);
+  });
+});

@@ -1,0 +1,59 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { inFolder, runLab } from '../run-lab.ts';
+
+describe('a host that is not ready', () => {
+  const { arch, getuid } = process;
+  afterEach(() => {
+    Object.defineProperty(process, 'arch', { value: arch });
+    Object.assign(process, { getuid });
+  });
+
+  /** Returns the refusal on a host that has only these scripts. */
+  const refusal = (line: string, scripts: Record<string, string> = {}): Promise<string> =>
+    inFolder(async (folder) => {
+      const path = join(folder, 'path');
+      await mkdir(path);
+      for (const [name, body] of Object.entries(scripts))
+        await writeFile(join(path, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
+      const { code, stderr } = await runLab(folder, line.split(' '), { PATH: path });
+      expect(code, stderr).to.equal(69);
+      return stderr.slice(stderr.indexOf('error: '));
+    });
+
+  it('gets one message with missing programs, old ones and settings', async () => {
+    Object.assign(process, { getuid: () => 1000 });
+    const said = await refusal('scenario hard-halt --stack heartbeat-sarge --provider qemu', {
+      'qemu-img': 'echo qemu-img version 6.2.0',
+      unshare:
+        '[ "$1" != --version ] || { echo 2.40; exit; }; echo no line for you in /etc/subuid >&2; exit 1',
+    });
+    expect(said).to.match(
+      /^error: lab needs .*mmdebstrap.*\nqemu-img 6\.2\.0 is too old.*\nthe system image cannot be built/,
+    );
+    expect(said).to.match(/\nhint: .*mmdebstrap.*\nhint: install a newer.*\nhint: sudo usermod/);
+  });
+
+  for (const [line, says] of [
+    ['up heartbeat-sarge --edition period --provider qemu', 'has no image of its operating system'],
+    [
+      'scenario hard-halt --stack heartbeat-sarge --provider libvirt --pcap',
+      'does not support frame capture',
+    ],
+  ] as const)
+    it(`is not asked to install anything for lab ${line}`, async () => {
+      expect(await refusal(line))
+        .to.include(says)
+        .and.not.include('apt-get');
+    });
+
+  it('is told first what ARM cannot run, and its night leaves that out', async () => {
+    Object.defineProperty(process, 'arch', { value: 'arm64' });
+    expect(await refusal('up heartbeat-sarge --provider qemu')).to.include('needs an x86-64 host');
+    expect(await refusal('up heartbeat-lenny-vm --provider virtualbox')).to.include('does not run on ARM');
+    const night = ['nightly', '--list', '--provider', 'virtualbox'];
+    const { stdout } = await inFolder((folder) => runLab(folder, night));
+    expect(stdout).to.match(/heartbeat-sarge\/hard-halt[^]*heartbeat-lenny-vm\/\*: .*does not run on ARM/);
+  });
+});
