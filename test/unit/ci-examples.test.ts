@@ -270,7 +270,7 @@ describe('the demands of CI systems', () => {
 
   const mistakes: [file: string, from: string | RegExp, to: string, demand: RegExp][] = [
     ['github.yml', /.*sysctl.*\n/g, '', /system image/],
-    ['github.yml', /.*\/dev\/kvm \|\|.*\n/, '', /system image/],
+    ['github.yml', /.*=kvm \|\|.*\n/, '', /system image/],
     ['gitlab-merge.yml', /.*doctor.*\n/, '', /privileges/],
     ['gitlab-ci.yml', '--budget 2h', '--budget 4h', /GitLab\.com/],
     ['github.yml', 'timeout-minutes: 350', 'timeout-minutes: 240', /before the job/],
