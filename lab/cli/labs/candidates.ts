@@ -5,8 +5,9 @@ import { kernelOfLastStart } from '../../host/started.ts';
 /**
  * The providers through Vagrant, the preferred one first. Without Vagrant that is known at once; with it, asking takes a few
  * seconds, most of them Vagrant's own start.
+ * @param wanted a provider that was chosen, of which all that it lacks is found out
  */
-export async function vagrantCandidates(env: NodeJS.ProcessEnv): Promise<Candidate[]> {
+export async function vagrantCandidates(env: NodeJS.ProcessEnv, wanted?: string): Promise<Candidate[]> {
   const { diagnoseLibvirt, diagnoseVagrant } = await import('../../providers/vagrant/diagnose.ts');
   const { diagnoseVirtualbox, noVirtualbox } = await import('../../providers/virtualbox/diagnose.ts');
   const { findVBoxManage } = await import('../../providers/virtualbox/tools.ts');
@@ -23,7 +24,7 @@ export async function vagrantCandidates(env: NodeJS.ProcessEnv): Promise<Candida
     ];
   const [virtualbox, libvirt] = await Promise.all([
     diagnoseVirtualbox(env, vagrant.version),
-    diagnoseLibvirt(path, vagrant),
+    diagnoseLibvirt(path, vagrant, wanted === 'libvirt'),
   ]);
   const version = virtualbox.version === undefined ? [] : [`VirtualBox ${virtualbox.version}`];
   const { findRivals, warningOf } = await import('../../providers/virtualbox/rivals.ts');

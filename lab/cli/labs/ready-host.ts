@@ -91,7 +91,9 @@ async function refusedNamespaces(host: HostKind, unusable: readonly string[]): P
 
 /** @throws HostError if Vagrant or the hypervisor does not work */
 async function readyForVagrant(context: CliContext, { provider }: LabSpec): Promise<void> {
-  const found = (await vagrantCandidates(context.env)).find(({ name }) => name === provider.name);
+  const found = (await vagrantCandidates(context.env, provider.name)).find(
+    ({ name }) => name === provider.name,
+  );
   if (found?.usable === false)
     throw errorOfAll([found, ...(found.further ?? [])], `provider ${provider.name} does not work here: `);
 }

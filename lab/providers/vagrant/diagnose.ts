@@ -46,7 +46,11 @@ const noPlugin: Warning = {
 };
 
 /** The plugin vagrant-libvirt, and a daemon of libvirt that answers. Starts no program unless Vagrant is usable. */
-export async function diagnoseLibvirt(path: string, vagrant: VagrantDiagnosis): Promise<VagrantDiagnosis> {
+export async function diagnoseLibvirt(
+  path: string,
+  vagrant: VagrantDiagnosis,
+  thorough = true,
+): Promise<VagrantDiagnosis> {
   const [virsh, program] = [findProgram('virsh', path), findProgram('vagrant', path)];
   const lacks = virsh === undefined ? [noVirsh] : [];
   if (program === undefined) return { ...vagrant, further: [...lacks, noPlugin] };
@@ -60,6 +64,8 @@ export async function diagnoseLibvirt(path: string, vagrant: VagrantDiagnosis): 
       why: `libvirt does not answer at ${uri}`,
       hint: 'sudo systemctl start libvirtd; your user must be in the group libvirt',
     });
+  // Asking for plugins takes seconds.
+  if (!thorough && lacks[0] !== undefined) return { usable: false, found, ...lacks[0] };
   const plugin = await versionIn(program, ['plugin', 'list'], /^vagrant-libvirt \(([^,)\s]+)/m);
   if (plugin === undefined) lacks.push(noPlugin);
   else found.push(`vagrant-libvirt ${plugin}`);
