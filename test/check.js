@@ -1,6 +1,6 @@
 // `npm run check`: all tests and checks that need no virtual machines. Unlike `npm test`, it installs nothing.
 import { spawn } from 'node:child_process';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { unitTestsOf } from './portable-tests.js';
 import { staticChecks } from './static-checks.js';
