@@ -5,16 +5,26 @@ import { kernelOfLastStart } from '../../host/started.ts';
 /**
  * The providers through Vagrant, the preferred one first. Without Vagrant that is known at once; with it, asking takes a few
  * seconds, most of them Vagrant's own start.
+ * @param wanted a provider that was chosen, of which all that it lacks is found out
  */
-export async function vagrantCandidates(env: NodeJS.ProcessEnv): Promise<Candidate[]> {
+export async function vagrantCandidates(env: NodeJS.ProcessEnv, wanted?: string): Promise<Candidate[]> {
   const { diagnoseLibvirt, diagnoseVagrant } = await import('../../providers/vagrant/diagnose.ts');
-  const { diagnoseVirtualbox } = await import('../../providers/virtualbox/diagnose.ts');
+  const { diagnoseVirtualbox, noVirtualbox } = await import('../../providers/virtualbox/diagnose.ts');
+  const { findVBoxManage } = await import('../../providers/virtualbox/tools.ts');
   const path = env['PATH'] ?? '';
   const vagrant = await diagnoseVagrant(path);
-  if (!vagrant.usable) return (['virtualbox', 'libvirt'] as const).map((name) => ({ name, ...vagrant }));
+  if (!vagrant.usable)
+    return [
+      {
+        name: 'virtualbox',
+        ...vagrant,
+        further: findVBoxManage(env, process.platform) ? [] : [noVirtualbox()],
+      },
+      { name: 'libvirt', ...(await diagnoseLibvirt(path, vagrant)) },
+    ];
   const [virtualbox, libvirt] = await Promise.all([
     diagnoseVirtualbox(env, vagrant.version),
-    diagnoseLibvirt(path, vagrant),
+    diagnoseLibvirt(path, vagrant, wanted === 'libvirt'),
   ]);
   const version = virtualbox.version === undefined ? [] : [`VirtualBox ${virtualbox.version}`];
   const { findRivals, warningOf } = await import('../../providers/virtualbox/rivals.ts');
