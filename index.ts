@@ -8,6 +8,7 @@ export type { RunRecord } from './lab/results/record.ts';
 export type { AwaitedEvent, AwaitedState, Look, Scenario, Stage, WindowRequest } from './lab/scenario.ts';
 export type { ClusterState, ServerState } from './lab/state/cluster-state.ts';
 export type { Secrets, Setting, Settings, Stack } from './lab/stack.ts';
+export type { ClusterModel } from './provisioners/model/cluster-model.ts';
 
 export { expectedLossStated } from './lab/checks/expected-loss-stated.ts';
 export { faultsProven } from './lab/checks/faults-proven.ts';
@@ -43,6 +44,7 @@ export { reset } from './lab/faults/reset.ts';
 export { delayed, lossy, throttled } from './lab/faults/slow-link.ts';
 export { stopService } from './lab/faults/stop-service.ts';
 
+export { stackOf } from './provisioners/model/stack-of.ts';
 export { variantOf } from './lab/stack/variant.ts';
 export { heartbeatEtchApache } from './provisioners/heartbeat-etch-apache.ts';
 export { heartbeatEtchIscsi } from './provisioners/heartbeat-etch-iscsi.ts';

@@ -8,6 +8,7 @@ import { serverHealth } from './heartbeat-etch-iscsi/health.ts';
 import { layout, topology } from './heartbeat-etch-iscsi/layout.ts';
 import { periodPlan } from './heartbeat-etch-iscsi/period.ts';
 import { settings, validate } from './heartbeat-etch-iscsi/settings.ts';
+import { termsOf } from './model/budget.ts';
 import type { ClusterModel, Part } from './model/cluster-model.ts';
 import { addressPart, mountPart } from './model/parts.ts';
 import { stackOf } from './model/stack-of.ts';
@@ -56,7 +57,9 @@ function cluster(values: Settings): ClusterModel {
   });
   return {
     // Without iscsi.ha, no timer ends the stall: the clients wait for a server that nobody replaces.
-    manager: ha ? manager : { ...manager, timing: () => ({ timers: [], settings: [] }) },
+    manager: ha
+      ? manager
+      : { ...manager, delays: (...args) => termsOf(manager.delays(...args)), timerSettings: [] },
     volumes: [volumeOf(layout, 'cluster', values)],
     services: [
       {

@@ -27,10 +27,14 @@ const leastDeadtime = 4;
 const noticedSeconds = 1;
 /** The default of Corosync before release 3.1. */
 const leastTokenMs = 1000;
-/** Corosync waits for the token, then 1.2 times as long for the lost server to join. */
-const detectionPerToken = 2.2;
-/** A token is sent again after this part of its time. */
-const retransmitShare = 1 / 4.2;
+/** After the token, Corosync waits this many times as long for the lost server to join, unless consensus is set (corosync.conf(5)). */
+const consensusPerToken = 1.2;
+const detectionPerToken = 1 + consensusPerToken;
+/** How often a token is sent within its time: token_retransmits_before_loss_const, which is 4, and 0.2 (exec/totemconfig.c). */
+const sendsPerToken = 4.2;
+
+export const consensusMs = (tokenMs: number): number => Math.round(consensusPerToken * tokenMs);
+export const tokenRetransmitMs = (tokenMs: number): number => Math.floor(tokenMs / sendsPerToken);
 
 const undetected = 'nobody took over until the lost server was declared dead';
 
@@ -76,8 +80,8 @@ export function shorterDetections(settings: Settings): Detection[] {
       setting: 'token',
       from: String(token),
       to: String(to),
-      set: [`token=${to}`, ...('consensus' in settings ? [`consensus=${Math.round(1.2 * to)}`] : [])],
-      leastSeconds: ((detectionPerToken - retransmitShare) * to) / 1000,
+      set: [`token=${to}`, ...('consensus' in settings ? [`consensus=${consensusMs(to)}`] : [])],
+      leastSeconds: ((detectionPerToken - 1 / sendsPerToken) * to) / 1000,
       mostSeconds: (detectionPerToken * to) / 1000,
       presentSeconds: Math.max(detectionPerToken * token, token + numberOf(settings['consensus'])) / 1000,
       risk: risk(to / 1000),

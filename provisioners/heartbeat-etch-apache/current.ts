@@ -1,14 +1,15 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { textSetting } from '../../lab/stack/settings.ts';
-import type { Secrets, Settings } from '../../lab/stack.ts';
 import { addressOn, clientsOf, serversOf } from '../../lab/machines/topology.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { Secrets, Settings } from '../../lab/stack.ts';
+import { textSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
-import { completePlan } from '../parts/complete-plan.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
 import { mailHostConf, mailRelayConf } from '../parts/guest/mail.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { systemTitle } from '../parts/guest/system.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import {
   authKeysStep,
@@ -18,11 +19,10 @@ import {
   wholeMessagesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
 import { haResources } from '../parts/heartbeat/heartbeat.ts';
+import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
 import { apacheResourceScript, apacheSite } from '../parts/web/apache.ts';
 import { section } from './article.ts';
 import { layout, serviceAddresses, topology } from './layout.ts';
-import { systemTitle } from '../parts/guest/system.ts';
-import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
 
 const machines = topology();
 const all = machines.nodes.map((node) => node.name);
@@ -32,10 +32,8 @@ const [first = '', second = ''] = servers;
 const { device, documentRoot, mailbox, mailHost, mailUser, mountPoint, nic, resource, uploads } = layout;
 
 /** The article's architecture on a current system. */
-export function currentPlan(settings: Settings, secrets: Secrets): Plan {
-  return completePlan(machines, {
-    stack: 'heartbeat-etch-apache',
-    edition: 'current',
+export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
+  return {
     title: `A highly available Apache with DRBD and heartbeat, on ${systemTitle(settings)}`,
     introduction: [
       'DRBD mirrors a disk between two servers. heartbeat starts Apache and the two service addresses on one of them. Both use a ' +
@@ -45,7 +43,6 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
       'Differences from the article: ext4 mounted with sync instead of ext3, a loop device instead of a partition, no initial ' +
         'sync, our own resource script for Apache, and WebDAV uploads, which make writes measurable.',
     ],
-    settings,
     sections: [
       setup(settings),
       timeSection(machines, layout.haLog),
@@ -78,7 +75,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
       heartbeat(settings, secrets),
       apache(),
     ],
-  });
+  };
 }
 
 function setup(settings: Settings): PlanSection {

@@ -1,28 +1,25 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { heartbeatTime, warntimeOf } from '../parts/heartbeat/heartbeat.ts';
+import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { heartbeatTime, warntimeOf } from '../parts/heartbeat/heartbeat.ts';
 import { drbdConfStep } from '../parts/period-edition.ts';
-import { article, section } from './article.ts';
-import { completePlan } from '../parts/complete-plan.ts';
+import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 
 const servers = ['debian1', 'debian2'];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 4.0. */
-export function periodPlan(settings: Settings): Plan {
-  return completePlan(article.topology(), {
-    stack: 'heartbeat-etch-apache',
-    edition: 'period',
+export function periodPlan(settings: Settings): PlanContent {
+  return {
     title: 'Serveur Linux haute disponibilité, on Debian Etch (4.0)',
     introduction: [
       'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.',
       'Network cards are eth0, which the clients see, and eth1, which a crossed cable joins to that of the other server. The article names no client.',
       cardsOfVagrant,
     ],
-    settings,
     sections: [
       {
         title: 'How it works',
@@ -44,7 +41,7 @@ export function periodPlan(settings: Settings): Plan {
       tests,
       { title: 'Conclusion', articleSection: section.conclusion, steps: [] },
     ],
-  });
+  };
 }
 
 const drbdInstall: PlanSection = {

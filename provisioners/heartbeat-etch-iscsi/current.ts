@@ -1,28 +1,28 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
-import type { Secrets, Settings } from '../../lab/stack.ts';
 import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
-import { metaDiskMib } from '../parts/cluster/drbd.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { Secrets, Settings } from '../../lab/stack.ts';
+import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
+import { metaDiskMib } from '../parts/cluster/drbd.ts';
 import { loopDiskService, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
 import { firstExtentMib, volumeSteps } from '../parts/cluster/lvm.ts';
-import { completePlan } from '../parts/complete-plan.ts';
 import { bondSteps } from '../parts/guest/bonding.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
 import { mysqlSteps } from '../parts/guest/mysql.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { systemTitle } from '../parts/guest/system.ts';
 import { seeEachOther } from '../parts/heartbeat/heartbeat-steps.ts';
+import { heartbeatSteps } from '../parts/heartbeat/nfs-howto.ts';
+import { dopdFencing, haltWithoutData } from '../parts/heartbeat/safeguards.ts';
 import { targetConf, targetDropIn, targetResourceScript } from '../parts/iscsi/iscsi-target.ts';
 import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
 import { nfsServerSteps, nfsServesSteps, nfsStateSteps } from '../parts/nfs/nfs-steps.ts';
-import { heartbeatSteps } from '../parts/heartbeat/nfs-howto.ts';
 import { section } from './article.ts';
 import { clientSections } from './current-clients.ts';
 import { layout, lowerDevice, lunFiles, topology } from './layout.ts';
 import { bondOptions, mysqlOptions, targetOf } from './settings.ts';
-import { systemTitle } from '../parts/guest/system.ts';
-import { dopdFencing, haltWithoutData } from '../parts/heartbeat/safeguards.ts';
 
 const machines = topology();
 const all = machines.nodes.map((node) => node.name);
@@ -32,10 +32,8 @@ const [first = '', second = ''] = servers;
 const { mountPoint, nic, resource } = layout;
 
 /** The article's architecture on a current system. */
-export function currentPlan(settings: Settings, secrets: Secrets): Plan {
-  return completePlan(machines, {
-    stack: 'heartbeat-etch-iscsi',
-    edition: 'current',
+export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
+  return {
     title: `Highly available NFS and iSCSI on DRBD over LVM, with heartbeat and bonded cards, on ${systemTitle(settings)}`,
     introduction: [
       'DRBD mirrors a logical volume between two servers. heartbeat starts the service address, an NFS server and an iSCSI target on ' +
@@ -45,7 +43,6 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
       'Differences from the article: the iSCSI target moves with the service (iscsi.ha=off restores the original); tgt instead of the ' +
         'iSCSI Enterprise Target, which Debian no longer packages; ext4 instead of ext3; loop devices below LVM; no initial sync.',
     ],
-    settings,
     sections: [
       bonding(settings),
       disks(settings),
@@ -104,7 +101,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
       },
       ...clientSections(settings),
     ],
-  });
+  };
 }
 
 function bonding(settings: Settings): PlanSection {

@@ -1,6 +1,7 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting } from '../../lab/stack/settings.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
+import { flagSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { run, wait } from '../parts/guest/steps.ts';
 import {
@@ -11,18 +12,15 @@ import {
   timeSection,
 } from '../parts/heartbeat/nfs-howto-period.ts';
 import { drbdConfStep } from '../parts/period-edition.ts';
-import { article, section } from './article.ts';
-import { completePlan } from '../parts/complete-plan.ts';
+import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 import { bondingSection, initiatorSection, mysql, targetSection } from './period-openqrm.ts';
 
 const servers = ['master', 'slave'];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 4.0. */
-export function periodPlan(settings: Settings): Plan {
-  return completePlan(article.topology(), {
-    stack: 'heartbeat-etch-iscsi',
-    edition: 'period',
+export function periodPlan(settings: Settings): PlanContent {
+  return {
     title:
       'Building up a High-Available Server-environment hosting Windows- and Linux-Server, on Debian Etch (4.0)',
     introduction: [
@@ -30,7 +28,6 @@ export function periodPlan(settings: Settings): Plan {
       'The servers are called MASTER and SLAVE. Their cards eth0, eth1 and eth2 make bond0; eth3 carries DRBD. The article describes no client, and ends before it comes to openQRM.',
       cardsOfVagrant,
     ],
-    settings,
     sections: [
       { title: 'Motivation', articleSection: section.motivation, steps: [] },
       {
@@ -69,7 +66,7 @@ export function periodPlan(settings: Settings): Plan {
       targetSection(settings),
       initiatorSection(settings),
     ],
-  });
+  };
 }
 
 const base: PlanSection = {

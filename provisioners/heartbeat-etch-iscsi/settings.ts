@@ -1,7 +1,5 @@
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
-import { bondModes } from '../parts/guest/bonding.ts';
-import type { BondOptions } from '../parts/guest/bonding.ts';
+import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import {
   brokenTimes,
   contradiction,
@@ -11,8 +9,7 @@ import {
   resyncRateSetting,
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import type { FileTarget } from '../parts/iscsi/iscsi-target.ts';
-import type { InitiatorTimes } from '../parts/iscsi/iscsi-initiator.ts';
+import { bondModes, type BondOptions } from '../parts/guest/bonding.ts';
 import {
   flag,
   mebibytesBetween,
@@ -20,11 +17,13 @@ import {
   oneOf,
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
-import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
-import { layout, lunFiles } from './layout.ts';
 import { systemSetting } from '../parts/guest/system.ts';
-import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { addedMediaSetting, brokenMedia, defaultBaud } from '../parts/heartbeat/heartbeat-media.ts';
+import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
+import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
+import type { InitiatorTimes } from '../parts/iscsi/iscsi-initiator.ts';
+import type { FileTarget } from '../parts/iscsi/iscsi-target.ts';
+import { layout, lunFiles } from './layout.ts';
 
 const openIscsi = ' The default is that of open-iscsi.';
 /** Journal, inodes and the rest of the replicated file system, beside the LUNs. */

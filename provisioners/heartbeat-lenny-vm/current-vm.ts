@@ -1,7 +1,7 @@
-import type { PlanSection } from '../../lab/plans/plan.ts';
-import { numberSetting } from '../../lab/stack/settings.ts';
-import type { Settings } from '../../lab/stack.ts';
 import { serversOf } from '../../lab/machines/topology.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { Settings } from '../../lab/stack.ts';
+import { numberSetting } from '../../lab/stack/settings.ts';
 import { file, packages, run } from '../parts/guest/steps.ts';
 import {
   guestBoot,
@@ -11,8 +11,13 @@ import {
   guestServer,
   guestShutdown,
 } from '../parts/vm/vm-guest.ts';
-import { consoleLogging, vmResourceScript, vmShutdownProgram, vmUnit } from '../parts/vm/vm-host.ts';
-import type { VmHost } from '../parts/vm/vm-host.ts';
+import {
+  consoleLogging,
+  vmResourceScript,
+  vmShutdownProgram,
+  vmUnit,
+  type VmHost,
+} from '../parts/vm/vm-host.ts';
 import { section } from './article.ts';
 import { guest, layout, topology } from './layout.ts';
 

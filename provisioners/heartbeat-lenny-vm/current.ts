@@ -1,13 +1,14 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting } from '../../lab/stack/settings.ts';
-import type { Settings } from '../../lab/stack.ts';
 import { addressOn, clientsOf, serversOf } from '../../lab/machines/topology.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { Settings } from '../../lab/stack.ts';
+import { flagSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
-import { completePlan } from '../parts/complete-plan.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { systemTitle } from '../parts/guest/system.ts';
 import {
   haCfOf,
   seeEachOther,
@@ -15,11 +16,10 @@ import {
   wholeMessagesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
 import { crcAuthKeys, haResources } from '../parts/heartbeat/heartbeat.ts';
+import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
 import { section } from './article.ts';
 import { vmSection } from './current-vm.ts';
 import { layout, topology } from './layout.ts';
-import { systemTitle } from '../parts/guest/system.ts';
-import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
 
 const machines = topology();
 const all = machines.nodes.map((node) => node.name);
@@ -29,10 +29,8 @@ const [first = '', second = ''] = servers;
 const { crossoverNic, device, mountPoint, resource, vm } = layout;
 
 /** The article's architecture on a current system. */
-export function currentPlan(settings: Settings): Plan {
-  return completePlan(machines, {
-    stack: 'heartbeat-lenny-vm',
-    edition: 'current',
+export function currentPlan(settings: Settings): PlanContent {
+  return {
     title: `Redundant virtual machines with DRBD and heartbeat, on ${systemTitle(settings)}`,
     introduction: [
       'DRBD mirrors a disk between two servers. It holds the disk of a virtual machine, which heartbeat starts on one of them. ' +
@@ -42,7 +40,6 @@ export function currentPlan(settings: Settings): Plan {
         'starts the virtual machine; ext4 instead of ext3; a loop device instead of a disk; no initial sync. The virtual machine ' +
         'is a small Linux with a web server that accepts uploads, which make writes measurable.',
     ],
-    settings,
     sections: [
       setup(settings),
       timeSection(machines, layout.haLog),
@@ -65,7 +62,7 @@ export function currentPlan(settings: Settings): Plan {
       vmSection(settings),
       checks(settings),
     ],
-  });
+  };
 }
 
 function setup(settings: Settings): PlanSection {

@@ -1,12 +1,12 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { heartbeatTime } from '../parts/heartbeat/heartbeat.ts';
+import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { heartbeatTime } from '../parts/heartbeat/heartbeat.ts';
 import { drbdConfStep } from '../parts/period-edition.ts';
-import { article, section } from './article.ts';
-import { completePlan } from '../parts/complete-plan.ts';
+import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 import { heartbeatDefaults } from './settings.ts';
 
@@ -15,17 +15,14 @@ const backup = 'ausfallserver';
 const servers = [main, backup];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 5.0, nor VMware Server. */
-export function periodPlan(settings: Settings): Plan {
-  return completePlan(article.topology(), {
-    stack: 'heartbeat-lenny-vm',
-    edition: 'period',
+export function periodPlan(settings: Settings): PlanContent {
+  return {
     title: 'Redundante Servervirtualisierung, on Debian Lenny (5.0)',
     introduction: [
       'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.',
       'Network cards are eth0, which the office sees, and eth1, which a cable joins to that of the other server. The article names no client, and no virtual machine.',
       cardsOfVagrant,
     ],
-    settings,
     sections: [
       {
         title: 'The project',
@@ -50,7 +47,7 @@ export function periodPlan(settings: Settings): Plan {
         steps: [],
       },
     ],
-  });
+  };
 }
 
 const system: PlanSection = {

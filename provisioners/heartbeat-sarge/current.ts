@@ -1,24 +1,24 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
-import type { Secrets, Settings } from '../../lab/stack.ts';
 import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
-import { metaDiskMib } from '../parts/cluster/drbd.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { Secrets, Settings } from '../../lab/stack.ts';
+import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
+import { metaDiskMib } from '../parts/cluster/drbd.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
-import { completePlan } from '../parts/complete-plan.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { seeEachOther } from '../parts/heartbeat/heartbeat-steps.ts';
+import { systemTitle } from '../parts/guest/system.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import { seeEachOther } from '../parts/heartbeat/heartbeat-steps.ts';
+import { heartbeatSteps } from '../parts/heartbeat/nfs-howto.ts';
 import { dopdFencing, haltWithoutData } from '../parts/heartbeat/safeguards.ts';
 import { nfsFstabLine, nfsMountOptions } from '../parts/nfs/nfs-client.ts';
 import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
 import { nfsServerSteps, nfsServesSteps, nfsStateSteps } from '../parts/nfs/nfs-steps.ts';
-import { heartbeatSteps } from '../parts/heartbeat/nfs-howto.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
-import { systemTitle } from '../parts/guest/system.ts';
 
 const machines = topology();
 const all = machines.nodes.map((node) => node.name);
@@ -28,10 +28,8 @@ const [first = '', second = ''] = servers;
 const { mountPoint, resource } = layout;
 
 /** The article's architecture on a current system. */
-export function currentPlan(settings: Settings, secrets: Secrets): Plan {
-  return completePlan(machines, {
-    stack: 'heartbeat-sarge',
-    edition: 'current',
+export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
+  return {
     title: `A highly available NFS server with DRBD and heartbeat, on ${systemTitle(settings)}`,
     introduction: [
       'DRBD mirrors a disk between two servers. heartbeat starts the NFS server and the service address on one of them. The ' +
@@ -43,7 +41,6 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
       'Differences from the article: ext4 instead of ext3, loop devices instead of partitions, no initial sync, our own ' +
         'resource script for the NFS server, and hard NFSv3 mounts over TCP instead of the defaults.',
     ],
-    settings,
     sections: [
       setup(),
       disks(settings),
@@ -98,7 +95,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): Plan {
       },
       client(settings),
     ],
-  });
+  };
 }
 
 function setup(): PlanSection {

@@ -1,9 +1,10 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { textSetting } from '../../lab/stack/settings.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import { textSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { packages, run, wait } from '../parts/guest/steps.ts';
+import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import {
   buildModuleStep,
   heartbeatSection,
@@ -12,24 +13,20 @@ import {
   timeSection,
 } from '../parts/heartbeat/nfs-howto-period.ts';
 import { drbdConfStep } from '../parts/period-edition.ts';
-import { article, section } from './article.ts';
-import { completePlan } from '../parts/complete-plan.ts';
+import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 
 const servers = ['server1', 'server2'];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 3.1. */
-export function periodPlan(settings: Settings): Plan {
-  return completePlan(article.topology(), {
-    stack: 'heartbeat-sarge',
-    edition: 'period',
+export function periodPlan(settings: Settings): PlanContent {
+  return {
     title: 'Setting Up A Highly Available NFS Server, on Debian Sarge (3.1)',
     introduction: [
       'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.',
       'The commands call for machines of 2005; the network card is eth0, as in the article.',
       cardsOfVagrant,
     ],
-    settings,
     sections: [
       { title: 'My setup', articleSection: section.setup, steps: [] },
       base,
@@ -45,7 +42,7 @@ export function periodPlan(settings: Settings): Plan {
       tests,
       client(settings),
     ],
-  });
+  };
 }
 
 const base: PlanSection = {

@@ -1,4 +1,14 @@
 import type { Budget } from '../../lab/stack.ts';
+import type { Delay } from './cluster-model.ts';
+
+/** Returns what a budget allows for these delays. */
+export function termsOf(delays: readonly Delay[]): Budget['terms'] {
+  return delays.flatMap((delay) => {
+    if (!('phase' in delay)) return delay;
+    const { name, mostSeconds: seconds, from, phase, allowed = [{ name, seconds, from }] } = delay;
+    return allowed.map((term) => ({ ...term, phases: [phase] }));
+  });
+}
 
 /** Each term in tenths of a second, upwards: a budget is an upper bound, and people read it. */
 export function budgetOf(terms: Budget['terms']): Budget {

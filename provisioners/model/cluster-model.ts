@@ -1,6 +1,7 @@
 import type { Machine } from '../../lab/machines/machine.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { WriterData } from '../../lab/probe.ts';
+import type { PhaseName } from '../../lab/results/phases.ts';
 import type {
   Budget,
   Health,
@@ -64,10 +65,20 @@ export interface Manager {
   waits: Waits;
   /** The phases of a takeover until the service starts. */
   phases(takeover: Takeover): PhaseMarker[];
-  /** How long the service is away at most. @param starts the phases in which it starts */
-  terms(takeover: Takeover, starts: readonly string[]): Budget['terms'];
-  timing(takeover: Takeover): Omit<Timing, 'clients'>;
+  /** What keeps the service away. Budget and prediction both follow from it. @param starts the phases in which it starts */
+  delays(takeover: Takeover, starts: readonly string[]): Delay[];
+  /** The settings whose effect on a stall is in its timers. */
+  timerSettings: Timing['settings'];
 }
+
+/** A timer, or an allowance for work. Only the budget has allowances; the prediction learns that time from earlier runs. */
+export type Delay = Timer | Budget['terms'][number];
+
+export type Timer = Timing['timers'][number] & {
+  phase: PhaseName;
+  /** Its terms in the budget (default: one term with `mostSeconds`). */
+  allowed?: Budget['terms'];
+};
 
 /** A DRBD device. */
 export interface Volume {
@@ -148,7 +159,8 @@ export interface Clients {
   phases(server: string): PhaseMarker[];
   /** What they add to a stall at most. */
   terms(awaySeconds: number, takeover: Takeover): Budget['terms'];
-  timing(takeover: Takeover): Timing['clients'];
+  /** What the prediction needs to know beside these terms. */
+  timing(takeover: Takeover): Omit<Timing['clients'], 'mostSeconds'>;
   monitors?: (client: string) => Monitor[];
   health: HealthCheck;
   /** A command that gives a client the service again after its boot. */

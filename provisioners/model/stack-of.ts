@@ -1,50 +1,43 @@
 import { clientsOf, type Topology } from '../../lab/machines/topology.ts';
-import type { Plan } from '../../lab/plans/plan.ts';
 import type { Platform } from '../../lab/platforms/platform.ts';
 import type { MeasuredService, Monitor, Secrets, Settings, Stack } from '../../lab/stack.ts';
 import { drbdEvents } from '../parts/cluster/drbd-events.ts';
 import { common } from '../parts/cluster/machines.ts';
+import { mountEvents } from '../parts/cluster/mount-events.ts';
 import { parseKernelLine } from '../parts/guest/kernel-log.ts';
 import { followLogs } from '../parts/guest/logging.ts';
-import { withReservedSpace } from '../parts/guest/reserve-space.ts';
 import { systemOf } from '../parts/guest/system.ts';
 import { versionsOf } from '../parts/guest/versions.ts';
 import type { ClusterModel, Reachable } from './cluster-model.ts';
 import { targetsOf } from './fault-targets.ts';
 import { healthOf } from './health.ts';
+import { completePlan, withReservedSpace, type PlanContent } from './plan.ts';
 import { readBack } from './read-back.ts';
 import { activeServers, allMembers, redundant, serverNames, usedBy } from './server-state.ts';
-import { takeoverBudget, takeoverPhases, timeLimits, waitsOf } from './takeover.ts';
-import { mountEvents } from '../parts/cluster/mount-events.ts';
+import { takeoverBudget, takeoverPhases, takeoverTiming, timeLimits, waitsOf } from './takeover.ts';
 
 export interface StackDescription extends Pick<
   Stack,
   'name' | 'title' | 'settings' | 'recommended' | 'validate' | 'needs' | 'twin'
 > {
   secretNames?: readonly string[];
+  /** The machines and networks. Settings may add cables, but no machines. */
   topology: (settings?: Settings) => Topology;
   /** Default: the system that the setting `system` names. */
   platform?: Platform;
-  plan: (settings: Settings, secrets: Secrets) => Plan;
+  /** The steps that build the cluster. */
+  plan: (settings: Settings, secrets: Secrets) => PlanContent;
   cluster: (settings: Settings) => ClusterModel;
 }
 
-/** Makes a stack of a description. */
+/** Makes a stack of a description. Its health, state, phases, budgets, read-back and fault targets follow from `cluster`. */
 export function stackOf({ topology, platform, plan, cluster, ...described }: StackDescription): Stack {
   const usual = cluster(
     Object.fromEntries(described.settings.map(({ name, defaults }) => [name, defaults.current])),
   );
   const { manager, volumes, services, packages = [], files = [] } = usual;
-  const [
-    {
-      addresses: [address],
-      network,
-      tcpPort,
-      path,
-      preferred,
-    },
-  ] = services;
-  const furtherAddresses = services.flatMap(({ addresses }) => addresses).slice(1);
+  const [{ addresses, network, tcpPort, path, preferred }] = services;
+  const furtherAddresses = services.flatMap((each) => each.addresses).slice(1);
   const drbdFiles = new Set(volumes.map(({ resource }) => `/etc/drbd.d/${resource}.res`));
   const logFiles = ['/var/log/syslog', common.kernelLog, ...manager.files, ...drbdFiles, ...files];
   return {
@@ -54,10 +47,13 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     errata: [],
     topology: (_edition, settings) => topology(settings),
     platform: (_edition, settings) => platform ?? systemOf(settings),
-    plan: (_edition, settings, secrets) => withReservedSpace(plan(settings, secrets), logFiles),
+    plan: (_edition, settings, secrets) => {
+      const head = { stack: described.name, edition: 'current', settings } as const;
+      return withReservedSpace(completePlan(plan(settings, secrets), topology(settings), head), logFiles);
+    },
     anatomy: (edition, settings) => (edition === 'current' ? targetsOf(cluster(settings)) : undefined),
     service: () => ({
-      address,
+      address: addresses[0],
       ...(furtherAddresses.length > 0 && { furtherAddresses }),
       network,
       tcpPort,
@@ -75,10 +71,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     failsBack: (settings) => cluster(settings).manager.failsBack,
     phases: (takeover, settings) => takeoverPhases(cluster(settings), takeover),
     budget: (takeover, settings) => takeoverBudget(cluster(settings), takeover),
-    timing: (takeover, settings) => {
-      const model = cluster(settings);
-      return { ...model.manager.timing(takeover), clients: model.services[0].clients.timing(takeover) };
-    },
+    timing: (takeover, settings) => takeoverTiming(cluster(settings), takeover),
     patience: (settings) => timeLimits(cluster(settings)),
     waits: (settings) => waitsOf(cluster(settings)),
     readBack: (lab, writers, settings, signal) => readBack(cluster(settings), lab, writers, signal),

@@ -1,7 +1,9 @@
+import { phases } from '../../lab/results/phases.ts';
 import type { Budget, Patience, PhaseMarker, Takeover, Waits } from '../../lab/stack.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
+import type { Timing } from '../../lab/stack/prediction.ts';
 import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
-import { budgetOf, sum } from './budget.ts';
+import { budgetOf, sum, termsOf } from './budget.ts';
 import type { ClusterModel } from './cluster-model.ts';
 
 /** Returns the phases of a takeover in their order: those of the manager, of the service, and of its clients. */
@@ -31,8 +33,23 @@ export function takeoverBudget(
     .starts(takeover.to)
     .map(({ name }) => name)
     .filter((name) => !own.some(({ phases }) => phases?.includes(name)));
-  const away = [...manager.terms(takeover, starts), ...own];
+  const away = [...termsOf(manager.delays(takeover, starts)), ...own];
   return budgetOf([...away, ...service.clients.terms(sum(away), takeover)]);
+}
+
+/** Returns the timers of a takeover in the order of their phases, and what the clients add. */
+export function takeoverTiming(
+  { manager, services: [{ clients }] }: ClusterModel,
+  takeover: Takeover,
+): Timing {
+  const delays = manager.delays(takeover, []).filter((delay) => 'phase' in delay);
+  const timers = Object.keys(phases).flatMap((name) => delays.filter(({ phase }) => phase === name));
+  const mostSeconds = (awaySeconds: number): number => sum(clients.terms(awaySeconds, takeover));
+  return {
+    timers: timers.map(({ phase, allowed, ...timer }) => timer),
+    settings: manager.timerSettings,
+    clients: { ...clients.timing(takeover), mostSeconds },
+  };
 }
 
 /** A boot, on emulated machines. */

@@ -1,22 +1,22 @@
-import type { Plan, PlanSection, PlanStep } from '../../lab/plans/plan.ts';
-import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
-import type { Settings } from '../../lab/stack.ts';
 import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
-import { completePlan } from '../parts/complete-plan.ts';
+import type { PlanSection, PlanStep } from '../../lab/plans/plan.ts';
+import type { Settings } from '../../lab/stack.ts';
+import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
+import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { systemTitle } from '../parts/guest/system.ts';
 import { nfsMountOptions } from '../parts/nfs/nfs-client.ts';
 import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
 import { nfs4ServerSteps } from '../parts/nfs/nfs-v4-server.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { fences } from '../parts/pacemaker/fencing.ts';
+import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 import { section } from './article.ts';
 import { clusterSections } from './current-cluster.ts';
 import { drbdSection } from './current-drbd.ts';
 import { layout, topology } from './layout.ts';
-import { systemTitle } from '../parts/guest/system.ts';
 import { hasNfsdcld, hasPortblock, nfs4State, nfsVersion } from './safeguards.ts';
-import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 
 const machines = topology();
 const all = machines.nodes.map((node) => node.name);
@@ -24,10 +24,8 @@ const servers = serversOf(machines).map((node) => node.name);
 const clients = clientsOf(machines).map((node) => node.name);
 
 /** The article's architecture on a current system. */
-export function currentPlan(settings: Settings): Plan {
-  return completePlan(machines, {
-    stack: 'pacemaker-centos7',
-    edition: 'current',
+export function currentPlan(settings: Settings): PlanContent {
+  return {
     title: `A highly available NFS server with DRBD, Pacemaker and Corosync, on ${systemTitle(settings)}`,
     introduction: [
       'DRBD mirrors a disk between two servers. Pacemaker and Corosync start the NFS server and the service address on one of ' +
@@ -38,7 +36,6 @@ export function currentPlan(settings: Settings): Plan {
         ? 'The host fences a lost server by switching it off and on again. The article has no fencing.'
         : 'As in the article, there is no fencing; fencing=host enables it.',
     ],
-    settings,
     sections: [
       {
         title: 'Machines',
@@ -70,7 +67,7 @@ export function currentPlan(settings: Settings): Plan {
         steps: [],
       },
     ],
-  });
+  };
 }
 
 function softwareSection(settings: Settings): PlanSection {

@@ -1,5 +1,4 @@
-import { pacemakerHandlers } from '../parts/cluster/drbd.ts';
-import type { DrbdFencing } from '../parts/cluster/drbd.ts';
+import { pacemakerHandlers, type DrbdFencing } from '../parts/cluster/drbd.ts';
 
 /** Sections that the article lacks: a rate of the resync stands where DRBD 8.4 has it, and only when one is asked for. */
 function diskAndHandlers(rateMib: number, fencing: DrbdFencing): string {

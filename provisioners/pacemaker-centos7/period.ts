@@ -1,11 +1,11 @@
-import type { Plan, PlanSection, PlanStep } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import type { PlanSection, PlanStep } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
+import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { loopDiskUnit } from '../parts/cluster/loop-disk.ts';
-import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
-import { article, section } from './article.ts';
-import { completePlan } from '../parts/complete-plan.ts';
+import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
+import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 import {
   clonedCommands,
@@ -22,16 +22,13 @@ const attachLoop = 'sudo losetup /dev/loop0 /var/opt/drbddisk';
 const agentFile = '/usr/lib/ocf/resource.d/heartbeat/nfsserver';
 
 /** The article's own commands and files. Rendered, not run: the archives of CentOS 7 and of its DRBD are closed. */
-export function periodPlan(settings: Settings): Plan {
-  return completePlan(article.topology(), {
-    stack: 'pacemaker-centos7',
-    edition: 'period',
+export function periodPlan(settings: Settings): PlanContent {
+  return {
     title: 'High availability NFS with DRBD, Pacemaker and Corosync, on CentOS 7.2',
     introduction: [
       'These are the original commands and files of the article, which have not been run. See the errata for its mistakes.',
       'The commands call for machines of 2016; the network card is enp0s8, as in the article. What the article writes with tee is a file here.',
     ],
-    settings,
     sections: [
       {
         title: 'The machines',
@@ -83,7 +80,7 @@ export function periodPlan(settings: Settings): Plan {
       },
       cloned(settings),
     ],
-  });
+  };
 }
 
 function drbd(settings: Settings): PlanSection {

@@ -1,65 +1,57 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { textSetting } from '../../lab/stack/settings.ts';
-import type { Settings } from '../../lab/stack.ts';
 import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { Settings } from '../../lab/stack.ts';
+import { textSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
-import { completePlan } from '../parts/complete-plan.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { hostsFile } from '../parts/guest/hosts.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { nfsMountOptions } from '../parts/nfs/nfs-client.ts';
+import { nfsMountOptions, nfsTimes } from '../parts/nfs/nfs-client.ts';
 import { nfs4ServerSteps } from '../parts/nfs/nfs-v4-server.ts';
 import { drbdFencing, fences } from '../parts/pacemaker/fencing.ts';
+import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 import { clusterSections } from './current-cluster.ts';
 import { layout, machines } from './layout.ts';
-import { nfsTimes } from '../parts/nfs/nfs-client.ts';
-import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 
 const all = machines.nodes.map((node) => node.name);
 const servers = serversOf(machines).map((node) => node.name);
 const clients = clientsOf(machines).map((node) => node.name);
 const first = layout.preferred;
 
-export function currentPlan(settings: Settings): Plan {
-  return completePlan(
-    machines,
-    {
-      stack: 'pacemaker-nfs',
-      edition: 'current',
-      title: `A highly available NFS server with fencing, on ${systemTitle(settings)}`,
-      introduction: [
-        'DRBD mirrors a disk between two servers. Pacemaker and Corosync start the NFS server and the service address on one of ' +
-          'them. Clients keep their locks when the service moves.',
-        fences(settings)
-          ? 'The host fences a lost server by switching it off and on again. On hardware, use a fence agent for your power switch or ' +
-            'management card instead of fence_lab.'
-          : 'There is no fencing: when the servers lose each other, both become active.',
-        'This setup follows no article, but the guides of LINBIT, SUSE and Red Hat.',
-      ],
-      settings,
-      sections: [
-        {
-          title: 'Machines',
-          text: `${servers.join(' and ')} are the servers, ${clients.join(' and ')} the clients. The active server has the service address, ${layout.service}, called ${layout.serviceName}. A cable between the servers carries the replication.`,
-          steps: [
-            file(
-              all,
-              '/etc/hosts',
-              hostsFile(machines, 'cluster', [{ name: layout.serviceName, address: layout.service }]),
-            ),
-          ],
-        },
-        timeSection(machines, layout.clusterLog),
-        nfsSection(settings),
-        drbdSection(settings),
-        ...clusterSections(settings),
-        clientsSection(settings),
-      ],
-    },
-    [],
-  );
+export function currentPlan(settings: Settings): PlanContent {
+  return {
+    title: `A highly available NFS server with fencing, on ${systemTitle(settings)}`,
+    introduction: [
+      'DRBD mirrors a disk between two servers. Pacemaker and Corosync start the NFS server and the service address on one of ' +
+        'them. Clients keep their locks when the service moves.',
+      fences(settings)
+        ? 'The host fences a lost server by switching it off and on again. On hardware, use a fence agent for your power switch or ' +
+          'management card instead of fence_lab.'
+        : 'There is no fencing: when the servers lose each other, both become active.',
+      'This setup follows no article, but the guides of LINBIT, SUSE and Red Hat.',
+    ],
+    sections: [
+      {
+        title: 'Machines',
+        text: `${servers.join(' and ')} are the servers, ${clients.join(' and ')} the clients. The active server has the service address, ${layout.service}, called ${layout.serviceName}. A cable between the servers carries the replication.`,
+        steps: [
+          file(
+            all,
+            '/etc/hosts',
+            hostsFile(machines, 'cluster', [{ name: layout.serviceName, address: layout.service }]),
+          ),
+        ],
+      },
+      timeSection(machines, layout.clusterLog),
+      nfsSection(settings),
+      drbdSection(settings),
+      ...clusterSections(settings),
+      clientsSection(settings),
+    ],
+  };
 }
 
 function nfsSection(settings: Settings): PlanSection {

@@ -1,8 +1,9 @@
 import type { Topology } from '../../lab/machines/topology.ts';
-import type { Plan, PlanStep } from '../../lab/plans/plan.ts';
+import type { PlanStep } from '../../lab/plans/plan.ts';
 import type { Platform } from '../../lab/platforms/platform.ts';
 import type { Service, Settings, Stack } from '../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { completePlan, type PlanContent } from '../model/plan.ts';
 import { errataOf } from './errata.ts';
 import { file } from './guest/steps.ts';
 
@@ -19,7 +20,7 @@ export interface Article extends NonNullable<Stack['article']> {
 export function withPeriodEdition(
   stack: Stack,
   { platform, topology, service, preferred, ...article }: Article,
-  plan: (settings: Settings) => Plan,
+  plan: (settings: Settings) => PlanContent,
 ): Stack {
   return {
     ...stack,
@@ -31,8 +32,12 @@ export function withPeriodEdition(
     topology: (edition, values) =>
       edition === 'period' ? topology(values) : stack.topology(edition, values),
     platform: (edition, values) => (edition === 'period' ? platform : stack.platform(edition, values)),
-    plan: (edition, values, secrets) =>
-      edition === 'period' ? plan(values) : stack.plan(edition, values, secrets),
+    plan: (edition, settings, secrets) => ({
+      ...(edition === 'period'
+        ? completePlan(plan(settings), topology(settings), { stack: stack.name, edition, settings })
+        : stack.plan(edition, settings, secrets)),
+      errata: errataOf(stack.name),
+    }),
     service: (edition) => ({ ...stack.service(edition), ...(edition === 'period' && service) }),
     preferredActive: (edition) =>
       (edition === 'period' ? preferred : undefined) ?? stack.preferredActive(edition),

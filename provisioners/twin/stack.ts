@@ -11,7 +11,6 @@ import { standInText, type StandIn, type TwinFacts } from '../../lab/results/twi
 import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
 import { probeIntervalSetting, sizeSetting } from '../parts/cluster/cluster-settings.ts';
-import { completePlan } from '../parts/complete-plan.ts';
 import { versionsOf } from '../parts/guest/versions.ts';
 import { additionsOf } from './additions.ts';
 import { agentsSetting } from './corrections.ts';
@@ -92,15 +91,11 @@ export function twinOf(cluster: Cluster, { name, path, options, packages, tools 
     platform:
       packages === undefined ? platform : { ...platform, image: { ...platform.image, own: packages } },
     secretNames: ['authkeys'],
-    plan: (settings, secrets) => {
-      const introduction = standIns(settings).map(standInText);
-      const sections = sectionsOf(design, settings, secrets);
-      return completePlan(
-        topology,
-        { stack: name, edition: 'current', title, introduction, settings, sections },
-        [],
-      );
-    },
+    plan: (values, secrets) => ({
+      title,
+      introduction: standIns(values).map(standInText),
+      sections: sectionsOf(design, values, secrets),
+    }),
     cluster: (values) => modelOf(design, values),
   });
   /** Names the line of the user's files that governs a phase. */

@@ -1,20 +1,18 @@
 import type { Advice } from '../../../lab/results/record.ts';
-import { shorterDetections } from '../../../lab/results/tuning.ts';
+import { noFailback, shorterDetections, type Tuning } from '../../../lab/results/tuning.ts';
 import type { Settings } from '../../../lab/stack.ts';
 
 /** Advice on a shorter failure detection; none if it is short already. */
 export function soonerDead(settings: Settings): Advice[] {
-  return shorterDetections(settings)
-    .slice(0, 1)
-    .map(({ set, risk, source }) => ({
-      change: `${set.join(' ')}: the other server takes over sooner`,
-      risk,
-      source,
-    }));
+  return adviceOn(shorterDetections(settings)[0], 'the other server takes over sooner');
 }
 
-export const noFailback: Advice = {
-  change: 'autoFailback=off: the service stays where it is, which avoids this stall',
-  risk: 'the service stays on the second server until you move it',
-  source: 'ha.cf of heartbeat, auto_failback',
-};
+/** Advice against the failback; none if the service stays where it is. */
+export function avoidFailback(settings: Settings): Advice[] {
+  return adviceOn(noFailback(settings), 'the service stays where it is, which avoids this stall');
+}
+
+function adviceOn(tuning: Tuning | undefined, effect: string): Advice[] {
+  if (tuning === undefined) return [];
+  return [{ change: `${tuning.set.join(' ')}: ${effect}`, risk: tuning.risk, source: tuning.source }];
+}

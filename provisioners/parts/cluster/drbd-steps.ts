@@ -1,11 +1,9 @@
+import { addressOn, serversOf, type Topology } from '../../../lab/machines/topology.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
-import { addressOn, serversOf } from '../../../lab/machines/topology.ts';
-import type { Topology } from '../../../lab/machines/topology.ts';
-import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
+import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { file, run, wait } from '../guest/steps.ts';
-import { drbdResource } from './drbd.ts';
-import type { DrbdResource } from './drbd.ts';
+import { drbdResource, type DrbdResource } from './drbd.ts';
 import { usedDevice } from './loop-disk.ts';
 import { common } from './machines.ts';
 

@@ -1,5 +1,4 @@
-import { Topology } from '../../../lab/machines/topology.ts';
-import type { Nic, Node } from '../../../lab/machines/topology.ts';
+import { Topology, type Nic, type Node } from '../../../lab/machines/topology.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Service, Volume } from '../../model/cluster-model.ts';

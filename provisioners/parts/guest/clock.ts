@@ -1,6 +1,5 @@
+import { addressOn, type Topology } from '../../../lab/machines/topology.ts';
 import type { PlanSection } from '../../../lab/plans/plan.ts';
-import { addressOn } from '../../../lab/machines/topology.ts';
-import type { Topology } from '../../../lab/machines/topology.ts';
 import { rsyslogConfig } from './logging.ts';
 import { file, packages, run, wait } from './steps.ts';
 

@@ -1,5 +1,4 @@
-import { addressOf, addressesOf } from '../../../lab/machines/topology.ts';
-import type { Topology } from '../../../lab/machines/topology.ts';
+import { addressesOf, addressOf, type Topology } from '../../../lab/machines/topology.ts';
 
 /**
  * /etc/hosts of every node: names resolve to the address on `network` and back without any DNS, which rpc.mountd and

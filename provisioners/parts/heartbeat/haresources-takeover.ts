@@ -1,8 +1,17 @@
-import type { Budget, PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
+import type { PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import type { Timing } from '../../../lab/stack/prediction.ts';
-import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
-import { noFailback, soonerDead } from '../cluster/advice.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import type { Delay, Timer } from '../../model/cluster-model.ts';
+import { avoidFailback, soonerDead } from '../cluster/advice.ts';
+import { defaultBaud, serialLineTimers } from './heartbeat-media.ts';
+
+/** What a takeover by heartbeat depends on, beside the settings. */
+export interface TakeoverOptions {
+  baud?: number;
+  fences?: boolean;
+  /** How many resources haresources has beyond address, DRBD, file system and server. */
+  furtherScripts?: number;
+}
 
 /**
  * How long the scripts of a takeover may take, in seconds, and each one beyond the usual four. Emulated machines took 5 to 25 s,
@@ -23,21 +32,12 @@ const heldUpSeconds = { emulated: 10, accelerated: 3 };
 
 /** Returns the first phases of a takeover: the other server is declared dead, or releases its resources. */
 export function takeoverBegins({ cause, from, to, restarts }: Takeover, settings: Settings): PhaseMarker[] {
-  const deadtime = numberSetting(settings, 'deadtime');
-  const failsBack = flagSetting(settings, 'autoFailback');
-  if (restarts === true) return restartsFirst(to, deadtime);
+  if (restarts === true) return restartsFirst(to, numberSetting(settings, 'deadtime'));
   return cause === 'node-lost'
-    ? [
-        phase('detect', {
-          on: to,
-          about: from,
-          settings,
-          shorten: soonerDead(settings),
-        }),
-      ]
+    ? [phase('detect', { on: to, about: from, settings, shorten: soonerDead(settings) })]
     : [
         phase('held-up', { on: from }),
-        phase('release', { on: to, settings, ...(failsBack ? { shorten: [noFailback] } : {}) }),
+        phase('release', { on: to, settings, shorten: avoidFailback(settings) }),
       ];
 }
 
@@ -68,70 +68,58 @@ export function storagePhases(on: string, next: string): PhaseMarker[] {
 }
 
 /**
- * How long the service is away at most, term by term; the patience of clients comes on top.
+ * Returns what keeps the service away. A planned takeover has no timers, only scripts.
  * @param starts the phases in which scripts start resources
- * @param furtherScripts how many resources haresources has beyond address, DRBD, file system and server
  */
-export function awayTerms(
+export function takeoverDelays(
   { cause, emulated }: Takeover,
   settings: Settings,
+  { baud = defaultBaud, fences = false, furtherScripts = 0 }: TakeoverOptions,
   starts: readonly string[],
-  furtherScripts: number,
-): Budget['terms'] {
+): Delay[] {
   const host = emulated ? 'emulated' : 'accelerated';
-  const deadtime = numberSetting(settings, 'deadtime');
-  const keepalive = numberSetting(settings, 'keepalive');
   const furtherSeconds = furtherScripts * furtherScriptSeconds[host];
-  const until =
-    cause === 'node-lost'
-      ? [
-          {
-            name: 'detection',
-            seconds: deadtime,
-            from: `deadtime=${deadtime}`,
-            phases: ['detect'],
-          },
-          {
-            name: 'granularity of detection',
-            seconds: keepalive,
-            from: `keepalive=${keepalive}: the last heartbeat may have been sent just before the fault`,
-            phases: ['detect'],
-          },
-        ]
-      : [
-          {
-            name: 'a write that is held up before',
-            seconds: heldUpSeconds[host],
-            from: `allowance for a write that is already waiting, e.g. for a resync, on ${host} machines`,
-            phases: ['held-up'],
-          },
-          {
-            name: 'release',
-            seconds: releaseSeconds[host] + furtherSeconds,
-            from: `allowance for the scripts that stop resources, on ${host} machines`,
-            phases: ['release'],
-          },
-        ];
+  const start = {
+    name: 'takeover',
+    seconds: scriptsSeconds[host] + furtherSeconds,
+    from: `allowance for the scripts that start resources, on ${host} machines`,
+    phases: fences && cause === 'node-lost' ? ['fence', ...starts] : [...starts],
+  };
+  if (cause === 'node-lost') return [detectionTimer(settings), start, ...serialLineTimers(settings, baud)];
   return [
-    ...until,
     {
-      name: 'takeover',
-      seconds: scriptsSeconds[host] + furtherSeconds,
-      from: `allowance for the scripts that start resources, on ${host} machines`,
-      phases: [...starts],
+      name: 'a write that is held up before',
+      seconds: heldUpSeconds[host],
+      from: `allowance for a write that is already waiting, e.g. for a resync, on ${host} machines`,
+      phases: ['held-up'],
     },
+    {
+      name: 'release',
+      seconds: releaseSeconds[host] + furtherSeconds,
+      from: `allowance for the scripts that stop resources, on ${host} machines`,
+      phases: ['release'],
+    },
+    start,
   ];
 }
 
-/** Returns the timer with which a lost server is detected. */
-export function detectionTimer(settings: Settings): Timing['timers'][number] {
+function detectionTimer(settings: Settings): Timer {
   const deadtime = numberSetting(settings, 'deadtime');
   const keepalive = numberSetting(settings, 'keepalive');
   return {
     name: 'detection',
+    phase: 'detect',
     leastSeconds: Math.max(0, deadtime - keepalive),
     likelySeconds: deadtime - keepalive / 2,
     mostSeconds: deadtime,
     from: `deadtime=${deadtime} counts from the last heartbeat, which was sent up to keepalive=${keepalive} before the fault`,
+    allowed: [
+      { name: 'detection', seconds: deadtime, from: `deadtime=${deadtime}` },
+      {
+        name: 'granularity of detection',
+        seconds: keepalive,
+        from: `keepalive=${keepalive}: the last heartbeat may have been sent just before the fault`,
+      },
+    ],
   };
 }

@@ -1,7 +1,7 @@
 import { serversOf, type Topology } from '../../../lab/machines/topology.ts';
-import type { Timing } from '../../../lab/stack/prediction.ts';
-import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import type { Timer } from '../../model/cluster-model.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { oneOf } from '../guest/setting-values.ts';
 
@@ -60,9 +60,10 @@ export function brokenMedia(settings: Settings, baud: number): string[] {
 }
 
 /** Returns what a serial line adds to the detection time: nothing if the fault occurs while it carries a heartbeat. */
-export function serialLineTimers(settings: Settings, baud: number): Timing['timers'] {
+export function serialLineTimers(settings: Settings, baud: number): Timer[] {
   if (!hasSerialLine(settings)) return [];
   const seconds = transitSeconds(baud);
   const from = `a heartbeat of about 200 bytes takes this long at ${baud} baud`;
-  return [{ name: 'serial line', leastSeconds: 0, likelySeconds: seconds, mostSeconds: seconds, from }];
+  const times = { leastSeconds: 0, likelySeconds: seconds, mostSeconds: seconds };
+  return [{ name: 'serial line', phase: 'detect', ...times, from }];
 }

@@ -6,19 +6,15 @@ import type { Manager, Reading } from '../../model/cluster-model.ts';
 import { order } from '../../model/fault-targets.ts';
 import { degradedWaitSeconds, peerWaitSeconds } from '../cluster/drbd.ts';
 import { condition } from '../guest/conditions.ts';
-import { awayTerms, detectionTimer, takeoverBegins } from './haresources-takeover.ts';
+import { takeoverBegins, takeoverDelays, type TakeoverOptions } from './haresources-takeover.ts';
 import { parseHeartbeatLine } from './heartbeat-log.ts';
-import { defaultBaud, hasSerialLine, serialLineTimers } from './heartbeat-media.ts';
+import { hasSerialLine } from './heartbeat-media.ts';
 
-export interface HeartbeatOptions {
+export interface HeartbeatOptions extends TakeoverOptions {
   networks: readonly string[];
   /** The media that must be up, as `cl_status hblinkstatus` calls them. */
   links: readonly string[];
   log: string;
-  baud?: number;
-  fences?: boolean;
-  /** How many resources haresources has beyond address, DRBD, file system and server. */
-  furtherScripts?: number;
   /** How long DRBD waits for its peer at boot, and why. */
   drbdWait?: { seconds: number; from: string };
   /** Returns heartbeat's name for a server. */
@@ -32,8 +28,7 @@ const usualDrbdWait = {
 
 /** Heartbeat 3.0.6 with haresources, which has two servers. */
 export function heartbeat(settings: Settings, options: HeartbeatOptions): Manager {
-  const { networks, log, baud = defaultBaud, fences = false, furtherScripts = 0 } = options;
-  const serialLine = serialLineTimers(settings, baud);
+  const { networks, log, fences = false } = options;
   const alone = bootAlone(settings, options);
   const detectionMs = 1000 * numberSetting(settings, 'deadtime');
   return {
@@ -62,25 +57,8 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
         ? [phase('fence', { on: takeover.to, about: takeover.from })]
         : []),
     ],
-    terms: (takeover, starts) => [
-      ...awayTerms(
-        takeover,
-        settings,
-        fences && takeover.cause === 'node-lost' ? ['fence', ...starts] : starts,
-        furtherScripts,
-      ),
-      ...(takeover.cause === 'planned' ? [] : serialLine).map(({ name, mostSeconds, from }) => ({
-        name,
-        seconds: mostSeconds,
-        from,
-        phases: ['detect'],
-      })),
-    ],
-    // A planned takeover has no timers, only scripts.
-    timing: ({ cause }) => ({
-      timers: cause === 'planned' ? [] : [detectionTimer(settings), ...serialLine],
-      settings: ['deadtime', 'keepalive', 'warntime', 'initdead'],
-    }),
+    delays: (takeover, starts) => takeoverDelays(takeover, settings, options, starts),
+    timerSettings: ['deadtime', 'keepalive', 'warntime', 'initdead'],
   };
 }
 

@@ -1,11 +1,10 @@
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { Advice } from '../../../lab/results/record.ts';
 import type { Budget, MonitorEvent } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import { sum } from '../../model/budget.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientKernelLog } from '../cluster/clients.ts';
-import { syslogLine } from '../../../lab/results/log-lines.ts';
 import { followLogs } from '../guest/logging.ts';
 
 /** Times of open-iscsi, in seconds, as its documentation names them (iscsid.conf). */
@@ -107,8 +106,7 @@ export function initiators(
     phases: () => [phase('reconnect', { governedBy, shorten })],
     terms: (awaySeconds, { emulated }) => initiatorTerms(awaySeconds, times, emulated),
     // With pings, the time to return does not depend on the outage.
-    timing: ({ emulated }) => ({
-      mostSeconds: (awaySeconds) => sum(initiatorTerms(awaySeconds, times, emulated)),
+    timing: () => ({
       grows: noopInterval === 0,
       from:
         noopInterval === 0

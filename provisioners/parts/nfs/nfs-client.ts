@@ -1,9 +1,9 @@
-import type { Timing } from '../../../lab/stack/prediction.ts';
 import type { Advice } from '../../../lab/results/record.ts';
-import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Budget, Settings, Takeover } from '../../../lab/stack.ts';
-import { nfsPatience } from './nfs-options.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
 import { sum } from '../../model/budget.ts';
+import type { Clients } from '../../model/cluster-model.ts';
+import { nfsPatience } from './nfs-options.ts';
 
 /** Mount options in the order of fstab(5). */
 export function nfsMountOptions(version: string, options: string): string {
@@ -74,14 +74,13 @@ export function nfsClientTerms(
   );
 }
 
-/** The same as a prediction: at least nothing, since the next attempt can come the moment the service is there. */
-export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): Timing['clients'] {
+/** What they add in a prediction: at least nothing, since the next attempt can come the moment the service is there. */
+export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): ReturnType<Clients['timing']> {
   const grace =
     mount.state === undefined
       ? ''
       : `; it includes the grace period of NFSv4, at most nfs.graceTime=${mount.state.graceSeconds}`;
   return {
-    mostSeconds: (awaySeconds) => sum(nfsClientTerms(awaySeconds, mount, cause)),
     expectedSeconds: (awaySeconds) => {
       const { isReset = false, graceEndsEarly = false, state } = mount;
       const terms = nfsClientTerms(awaySeconds, mount, cause);

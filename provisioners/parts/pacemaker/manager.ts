@@ -1,20 +1,14 @@
 import { secondsOf } from '../../../lab/own-cluster/source.ts';
+import { tokenRetransmitMs } from '../../../lab/results/tuning.ts';
 import type { Health, Settings, Waits } from '../../../lab/stack.ts';
 import type { Anatomy, Order } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { order } from '../../model/fault-targets.ts';
 import { condition } from '../guest/conditions.ts';
-import { tokenRetransmitMs } from './corosync.ts';
 import { parsePacemakerLine } from './pacemaker-log.ts';
 import { parseStatus, statusCommand } from './pacemaker-status.ts';
-import {
-  awayTerms,
-  detectionMs,
-  takeoverBegins,
-  takeoverTimers,
-  type TakeoverOptions,
-} from './pacemaker-takeover.ts';
+import { takeoverDelays, detectionMs, takeoverBegins, type TakeoverOptions } from './pacemaker-takeover.ts';
 
 export interface PacemakerOptions extends TakeoverOptions {
   networks: readonly string[];
@@ -43,13 +37,7 @@ export const dcDeadtimeSeconds = 20;
 
 /** Pacemaker 2.1 or 3.0 with Corosync 3.1. */
 export function pacemaker(settings: Settings, options: PacemakerOptions): Manager {
-  const {
-    log,
-    promotable,
-    memberOf = (server: string) => server,
-    joinDelaySeconds = 0,
-    timerSettings = [],
-  } = options;
+  const { log, promotable, memberOf = (server: string) => server, joinDelaySeconds = 0 } = options;
   return {
     packages: ['corosync', 'pacemaker', 'resource-agents'],
     logs: [log],
@@ -86,11 +74,8 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
     joinSeconds: detectionMs(settings, options) / 1000 + joinDelaySeconds,
     waits: waitsOf(settings, options),
     phases: (takeover) => takeoverBegins(takeover, settings, options),
-    terms: (takeover, starts) => awayTerms(takeover, settings, options, starts),
-    timing: (takeover) => ({
-      timers: takeoverTimers(takeover, settings, options),
-      settings: ['token', ...timerSettings],
-    }),
+    delays: (takeover, starts) => takeoverDelays(takeover, settings, options, starts),
+    timerSettings: ['token', ...(options.timerSettings ?? [])],
   };
 }
 

@@ -1,9 +1,10 @@
-import type { Timing } from '../../../lab/stack/prediction.ts';
+import type { Advice } from '../../../lab/results/record.ts';
+import { consensusMs, tokenRetransmitMs } from '../../../lab/results/tuning.ts';
+import type { PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import type { Budget, PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
+import type { Delay, Timer } from '../../model/cluster-model.ts';
 import { soonerDead } from '../cluster/advice.ts';
-import { consensusMs, tokenRetransmitMs } from './corosync.ts';
 
 /** A time for which the standby waits before it fences a server. */
 export interface FenceDelay {
@@ -38,16 +39,14 @@ const fenceSeconds = { emulated: 10, accelerated: 5 };
 /** Stopping the group and demoting DRBD. */
 const releaseSeconds = { emulated: 30, accelerated: 10 };
 /** While DRBD refuses the promotion (ocf:linbit:drbd, drbd_promote). */
-const anotherTry = {
+const anotherTry: Timer = {
   name: 'another try',
+  phase: 'promote',
   leastSeconds: 0,
   likelySeconds: 0.5,
   mostSeconds: 1,
   from: 'the resource agent repeats a refused promotion after a second',
 };
-
-const fasterStandby =
-  'if the servers lose each other, the standby may be faster, and the service moves without need';
 
 /** How long Corosync takes a silent server for a living one: until the token is lost, then until all others agree. */
 export function detectionMs(
@@ -58,7 +57,7 @@ export function detectionMs(
   return token + Number(settings['consensus'] ?? consensusMs(token));
 }
 
-function delaysOf({ cause, from }: Takeover, { fences, fenceDelays }: TakeoverOptions): FenceDelay[] {
+function fenceDelaysOf({ cause, from }: Takeover, { fences, fenceDelays }: TakeoverOptions): FenceDelay[] {
   return fences && cause === 'node-lost' ? fenceDelays(from).filter(({ seconds }) => seconds > 0) : [];
 }
 
@@ -71,25 +70,12 @@ export function takeoverBegins(
   const { cause, from: about, to: on } = takeover;
   const ends = [['resource-starting', options.drbd]] as const;
   if (cause === 'planned') return [phase('release', { on, ends })];
-  const delays = delaysOf(takeover, options);
+  const delays = fenceDelaysOf(takeover, options);
   const [delay] = delays;
-  const risk = delay?.ofDevice === undefined ? fasterStandby : delay.ofDevice.risk;
   const governed = delay && {
     setting: delay.setting,
     governedBy: `${delay.setting}=${String(settings[delay.setting] ?? delay.seconds)}`,
-    shorten:
-      risk === undefined
-        ? []
-        : [
-            {
-              change: `a smaller ${delay.setting}: the standby takes over sooner`,
-              risk,
-              source:
-                delay.ofDevice === undefined
-                  ? 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay'
-                  : 'sbd(8)',
-            },
-          ],
+    shorten: shorterDelay(delay),
   };
   const confirmed =
     delays.some(({ ofDevice }) => ofDevice !== undefined) && ({ on, ends: [['fence-confirmed']] } as const);
@@ -101,101 +87,87 @@ export function takeoverBegins(
   ];
 }
 
-/** How long the service is away at most, term by term. @param starts the phases in which it starts */
-export function awayTerms(
+function shorterDelay({ setting, ofDevice }: FenceDelay): Advice[] {
+  const change = `a smaller ${setting}: the standby takes over sooner`;
+  if (ofDevice !== undefined)
+    return ofDevice.risk === undefined ? [] : [{ change, risk: ofDevice.risk, source: 'sbd(8)' }];
+  const risk =
+    'if the servers lose each other, the standby may be faster, and the service moves without need';
+  return [{ change, risk, source: 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay' }];
+}
+
+/**
+ * Returns what keeps the service away. A planned takeover has no timers. The time of the fence agent is work, like that of other agents.
+ * @param starts the phases in which the service starts
+ */
+export function takeoverDelays(
   takeover: Takeover,
   settings: Settings,
   options: TakeoverOptions,
   starts: readonly string[],
-): Budget['terms'] {
+): Delay[] {
   const host = takeover.emulated ? 'emulated' : 'accelerated';
-  const term = (
-    name: string,
-    seconds: number,
-    from: string,
-    ...phases: string[]
-  ): Budget['terms'][number] => ({ name, seconds, from, phases });
-  const from = `allowance for the election, for promoting DRBD and for starting the group, on ${host} machines`;
-  if (takeover.cause === 'planned')
-    return [
-      term('release', releaseSeconds[host], 'allowance for stopping the group and demoting DRBD', 'release'),
-      term('takeover', resourcesSeconds[host], from, ...starts),
-    ];
-  const token = numberSetting(settings, 'token');
-  const consensus = `${'consensus' in settings ? 'consensus' : '1.2 times the token'}: Corosync waits this long for the lost server to join (corosync.conf(5))`;
-  const fencing = options.fences ? ['fence'] : [];
-  return [
-    term(
-      'token',
-      token / 1000,
-      `token=${token}: Corosync forms a new membership after this silence`,
-      'detect',
-    ),
-    term('consensus', (detectionMs(settings, options) - token) / 1000, consensus, 'detect'),
-    ...voteOf(options).map((vote) => term(vote.name, vote.mostSeconds, vote.from, 'detect')),
-    term(anotherTry.name, anotherTry.mostSeconds, anotherTry.from, 'promote'),
-    ...delaysOf(takeover, options).map((delay) =>
-      term('fencing delay', delay.seconds, delayText(delay), 'fence'),
-    ),
-    ...fencing.map((name) =>
-      term(
-        name,
-        fenceSeconds[host],
-        `allowance for switching the lost server off and on, on ${host} machines`,
-        name,
-      ),
-    ),
-    // The election comes before the fencing, the decision about the group after it.
-    term('takeover', resourcesSeconds[host], from, ...fencing, 'decide', ...starts),
-  ];
-}
-
-/** The timers of a takeover. The time of the fence agent is work, like that of other agents. A planned takeover has no timers. */
-export function takeoverTimers(
-  takeover: Takeover,
-  settings: Settings,
-  options: TakeoverOptions,
-): Timing['timers'] {
-  if (takeover.cause === 'planned') return [];
-  const token = numberSetting(settings, 'token');
-  const seconds = detectionMs(settings, options) / 1000;
-  const roundSeconds = tokenRetransmitMs(token) / 1000;
-  return [
-    {
-      name: 'token and consensus',
-      leastSeconds: seconds - roundSeconds,
-      likelySeconds: seconds - roundSeconds / 2,
-      mostSeconds: seconds,
-      from: `token=${token} counts from the last token, which was sent up to ${roundSeconds.toFixed(1)} s before the fault; the consensus time is 1.2 times as long`,
-    },
-    ...voteOf(options),
-    ...delaysOf(takeover, options).map((delay) => ({
-      name: 'fencing delay',
-      leastSeconds: delay.isRandom === true ? 0 : delay.seconds,
-      likelySeconds: delay.isRandom === true ? delay.seconds / 2 : delay.seconds,
-      mostSeconds: delay.seconds,
-      from: delayText(delay),
-    })),
+  const start = (...before: string[]): Delay => ({
+    name: 'takeover',
+    seconds: resourcesSeconds[host],
+    from: `allowance for the election, for promoting DRBD and for starting the group, on ${host} machines`,
+    phases: [...before, ...starts],
+  });
+  if (takeover.cause === 'planned') {
+    const from = 'allowance for stopping the group and demoting DRBD';
+    return [{ name: 'release', seconds: releaseSeconds[host], from, phases: ['release'] }, start()];
+  }
+  const timers = [
+    detectionTimer(settings, options),
+    ...(options.voteMs === undefined ? [] : [voteTimer(options.voteMs)]),
     anotherTry,
+    ...fenceDelaysOf(takeover, options).map(fencingTimer),
   ];
+  if (!options.fences) return [...timers, start('decide')];
+  const from = `allowance for switching the lost server off and on, on ${host} machines`;
+  const fence = { name: 'fence', seconds: fenceSeconds[host], from, phases: ['fence'] };
+  // The election comes before the fencing, the decision about the group after it.
+  return [...timers, fence, start('fence', 'decide')];
 }
 
-function voteOf({ voteMs }: TakeoverOptions): Timing['timers'] {
-  const from =
-    'sync_timeout: Corosync waits for the quorum device, which first has to miss the lost server too';
-  return voteMs === undefined
-    ? []
-    : [
-        {
-          name: 'quorum device',
-          leastSeconds: 0,
-          likelySeconds: voteMs / 6000,
-          mostSeconds: voteMs / 1000,
-          from,
-        },
-      ];
+function detectionTimer(settings: Settings, options: TakeoverOptions): Timer {
+  const token = numberSetting(settings, 'token');
+  const ms = detectionMs(settings, options);
+  const roundSeconds = tokenRetransmitMs(token) / 1000;
+  const silence = `token=${token}: Corosync forms a new membership after this silence`;
+  const consensus = `${'consensus' in settings ? 'consensus' : '1.2 times the token'}: Corosync waits this long for the lost server to join (corosync.conf(5))`;
+  return {
+    name: 'token and consensus',
+    phase: 'detect',
+    leastSeconds: ms / 1000 - roundSeconds,
+    likelySeconds: ms / 1000 - roundSeconds / 2,
+    mostSeconds: ms / 1000,
+    from: `token=${token} counts from the last token, which was sent up to ${roundSeconds.toFixed(1)} s before the fault; the consensus time is 1.2 times as long`,
+    allowed: [
+      { name: 'token', seconds: token / 1000, from: silence },
+      { name: 'consensus', seconds: (ms - token) / 1000, from: consensus },
+    ],
+  };
 }
 
-function delayText({ setting, seconds, ofDevice }: FenceDelay): string {
-  return `${setting}=${seconds}: ${ofDevice?.why ?? 'the standby waits this long before it fences the active server'}`;
+function voteTimer(voteMs: number): Timer {
+  return {
+    name: 'quorum device',
+    phase: 'detect',
+    leastSeconds: 0,
+    likelySeconds: voteMs / 6000,
+    mostSeconds: voteMs / 1000,
+    from: 'sync_timeout: Corosync waits for the quorum device, which first has to miss the lost server too',
+  };
+}
+
+function fencingTimer({ setting, seconds, isRandom = false, ofDevice }: FenceDelay): Timer {
+  return {
+    name: 'fencing delay',
+    phase: 'fence',
+    leastSeconds: isRandom ? 0 : seconds,
+    likelySeconds: isRandom ? seconds / 2 : seconds,
+    mostSeconds: seconds,
+    from: `${setting}=${seconds}: ${ofDevice?.why ?? 'the standby waits this long before it fences the active server'}`,
+  };
 }

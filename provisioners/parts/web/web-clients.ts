@@ -66,11 +66,7 @@ export function impatientClients(
   return {
     phases: () => [phase('reconnect', { governedBy, shorten: [advice] })],
     terms: () => [{ name: 'patience of the clients', seconds, from, phases: ['reconnect'] }],
-    timing: () => ({
-      mostSeconds: () => seconds,
-      grows: false,
-      from: `as in earlier runs, at most ${governedBy}`,
-    }),
+    timing: () => ({ grows: false, from: `as in earlier runs, at most ${governedBy}` }),
   };
 }
 

@@ -2,15 +2,16 @@ import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts
 import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Hopeless } from '../../../lab/plans/plan.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
 import type { MonitorEvent, Settings } from '../../../lab/stack.ts';
 import type { Order } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import type { Manager } from '../../model/cluster-model.ts';
+import { termsOf } from '../../model/budget.ts';
+import type { Manager, Timer } from '../../model/cluster-model.ts';
 import { order } from '../../model/fault-targets.ts';
 import { drbdSilenceMs } from '../../parts/cluster/drbd.ts';
 import { condition } from '../../parts/guest/conditions.ts';
-import { syslogLine } from '../../../lab/results/log-lines.ts';
 import { run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
 import { foldersOf, type Layout } from '../layout.ts';
@@ -67,8 +68,15 @@ function modelOf(layout: Layout, settings: Settings): Manager {
   const options = masterOf(layout).configuration.keepalived?.instances[0]?.options;
   const interval = Number(settings['advert_int'] ?? 1);
   // RFC 5798, 6.1: three intervals, and a skew of less than one more.
-  const [least, most] = [2 * interval, 4 * interval];
-  const from = `advert_int=${interval}: the standby takes over after three missing advertisements, and a skew by its priority`;
+  const most = 4 * interval;
+  const advertisements: Timer = {
+    name: 'advertisements',
+    phase: 'detect',
+    leastSeconds: 2 * interval,
+    likelySeconds: 3 * interval,
+    mostSeconds: most,
+    from: `advert_int=${interval}: the standby takes over after three missing advertisements, and a skew by its priority`,
+  };
   const preemptSeconds = Number(settings['preempt_delay'] ?? valueOf(options, 'preempt_delay') ?? 0);
   const [start, stop] = ['systemctl start keepalived', 'systemctl stop keepalived'];
   const peerOf = (node: string): string => layout.nodes.find((each) => each !== node) ?? node;
@@ -124,8 +132,9 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     phases: ({ cause, to }) => [
       phase(cause === 'planned' ? 'release' : 'detect', { on: to, ends: [['became-master']], settings }),
     ],
-    terms: ({ cause, emulated }, starts) => [
-      { name: 'advertisements', seconds: most, from, phases: [cause === 'planned' ? 'release' : 'detect'] },
+    delays: ({ cause, emulated }, starts) => [
+      // A planned takeover has no timers, but the same budget.
+      ...(cause === 'planned' ? termsOf([{ ...advertisements, phase: 'release' }]) : [advertisements]),
       {
         name: 'replication',
         seconds: drbdSilenceMs / 1000,
@@ -139,25 +148,11 @@ function modelOf(layout: Layout, settings: Settings): Manager {
         phases: [...starts],
       },
     ],
-    timing: ({ cause }) => ({
-      timers:
-        cause === 'planned'
-          ? []
-          : [
-              {
-                name: 'advertisements',
-                leastSeconds: least,
-                likelySeconds: 3 * interval,
-                mostSeconds: most,
-                from,
-              },
-            ],
-      settings: ['advert_int'],
-    }),
+    timerSettings: ['advert_int'],
   };
 }
 
-export function parseKeepalivedLine(line: string): MonitorEvent<EventKind> | undefined {
+function parseKeepalivedLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed?.tag.startsWith('Keepalived') !== true) return undefined;
   const state = /\bEntering (MASTER|BACKUP|FAULT) STATE/.exec(parsed.text)?.[1];

@@ -7,7 +7,8 @@ import type { Layout } from '../layout.ts';
 
 /**
  * Finds a failure that Pacemaker does not get over. "Not configured" (6) is fatal on every server, and counts if the service address
- * needs the resource. No twin may have a failed start, but a server that is fenced forgets it, so the cluster has to be whole and idle.
+ * needs the resource. Any failed start counts too, but only once the cluster is idle with all servers online, because fencing a server
+ * clears its failures.
  * @param retries a failure-timeout may clear a failure before the wait ends
  */
 export function givenUp({ configuration, address }: Layout, retries: boolean): Hopeless {

@@ -4,6 +4,7 @@ import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
@@ -17,10 +18,9 @@ import { cibOf, firstPlace, leaderOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
 import { givenUp } from './given-up.ts';
+import { hasVoteCommand, supportHealth } from './health.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { preferenceOf, stickinessOf } from './preference.ts';
-import { numberSetting } from '../../../lab/stack/settings.ts';
-import { hasVoteCommand, supportHealth } from './health.ts';
 import { refusedBySbd, sbdSteps, sbdTargets } from './sbd.ts';
 
 const cibFile = '/root/lab-cib.xml';
@@ -113,8 +113,8 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
           ...usual.phases(takeover),
           ...(leader.isAdded ? [phase('promote', { on: takeover.to })] : []),
         ],
-        terms: (takeover, starts) => [
-          ...usual.terms(takeover, [...new Set(['promote', ...starts])]),
+        delays: (takeover, starts) => [
+          ...usual.delays(takeover, [...new Set(['promote', ...starts])]),
           ...(takeover.cause === 'planned' ? leaseTerms(layout, settings) : []),
         ],
       };

@@ -2,7 +2,6 @@ import { posix } from 'node:path';
 import type { Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
-import { sum } from '../../model/budget.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { printEncoded } from '../../model/replicas.ts';
 import { oneOf, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
@@ -91,28 +90,24 @@ export function sambaUsage(
 /** A client notices the new server when it sends again: by the back-off of TCP, or with its next echo (fs/smb/client/connect.c). */
 function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | 'timing'> {
   const governedBy = `smb.echoInterval=${echoSeconds}`;
-  const terms = (awaySeconds: number): ReturnType<Clients['terms']> =>
-    [
+  return {
+    phases: () => [
+      phase('reconnect', { governedBy: `${governedBy}, and the back-off of TCP`, timer: 'retry' }),
+    ],
+    terms: (awaySeconds) => [
       {
         name: 'back-off of the clients',
         seconds: Math.max(Math.min(awaySeconds, 120), 2 * echoSeconds - awaySeconds),
         from: `TCP doubles the time between retries; a client whose request had arrived only sends again with an echo, within twice ${governedBy}`,
+        phases: ['reconnect'],
       },
       {
         name: 'new session',
         seconds: 6,
         from: 'allowance: the client connects every 3 s, logs in, and opens its file again',
+        phases: ['reconnect'],
       },
-    ].map((term) => ({ ...term, phases: ['reconnect'] }));
-  return {
-    phases: () => [
-      phase('reconnect', { governedBy: `${governedBy}, and the back-off of TCP`, timer: 'retry' }),
     ],
-    terms,
-    timing: () => ({
-      mostSeconds: (awaySeconds) => sum(terms(awaySeconds)),
-      grows: true,
-      from: 'in proportion to the outage, as in earlier runs',
-    }),
+    timing: () => ({ grows: true, from: 'in proportion to the outage, as in earlier runs' }),
   };
 }

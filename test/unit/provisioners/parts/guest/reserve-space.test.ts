@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { withReservedSpace } from '../../../../../provisioners/parts/guest/reserve-space.ts';
 import { inFolder } from '../../../cli/run-lab.ts';
 import { planOf } from '../../../plans/plan-of.ts';
+import { withReservedSpace } from '../../../../../provisioners/model/plan.ts';
 
 const mib = 1024 * 1024;
 const allocatedMib = (path: string) => Math.floor((statSync(path).blocks * 512) / mib);

@@ -1,5 +1,23 @@
-import type { Plan } from '../../../lab/plans/plan.ts';
-import { run } from './steps.ts';
+import { addressesOf, type Topology } from '../../lab/machines/topology.ts';
+import type { Plan } from '../../lab/plans/plan.ts';
+import { run } from '../parts/guest/steps.ts';
+
+/** What a stack says in its plan. */
+export type PlanContent = Pick<Plan, 'title' | 'introduction' | 'sections'>;
+
+/** Adds the rest of a plan, which follows from the stack and its machines. */
+export function completePlan(
+  { title, introduction, sections }: PlanContent,
+  machines: Topology,
+  { stack, edition, settings }: Pick<Plan, 'stack' | 'edition' | 'settings'>,
+): Plan {
+  const nodes = machines.nodes.map((node) => ({
+    name: node.name,
+    role: node.role,
+    addresses: addressesOf(node).map(({ address }) => address),
+  }));
+  return { stack, edition, title, introduction, nodes, settings, sections, errata: [] };
+}
 
 /** Adds the step that allocates what `lab` will write to the root file system. A disk that would leave less than 256 MiB stays sparse. */
 export function withReservedSpace(plan: Plan, keptFiles: readonly string[]): Plan {
