@@ -13,18 +13,18 @@ import {
   fencingDelaySeconds,
   hasNfsdcld,
   hasPortblock,
-  nfs4State,
   nfsVersion,
   recommended,
 } from './pacemaker-centos7/safeguards.ts';
 import { settings, validate } from './pacemaker-centos7/settings.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
+import { kernelTimes } from './parts/nfs/nfs-client.ts';
 import { exportPart, nfsdPart, nfsService } from './parts/nfs/service.ts';
 import { bootDelaySeconds } from './parts/pacemaker/corosync-unit.ts';
+import { fences } from './parts/pacemaker/fencing.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
 import { agentMonitorCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
-import { fences } from './parts/pacemaker/fencing.ts';
 
 /** DRBD where nothing says otherwise: 1.6 MB/s, as the article's own status shows (1,720 K/sec). */
 const ownResyncMib = 1.6;
@@ -54,7 +54,7 @@ function cluster(values: Settings): ClusterModel {
   const nfs = nfsService(layout, {
     version,
     options: textSetting(values, 'nfs.mountOptions'),
-    state: version === '3' ? undefined : nfs4State,
+    state: version === '3' ? undefined : kernelTimes,
     isReset: hasPortblock(values),
     graceEndsEarly: hasNfsdcld(values),
     intervalMs: numberSetting(values, 'probe.intervalMs'),

@@ -3,14 +3,15 @@ import { phase } from '../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../lab/stack/settings.ts';
 import type { ClusterModel } from './model/cluster-model.ts';
 import { stackOf } from './model/stack-of.ts';
-import { clientMountCommand, currentPlan } from './pacemaker-nfs/current.ts';
+import { currentPlan } from './pacemaker-nfs/current.ts';
 import { layout, machines } from './pacemaker-nfs/layout.ts';
 import { bootDelayOf, settings, validate } from './pacemaker-nfs/settings.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
 import { nfsTimes } from './parts/nfs/nfs-client.ts';
 import { allowsReclaim, exportPart, nfsService } from './parts/nfs/service.ts';
-import { pacemaker } from './parts/pacemaker/manager.ts';
 import { fences } from './parts/pacemaker/fencing.ts';
+import { pacemaker } from './parts/pacemaker/manager.ts';
+import { mountCommand } from './parts/pacemaker/nfs-cluster.ts';
 
 /** NFS on DRBD, moved by Pacemaker, with fencing: what LINBIT, SUSE and Red Hat recommend. It follows no article. */
 export const pacemakerNfs: Stack = stackOf({
@@ -33,7 +34,7 @@ function cluster(values: Settings): ClusterModel {
     isReset: true,
     graceEndsEarly: true,
     intervalMs: numberSetting(values, 'probe.intervalMs'),
-    attach: () => clientMountCommand(values),
+    attach: () => mountCommand(layout.exported, '4.2', values),
   });
   return {
     manager: pacemaker(values, {

@@ -2,8 +2,7 @@ import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { isPrimary } from '../lab/state/cluster-state.ts';
 import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
-import { writersRecover } from './parts/recovery.ts';
-import { repairDisk } from './parts/repair-disk.ts';
+import { repairDisk, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const withoutDiskMs = 10_000;

@@ -1,8 +1,7 @@
 import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
-import { writersRecover } from './parts/recovery.ts';
-import { repairDisk } from './parts/repair-disk.ts';
+import { repairDisk, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const diskErrorScenario: Scenario = {

@@ -1,6 +1,5 @@
-import { createWriteStream } from 'node:fs';
+import { createWriteStream, type WriteStream } from 'node:fs';
 import { once } from 'node:events';
-import type { WriteStream } from 'node:fs';
 import { HostError, messageOf } from '../util/errors.ts';
 import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
 import type { Segment, Tap } from './port.ts';

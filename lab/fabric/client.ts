@@ -1,18 +1,22 @@
-import { connect } from 'node:net';
-import type { Socket } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { join, resolve } from 'node:path';
 import type { z } from 'zod';
-import { HostError, RigError, UsageError, messageOf } from '../util/errors.ts';
-import type { LabError } from '../util/errors.ts';
+import { HostError, RigError, UsageError, messageOf, type LabError } from '../util/errors.ts';
 import type { Fabric, FabricPort } from './fabric.ts';
 import type { Sighting } from './sighting.ts';
 import { lineSplitter } from '../util/line-splitter.ts';
 import { hostClock, hostWork } from '../util/lab-clock.ts';
 import { within } from '../util/wait.ts';
 import { configFile, readFabricConfig } from './config.ts';
-import { maxMessageLength, messageSchema, parseRequest, resultSchema } from './protocol.ts';
+import {
+  maxMessageLength,
+  messageSchema,
+  parseRequest,
+  resultSchema,
+  type Message,
+  type RequestBody,
+} from './protocol.ts';
 import { takePart } from './time/take-part.ts';
-import type { Message, RequestBody } from './protocol.ts';
 
 /** A control connection to a running fabric. */
 export interface FabricConnection extends Fabric {

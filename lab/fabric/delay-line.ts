@@ -1,8 +1,6 @@
 import { labClock } from '../util/lab-clock.ts';
-import { cutOf, passesAtOnce, pathBetween } from './path.ts';
-import type { Path } from './path.ts';
-import { maxQueueBytes, writeFrame } from './port.ts';
-import type { Port } from './port.ts';
+import { cutOf, passesAtOnce, pathBetween, type Path } from './path.ts';
+import { maxQueueBytes, writeFrame, type Port } from './port.ts';
 
 /** Delayed frames, and the timer that releases them. Node's timers are accurate to about 1 ms. */
 export interface DelayLine {

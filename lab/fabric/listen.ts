@@ -1,11 +1,8 @@
 import { rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
-import type { Server, Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { flush } from './port.ts';
-import type { Port } from './port.ts';
-import { lengthBytes, plug, switchChunk, unplug } from './switch.ts';
-import type { Switch } from './switch.ts';
+import { flush, type Port } from './port.ts';
+import { lengthBytes, plug, switchChunk, unplug, type Switch } from './switch.ts';
 
 /** Listens on a unix socket; one that a dead process left there is removed first. */
 export async function listen(path: string, onConnection: (socket: Socket) => void): Promise<Server> {

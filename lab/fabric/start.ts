@@ -9,10 +9,17 @@ import { hostClock } from '../util/lab-clock.ts';
 import { nodeArguments } from '../util/node-arguments.ts';
 import { waitFor } from '../util/wait.ts';
 import { connectFabric } from './client.ts';
-import { configFile, logFile, parseFabricConfig, pidFile, readFabricConfig, socketsOf } from './config.ts';
-import type { FabricConfig, FabricSettings } from './config.ts';
-import { identify, runningFabric } from './identity.ts';
-import type { ProcessIdentity } from './identity.ts';
+import {
+  configFile,
+  logFile,
+  parseFabricConfig,
+  pidFile,
+  readFabricConfig,
+  socketsOf,
+  type FabricConfig,
+  type FabricSettings,
+} from './config.ts';
+import { identify, runningFabric, type ProcessIdentity } from './identity.ts';
 import { makeFolder } from '../util/make-folder.ts';
 
 const startTimeoutMs = 10_000;

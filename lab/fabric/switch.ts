@@ -1,12 +1,10 @@
 import type { Duplex } from 'node:stream';
 import { labClock } from '../util/lab-clock.ts';
-import type { FabricPort } from './fabric.ts';
 import type { FabricConfig } from './config.ts';
-import { createDelayLine, discardTo, hold, stopDelayLine } from './delay-line.ts';
-import type { DelayLine } from './delay-line.ts';
+import { createDelayLine, discardTo, hold, stopDelayLine, type DelayLine } from './delay-line.ts';
+import type { FabricPort } from './fabric.ts';
 import { admit, pathBetween, refused } from './path.ts';
-import { addPort, createSegment, queueFrame } from './port.ts';
-import type { Port, Segment } from './port.ts';
+import { addPort, createSegment, queueFrame, type Port, type Segment } from './port.ts';
 
 /** A learning Ethernet switch (IEEE 802.1D without spanning tree): one segment per network. */
 export interface Switch {
@@ -21,9 +19,9 @@ export interface Switch {
 /** The length before every frame: 4 bytes, big endian (QEMU, net/stream.c). */
 export const lengthBytes = 4;
 /** Two addresses and a type. */
-export const minFrameBytes = 14;
+const minFrameBytes = 14;
 /** Nothing that a NIC sends is longer; more means that the stream is out of step. */
-export const maxFrameBytes = 65 * 1024;
+const maxFrameBytes = 65 * 1024;
 
 /** Addresses remembered per network; a guest that invents addresses cannot fill the memory. */
 const maxMacs = 8192;

@@ -1,9 +1,13 @@
 import ssh2, { type Algorithms } from 'ssh2';
 import { RigError, messageOf } from '../util/errors.ts';
-import { acceptsHostKey } from './host-key.ts';
 import { RemoteMachine, type Connection } from './remote-machine.ts';
-import { fastAlgorithms } from './ssh-algorithms.ts';
-import type { SshEndpoint } from './ssh-endpoint.ts';
+import { acceptsHostKey, type SshEndpoint } from './ssh-endpoint.ts';
+
+/** Cheapest for an emulated processor; both ends are ours. */
+const fastAlgorithms = {
+  kex: ['curve25519-sha256', 'curve25519-sha256@libssh.org', 'ecdh-sha2-nistp256'],
+  cipher: ['aes128-gcm@openssh.com', 'aes128-ctr', 'chacha20-poly1305@openssh.com'],
+};
 
 /**
  * A fresh ed25519 key pair in OpenSSH format. ssh2 1.17 makes a private key that it cannot read itself once in about 300

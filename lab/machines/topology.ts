@@ -80,9 +80,10 @@ export const Topology = strictShape({
   const networks = new Map(topology.networks.map((network) => [network.name, network.cidr]));
   const holders = new Map<string, string>();
 
-  const unique = (kind: string, names: readonly string[], path: (i: number) => PropertyKey[]): void => {
-    names.forEach((each, i) => {
-      if (names.indexOf(each) < i) complain(path(i), `two ${kind} are called ${each}`);
+  const unique = (kind: string, items: readonly { name: string }[], path: PropertyKey[]): void => {
+    items.forEach(({ name }, i) => {
+      const isFirst = items.findIndex((each) => each.name === name) === i;
+      if (!isFirst) complain([...path, i, 'name'], `two ${kind} are called ${name}`);
     });
   };
   const place = (address: string | undefined, network: string, holder: string, path: PropertyKey[]): void => {
@@ -103,31 +104,15 @@ export const Topology = strictShape({
     holders.set(addressOf(address), holder);
   };
 
-  unique(
-    'networks',
-    topology.networks.map((each) => each.name),
-    (i) => ['networks', i, 'name'],
-  );
-  unique(
-    'nodes',
-    topology.nodes.map((each) => each.name),
-    (i) => ['nodes', i, 'name'],
-  );
+  unique('networks', topology.networks, ['networks']);
+  unique('nodes', topology.nodes, ['nodes']);
   topology.nodes.forEach((node, n) => {
-    unique(
-      `NICs of ${node.name}`,
-      node.nics.map((nic) => nic.name),
-      (i) => ['nodes', n, 'nics', i, 'name'],
-    );
+    unique(`NICs of ${node.name}`, node.nics, ['nodes', n, 'nics']);
     node.nics.forEach((nic, i) => {
       place(nic.address, nic.network, node.name, ['nodes', n, 'nics', i]);
     });
     const bonds = node.bonds ?? [];
-    unique(
-      `bonds of ${node.name}`,
-      bonds.map((bond) => bond.name),
-      (i) => ['nodes', n, 'bonds', i, 'name'],
-    );
+    unique(`bonds of ${node.name}`, bonds, ['nodes', n, 'bonds']);
     bonds.forEach((bond, i) => {
       const at = ['nodes', n, 'bonds', i];
       place(bond.address, bond.network, node.name, at);
@@ -135,11 +120,7 @@ export const Topology = strictShape({
     });
   });
   topology.nodes.forEach((node, n) => {
-    unique(
-      `disks of ${node.name}`,
-      (node.disks ?? []).map((disk) => disk.name),
-      (i) => ['nodes', n, 'disks', i, 'name'],
-    );
+    unique(`disks of ${node.name}`, node.disks ?? [], ['nodes', n, 'disks']);
   });
   const plugged = new Set<string>();
   topology.serialLines?.forEach(({ between }, i) => {
@@ -218,13 +199,8 @@ export function linkOf({ bonds = [] }: Node, nic: string): readonly string[] {
 function wrongSlaves({ nics, bonds = [] }: Node, { name, slaves, network }: Bond): string[] {
   return slaves.flatMap((slave, i) => {
     const nic = nics.find((each) => each.name === slave);
-    if (nic === undefined)
-      return [
-        `no NIC is called ${slave}; ${didYouMean(
-          slave,
-          nics.map((each) => each.name),
-        )}`,
-      ];
+    const names = nics.map((each) => each.name);
+    if (nic === undefined) return [`no NIC is called ${slave}; ${didYouMean(slave, names)}`];
     const owner = bonds.find((bond) => bond.slaves.includes(slave));
     return [
       ...(slaves.indexOf(slave) < i || owner?.name !== name ? [`${slave} is in a bond already`] : []),

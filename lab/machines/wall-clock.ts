@@ -1,6 +1,5 @@
-import { ClockTrack } from './clock.ts';
+import { ClockTrack, type ClockReading } from './clock.ts';
 import { labClock } from '../util/lab-clock.ts';
-import type { ClockReading } from './clock.ts';
 
 /** A time in which nobody set the clock. */
 interface Stretch {

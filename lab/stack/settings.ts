@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { UsageError, inQuotes } from '../util/errors.ts';
-import { didYouMean } from '../util/did-you-mean.ts';
-import { withoutImplied } from '../results/implied-settings.ts';
-import { settingsCommand } from './settings-command.ts';
 import type { Edition } from '../plans/plan.ts';
+import { withoutImplied } from '../results/implied-settings.ts';
 import type { Setting, Settings, Stack } from '../stack.ts';
+import { didYouMean } from '../util/did-you-mean.ts';
+import { UsageError, inQuotes } from '../util/errors.ts';
 import type { LineOf, YamlPath } from '../util/yaml.ts';
+import { settingsCommand } from './settings-command.ts';
 
 /**
  * The settings of a stack: defaults of the edition, overridden by `--set name=value` texts or by YAML values, where
@@ -18,18 +18,12 @@ export function resolveSettings(
   overrides: unknown,
 ): Settings {
   const given = flatten(overrides ?? {});
-  const byName = new Map(stack.settings.map((setting) => [setting.name, setting]));
-  for (const name of Object.keys(given))
-    if (!byName.has(name))
-      throw new UsageError(
-        `${stack.name} has no setting ${inQuotes(name)}`,
-        didYouMean(name, [...byName.keys()]),
-      );
+  for (const name of Object.keys(given)) settingNamed(stack, name);
   const valueOf = (setting: Setting, advised: Settings = {}): Settings[string] =>
     Object.hasOwn(given, setting.name)
       ? accept(stack, setting, given[setting.name])
       : (advised[setting.name] ?? setting.defaults[edition]);
-  const choice = byName.get('recommended');
+  const choice = stack.settings.find(({ name }) => name === 'recommended');
   const isAdvised = edition === 'current' && choice !== undefined && valueOf(choice) === true;
   const all: Settings = Object.fromEntries(
     stack.settings.flatMap((setting) => {
@@ -57,17 +51,8 @@ export function checkedSettings(
   const values: Record<string, unknown> = {};
   for (const { path, value } of leavesOf(settings)) {
     const name = path.join('.');
-    const line = lineOf([...at, ...path]);
-    const setting = stack.settings.find((each) => each.name === name);
-    if (setting === undefined)
-      throw new UsageError(
-        `${line}: ${stack.name} has no setting ${inQuotes(name)}`,
-        didYouMean(
-          name,
-          stack.settings.map((each) => each.name),
-        ),
-      );
-    accept(stack, setting, value, `${line}: `);
+    const line = `${lineOf([...at, ...path])}: `;
+    accept(stack, settingNamed(stack, name, line), value, line);
     values[name] = value;
   }
   return values;
@@ -101,6 +86,14 @@ export function flagSetting(settings: Settings, name: string): boolean {
   const value = settings[name];
   if (typeof value !== 'boolean') throw new TypeError(`setting ${name} is neither on nor off`);
   return value;
+}
+
+/** @param line where the name was given, for the message */
+function settingNamed(stack: Pick<Stack, 'name' | 'settings'>, name: string, line = ''): Setting {
+  const setting = stack.settings.find((each) => each.name === name);
+  if (setting !== undefined) return setting;
+  const names = stack.settings.map((each) => each.name);
+  throw new UsageError(`${line}${stack.name} has no setting ${inQuotes(name)}`, didYouMean(name, names));
 }
 
 /** @param line where the value was given, for the message */

@@ -1,9 +1,9 @@
-import { labClock } from '../util/lab-clock.ts';
-import type { Machine } from '../machines/machine.ts';
-import type { LockTry } from './nfs-lock.ts';
+import type { Machine, RunningCommand } from '../machines/machine.ts';
 import { perlCommand } from '../util/guest-program.ts';
+import { labClock } from '../util/lab-clock.ts';
 import { waitFor } from '../util/wait.ts';
 import { clientProgram } from './client-program.ts';
+import type { LockTry } from './nfs-lock.ts';
 
 /** A try is a few small requests to the server. */
 const tryEveryMs = 5000;
@@ -18,24 +18,24 @@ export interface LockDeed {
   error: string | null;
 }
 
-/** The client that holds the lock. Waits throw TimeoutError. */
-export interface LockHolder {
-  mountOptions(): string | null;
+interface LockProgram {
   /** When it ended before it was stopped, on the clock of the run. */
   endedMs(): number | null;
-  taken(timeoutMs: number, signal: AbortSignal): Promise<LockDeed>;
-  release(timeoutMs: number, signal: AbortSignal): Promise<LockDeed>;
   stop(timeoutMs: number): Promise<void>;
 }
 
+/** The client that holds the lock. Waits throw TimeoutError. */
+export interface LockHolder extends LockProgram {
+  mountOptions(): string | null;
+  taken(timeoutMs: number, signal: AbortSignal): Promise<LockDeed>;
+  release(timeoutMs: number, signal: AbortSignal): Promise<LockDeed>;
+}
+
 /** The client that tries to get it. */
-export interface LockContender {
+export interface LockContender extends LockProgram {
   readonly tries: readonly LockTry[];
-  /** When it ended before it was stopped, on the clock of the run. */
-  endedMs(): number | null;
   /** A try that begins now, after the one that may be under way; null when the program ends meanwhile. @throws TimeoutError */
   tryNow(timeoutMs: number, signal: AbortSignal): Promise<LockTry | null>;
-  stop(timeoutMs: number): Promise<void>;
 }
 
 /** @param zeroMs host time of the run clock's zero */
@@ -43,8 +43,6 @@ export async function startLockHolder(machine: Machine, path: string, zeroMs: nu
   let mountOptions: string | null = null;
   let taken: LockDeed | undefined;
   let released: LockDeed | undefined;
-  let endedMs: number | null = null;
-  let stopping = false;
   const command = await machine.stream(commandFor('lock-holder', machine, path), (line, hostMs) => {
     const [, mount] = /^M (\S*)$/.exec(line) ?? [];
     if (mount !== undefined) mountOptions = mount;
@@ -57,21 +55,14 @@ export async function startLockHolder(machine: Machine, path: string, zeroMs: nu
     if (answer.what === 'H') taken = deed;
     else released = deed;
   });
-  void command.ended.then(() => {
-    if (!stopping) endedMs = labClock.nowMs() - zeroMs;
-  });
   return {
+    ...programOf(command, zeroMs),
     mountOptions: () => mountOptions,
-    endedMs: () => endedMs,
     taken: (timeoutMs, signal) =>
       untilSeen(`${machine.name} to lock ${path}`, () => taken, timeoutMs, signal),
     release: (timeoutMs, signal) => {
       command.write('release\n');
       return untilSeen(`${machine.name} to give the lock back`, () => released, timeoutMs, signal);
-    },
-    stop: async (timeoutMs) => {
-      stopping = true;
-      await command.stop(timeoutMs);
     },
   };
 }
@@ -83,20 +74,16 @@ export async function startLockContender(
   zeroMs: number,
 ): Promise<LockContender> {
   const tries: LockTry[] = [];
-  let endedMs: number | null = null;
-  let stopping = false;
   const command = await machine.stream(commandFor('lock-contender', machine, path), (line, hostMs) => {
     const answer = parseLockLine(line);
     if (answer?.what !== 'T') return;
     const endMs = onRun(machine, answer.endMs, hostMs) - zeroMs;
     tries.push({ startMs: endMs - (answer.endMs - answer.startMs), endMs, result: answer.result });
   });
-  void command.ended.then(() => {
-    if (!stopping) endedMs = labClock.nowMs() - zeroMs;
-  });
+  const program = programOf(command, zeroMs);
   return {
+    ...program,
     tries,
-    endedMs: () => endedMs,
     tryNow: (timeoutMs, signal) => {
       const askedMs = labClock.nowMs() - zeroMs - clockToleranceMs;
       // The tolerance must not reach back to an answer that was there already.
@@ -106,11 +93,22 @@ export async function startLockContender(
         `${machine.name} to try the lock`,
         () =>
           tries.slice(answered).find((each) => each.startMs >= askedMs) ??
-          (endedMs === null ? undefined : null),
+          (program.endedMs() === null ? undefined : null),
         timeoutMs,
         signal,
       );
     },
+  };
+}
+
+function programOf(command: RunningCommand, zeroMs: number): LockProgram {
+  let endedMs: number | null = null;
+  let stopping = false;
+  void command.ended.then(() => {
+    if (!stopping) endedMs = labClock.nowMs() - zeroMs;
+  });
+  return {
+    endedMs: () => endedMs,
     stop: async (timeoutMs) => {
       stopping = true;
       await command.stop(timeoutMs);

@@ -1,7 +1,6 @@
 import { Topology } from '../../lab/machines/topology.ts';
 import { debianEtch } from '../../lab/platforms/debian-etch.ts';
-import { nic, node } from '../parts/cluster/machines.ts';
-import type { Article } from '../parts/period-edition.ts';
+import { serverWithCable, type Article } from '../parts/period-edition.ts';
 
 /**
  * The article's machines; it mentions no client. Its network cards eth0 and eth1 are eth1 and eth2 here, because providers use eth0
@@ -14,14 +13,8 @@ const machines = Topology.parse({
     { name: 'crossover', purpose: 'a crossed cable between the servers', cidr: '10.0.0.0/8' },
   ],
   nodes: [
-    node('debian1', 'server', [
-      nic('eth1', 'lan', '192.168.69.14/24'),
-      nic('eth2', 'crossover', '10.0.0.1/8'),
-    ]),
-    node('debian2', 'server', [
-      nic('eth1', 'lan', '192.168.69.15/24'),
-      nic('eth2', 'crossover', '10.0.0.2/8'),
-    ]),
+    serverWithCable('debian1', '192.168.69.14/24', '10.0.0.1/8'),
+    serverWithCable('debian2', '192.168.69.15/24', '10.0.0.2/8'),
   ],
   serviceAddresses: [
     { address: '192.168.69.16/24', network: 'lan' },

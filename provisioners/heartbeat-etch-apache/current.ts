@@ -1,34 +1,30 @@
-import { addressOn, clientsOf, serversOf } from '../../lab/machines/topology.ts';
+import { addressOn } from '../../lab/machines/topology.ts';
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
+import { clients, first, hostsStep, second, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
-import { hostsFile } from '../parts/guest/hosts.ts';
 import { mailHostConf, mailRelayConf } from '../parts/guest/mail.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { file, packages, run, startService, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import {
   authKeysStep,
   haCfOf,
+  haResourcesStep,
   seeEachOther,
   startClusterSteps,
   wholeMessagesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
-import { haResources } from '../parts/heartbeat/heartbeat.ts';
 import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
-import { apacheResourceScript, apacheSite } from '../parts/web/apache.ts';
+import { apacheResourceScript } from '../parts/web/apache.ts';
 import { section } from './article.ts';
 import { layout, serviceAddresses, topology } from './layout.ts';
 
 const machines = topology();
-const all = machines.nodes.map((node) => node.name);
-const servers = serversOf(machines).map((node) => node.name);
-const clients = clientsOf(machines).map((node) => node.name);
-const [first = '', second = ''] = servers;
 const { device, documentRoot, mailbox, mailHost, mailUser, mountPoint, nic, resource, uploads } = layout;
 
 /** The article's architecture on a current system. */
@@ -69,7 +65,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
         title: 'First start of DRBD',
         articleSection: section.drbdInit,
         text: `${first} becomes the active server.`,
-        steps: firstStart(servers, resource),
+        steps: firstStart(resource),
       },
       content(),
       heartbeat(settings, secrets),
@@ -84,15 +80,11 @@ function setup(settings: Settings): PlanSection {
     articleSection: section.background,
     text: `${servers.join(' and ')} are the servers, ${clients.join(' and ')} the clients. The active server has the service addresses, ${serviceAddresses.join(' and ')}. A file behind a loop device replaces the partition /dev/hda5 of the article.`,
     steps: [
-      file(
-        all,
-        '/etc/hosts',
-        hostsFile(machines, 'cluster', [
-          { name: 'www', address: layout.service },
-          { name: 'www2', address: layout.secondService },
-        ]),
-      ),
-      ...loopDiskSteps(servers, [dataDisk(settings, layout.dataImage)]),
+      hostsStep(machines, [
+        { name: 'www', address: layout.service },
+        { name: 'www2', address: layout.secondService },
+      ]),
+      ...loopDiskSteps([dataDisk(settings, layout.dataImage)]),
     ],
   };
 }
@@ -112,10 +104,7 @@ function mail(): PlanSection {
       run([mailHost], `Create the user ${mailUser}`, [
         `id ${mailUser} >/dev/null 2>&1 || useradd --create-home ${mailUser}`,
       ]),
-      run(mailing, 'Start the mail server, now and at every boot', [
-        'systemctl enable --no-reload opensmtpd.service',
-        'systemctl restart opensmtpd.service',
-      ]),
+      startService(mailing, 'the mail server', 'opensmtpd.service'),
     ],
   };
 }
@@ -159,25 +148,21 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
       wholeMessagesStep(servers),
       ...dopdSteps(servers, settings),
       authKeysStep(servers, secrets),
-      file(
-        servers,
-        '/etc/ha.d/haresources',
-        haResources(layout.preferred, [
+      haResourcesStep(
+        [
           [inPlace(one)],
           ...others.map((address) => ['IPaddr', inPlace(address)]),
           ['drbddisk', resource],
           ['Filesystem', device, mountPoint, 'ext4', ...(options === '' ? [] : [options])],
           ['apache2'],
           ['MailTo', `${mailUser}@${mailHost}.${machines.domain}`],
-        ]),
-        {
-          why: 'The order is that of the article. ext4 replaces ext3, which the kernel no longer has. The mount option sync is needed because Apache does not sync uploads itself.',
-        },
+        ],
+        'The order is that of the article. ext4 replaces ext3, which the kernel no longer has. The mount option sync is needed because Apache does not sync uploads itself.',
       ),
       file(
         servers,
         '/etc/ha.d/ha.cf',
-        haCfOf(machines, settings, { interfaces: [serial ? nic : layout.crossoverNic], baud: layout.baud }),
+        haCfOf(machines, settings, `bcast ${serial ? nic : layout.crossoverNic}`, layout.baud),
       ),
       file(servers, '/etc/ha.d/resource.d/apache2', apacheResourceScript(), {
         mode: 0o755,
@@ -187,8 +172,21 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
   };
 }
 
+/** A site of Apache 2.4, with one folder in it that takes uploads from the clients. */
+const site = `<VirtualHost *:80>
+  ServerName www.${layout.domain}
+  DocumentRoot ${documentRoot}
+  <Directory ${documentRoot}>
+    Require all granted
+  </Directory>
+  <Directory ${documentRoot}${uploads}>
+    Dav On
+    Require ip ${layout.network}
+  </Directory>
+</VirtualHost>
+`;
+
 function apache(): PlanSection {
-  const network = machines.networks.find((each) => each.name === 'cluster')?.cidr ?? '';
   return {
     title: 'Apache, and a check of the cluster',
     articleSection: section.tests,
@@ -198,17 +196,12 @@ function apache(): PlanSection {
         '! systemctl is-enabled --quiet apache2.service || systemctl disable --no-reload apache2.service',
         'systemctl stop apache2.service',
       ]),
-      file(
-        servers,
-        '/etc/apache2/sites-available/lab.conf',
-        apacheSite({ name: `www.${machines.domain}`, documentRoot, uploads, network }),
-        {
-          why: 'As in the article, DocumentRoot is on the replicated device. The writers upload with WebDAV.',
-        },
-      ),
+      file(servers, '/etc/apache2/sites-available/lab.conf', site, {
+        why: 'As in the article, DocumentRoot is on the replicated device. The writers upload with WebDAV.',
+      }),
       run(servers, 'Enable the site', ['a2enmod -q dav_fs', 'a2dissite -q 000-default', 'a2ensite -q lab']),
       ...startClusterSteps(servers),
-      ...seeEachOther(servers),
+      ...seeEachOther(),
       wait(
         [first],
         'the service to run',

@@ -1,3 +1,8 @@
+import type { Settings } from '../../lab/stack.ts';
+import { flagSetting } from '../../lab/stack/settings.ts';
+import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
+
 /** The article's files, character by character where no setting changes them. */
 export const periodFiles = {
   drbdConf: (protocol: string, rateMib: number): string => `resource repl {
@@ -32,27 +37,19 @@ export const periodFiles = {
 `,
 
   /** The article's second form, with a serial line, leaves the port out and names eth0. */
-  haCf: (
-    values: { autoFailback: string } & Readonly<
-      Record<'keepalive' | 'warntime' | 'deadtime' | 'initdead', string>
-    >,
-    media: string,
-  ): string =>
+  haCf: (settings: Settings): string =>
     [
       'node debian1 debian2',
       'logfile /var/log/ha.log',
       'logfacility local0',
       '',
-      `auto_failback ${values.autoFailback}`,
+      `auto_failback ${flagSetting(settings, 'autoFailback') ? 'on' : 'off'}`,
       '',
-      `keepalive ${values.keepalive}`,
-      `warntime ${values.warntime}`,
-      `deadtime ${values.deadtime}`,
-      `initdead ${values.initdead}`,
+      ...['keepalive', 'warntime', 'deadtime', 'initdead'].map((name) => timeLine(settings, name)),
       '',
-      ...(media === 'eth'
-        ? ['udpport 694', 'bcast  eth1']
-        : ['baud 9600', 'bcast eth0', 'serial /dev/ttyS0']),
+      ...(hasSerialLine(settings)
+        ? ['baud 9600', 'bcast eth0', 'serial /dev/ttyS0']
+        : ['udpport 694', 'bcast  eth1']),
       '',
     ].join('\n'),
 

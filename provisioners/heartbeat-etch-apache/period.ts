@@ -1,11 +1,9 @@
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { heartbeatTime, warntimeOf } from '../parts/heartbeat/heartbeat.ts';
-import { drbdConfStep } from '../parts/period-edition.ts';
+import { file, packages, run } from '../parts/guest/steps.ts';
+import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 
@@ -16,7 +14,7 @@ export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Serveur Linux haute disponibilité, on Debian Etch (4.0)',
     introduction: [
-      'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.',
+      notRun,
       'Network cards are eth0, which the clients see, and eth1, which a crossed cable joins to that of the other server. The article names no client.',
       cardsOfVagrant,
     ],
@@ -79,15 +77,7 @@ const drbdInit: PlanSection = {
     run(['debian1'], 'Make debian1 the master', ['drbdadm -- --do-what-I-say primary all']),
     run(['debian1'], 'See that the sync has begun', ['cat /proc/drbd']),
     run(['debian2'], 'See the same on debian2', ['dmesg']),
-    wait(
-      servers,
-      'the initial sync to end',
-      "cat /proc/drbd; grep -q 'cs:Connected .* ld:Consistent' /proc/drbd",
-      {
-        why: 'Nine minutes by the article’s listing: 2832888 KB at 5,140 K/sec.',
-        timeoutMs: 3_600_000,
-      },
-    ),
+    initialSyncStep(servers, 1, 'Nine minutes by the article’s listing: 2832888 KB at 5,140 K/sec.'),
     run(['debian1'], 'See that the replica is consistent', ['cat /proc/drbd']),
   ],
 };
@@ -120,7 +110,6 @@ const drbdTest: PlanSection = {
 };
 
 function heartbeat(settings: Settings): PlanSection {
-  const seconds = (name: string): string => heartbeatTime(numberSetting(settings, name));
   return {
     title: 'Installing and configuring heartbeat',
     articleSection: section.heartbeat,
@@ -136,25 +125,7 @@ function heartbeat(settings: Settings): PlanSection {
         '/etc/ha.d/haresources',
         periodFiles.haresources(textSetting(settings, 'filesystem.options')),
       ),
-      file(
-        servers,
-        '/etc/ha.d/ha.cf',
-        periodFiles.haCf(
-          {
-            autoFailback: flagSetting(settings, 'autoFailback') ? 'on' : 'off',
-            keepalive: seconds('keepalive'),
-            warntime: heartbeatTime(
-              warntimeOf({
-                warntime: numberSetting(settings, 'warntime'),
-                deadtime: numberSetting(settings, 'deadtime'),
-              }),
-            ),
-            deadtime: seconds('deadtime'),
-            initdead: seconds('initdead'),
-          },
-          textSetting(settings, 'heartbeat.media'),
-        ),
-      ),
+      file(servers, '/etc/ha.d/ha.cf', periodFiles.haCf(settings)),
     ],
   };
 }

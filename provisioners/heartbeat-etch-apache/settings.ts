@@ -1,29 +1,21 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import {
-  autoFailbackSetting,
-  brokenTimes,
-  deadtimeSetting,
-  initdeadSetting,
-  keepaliveSetting,
   probeIntervalSetting,
   protocolSetting,
   recommendedSetting,
   resyncRateSetting,
   sizeSetting,
-  warntimeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import { brokenMedia, mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { fileSystemOptions } from '../parts/guest/setting-values.ts';
+import { systemSetting } from '../parts/guest/system.ts';
+import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
+import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
+import { autoFailbackSetting, brokenHeartbeat, timeSettings } from '../parts/heartbeat/settings.ts';
 import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 import { layout } from './layout.ts';
-import { systemSetting } from '../parts/guest/system.ts';
-import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 
 export const settings: readonly Setting[] = [
-  keepaliveSetting(2),
-  warntimeSetting(10),
-  deadtimeSetting(60),
-  initdeadSetting(80),
+  ...timeSettings({ keepalive: 2, warntime: 10, deadtime: 60, initdead: 80 }),
   autoFailbackSetting(false),
   mediaSetting(
     'Connections that heartbeat uses. eth: the crossover cable. eth+serial: the LAN and a serial line, as in the second ha.cf of ' +
@@ -53,10 +45,5 @@ export const settings: readonly Setting[] = [
 
 /** Rules between settings. */
 export function validate(values: Settings): string[] {
-  return [
-    ...brokenTimes(values),
-    ...brokenSafeguards(values),
-    ...brokenMedia(values, layout.baud),
-    ...brokenHttpTimeout(values),
-  ];
+  return [...brokenHeartbeat(values, layout.baud), ...brokenHttpTimeout(values)];
 }

@@ -1,4 +1,3 @@
-import { clientsOf } from '../../lab/machines/topology.ts';
 import type { WriterData } from '../../lab/probe.ts';
 import type { Advice } from '../../lab/results/record.ts';
 import type { Health, Settings } from '../../lab/stack.ts';
@@ -8,20 +7,17 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Clients, Reachable, Stored } from '../model/cluster-model.ts';
 import { belowRoot, parseEncoded, storedOn } from '../model/replicas.ts';
 import { clientsReadEachOther, filesIn, onEachClient } from '../parts/cluster/clients.ts';
+import { clients } from '../parts/cluster/machines.ts';
 import {
   awaitDisk,
-  diskPath,
   initiators,
+  initiatorTimes,
   loginCommand,
   logoutCommand,
   type Portal,
 } from '../parts/iscsi/iscsi-initiator.ts';
-import { firstLun } from '../parts/iscsi/iscsi-target.ts';
-import { clientStartCommand } from './current-clients.ts';
-import { layout, lunFiles, lunOf, portal, topology } from './layout.ts';
-import { initiatorTimes } from './settings.ts';
+import { diskOf, layout, lunFiles, lunOf, portal } from './layout.ts';
 
-const clients = clientsOf(topology()).map(({ name }) => name);
 const mountPoint = layout.clientMountPoint;
 
 const moving: Advice = {
@@ -42,7 +38,6 @@ export function lunClients(settings: Settings): Clients {
   const ha = flagSetting(settings, 'iscsi.ha');
   const at = portal(ha);
   const usual = initiators(initiatorTimes(settings), ha ? undefined : [moving]);
-  const diskOf = (client: string): string => diskPath(at, firstLun + lunOf(clients, client));
   return {
     ...usual,
     terms: (awaySeconds, takeover) => [...usual.terms(awaySeconds, takeover), ...(ha ? [] : [unmoved])],
@@ -59,8 +54,8 @@ export function lunClients(settings: Settings): Clients {
     read: (writers) =>
       [
         'set -e',
-        ...writers.map(({ client }) => awaitDisk(diskOf(client))),
-        printRecords(writers, diskOf),
+        ...writers.map(({ client }) => awaitDisk(diskOf(client, ha))),
+        printRecords(writers, (client) => diskOf(client, ha)),
       ].join('\n'),
     // A file system on a LUN belongs to one client. A new login leaves nothing of it in any cache.
     whileReading: async (lab, signal, work) => {
@@ -74,7 +69,7 @@ export function lunClients(settings: Settings): Clients {
         const mount = `mountpoint -q ${mountPoint} || mount ${mountPoint}`;
         await Promise.allSettled(
           clients.map((name) =>
-            lab.machine(name).exec(`${awaitDisk(diskOf(name))}; ${mount}`, { timeoutMs: 120_000 }),
+            lab.machine(name).exec(`${awaitDisk(diskOf(name, ha))}; ${mount}`, { timeoutMs: 120_000 }),
           ),
         );
       }
@@ -82,9 +77,19 @@ export function lunClients(settings: Settings): Clients {
   };
 }
 
+/** After a boot of a client: the login, which is by hand, and both mounts. It can be repeated. */
+function clientStartCommand(client: string, settings: Settings): string {
+  const ha = flagSetting(settings, 'iscsi.ha');
+  return [
+    `{ iscsiadm -m session || ${loginCommand(portal(ha))}; }`,
+    awaitDisk(diskOf(client, ha)),
+    ...[mountPoint, layout.nfsMountPoint].map((folder) => `{ mountpoint -q ${folder} || mount ${folder}; }`),
+  ].join(' && ');
+}
+
 /** The files behind the LUNs are on both replicas, or only on the first server. */
 export function storedInLuns(ha: boolean): Stored {
-  const fileOf = (client: string): string => lunFiles(ha)[lunOf(clients, client)] ?? '/dev/null';
+  const fileOf = (client: string): string => lunFiles(ha)[lunOf(client)] ?? '/dev/null';
   if (ha)
     return storedOn(layout, (writers) =>
       printRecords(writers, (client) => belowRoot(fileOf(client), layout)),
@@ -106,27 +111,17 @@ async function sessionHealth(
   const command = `cat ${session}/targetname /sys/class/iscsi_connection/connection*/persistent_address ${session}/state 2>&1 || :`;
   const login = [`is logged in at ${address}`, `is not logged in at ${address}`] as const;
   const mount = ['has mounted the file system on its LUN', 'has no writable file system on its LUN'] as const;
+  const wrongSession = (stdout: string): string[] => {
+    const found = stdout.trim().replaceAll('\n', ', ');
+    return found === `${iqn}, ${address}, LOGGED_IN` ? [] : [found];
+  };
+  const wrongMount = (stdout: string): string[] => {
+    const found = stdout.split('\n').find((line) => line.includes(` ${mountPoint} ext4 `));
+    return found !== undefined && / ext4 rw\b/.test(found) ? [] : [found ?? `nothing at ${mountPoint}`];
+  };
   return [
-    ...(await onEachClient(
-      lab,
-      login,
-      () => command,
-      signal,
-      (stdout) => {
-        const found = stdout.trim().replaceAll('\n', ', ');
-        return found === `${iqn}, ${address}, LOGGED_IN` ? [] : [found];
-      },
-    )),
-    ...(await onEachClient(
-      lab,
-      mount,
-      () => 'cat /proc/mounts',
-      signal,
-      (stdout) => {
-        const found = stdout.split('\n').find((line) => line.includes(` ${mountPoint} ext4 `));
-        return found !== undefined && / ext4 rw\b/.test(found) ? [] : [found ?? `nothing at ${mountPoint}`];
-      },
-    )),
+    ...(await onEachClient(lab, login, () => command, signal, wrongSession)),
+    ...(await onEachClient(lab, mount, () => 'cat /proc/mounts', signal, wrongMount)),
   ];
 }
 
@@ -134,15 +129,11 @@ async function sessionHealth(
 async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health> {
   const [token, path] = [labToken('health', 16), `${mountPoint}/.health`];
   const command = `echo ${token} > ${path} && sync ${path} && echo 3 > /proc/sys/vm/drop_caches && cat ${path}`;
+  const words = ['can write to its LUN and read it back', 'cannot use its LUN'] as const;
+  const wrongContent = (stdout: string) => (stdout.trim() === token ? [] : ['it read something else']);
   return [
     ...(await clientsReadEachOther(lab, filesIn(`${layout.nfsMountPoint}/${layout.recordsFolder}`), signal)),
-    ...(await onEachClient(
-      lab,
-      ['can write to its LUN and read it back', 'cannot use its LUN'],
-      () => command,
-      signal,
-      (stdout) => (stdout.trim() === token ? [] : ['it read something else']),
-    )),
+    ...(await onEachClient(lab, words, () => command, signal, wrongContent)),
   ];
 }
 

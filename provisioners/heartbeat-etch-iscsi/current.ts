@@ -1,38 +1,39 @@
-import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
+import { serversOf } from '../../lab/machines/topology.ts';
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
-import { metaDiskMib } from '../parts/cluster/drbd.ts';
+import { firstStart } from '../parts/cluster/drbd-steps.ts';
 import { loopDiskService, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
-import { firstExtentMib, volumeSteps } from '../parts/cluster/lvm.ts';
+import { firstExtentMib, volumePath, volumeSteps } from '../parts/cluster/lvm.ts';
+import { clients, first, hostsStep, servers } from '../parts/cluster/machines.ts';
 import { bondSteps } from '../parts/guest/bonding.ts';
 import { timeSection } from '../parts/guest/clock.ts';
-import { hostsFile } from '../parts/guest/hosts.ts';
 import { mysqlSteps } from '../parts/guest/mysql.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { file, fstabCommands, packages, run, startService, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { seeEachOther } from '../parts/heartbeat/heartbeat-steps.ts';
-import { heartbeatSteps } from '../parts/heartbeat/nfs-howto.ts';
-import { dopdFencing, haltWithoutData } from '../parts/heartbeat/safeguards.ts';
+import {
+  checkSection,
+  drbdSection,
+  heartbeatSteps,
+  metaDisk,
+  nfsServerSection,
+  nfsStateSteps,
+  nfsStateText,
+} from '../parts/heartbeat/nfs-howto.ts';
+import { awaitDisk, initiatorTimes, iscsidConf, loginCommand } from '../parts/iscsi/iscsi-initiator.ts';
 import { targetConf, targetDropIn, targetResourceScript } from '../parts/iscsi/iscsi-target.ts';
-import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
-import { nfsServerSteps, nfsServesSteps, nfsStateSteps } from '../parts/nfs/nfs-steps.ts';
+import { kernelTimes } from '../parts/nfs/nfs-client.ts';
 import { section } from './article.ts';
-import { clientSections } from './current-clients.ts';
-import { layout, lowerDevice, lunFiles, topology } from './layout.ts';
+import { diskOf, layout, lunFiles, lunOf, portal, topology } from './layout.ts';
 import { bondOptions, mysqlOptions, targetOf } from './settings.ts';
 
 const machines = topology();
-const all = machines.nodes.map((node) => node.name);
-const servers = serversOf(machines).map((node) => node.name);
-const clients = clientsOf(machines).map((node) => node.name);
-const [first = '', second = ''] = servers;
-const { mountPoint, nic, resource } = layout;
+const { clientMountPoint, nfsMountPoint, nic, resource } = layout;
 
 /** The article's architecture on a current system. */
 export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
+  const further = flagSetting(settings, 'iscsi.ha') ? ['iscsi-target'] : [];
   return {
     title: `Highly available NFS and iSCSI on DRBD over LVM, with heartbeat and bonded cards, on ${systemTitle(settings)}`,
     introduction: [
@@ -47,36 +48,8 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
       bonding(settings),
       disks(settings),
       timeSection(machines, layout.haLog, section.time),
-      {
-        title: 'NFS server',
-        articleSection: section.nfs,
-        text: 'Both servers have the same configuration. heartbeat starts the NFS server on one of them.',
-        steps: nfsServerSteps(
-          servers,
-          layout.exported,
-          {
-            domain: machines.domain,
-            leaseTime: 90,
-            graceTime: 90,
-          },
-          unusedNfsUnits(settings),
-        ),
-      },
-      {
-        title: 'DRBD',
-        articleSection: section.drbdInstall,
-        text: 'The kernel already has the module of DRBD 8.4, in which some options of DRBD 0.7 have new names and places.',
-        steps: [
-          packages(servers, ['drbd-utils']),
-          drbdResourceStep(machines, settings, layout, {
-            disk: lowerDevice,
-            metaDisk: '/dev/loop1',
-            init: { inconsistentCommand: haltWithoutData(settings) },
-            activityLogExtents: 257,
-            ...dopdFencing(settings),
-          }),
-        ],
-      },
+      nfsServerSection(section.nfs, settings, kernelTimes),
+      drbdSection(section.drbdInstall, machines, settings, { disk: volumePath(layout.volume) }),
       replicatedDevice(settings),
       {
         title: 'MySQL',
@@ -85,21 +58,15 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
         steps: mysqlSteps(servers, mysqlOptions(settings)),
       },
       target(settings),
-      heartbeat(settings, secrets),
       {
-        title: 'Check the cluster',
-        articleSection: section.tests,
-        text: `${first} must have the service address and ${mountPoint}; ${second} must have neither.`,
-        steps: [
-          ...seeEachOther(servers),
-          ...nfsServesSteps(
-            servers,
-            layout,
-            flagSetting(settings, 'iscsi.ha') ? ['/etc/ha.d/resource.d/iscsi-target status'] : [],
-          ),
-        ],
+        title: 'heartbeat',
+        articleSection: section.heartbeat,
+        text: 'Both servers have the same files.',
+        steps: heartbeatSteps(machines, nic, settings, secrets, further),
       },
-      ...clientSections(settings),
+      checkSection(section.tests, nic, further),
+      initiator(settings),
+      nfsClients,
     ],
   };
 }
@@ -111,7 +78,7 @@ function bonding(settings: Settings): PlanSection {
     text: `${servers.join(' and ')} are the servers, ${clients.join(' and ')} the clients. The active server has the service address, ${layout.service}. The switch does not aggregate ports: it sends frames for a bond to the port from which the bond last sent one.`,
     steps: [
       ...bondSteps(serversOf(machines), bondOptions(settings)),
-      file(all, '/etc/hosts', hostsFile(machines, 'cluster', [{ name: 'nfs', address: layout.service }])),
+      hostsStep(machines, [{ name: 'nfs', address: layout.service }]),
       wait(
         servers,
         'all cards of the bond to be up',
@@ -132,14 +99,14 @@ function disks(settings: Settings): PlanSection {
       image: layout.dataImage,
       sizeMib: firstExtentMib + sizeMib + layout.spareMib,
     },
-    { device: '/dev/loop1', image: layout.metaImage, sizeMib: metaDiskMib(sizeMib) },
+    metaDisk(sizeMib),
   ];
   return {
     title: 'Disks and volumes of the servers',
     articleSection: section.base,
     text: 'Files behind loop devices replace the two partitions of the article, one for LVM and one for the meta-data of DRBD.',
     steps: [
-      ...loopDiskSteps(servers, images, ['lab-volume-group.service', ...cluster]),
+      ...loopDiskSteps(images, ['lab-volume-group.service', ...cluster]),
       packages(servers, ['lvm2']),
       ...volumeSteps(servers, { ...volume, after: loopDiskService, before: cluster }, sizeMib),
     ],
@@ -151,10 +118,10 @@ function replicatedDevice(settings: Settings): PlanSection {
   return {
     title: 'First start of DRBD, and content of its device',
     articleSection: section.drbdSetup,
-    text: '/var/lib/nfs records mounts and locks. It is kept on the replicated device, so that it moves with the service.',
+    text: nfsStateText,
     steps: [
-      ...firstStart(servers, resource),
-      ...nfsStateSteps(servers, layout, {
+      ...firstStart(resource),
+      ...nfsStateSteps({
         ...(ha ? { title: 'Create the export and the LUNs, and move /var/lib/nfs' } : {}),
         commands: ha ? createLuns(settings) : [],
         timeoutMs: 300_000,
@@ -208,21 +175,85 @@ function target(settings: Settings): PlanSection {
           ]
         : [
             run([first], 'Create the files of the LUNs', createLuns(settings)),
-            run([first], 'Start the target, now and at every boot', [
-              'systemctl enable --no-reload tgt.service',
-              'systemctl restart tgt.service',
-            ]),
+            startService([first], 'the target', 'tgt.service'),
           ]),
     ],
   };
 }
 
-function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
-  const further = flagSetting(settings, 'iscsi.ha') ? ['iscsi-target'] : [];
+/** The initiators, each with a file system on a LUN of its own. */
+function initiator(settings: Settings): PlanSection {
+  const ha = flagSetting(settings, 'iscsi.ha');
+  const at = portal(ha);
+  const [own = '', other = ''] = clients;
+  const mountLun = (name: string): string[] => [
+    ...fstabCommands(diskOf(name, ha), clientMountPoint, 'ext4'),
+    `mount ${clientMountPoint}`,
+  ];
   return {
-    title: 'heartbeat',
-    articleSection: section.heartbeat,
-    text: 'Both servers have the same files.',
-    steps: heartbeatSteps(machines, layout, settings, secrets, further),
+    title: 'iSCSI clients',
+    articleSection: section.initiator,
+    text: `Every client sees all three LUNs, but only one machine may mount a file system: ${own} uses ${layout.lunNames[0]}, ${other} uses ${layout.lunNames[1]}, and ${layout.lunNames[2]} stays empty. The article tests this on a server.`,
+    steps: [
+      packages(clients, ['open-iscsi']),
+      ...clients.map((name) =>
+        file([name], '/etc/iscsi/initiatorname.iscsi', `InitiatorName=iqn.1993-08.org.debian:01:${name}\n`, {
+          mode: 0o600,
+          why: 'Each client needs its own name, or the logins of one end the sessions of the other.',
+        }),
+      ),
+      file(clients, '/etc/iscsi/iscsid.conf', iscsidConf(initiatorTimes(settings)), { mode: 0o600 }),
+      startService(clients, 'the initiator', 'iscsid.service'),
+      run(clients, 'Find the target and log in', [
+        `iscsiadm -m discovery -t sendtargets -p ${at.address}`,
+        loginCommand(at),
+      ]),
+      ...clients.map((name) =>
+        run(
+          [name],
+          `Create a file system on ${layout.lunNames[lunOf(name)] ?? ''} and mount it`,
+          [
+            awaitDisk(diskOf(name, ha)),
+            `mkfs.ext4 -q -F -b 4096 -m 0 -J size=4 -E nodiscard,lazy_itable_init=0,lazy_journal_init=0 ${diskOf(name, ha)}`,
+            ...mountLun(name),
+          ],
+          {
+            why: 'The path identifies the LUN; names such as sda can change. With noauto, the disk is mounted by hand after the login, as in the article.',
+            onReplacement: [
+              awaitDisk(diskOf(name, ha)),
+              `blkid -p ${diskOf(name, ha)} || mkfs.ext4 -q ${diskOf(name, ha)}`,
+              ...mountLun(name),
+            ],
+          },
+        ),
+      ),
+    ],
   };
 }
+
+const nfsClients: PlanSection = {
+  title: 'NFS clients',
+  text: 'The article never mounts its export. Here the clients do, so that it can be checked.',
+  steps: [
+    packages(clients, ['nfs-common']),
+    run(
+      clients,
+      `Mount it at ${nfsMountPoint}`,
+      [
+        ...fstabCommands(
+          `${layout.service}:${layout.exported}`,
+          nfsMountPoint,
+          'nfs',
+          'hard,proto=tcp,vers=3',
+        ),
+        `mountpoint -q ${nfsMountPoint} || mount ${nfsMountPoint}`,
+      ],
+      { timeoutMs: 180_000 },
+    ),
+    wait(
+      clients,
+      'both mounts to respond',
+      `ls -d ${nfsMountPoint}/${layout.recordsFolder} ${clientMountPoint} && grep ' ${clientMountPoint} ext4 rw' /proc/mounts`,
+    ),
+  ],
+};

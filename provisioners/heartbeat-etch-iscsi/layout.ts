@@ -1,8 +1,11 @@
 import { Topology, type Node } from '../../lab/machines/topology.ts';
-import { common, fourMachines, node } from '../parts/cluster/machines.ts';
-import { firstExtentMib, volumePath } from '../parts/cluster/lvm.ts';
-import { withSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import type { Settings } from '../../lab/stack.ts';
+import { firstExtentMib } from '../parts/cluster/lvm.ts';
+import { clients, fourMachines, node } from '../parts/cluster/machines.ts';
+import { withSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import { howtoLayout } from '../parts/heartbeat/nfs-howto.ts';
+import { diskPath, type Portal } from '../parts/iscsi/iscsi-initiator.ts';
+import { firstLun } from '../parts/iscsi/iscsi-target.ts';
 
 const slaves = ['eth1', 'eth2', 'eth3'];
 
@@ -30,20 +33,13 @@ export const topology = (settings?: Settings): Topology => withSerialLine(curren
 
 /** Names and paths of the current edition. */
 export const layout = {
-  ...common,
+  ...howtoLayout,
   /** A logical volume is already a device-mapper device. */
   dataDisk: 'vol-data',
-  resource: 'r0',
-  drbdPort: 7788,
-  dataImage: '/var/lib/lab/drbd-r0.img',
-  metaImage: '/var/lib/lab/drbd-meta.img',
   volume: { physicalVolume: '/dev/loop0', group: 'vol', name: 'data' },
   /** Extents of the volume group that stay free, for snapshots. */
   spareMib: 8,
   dataOffsetMib: firstExtentMib,
-  mountPoint: '/data',
-  copyMount: '-t ext4',
-  exported: '/data/export',
   /** Folders of the LUN files: on the replicated device, and as in the article on the server's own disk. */
   lunFolder: '/data/iscsi',
   localLunFolder: '/home/iSCSI',
@@ -52,13 +48,8 @@ export const layout = {
   /** Where a client mounts the file system on its LUN, and the NFS export. */
   clientMountPoint: '/mnt/lun',
   nfsMountPoint: '/mnt/nfs',
-  /** Folder below the export for files of the clients. */
-  recordsFolder: 'lab',
   nic: 'bond0',
-  haLog: '/var/log/ha-log',
 } as const;
-
-export const lowerDevice = volumePath(layout.volume);
 
 /** The files behind the LUNs on a server that serves them. */
 export function lunFiles(ha: boolean): string[] {
@@ -67,12 +58,17 @@ export function lunFiles(ha: boolean): string[] {
 }
 
 /** Where the clients reach the target: at the service address when it moves, else at the one server that has it. */
-export function portal(ha: boolean): { iqn: string; address: string } {
+export function portal(ha: boolean): Portal {
   const own = current.nodes.find(({ name }) => name === layout.preferred)?.bonds?.[0]?.address ?? '';
   return { iqn: layout.iqn, address: ha ? layout.service : (own.split('/')[0] ?? '') };
 }
 
 /** Which of the files a client has for itself, counted from 0: a file system may be mounted by one machine only. */
-export function lunOf(clients: readonly string[], name: string): number {
-  return Math.max(0, clients.indexOf(name));
+export function lunOf(client: string): number {
+  return Math.max(0, clients.indexOf(client));
+}
+
+/** The disk of a client, as udev names it there. */
+export function diskOf(client: string, ha: boolean): string {
+  return diskPath(portal(ha), firstLun + lunOf(client));
 }

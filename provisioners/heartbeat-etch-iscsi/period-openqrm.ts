@@ -1,6 +1,6 @@
 import type { PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
+import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { bondModes } from '../parts/guest/bonding.ts';
 import { file, packages, run } from '../parts/guest/steps.ts';
 import { section } from './article.ts';
@@ -32,7 +32,7 @@ export function mysql(nodes: readonly string[], settings: Settings): PlanSection
 }
 
 export function bondingSection(settings: Settings): PlanSection {
-  const mode = bondModes.findIndex((each) => each === textSetting(settings, 'bond.mode'));
+  const mode = bondModes.indexOf(textSetting(settings, 'bond.mode'));
   const miimonMs = numberSetting(settings, 'bond.miimon');
   const own = {
     master: { address: '192.168.178.2', mac: '00:03:B3:48:50:2C', replication: '192.168.2.1' },

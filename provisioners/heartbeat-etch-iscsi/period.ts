@@ -2,8 +2,7 @@ import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { flagSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
-import { run, wait } from '../parts/guest/steps.ts';
+import { run } from '../parts/guest/steps.ts';
 import {
   buildModuleStep,
   heartbeatSection,
@@ -11,7 +10,7 @@ import {
   nfsSteps,
   timeSection,
 } from '../parts/heartbeat/nfs-howto-period.ts';
-import { drbdConfStep } from '../parts/period-edition.ts';
+import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 import { bondingSection, initiatorSection, mysql, targetSection } from './period-openqrm.ts';
@@ -24,7 +23,7 @@ export function periodPlan(settings: Settings): PlanContent {
     title:
       'Building up a High-Available Server-environment hosting Windows- and Linux-Server, on Debian Etch (4.0)',
     introduction: [
-      'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.',
+      notRun,
       'The servers are called MASTER and SLAVE. Their cards eth0, eth1 and eth2 make bond0; eth3 carries DRBD. The article describes no client, and ends before it comes to openQRM.',
       cardsOfVagrant,
     ],
@@ -44,7 +43,7 @@ export function periodPlan(settings: Settings): PlanContent {
       },
       base,
       timeSection(servers, section.time),
-      nfs,
+      { title: 'The NFS server', articleSection: section.nfs, steps: nfsSteps(servers, periodFiles.exports) },
       drbdInstall(settings),
       drbdSetup,
       heartbeatSection(servers, section.heartbeat, settings, {
@@ -107,12 +106,6 @@ const base: PlanSection = {
   ],
 };
 
-const nfs: PlanSection = {
-  title: 'The NFS server',
-  articleSection: section.nfs,
-  steps: nfsSteps(servers, periodFiles.exports),
-};
-
 function drbdInstall(settings: Settings): PlanSection {
   return {
     title: 'Installing DRBD',
@@ -139,12 +132,7 @@ const drbdSetup: PlanSection = {
     run(['master'], 'Make MASTER primary', ['drbdadm -- --do-what-I-say primary all']),
     run(['master'], 'Start the initial sync', ['drbdadm -- connect all']),
     run(servers, 'Look how far it is', ['cat /proc/drbd']),
-    wait(
-      servers,
-      'the initial sync to end',
-      "cat /proc/drbd; grep -q 'cs:Connected .* ld:Consistent' /proc/drbd",
-      { why: 'It takes hours, by the size of the volume.', timeoutMs: 24 * 3_600_000 },
-    ),
+    initialSyncStep(servers, 24, 'It takes hours, by the size of the volume.'),
     ...nfsStateSteps(['master', 'slave']),
   ],
 };

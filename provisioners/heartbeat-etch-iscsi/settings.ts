@@ -1,7 +1,6 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import {
-  brokenTimes,
   contradiction,
   probeIntervalSetting,
   protocolSetting,
@@ -10,22 +9,17 @@ import {
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import { bondModes, type BondOptions } from '../parts/guest/bonding.ts';
-import {
-  flag,
-  mebibytesBetween,
-  millisecondsBetween,
-  oneOf,
-  wholeSecondsBetween,
-} from '../parts/guest/setting-values.ts';
+import type { MysqlOptions } from '../parts/guest/mysql.ts';
+import { both, flag, mebibytesBetween, millisecondsBetween, oneOf } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
-import { addedMediaSetting, brokenMedia, defaultBaud } from '../parts/heartbeat/heartbeat-media.ts';
+import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
-import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
-import type { InitiatorTimes } from '../parts/iscsi/iscsi-initiator.ts';
+import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
+import { brokenHeartbeat } from '../parts/heartbeat/settings.ts';
+import { initiatorSettings } from '../parts/iscsi/iscsi-initiator.ts';
 import type { FileTarget } from '../parts/iscsi/iscsi-target.ts';
 import { layout, lunFiles } from './layout.ts';
 
-const openIscsi = ' The default is that of open-iscsi.';
 /** Journal, inodes and the rest of the replicated file system, beside the LUNs. */
 const fileSystemMib = 32;
 
@@ -43,7 +37,7 @@ export const settings: readonly Setting[] = [
     description:
       'How the bond distributes frames (ip-link(8)). balance-rr uses all cards in turn; active-backup uses one and ' +
       'keeps the others in reserve.',
-    defaults: { period: 'balance-rr', current: 'balance-rr' },
+    defaults: both('balance-rr'),
     schema: oneOf(...bondModes),
   },
   milliseconds('bond.miimon', 'Interval at which the link of each card is checked.', 100, 10),
@@ -74,36 +68,14 @@ export const settings: readonly Setting[] = [
     name: 'iscsi.writeCache',
     description:
       'Whether the target confirms writes that are only in its memory. With on, a failover can lose confirmed writes.',
-    defaults: { period: false, current: false },
+    defaults: both(false),
     schema: flag,
   },
-  seconds(
-    'iscsi.replacementTimeout',
-    `How long disk operations wait for a lost session before they fail.${openIscsi}`,
-    120,
-    { min: 1, max: 86_400 },
-  ),
-  seconds(
-    'iscsi.noopInterval',
-    `Silence after which a client pings the target; 0 disables pings.${openIscsi}`,
-    5,
-    {
-      min: 0,
-      max: 600,
-    },
-  ),
-  seconds('iscsi.noopTimeout', `How long a client waits for the response to a ping.${openIscsi}`, 5, {
-    min: 0,
-    max: 600,
-  }),
-  seconds('iscsi.loginTimeout', `Time limit for connecting and logging in.${openIscsi}`, 15, {
-    min: 1,
-    max: 600,
-  }),
+  ...initiatorSettings,
   {
     name: 'mysql.isolation',
     description: 'Default transaction isolation level of MySQL.',
-    defaults: { period: 'READ-COMMITTED', current: 'READ-COMMITTED' },
+    defaults: both('READ-COMMITTED'),
     schema: oneOf('READ-COMMITTED', 'READ-UNCOMMITTED', 'REPEATABLE-READ', 'SERIALIZABLE'),
   },
   probeIntervalSetting,
@@ -118,30 +90,15 @@ function milliseconds(name: string, description: string, value: number, min: num
     name,
     description,
     unit: 'ms',
-    defaults: { period: value, current: value },
+    defaults: both(value),
     schema: millisecondsBetween(min, 60_000),
-  };
-}
-
-function seconds(
-  name: string,
-  description: string,
-  value: number,
-  { min, max }: { min: number; max: number },
-): Setting {
-  return {
-    name,
-    description,
-    unit: 's',
-    defaults: { period: value, current: value },
-    schema: wholeSecondsBetween(min, max),
   };
 }
 
 /** Rules between settings. */
 export function validate(values: Settings): string[] {
   const value = (name: string): number => numberSetting(values, name);
-  const broken = [...brokenTimes(values), ...brokenMedia(values, defaultBaud), ...brokenSafeguards(values)];
+  const broken = brokenHeartbeat(values);
   const miimon = value('bond.miimon');
   for (const delay of ['bond.updelay', 'bond.downdelay'])
     if (value(delay) % miimon !== 0)
@@ -182,15 +139,6 @@ export function targetOf(values: Settings): FileTarget {
   };
 }
 
-export function initiatorTimes(values: Settings): InitiatorTimes {
-  return {
-    replacementTimeout: numberSetting(values, 'iscsi.replacementTimeout'),
-    noopInterval: numberSetting(values, 'iscsi.noopInterval'),
-    noopTimeout: numberSetting(values, 'iscsi.noopTimeout'),
-    loginTimeout: numberSetting(values, 'iscsi.loginTimeout'),
-  };
-}
-
-export function mysqlOptions(values: Settings): { isolation: string; bindAddress: string } {
+export function mysqlOptions(values: Settings): MysqlOptions {
   return { isolation: textSetting(values, 'mysql.isolation'), bindAddress: '127.0.0.1' };
 }

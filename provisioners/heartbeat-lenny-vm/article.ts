@@ -1,7 +1,6 @@
 import { Topology } from '../../lab/machines/topology.ts';
 import { debianLenny } from '../../lab/platforms/debian-lenny.ts';
-import { nic, node } from '../parts/cluster/machines.ts';
-import type { Article } from '../parts/period-edition.ts';
+import { serverWithCable, type Article } from '../parts/period-edition.ts';
 
 /**
  * The article's machines. Its network cards eth0 and eth1 are eth1 and eth2 here, because providers use eth0 themselves. It mentions
@@ -14,21 +13,9 @@ const machines = Topology.parse({
     { name: 'crossover', purpose: 'a cable between the servers', cidr: '192.168.1.0/24' },
   ],
   nodes: [
-    {
-      ...node('hauptserver', 'server', [
-        nic('eth1', 'lan', '192.168.0.11/24'),
-        nic('eth2', 'crossover', '192.168.1.11/24'),
-      ]),
-      disks: [{ name: 'data', sizeMib: 20_480 }],
-    },
-    {
-      ...node('ausfallserver', 'server', [
-        nic('eth1', 'lan', '192.168.0.12/24'),
-        nic('eth2', 'crossover', '192.168.1.12/24'),
-      ]),
-      disks: [{ name: 'data', sizeMib: 20_480 }],
-    },
-  ],
+    serverWithCable('hauptserver', '192.168.0.11/24', '192.168.1.11/24'),
+    serverWithCable('ausfallserver', '192.168.0.12/24', '192.168.1.12/24'),
+  ].map((server) => ({ ...server, disks: [{ name: 'data', sizeMib: 20_480 }] })),
   serviceAddresses: [{ address: '192.168.0.20/24', network: 'lan' }],
 });
 

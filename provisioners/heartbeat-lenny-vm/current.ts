@@ -1,31 +1,41 @@
-import { addressOn, clientsOf, serversOf } from '../../lab/machines/topology.ts';
+import { addressOn } from '../../lab/machines/topology.ts';
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { flagSetting } from '../../lab/stack/settings.ts';
+import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
+import { clients, first, hostsStep, peerOf, second, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
-import { hostsFile } from '../parts/guest/hosts.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 import {
   haCfOf,
+  haResourcesStep,
   seeEachOther,
   startClusterSteps,
   wholeMessagesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
-import { crcAuthKeys, haResources } from '../parts/heartbeat/heartbeat.ts';
 import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
+import {
+  guestBoot,
+  guestDisk,
+  guestInittab,
+  guestNetwork,
+  guestServer,
+  guestShutdown,
+} from '../parts/vm/vm-guest.ts';
+import {
+  consoleLogging,
+  vmResourceScript,
+  vmShutdownProgram,
+  vmUnit,
+  type VmHost,
+} from '../parts/vm/vm-host.ts';
 import { section } from './article.ts';
-import { vmSection } from './current-vm.ts';
-import { layout, topology } from './layout.ts';
+import { guest, layout, topology } from './layout.ts';
 
 const machines = topology();
-const all = machines.nodes.map((node) => node.name);
-const servers = serversOf(machines).map((node) => node.name);
-const clients = clientsOf(machines).map((node) => node.name);
-const [first = '', second = ''] = servers;
 const { crossoverNic, device, mountPoint, resource, vm } = layout;
 
 /** The article's architecture on a current system. */
@@ -55,7 +65,7 @@ export function currentPlan(settings: Settings): PlanContent {
             init: {},
             ...dopdFencing(settings),
           }),
-          ...firstStart(servers, resource),
+          ...firstStart(resource),
         ],
       },
       heartbeat(settings),
@@ -71,10 +81,10 @@ function setup(settings: Settings): PlanSection {
     articleSection: section.system,
     text: `${servers.join(' and ')} are hauptserver and ausfallserver of the article, ${clients.join(' and ')} the clients. ${layout.service} is the address of the virtual machine. A file behind a loop device replaces the disk /dev/sdb.`,
     steps: [
-      file(all, '/etc/hosts', hostsFile(machines, 'cluster', [{ name: vm, address: layout.service }]), {
+      hostsStep(machines, [{ name: vm, address: layout.service }], {
         why: 'The names stand for addresses on the clients’ network. In the article the servers’ names stand for the crossover cable, so they stop working when it fails.',
       }),
-      ...loopDiskSteps(servers, [dataDisk(settings, layout.dataImage)]),
+      ...loopDiskSteps([dataDisk(settings, layout.dataImage)]),
     ],
   };
 }
@@ -92,26 +102,20 @@ function heartbeat(settings: Settings): PlanSection {
         file(
           [name],
           '/etc/ha.d/ha.cf',
-          haCfOf(machines, settings, {
-            peer: { nic: crossoverNic, address: addressOn(machines, peerOf(name), 'crossover') },
-          }),
+          haCfOf(
+            machines,
+            settings,
+            `ucast ${crossoverNic} ${addressOn(machines, peerOf(name), 'crossover')}`,
+          ),
           { why: 'The article sets no times; these are the defaults of heartbeat.' },
         ),
       ),
-      file(
-        servers,
-        '/etc/ha.d/haresources',
-        haResources(layout.preferred, [
-          ['drbddisk', resource],
-          ['Filesystem', device, mountPoint, 'ext4'],
-          ...started,
-        ]),
-        {
-          why: 'ext4 replaces ext3, which the kernel no longer has. The resource vm, which starts and stops the virtual machine, is missing in the article.',
-        },
+      haResourcesStep(
+        [['drbddisk', resource], ['Filesystem', device, mountPoint, 'ext4'], ...started],
+        'ext4 replaces ext3, which the kernel no longer has. The resource vm, which starts and stops the virtual machine, is missing in the article.',
       ),
       ...dopdSteps(servers, settings),
-      file(servers, '/etc/ha.d/authkeys', crcAuthKeys, {
+      file(servers, '/etc/ha.d/authkeys', 'auth 1\n1 crc\n', {
         mode: 0o600,
         why: 'As in the article, crc is only a checksum and authenticates nothing. That is acceptable on a cable between two servers.',
       }),
@@ -120,8 +124,71 @@ function heartbeat(settings: Settings): PlanSection {
   };
 }
 
-function peerOf(name: string): string {
-  return servers.find((each) => each !== name) ?? '';
+/** Time limit for the start of the virtual machine. After that heartbeat gives up all resources. */
+const startSeconds = 180;
+
+/** Installs the hypervisor on both servers, and creates a virtual machine in /data/VMs. */
+function vmSection(settings: Settings): PlanSection {
+  const host: VmHost = {
+    name: layout.vm,
+    image: guest.image,
+    memoryMib: numberSetting(settings, 'vm.memory'),
+    address: layout.service,
+    port: layout.port,
+    nic: layout.nic,
+    tap: layout.tap,
+    stopSeconds: numberSetting(settings, 'vm.stopSeconds'),
+    startSeconds,
+  };
+  const source = (name: string): string => `${layout.guestFiles}/${name}`;
+  const paths = {
+    server: source('server'),
+    boot: source('boot'),
+    network: source('network'),
+    shutdown: source('shutdown'),
+    inittab: source('inittab'),
+  };
+  return {
+    title: 'Virtual machine',
+    articleSection: section.vmware,
+    text: 'VMware Server 2.0.1 is no longer available. User-Mode Linux is a Linux kernel that runs as a process, with its own disk, network card and console. It is fast enough without hardware virtualisation. The server that runs it answers ARP requests for its address.',
+    steps: [
+      packages(servers, ['user-mode-linux', 'busybox-static']),
+      file(servers, '/etc/rsyslog.d/11-vm.conf', consoleLogging, {
+        why: 'The console of the virtual machine goes to a log, with timestamps.',
+      }),
+      file(servers, '/etc/systemd/system/vm.service', vmUnit(host)),
+      file(servers, '/usr/local/sbin/vm-shutdown', vmShutdownProgram(), { mode: 0o755 }),
+      file(servers, '/etc/ha.d/resource.d/vm', vmResourceScript(host), { mode: 0o755 }),
+      run(servers, 'Reload systemd and rsyslog', [
+        'systemctl daemon-reload',
+        'systemctl restart rsyslog.service',
+      ]),
+      file([first], paths.server, guestServer(), {
+        why: 'This web server runs in the virtual machine. It confirms a write after syncing it to disk.',
+      }),
+      file([first], paths.boot, guestBoot(), {
+        why: 'The article recommends checking the disks of virtual machines after a takeover. Here every boot does that.',
+      }),
+      file([first], paths.network, guestNetwork(guest)),
+      file([first], paths.shutdown, guestShutdown()),
+      file([first], paths.inittab, guestInittab(guest)),
+      run(
+        [first],
+        `Create the disk of ${layout.vm}`,
+        [
+          `mount -t ext4 ${device} ${mountPoint}`,
+          ...guestDisk(guest, paths),
+          `umount ${mountPoint}`,
+          `drbdadm secondary ${resource}`,
+        ],
+        {
+          why: 'The programs on it are copies of the server’s. heartbeat will promote and mount the device, so it must be unmounted and Secondary.',
+          timeoutMs: 300_000,
+        },
+      ),
+    ],
+  };
 }
 
 /** Starts heartbeat, and checks that the virtual machine runs on the first server only. */
@@ -141,7 +208,7 @@ function checks(settings: Settings): PlanSection {
     text: `${first} must run ${vm}, ${second} must hold nothing. If the crossover cable fails, both servers run ${vm} and their disks diverge, as the article warns.`,
     steps: [
       ...startClusterSteps(servers),
-      ...seeEachOther(servers),
+      ...seeEachOther(),
       ...(flagSetting(settings, 'vm.autostart') ? [] : byHand),
       wait([first], `${vm} to run`, `tail -n 3 ${layout.haLog}; ${script} status && ${mounted}`, {
         timeoutMs: 300_000,

@@ -1,11 +1,10 @@
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
+import { flagSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { heartbeatTime } from '../parts/heartbeat/heartbeat.ts';
-import { drbdConfStep } from '../parts/period-edition.ts';
+import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
+import { cardsOfVagrant, drbdConfStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 import { heartbeatDefaults } from './settings.ts';
@@ -19,7 +18,7 @@ export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Redundante Servervirtualisierung, on Debian Lenny (5.0)',
     introduction: [
-      'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.',
+      notRun,
       'Network cards are eth0, which the office sees, and eth1, which a cable joins to that of the other server. The article names no client, and no virtual machine.',
       cardsOfVagrant,
     ],
@@ -107,10 +106,9 @@ function drbd(settings: Settings): PlanSection {
 }
 
 function heartbeat(settings: Settings): PlanSection {
-  const times = (['keepalive', 'warntime', 'deadtime', 'initdead'] as const).flatMap((name) => {
-    const value = numberSetting(settings, name);
-    return value === heartbeatDefaults[name] ? [] : [`${name} ${heartbeatTime(value)}`];
-  });
+  const times = Object.entries(heartbeatDefaults).flatMap(([name, usual]) =>
+    settings[name] === usual ? [] : timeLine(settings, name),
+  );
   const failback = flagSetting(settings, 'autoFailback');
   return {
     title: 'heartbeat',

@@ -1,21 +1,17 @@
-import { numberSetting } from '../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
+import { numberSetting } from '../../lab/stack/settings.ts';
 import {
-  autoFailbackSetting,
-  brokenTimes,
-  deadtimeSetting,
-  initdeadSetting,
-  keepaliveSetting,
   probeIntervalSetting,
   protocolSetting,
   recommendedSetting,
+  resyncRateSetting,
   sizeSetting,
-  warntimeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import { flag, mebibytesBetween, wholeSecondsBetween } from '../parts/guest/setting-values.ts';
+import { both, flag, mebibytesBetween, wholeSecondsBetween } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
-import { brokenSafeguards, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
-import { addedMediaSetting, brokenMedia, defaultBaud } from '../parts/heartbeat/heartbeat-media.ts';
+import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
+import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
+import { autoFailbackSetting, brokenHeartbeat, timeSettings } from '../parts/heartbeat/settings.ts';
 import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 
 /** The disk of the virtual machine, and what the file system around it needs. */
@@ -28,10 +24,7 @@ const notGiven =
 export const heartbeatDefaults = { keepalive: 1, warntime: 0, deadtime: 30, initdead: 30 } as const;
 
 export const settings: readonly Setting[] = [
-  noted(keepaliveSetting(heartbeatDefaults.keepalive)),
-  noted(warntimeSetting(heartbeatDefaults.warntime)),
-  noted(deadtimeSetting(heartbeatDefaults.deadtime)),
-  noted(initdeadSetting(heartbeatDefaults.initdead)),
+  ...timeSettings(heartbeatDefaults, notGiven),
   autoFailbackSetting(true),
   {
     name: 'vm.autostart',
@@ -46,23 +39,22 @@ export const settings: readonly Setting[] = [
     name: 'vm.memory',
     description: 'Memory of the virtual machine.',
     unit: 'MiB',
-    defaults: { period: 64, current: 64 },
+    defaults: both(64),
     schema: mebibytesBetween(40, 192),
   },
   {
     name: 'vm.stopSeconds',
     description: 'How long the virtual machine may take to shut down before it is killed.',
     unit: 's',
-    defaults: { period: 30, current: 30 },
+    defaults: both(30),
     schema: wholeSecondsBetween(1, 600),
   },
   protocolSetting,
   sizeSetting(20_480, 'The period edition ignores it and replicates /dev/sdb.'),
   {
-    name: 'drbd.resyncRate',
+    ...resyncRateSetting(10),
     description:
       'Bandwidth of a resync, e.g. 10M. 0 uses the default of DRBD, as in the article, which is only 250 KiB/s.',
-    unit: 'MiB/s',
     defaults: { period: 0, current: 10 },
     schema: mebibytesBetween(0, 4096),
   },
@@ -70,7 +62,7 @@ export const settings: readonly Setting[] = [
   {
     ...probeIntervalSetting,
     description: `${probeIntervalSetting.description} The virtual machine runs inside another one and cannot handle much more.`,
-    defaults: { period: 250, current: 250 },
+    defaults: both(250),
   },
   systemSetting,
   addedMediaSetting,
@@ -78,17 +70,11 @@ export const settings: readonly Setting[] = [
   recommendedSetting,
 ];
 
-function noted(setting: Setting): Setting {
-  return { ...setting, description: setting.description + notGiven };
-}
-
 /** Rules between settings. */
 export function validate(values: Settings): string[] {
   const size = numberSetting(values, 'drbd.size');
   return [
-    ...brokenTimes(values),
-    ...brokenMedia(values, defaultBaud),
-    ...brokenSafeguards(values),
+    ...brokenHeartbeat(values),
     ...brokenHttpTimeout(values),
     ...(size < smallestDeviceMib
       ? [`drbd.size=${size} is too small: the disk of the virtual machine needs ${smallestDeviceMib} MiB`]

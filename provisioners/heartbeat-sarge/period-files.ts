@@ -1,4 +1,4 @@
-import { layout } from './layout.ts';
+import { defaultBaud, serialPort } from '../parts/heartbeat/heartbeat-media.ts';
 
 /** The article's files, character by character where no setting changes them. */
 export const periodFiles = {
@@ -48,7 +48,7 @@ export const periodFiles = {
 `,
 
   haCfEnd: (withSerialLine: boolean): string[] => [
-    ...(withSerialLine ? [`baud ${layout.baud}`, `serial ${layout.serialPort}`] : []),
+    ...(withSerialLine ? [`baud ${defaultBaud}`, `serial ${serialPort}`] : []),
     'bcast   eth0',
     'node server1 server2',
   ],

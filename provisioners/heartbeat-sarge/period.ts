@@ -2,8 +2,7 @@ import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
-import { packages, run, wait } from '../parts/guest/steps.ts';
+import { packages, run } from '../parts/guest/steps.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import {
   buildModuleStep,
@@ -12,7 +11,7 @@ import {
   nfsSteps,
   timeSection,
 } from '../parts/heartbeat/nfs-howto-period.ts';
-import { drbdConfStep } from '../parts/period-edition.ts';
+import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 
@@ -23,7 +22,7 @@ export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Setting Up A Highly Available NFS Server, on Debian Sarge (3.1)',
     introduction: [
-      'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.',
+      notRun,
       'The commands call for machines of 2005; the network card is eth0, as in the article.',
       cardsOfVagrant,
     ],
@@ -31,7 +30,11 @@ export function periodPlan(settings: Settings): PlanContent {
       { title: 'My setup', articleSection: section.setup, steps: [] },
       base,
       timeSection(servers, section.time),
-      nfs,
+      {
+        title: 'Installing the NFS server',
+        articleSection: section.nfs,
+        steps: nfsSteps(servers, periodFiles.exports),
+      },
       drbdInstall(settings),
       drbdSetup,
       nfsState,
@@ -60,12 +63,6 @@ const base: PlanSection = {
   steps: [],
 };
 
-const nfs: PlanSection = {
-  title: 'Installing the NFS server',
-  articleSection: section.nfs,
-  steps: nfsSteps(servers, periodFiles.exports),
-};
-
 function drbdInstall(settings: Settings): PlanSection {
   return {
     title: 'Installing DRBD',
@@ -91,15 +88,7 @@ const drbdSetup: PlanSection = {
       why: 'Printed with a typographic dash; mended.',
     }),
     run(servers, 'Look how far it is', ['cat /proc/drbd']),
-    wait(
-      servers,
-      'the initial sync to end',
-      "cat /proc/drbd; grep -q 'cs:Connected .* ld:Consistent' /proc/drbd",
-      {
-        why: 'It takes hours, by the size of /dev/sda8.',
-        timeoutMs: 12 * 3_600_000,
-      },
-    ),
+    initialSyncStep(servers, 12, 'It takes hours, by the size of /dev/sda8.'),
   ],
 };
 

@@ -1,26 +1,26 @@
-import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
+import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import {
-  brokenTimes,
   probeIntervalSetting,
   protocolSetting,
   recommendedSetting,
   resyncRateSetting,
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import { brokenMedia, mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
-import { brokenSafeguards, safeguarded, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
-import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
-import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 import {
+  both,
   mountOptions,
   oneOf,
   softMeaning,
   zeroOrMillisecondsBetween,
 } from '../parts/guest/setting-values.ts';
-import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
-import { layout } from './layout.ts';
 import { systemSetting } from '../parts/guest/system.ts';
+import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
+import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
+import { safeguarded, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
+import { brokenHeartbeat } from '../parts/heartbeat/settings.ts';
+import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
+import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 
 export const settings: readonly Setting[] = [
   ...heartbeatSettings,
@@ -36,7 +36,7 @@ export const settings: readonly Setting[] = [
     name: 'nfs.version',
     description:
       'NFS version that the clients mount with. The period edition uses the default of the client, as the article does.',
-    defaults: { period: '3', current: '3' },
+    defaults: both('3'),
     schema: oneOf('3', '4.1', '4.2'),
   },
   {
@@ -53,7 +53,7 @@ export const settings: readonly Setting[] = [
     description:
       `${probeIntervalSetting.description} 0 means 200 ms with NFSv3 and 250 ms with NFSv4, which a client without hardware ` +
       'virtualisation can keep up with.',
-    defaults: { period: 0, current: 0 },
+    defaults: both(0),
     schema: zeroOrMillisecondsBetween(10, 60_000),
   },
   systemSetting,
@@ -79,9 +79,7 @@ export function probeIntervalMs(values: Settings): number {
 /** Rules between settings. */
 export function validate(values: Settings): string[] {
   return [
-    ...brokenTimes(values),
-    ...brokenMedia(values, layout.baud),
-    ...brokenSafeguards(values),
+    ...brokenHeartbeat(values),
     ...brokenMountOptions(textSetting(values, 'nfs.mountOptions'), textSetting(values, 'nfs.version')),
     ...brokenNfsTimes(values),
   ];

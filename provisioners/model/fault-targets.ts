@@ -1,7 +1,7 @@
 import type { Anatomy, Order } from '../../lab/stack/fault-targets.ts';
 import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
-import type { ClusterModel } from './cluster-model.ts';
 import { iscsiPort } from '../parts/iscsi/iscsi-initiator.ts';
+import type { ClusterModel } from './cluster-model.ts';
 
 export function order(node: string, title: string, command: string): Order {
   return { node, title, command };
@@ -9,17 +9,8 @@ export function order(node: string, title: string, command: string): Order {
 
 /** Returns what faults and operators act on. */
 export function targetsOf({ manager, volumes: [volume], sharedDisk, services }: ClusterModel): Anatomy {
-  const {
-    resource,
-    drbdPort,
-    dataDisk,
-    silenceMs = drbdSilenceMs,
-  } = volume ?? {
-    resource: '',
-    drbdPort: iscsiPort,
-    dataDisk: sharedDisk?.dataDisk ?? '',
-    silenceMs: 0,
-  };
+  const { resource = '', drbdPort = iscsiPort, dataDisk = sharedDisk?.dataDisk ?? '' } = volume ?? {};
+  const silenceMs = volume === undefined ? 0 : (volume.silenceMs ?? drbdSilenceMs);
   const [{ network, mountPoint, clients }] = services;
   const { attach } = clients;
   return {

@@ -3,7 +3,6 @@ import { problemsOf } from '../../lab/results/health.ts';
 import type { Health, Stack } from '../../lab/stack.ts';
 import { messageOf } from '../../lab/util/errors.ts';
 import { describeDrbd, drbdProblems, parseProcDrbd, type DrbdState } from '../parts/cluster/drbd.ts';
-import { parseSections, printOutput } from '../parts/guest/sections.ts';
 import type { Manager, Reachable, Reading, Service, Volume } from './cluster-model.ts';
 
 export type Output = (name: string) => string;
@@ -40,7 +39,9 @@ export async function ask(
     servers.map(async (server) => {
       const commands = new Map(readingsOf(server).flatMap((each) => Object.entries(each.commands)));
       commands.set('drbd', 'cat /proc/drbd');
-      const script = [...commands].map(([name, command]) => printOutput(name, command)).join('; ');
+      const script = [...commands]
+        .map(([name, command]) => `echo '=== ${name}'; ${command} 2>&1 || :`)
+        .join('; ');
       try {
         const { stdout } = await lab.machine(server).exec(script, { timeoutMs: 30_000, signal });
         const sections = parseSections(stdout);
@@ -52,7 +53,23 @@ export async function ask(
   );
 }
 
-export function drbdOf(output: Output, minor: number): DrbdState | undefined {
+/** Takes the output of the script of `ask` apart: name -> text. */
+function parseSections(text: string): Map<string, string> {
+  const sections = new Map<string, string>();
+  let name: string | undefined;
+  for (const line of text.split('\n')) {
+    const header = /^=== (\S+)$/.exec(line)?.[1];
+    if (header !== undefined) {
+      name = header;
+      sections.set(name, '');
+    } else if (name !== undefined) {
+      sections.set(name, `${sections.get(name) ?? ''}${line}\n`);
+    }
+  }
+  return sections;
+}
+
+function drbdOf(output: Output, minor: number): DrbdState | undefined {
   return parseProcDrbd(output('drbd'), minor);
 }
 

@@ -1,26 +1,22 @@
 import { posix } from 'node:path';
 import type { PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { serversOf } from '../../lab/machines/topology.ts';
+import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
+import { first, second, servers } from '../parts/cluster/machines.ts';
+import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { bootDelaySeconds } from '../parts/pacemaker/corosync-unit.ts';
 import { fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
+import { clusterNodes, corosyncSteps, removeFirstPlaceStep } from '../parts/pacemaker/nfs-cluster.ts';
 import { mendAgent } from '../parts/pacemaker/nfsserver-agent.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
 import { idleCommand, loadConfigurationStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { clusterNodes, corosyncSteps, removeFirstPlaceStep } from '../parts/pacemaker/nfs-cluster.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
 import { clusterConfiguration } from './resources.ts';
 import { hasPortblock } from './safeguards.ts';
 
-const machines = topology();
-const servers = serversOf(machines).map((node) => node.name);
-const nodes = clusterNodes(machines);
-const first = layout.preferred;
-const standbys = servers.filter((name) => name !== first);
+const nodes = clusterNodes(topology());
 
 /** Corosync, the agent, Pacemaker. */
 export function clusterSections(settings: Settings): PlanSection[] {
@@ -102,7 +98,7 @@ function pacemaker(settings: Settings): PlanSection {
       ),
       removeFirstPlaceStep('From now on, as in the article, no server is preferred.'),
       wait(
-        standbys,
+        [second],
         'the standby to hold nothing',
         `cat /proc/drbd; grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ip -4 -o addr show dev ${nic} | grep -q ' ${service}/' && ! grep -q '^${device} ' /proc/mounts`,
       ),

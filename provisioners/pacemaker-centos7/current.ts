@@ -1,27 +1,24 @@
-import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
 import type { PlanSection, PlanStep } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
+import { drbdResourceStep, equalReplicas } from '../parts/cluster/drbd-steps.ts';
+import { coverCommands, createImagesStep, dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
+import { clients, first, hostsStep, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
-import { hostsFile } from '../parts/guest/hosts.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
+import { packages, run } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { nfsMountOptions } from '../parts/nfs/nfs-client.ts';
-import { unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
-import { nfs4ServerSteps } from '../parts/nfs/nfs-v4-server.ts';
-import { fences } from '../parts/pacemaker/fencing.ts';
+import { kernelTimes, mountRespondsStep } from '../parts/nfs/nfs-client.ts';
+import { nfs4ServerSteps, unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
+import { drbdFencing, fences } from '../parts/pacemaker/fencing.ts';
+import { mountCommand } from '../parts/pacemaker/nfs-cluster.ts';
 import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
 import { section } from './article.ts';
 import { clusterSections } from './current-cluster.ts';
-import { drbdSection } from './current-drbd.ts';
 import { layout, topology } from './layout.ts';
-import { hasNfsdcld, hasPortblock, nfs4State, nfsVersion } from './safeguards.ts';
+import { hasNfsdcld, hasPortblock, nfsVersion } from './safeguards.ts';
 
 const machines = topology();
-const all = machines.nodes.map((node) => node.name);
-const servers = serversOf(machines).map((node) => node.name);
-const clients = clientsOf(machines).map((node) => node.name);
 
 /** The article's architecture on a current system. */
 export function currentPlan(settings: Settings): PlanContent {
@@ -41,13 +38,7 @@ export function currentPlan(settings: Settings): PlanContent {
         title: 'Machines',
         articleSection: section.machines,
         text: `${servers.join(' and ')} are the servers, ${clients.join(' and ')} the clients. The active server has the service address, ${layout.service}, called ${layout.serviceName}.`,
-        steps: [
-          file(
-            all,
-            '/etc/hosts',
-            hostsFile(machines, 'cluster', [{ name: layout.serviceName, address: layout.service }]),
-          ),
-        ],
+        steps: [hostsStep(machines, [{ name: layout.serviceName, address: layout.service }])],
       },
       timeSection(machines, layout.clusterLog),
       softwareSection(settings),
@@ -87,11 +78,7 @@ function softwareSection(settings: Settings): PlanSection {
         'xfsprogs',
       ]),
       ...(hasNfsdcld(settings)
-        ? nfs4ServerSteps(servers, settings, {
-            scope: `nfs.${machines.domain}`,
-            clientsDirectory: layout.clientsDirectory,
-            state: nfs4State,
-          })
+        ? nfs4ServerSteps(settings, kernelTimes, layout.clientsDirectory)
         : nfsServerSteps(unusedNfsUnits(settings))),
     ],
   };
@@ -124,18 +111,60 @@ function nfsServerSteps(unusedUnits: readonly string[]): PlanStep[] {
   ];
 }
 
+function drbdSection(settings: Settings): PlanSection {
+  const { device, mountPoint, resource } = layout;
+  const disks = [dataDisk(settings, layout.dataImage)];
+  return {
+    title: 'DRBD',
+    articleSection: section.drbd,
+    text: 'DRBD replicates a file behind a loop device, which also holds its meta-data. It is set up here once; from then on Pacemaker starts it.',
+    steps: [
+      ...(flagSetting(settings, 'autostart')
+        ? loopDiskSteps(disks, ['pacemaker.service'])
+        : [
+            createImagesStep(disks),
+            run(servers, 'Attach the loop device', [
+              'modprobe -a loop dm-mod',
+              `losetup /dev/loop0 ${layout.dataImage}`,
+              ...coverCommands(disks),
+            ]),
+          ]),
+      drbdResourceStep(machines, settings, layout, { fencing: drbdFencing(settings) }),
+      ...equalReplicas(resource),
+      run([first], 'Create the file system', [`drbdadm primary ${resource}`, `mkfs.xfs -q -K ${device}`], {
+        why: 'XFS, as in the article. -K skips discarding blocks, which is useless on a new file.',
+      }),
+      run(servers, `Create ${mountPoint}`, [`mkdir -p ${mountPoint}`]),
+      run(
+        [first],
+        'Create the directories of the export and of the NFS state',
+        [
+          `mount -t xfs ${device} ${mountPoint}`,
+          `mkdir -p ${layout.exported}/${layout.recordsFolder} ${layout.infoDirectory}/sm ${layout.infoDirectory}/sm.bak`,
+          `touch ${layout.infoDirectory}/state`,
+          `chown -R statd ${layout.infoDirectory}/sm ${layout.infoDirectory}/sm.bak ${layout.infoDirectory}/state`,
+          ...(hasNfsdcld(settings) ? [`mkdir -p ${layout.clientsDirectory}`] : []),
+          ...(hasPortblock(settings) ? [`mkdir -p ${layout.connectionsDirectory}`] : []),
+          `umount ${mountPoint}`,
+          `drbdadm secondary ${resource}`,
+        ],
+        {
+          why: 'On Debian statd runs as the owner of these files. The resource agent expects the user rpcuser of CentOS and would fail to start statd.',
+        },
+      ),
+      run(servers, 'Stop DRBD', [`drbdadm down ${resource}`], { why: 'Pacemaker will start it.' }),
+    ],
+  };
+}
+
 /** Returns the command that mounts the export on a client, unless it is mounted. */
 export function clientMountCommand(settings: Settings): string {
-  const { clientMountPoint, serviceName } = layout;
   const version = nfsVersion(settings);
   // With fsid=root, the export is the root of NFSv4.
-  const exported = version === '3' ? layout.exported : '/';
-  const options = nfsMountOptions(version, textSetting(settings, 'nfs.mountOptions'));
-  return `mountpoint -q ${clientMountPoint} || mount -t nfs ${serviceName}:${exported} ${clientMountPoint} -o ${options}`;
+  return mountCommand(version === '3' ? layout.exported : '/', version, settings);
 }
 
 function clientsSection(settings: Settings): PlanSection {
-  const mountPoint = layout.clientMountPoint;
   return {
     title: 'Clients',
     articleSection: section.clients,
@@ -146,11 +175,7 @@ function clientsSection(settings: Settings): PlanSection {
         why: 'The clients of the article fall back to NFSv3, because with fsid=root the path does not exist in NFSv4. Here the version is explicit.',
         timeoutMs: 180_000,
       }),
-      wait(
-        clients,
-        'the mount to respond',
-        `ls -d ${mountPoint}/${layout.recordsFolder} && grep ' ${mountPoint} nfs' /proc/mounts`,
-      ),
+      mountRespondsStep(layout),
       ...(hasPortblock(settings) ? [connectionsListedStep(layout.preferred, clients, layout)] : []),
     ],
   };

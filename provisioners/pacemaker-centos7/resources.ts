@@ -1,14 +1,15 @@
-import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
-import type {
-  ClusterConfiguration,
-  Constraint,
-  Operation,
-  Primitive,
-  Resource,
+import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { nfsConfiguration } from '../parts/pacemaker/nfs-cluster.ts';
+import {
+  primitive,
+  type Clone,
+  type ClusterConfiguration,
+  type Operation,
+  type Primitive,
+  type Resource,
 } from '../parts/pacemaker/pacemaker-cib.ts';
 import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-agent.ts';
-import { nfsConfiguration } from '../parts/pacemaker/nfs-cluster.ts';
 import { layout } from './layout.ts';
 import { fencingDelaySeconds, hasNfsdcld, hasPortblock } from './safeguards.ts';
 
@@ -46,23 +47,14 @@ export function groupOrder(settings: Settings): string[] {
 }
 
 /** The group, and what runs on both servers beside it. */
-function inGroups(settings: Settings): { resources: Resource[]; constraints: Constraint[] } {
+function inGroups(settings: Settings): Pick<ClusterConfiguration, 'resources' | 'constraints'> {
   const all = [fs(settings), vip(settings), nfsserver(settings), exportfs(settings), ...portblocks(settings)];
   const group: Resource = {
     kind: 'group',
     id: 'group-nfs',
     members: groupOrder(settings).flatMap((id) => all.filter((primitive) => primitive.id === id)),
   };
-  const onBoth = ({
-    clone,
-    of,
-  }: {
-    clone: string;
-    of: Extract<Resource, { kind: 'clone' }>['of'];
-  }): {
-    resources: Resource[];
-    constraints: Constraint[];
-  } => ({
+  const onBoth = (clone: string, of: Clone['of']): ReturnType<typeof inGroups> => ({
     resources: [{ kind: 'clone', id: clone, meta: {}, of }, group],
     constraints: [
       { kind: 'colocation', resource: 'group-nfs', with: clone, score: 'INFINITY' },
@@ -71,12 +63,13 @@ function inGroups(settings: Settings): { resources: Resource[]; constraints: Con
   });
   switch (textSetting(settings, 'nfsserver')) {
     case 'cloned':
-      return onBoth({
-        clone: 'group-nfsserver-clone',
-        of: { kind: 'group', id: 'group-nfsserver', members: [clonedServer, exportfs(settings)] },
+      return onBoth('group-nfsserver-clone', {
+        kind: 'group',
+        id: 'group-nfsserver',
+        members: [clonedServer, exportfs(settings)],
       });
     case 'cloned-subdir':
-      return onBoth({ clone: 'nfsserver-clone', of: clonedServer });
+      return onBoth('nfsserver-clone', clonedServer);
     default:
       return { resources: [group], constraints: [] };
   }
@@ -92,10 +85,7 @@ function drbd(settings: Settings): Resource {
       notify: 'true',
       ...(fencingDelaySeconds(settings) > 0 ? { priority: '1' } : {}),
     },
-    of: {
-      kind: 'primitive',
-      id: 'drbd',
-      agent: 'ocf:linbit:drbd',
+    of: primitive('drbd', 'ocf:linbit:drbd', {
       params: { drbd_resource: layout.resource, drbdconf: '/etc/drbd.conf' },
       operations: [
         { name: 'start', interval: 0, timeout: 240, onFail: 'restart' },
@@ -112,7 +102,7 @@ function drbd(settings: Settings): Resource {
           startDelay: numberSetting(settings, 'drbd.monitorDelay'),
         },
       ],
-    },
+    }),
   };
 }
 
@@ -178,10 +168,6 @@ function exportfs(settings: Settings): Primitive {
         : { name: 'monitor', interval: 30, timeout: 20 },
     ],
   });
-}
-
-function primitive(id: string, agent: string, rest: Pick<Primitive, 'params' | 'operations'>): Primitive {
-  return { kind: 'primitive', id, agent, ...rest };
 }
 
 function startStop(timeout: number): Operation[] {

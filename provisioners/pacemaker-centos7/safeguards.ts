@@ -1,9 +1,8 @@
 import { withImplied } from '../../lab/results/implied-settings.ts';
-import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
+import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { recommendedSetting } from '../parts/cluster/cluster-settings.ts';
-import { flag, oneOf } from '../parts/guest/setting-values.ts';
-import type { ClientState } from '../parts/nfs/nfs-client.ts';
+import { both, flag, oneOf } from '../parts/guest/setting-values.ts';
 import { corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
 import { fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 
@@ -15,13 +14,13 @@ const added: readonly Setting[] = [
     description:
       'Whether the port of NFS is closed while the service moves, so that clients wait instead of being refused. The new ' +
       'server then resets their connections, and they return at once.',
-    defaults: { period: false, current: false },
+    defaults: both(false),
     schema: flag,
   },
   {
     name: 'nfs.version',
     description: 'NFS version that the clients mount with.',
-    defaults: { period: '3', current: '3' },
+    defaults: both('3'),
     schema: oneOf('3', '4.1', '4.2'),
   },
   {
@@ -29,7 +28,7 @@ const added: readonly Setting[] = [
     description:
       'Whether the server lists its NFSv4 clients on the replicated disk. They then keep their locks, and the grace period ' +
       'ends as soon as all of them are back.',
-    defaults: { period: false, current: false },
+    defaults: both(false),
     schema: flag,
   },
 ];
@@ -60,9 +59,6 @@ export const hasNfsdcld = (values: Settings): boolean => values['nfsdcld'] === t
 export const nfsVersion = (values: Settings): string => textSetting(withImplied(values), 'nfs.version');
 export const fencingDelaySeconds = (values: Settings): number =>
   numberSetting(withImplied(values), 'fencing.delay');
-
-/** The defaults of the kernel. */
-export const nfs4State: ClientState = { leaseSeconds: 90, graceSeconds: 90 };
 
 /** Returns the rules between these settings and others that are broken. */
 export function brokenSafeguards(values: Settings): string[] {

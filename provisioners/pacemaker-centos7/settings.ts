@@ -1,12 +1,15 @@
-import { textSetting } from '../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
-import { protocolSetting } from '../parts/cluster/cluster-settings.ts';
-import { fencingPolicies } from '../parts/cluster/drbd.ts';
-import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
+import { textSetting } from '../../lab/stack/settings.ts';
 import {
+  probeIntervalSetting,
+  protocolSetting,
+  resyncRateSetting,
+} from '../parts/cluster/cluster-settings.ts';
+import { fencingPolicies } from '../parts/cluster/drbd.ts';
+import {
+  both,
   flag,
   mebibytesBetween,
-  millisecondsBetween,
   mountOptions,
   oneOf,
   scoreAbove0,
@@ -15,14 +18,10 @@ import {
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
+import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
 import { drbdFencing, fences } from '../parts/pacemaker/fencing.ts';
 import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
 import { brokenSafeguards, nfsVersion, safeguardSettings } from './safeguards.ts';
-
-/** Uses the value of the article in both editions. */
-function both<T>(value: T): { period: T; current: T } {
-  return { period: value, current: value };
-}
 
 export const settings: readonly Setting[] = [
   tokenSetting(4000),
@@ -166,10 +165,9 @@ export const settings: readonly Setting[] = [
     schema: mebibytesBetween(304, 32_768),
   },
   {
-    name: 'drbd.resyncRate',
+    ...resyncRateSetting(10),
     description:
       'Bandwidth of a resync, e.g. 10M. 0 uses the default of DRBD, as in the article, which is slow.',
-    unit: 'MiB/s',
     defaults: { period: 0, current: 10 },
     schema: mebibytesBetween(0, 4096),
   },
@@ -182,13 +180,9 @@ export const settings: readonly Setting[] = [
     schema: mountOptions,
   },
   {
-    name: 'probe.intervalMs',
-    description:
-      'Time between two writes of each client during a scenario. Without hardware virtualisation, the 100 ms of the ' +
-      'article are too short.',
-    unit: 'ms',
+    ...probeIntervalSetting,
+    description: `${probeIntervalSetting.description} Without hardware virtualisation, the 100 ms of the article are too short.`,
     defaults: { period: 100, current: 200 },
-    schema: millisecondsBetween(10, 60_000),
   },
   systemSetting,
   ...safeguardSettings,

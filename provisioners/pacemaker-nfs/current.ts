@@ -1,25 +1,29 @@
-import { clientsOf, serversOf } from '../../lab/machines/topology.ts';
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
+import { clients, first, hostsStep, second, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
-import { hostsFile } from '../parts/guest/hosts.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { nfsMountOptions, nfsTimes } from '../parts/nfs/nfs-client.ts';
-import { nfs4ServerSteps } from '../parts/nfs/nfs-v4-server.ts';
-import { drbdFencing, fences } from '../parts/pacemaker/fencing.ts';
-import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
-import { clusterSections } from './current-cluster.ts';
+import { mountRespondsStep, nfsTimes } from '../parts/nfs/nfs-client.ts';
+import { nfs4ServerSteps } from '../parts/nfs/nfs-server.ts';
+import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
+import {
+  clusterNodes,
+  corosyncSteps,
+  mountCommand,
+  removeFirstPlaceStep,
+} from '../parts/pacemaker/nfs-cluster.ts';
+import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
+import { idleCommand, loadConfigurationStep } from '../parts/pacemaker/pacemaker-steps.ts';
+import { connectionsListedStep, portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import { layout, machines } from './layout.ts';
+import { clusterConfiguration } from './resources.ts';
+import { bootDelayOf } from './settings.ts';
 
-const all = machines.nodes.map((node) => node.name);
-const servers = serversOf(machines).map((node) => node.name);
-const clients = clientsOf(machines).map((node) => node.name);
-const first = layout.preferred;
+const nodes = clusterNodes(machines, ['crossover']);
 
 export function currentPlan(settings: Settings): PlanContent {
   return {
@@ -37,18 +41,14 @@ export function currentPlan(settings: Settings): PlanContent {
       {
         title: 'Machines',
         text: `${servers.join(' and ')} are the servers, ${clients.join(' and ')} the clients. The active server has the service address, ${layout.service}, called ${layout.serviceName}. A cable between the servers carries the replication.`,
-        steps: [
-          file(
-            all,
-            '/etc/hosts',
-            hostsFile(machines, 'cluster', [{ name: layout.serviceName, address: layout.service }]),
-          ),
-        ],
+        steps: [hostsStep(machines, [{ name: layout.serviceName, address: layout.service }])],
       },
       timeSection(machines, layout.clusterLog),
       nfsSection(settings),
       drbdSection(settings),
-      ...clusterSections(settings),
+      corosync(settings),
+      agents(settings),
+      pacemaker(settings),
       clientsSection(settings),
     ],
   };
@@ -60,11 +60,7 @@ function nfsSection(settings: Settings): PlanSection {
     text: 'Only NFSv4.2, which needs no other daemons for locks and mounts. Pacemaker starts it on the active server.',
     steps: [
       packages(servers, ['nfs-kernel-server', 'nfs-common']),
-      ...nfs4ServerSteps(servers, settings, {
-        scope: `nfs.${machines.domain}`,
-        clientsDirectory: layout.clientsDirectory,
-        state: nfsTimes(settings),
-      }),
+      ...nfs4ServerSteps(settings, nfsTimes(settings), layout.clientsDirectory),
     ],
   };
 }
@@ -76,12 +72,12 @@ function drbdSection(settings: Settings): PlanSection {
     text: 'DRBD replicates a file behind a loop device over the cable. It is set up here once; from then on Pacemaker starts it.',
     steps: [
       packages(servers, ['drbd-utils']),
-      ...loopDiskSteps(servers, [dataDisk(settings, layout.dataImage)], ['pacemaker.service']),
+      ...loopDiskSteps([dataDisk(settings, layout.dataImage)], ['pacemaker.service']),
       drbdResourceStep(machines, settings, layout, {
         network: 'crossover',
         fencing: drbdFencing(settings),
       }),
-      ...firstStart(servers, resource),
+      ...firstStart(resource),
       run(servers, `Create ${mountPoint}`, [`mkdir -p ${mountPoint}`]),
       run([first], 'Create the folders of the service', [
         `mount -t ext4 ${device} ${mountPoint}`,
@@ -94,26 +90,68 @@ function drbdSection(settings: Settings): PlanSection {
   };
 }
 
-/** Returns the command that mounts the export on a client, unless it is mounted. */
-export function clientMountCommand(settings: Settings): string {
-  const { clientMountPoint, exported, serviceName } = layout;
-  const options = nfsMountOptions('4.2', textSetting(settings, 'nfs.mountOptions'));
-  return `mountpoint -q ${clientMountPoint} || mount -t nfs ${serviceName}:${exported} ${clientMountPoint} -o ${options}`;
+function corosync(settings: Settings): PlanSection {
+  return {
+    title: 'Corosync',
+    text: 'The servers hear each other over both networks, so the failure of one network is not the loss of a server. Pacemaker also starts Corosync.',
+    steps: [
+      packages(servers, ['pacemaker', 'pacemaker-cli-utils', 'corosync', 'resource-agents', 'iptables']),
+      ...corosyncSteps(nodes, settings, {
+        logFile: layout.corosyncLog,
+        atBoot: true,
+        bootDelaySeconds: bootDelayOf(settings),
+      }),
+    ],
+  };
+}
+
+function agents(settings: Settings): PlanSection {
+  return {
+    title: 'Agents',
+    text: fences(settings)
+      ? 'Before a server takes over, the host switches the lost server off and on, so that it can no longer write. Each server reaches the host through a port that needs no network.'
+      : 'There is no fence agent.',
+    steps: [portblockStep(servers), ...(fences(settings) ? fenceAgentSteps(servers) : [])],
+  };
+}
+
+function pacemaker(settings: Settings): PlanSection {
+  const { cib, device, exported, mountPoint, nic, service } = layout;
+  return {
+    title: 'Pacemaker',
+    text: 'One file contains all properties, resources and constraints. They are loaded together, so nothing starts before its constraints are known.',
+    steps: [
+      file([first], cib, cibXml(clusterConfiguration(settings, nodes))),
+      loadConfigurationStep(first, cib, fences(settings)),
+      wait(
+        [first],
+        'the service to run',
+        `crm_mon -1; grep -q '^${exported}[[:space:]]' /var/lib/nfs/etab && ` +
+          `ip -4 -o addr show dev ${nic} | grep -q ' ${service}/' && ` +
+          '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]',
+        { timeoutMs: 300_000 },
+      ),
+      removeFirstPlaceStep('From now on, the service stays where it is.'),
+      wait(
+        [second],
+        'the standby to hold nothing',
+        `cat /proc/drbd; grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ip -4 -o addr show dev ${nic} | grep -q ' ${service}/' && ! grep -q '^${device} ${mountPoint} ' /proc/mounts`,
+      ),
+      wait([first], 'Pacemaker to be idle', idleCommand),
+    ],
+  };
 }
 
 function clientsSection(settings: Settings): PlanSection {
-  const mountPoint = layout.clientMountPoint;
   return {
     title: 'Clients',
     text: 'With a hard mount, a program waits until the service is back, and sees no error.',
     steps: [
       packages(clients, ['nfs-common']),
-      run(clients, 'Mount the export', [clientMountCommand(settings)], { timeoutMs: 180_000 }),
-      wait(
-        clients,
-        'the mount to respond',
-        `ls -d ${mountPoint}/${layout.recordsFolder} && grep ' ${mountPoint} nfs' /proc/mounts`,
-      ),
+      run(clients, 'Mount the export', [mountCommand(layout.exported, '4.2', settings)], {
+        timeoutMs: 180_000,
+      }),
+      mountRespondsStep(layout),
       connectionsListedStep(layout.preferred, clients, layout),
     ],
   };

@@ -1,14 +1,15 @@
-import { numberSetting } from '../../lab/stack/settings.ts';
-import type { Settings } from '../../lab/stack.ts';
 import { addressOn, clientsOf } from '../../lab/machines/topology.ts';
-import type {
-  ClusterConfiguration,
-  Operation,
-  Primitive,
-  Resource,
+import type { Settings } from '../../lab/stack.ts';
+import { numberSetting } from '../../lab/stack/settings.ts';
+import { nfsConfiguration } from '../parts/pacemaker/nfs-cluster.ts';
+import {
+  primitive,
+  type ClusterConfiguration,
+  type Operation,
+  type Primitive,
+  type Resource,
 } from '../parts/pacemaker/pacemaker-cib.ts';
 import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-agent.ts';
-import { nfsConfiguration } from '../parts/pacemaker/nfs-cluster.ts';
 import { layout, machines } from './layout.ts';
 
 /** Time limit of most actions, in seconds; generous, for machines without hardware virtualisation. */
@@ -37,15 +38,18 @@ const drbd: Resource = {
   id: 'drbd-master',
   // With a priority, the server on which it is promoted is the one that priority-fencing-delay spares.
   meta: { promotable: 'true', notify: 'true', interleave: 'true', priority: '1' },
-  of: primitive('drbd', 'ocf:linbit:drbd', { drbd_resource: layout.resource }, [
-    { name: 'start', interval: 0, timeout: 240 },
-    { name: 'stop', interval: 0, timeout: 100 },
-    { name: 'promote', interval: 0, timeout: limitSeconds },
-    { name: 'demote', interval: 0, timeout: limitSeconds },
-    { name: 'notify', interval: 0, timeout: limitSeconds },
-    { name: 'monitor', interval: 10, timeout: 60, role: 'Promoted' },
-    { name: 'monitor', interval: 20, timeout: 60, role: 'Unpromoted' },
-  ]),
+  of: primitive('drbd', 'ocf:linbit:drbd', {
+    params: { drbd_resource: layout.resource },
+    operations: [
+      { name: 'start', interval: 0, timeout: 240 },
+      { name: 'stop', interval: 0, timeout: 100 },
+      { name: 'promote', interval: 0, timeout: limitSeconds },
+      { name: 'demote', interval: 0, timeout: limitSeconds },
+      { name: 'notify', interval: 0, timeout: limitSeconds },
+      { name: 'monitor', interval: 10, timeout: 60, role: 'Promoted' },
+      { name: 'monitor', interval: 20, timeout: 60, role: 'Unpromoted' },
+    ],
+  }),
 };
 
 /**
@@ -79,17 +83,15 @@ const ping: Resource = {
   kind: 'clone',
   id: 'ping-clone',
   meta: {},
-  of: primitive(
-    'ping',
-    'ocf:pacemaker:ping',
+  of: primitive('ping', 'ocf:pacemaker:ping', {
     // While the value settles, a client that dies moves nothing: both servers notice it within an interval.
-    { host_list: clients.join(' '), multiplier: '10000', attempts: '2', timeout: '1', dampen: '10s' },
-    actions(5),
-  ),
+    params: { host_list: clients.join(' '), multiplier: '10000', attempts: '2', timeout: '1', dampen: '10s' },
+    operations: actions(5),
+  }),
 };
 
 function member(id: string, agent: string, params: Primitive['params']): Primitive {
-  return primitive(id, agent, params, actions(10));
+  return primitive(id, agent, { params, operations: actions(10) });
 }
 
 function actions(monitorSeconds: number): Operation[] {
@@ -98,13 +100,4 @@ function actions(monitorSeconds: number): Operation[] {
     { name: 'stop', interval: 0, timeout: limitSeconds },
     { name: 'monitor', interval: monitorSeconds, timeout: limitSeconds },
   ];
-}
-
-function primitive(
-  id: string,
-  agent: string,
-  params: Primitive['params'],
-  operations: readonly Operation[],
-): Primitive {
-  return { kind: 'primitive', id, agent, params, operations };
 }

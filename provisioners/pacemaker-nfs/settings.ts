@@ -1,5 +1,5 @@
-import { textSetting } from '../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
+import { textSetting } from '../../lab/stack/settings.ts';
 import {
   probeIntervalSetting,
   protocolSetting,
@@ -7,18 +7,13 @@ import {
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
-import { mountOptions, oneOf, softMeaning } from '../parts/guest/setting-values.ts';
+import { both, mountOptions, oneOf, softMeaning } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
 import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
-import { drbdFencing, fences, fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 import { bootDelaySeconds, corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
+import { drbdFencing, fences, fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
-
-/** There is no period edition; settings need a value for it all the same. */
-function always<T>(value: T): { period: T; current: T } {
-  return { period: value, current: value };
-}
 
 export const settings: readonly Setting[] = [
   tokenSetting(3000),
@@ -27,7 +22,7 @@ export const settings: readonly Setting[] = [
     description:
       'What happens to a lost server. host: the host switches it off and on before the other server takes over. none: ' +
       'nothing; both servers are then active after a failure of the network. Only the provider qemu supports host.',
-    defaults: always('host'),
+    defaults: both('host'),
     schema: oneOf('host', 'none'),
   },
   fencingDelaySetting(3),
@@ -38,7 +33,7 @@ export const settings: readonly Setting[] = [
       'What DRBD does when it loses its peer. resource-and-stonith: it confirms no write until Pacemaker may not promote ' +
       'the peer, or has fenced it; this needs fencing=host. resource-only: it goes on writing meanwhile. dont-care: ' +
       'nothing, so that the standby can later serve old data.',
-    defaults: always('resource-and-stonith'),
+    defaults: both('resource-and-stonith'),
     schema: oneOf(...fencingPolicies),
   },
   protocolSetting,
@@ -47,11 +42,11 @@ export const settings: readonly Setting[] = [
   {
     name: 'nfs.mountOptions',
     description: `Options with which the clients mount the export (nfs(5)), without the version. ${softMeaning}`,
-    defaults: always('hard'),
+    defaults: both('hard'),
     schema: mountOptions,
   },
   ...nfsTimeSettings(),
-  { ...probeIntervalSetting, defaults: always(250) },
+  { ...probeIntervalSetting, defaults: both(250) },
   systemSetting,
 ];
 

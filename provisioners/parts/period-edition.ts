@@ -1,11 +1,12 @@
-import type { Topology } from '../../lab/machines/topology.ts';
+import type { Node, Topology } from '../../lab/machines/topology.ts';
 import type { PlanStep } from '../../lab/plans/plan.ts';
 import type { Platform } from '../../lab/platforms/platform.ts';
 import type { Service, Settings, Stack } from '../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { completePlan, type PlanContent } from '../model/plan.ts';
+import { nic, node } from './cluster/machines.ts';
 import { errataOf } from './errata.ts';
-import { file } from './guest/steps.ts';
+import { file, wait } from './guest/steps.ts';
 
 /** A cluster as an article describes it. Its plan is printed, not run. */
 export interface Article extends NonNullable<Stack['article']> {
@@ -52,4 +53,21 @@ export function drbdConfStep(
 ): PlanStep {
   const text = drbdConf(textSetting(settings, 'drbd.protocol'), numberSetting(settings, 'drbd.resyncRate'));
   return file(servers, '/etc/drbd.conf', text);
+}
+
+/** Sentences of their introductions. */
+export const notRun =
+  'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.';
+export const cardsOfVagrant =
+  'On machines of lab vagrantfile, Vagrant uses eth0 itself, so the numbers of all network cards are one higher than in these files.';
+
+/** Waits for the initial sync of DRBD 0.7. */
+export function initialSyncStep(servers: readonly string[], hours: number, why: string): PlanStep {
+  const isConsistent = "cat /proc/drbd; grep -q 'cs:Connected .* ld:Consistent' /proc/drbd";
+  return wait(servers, 'the initial sync to end', isConsistent, { why, timeoutMs: hours * 3_600_000 });
+}
+
+/** Returns a server of an article, with its addresses on the networks `lan` and `crossover`. */
+export function serverWithCable(name: string, lan: string, crossover: string): Node {
+  return node(name, 'server', [nic('eth1', 'lan', lan), nic('eth2', 'crossover', crossover)]);
 }

@@ -1,22 +1,19 @@
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../lab/plans/plan.ts';
-import type { Settings } from '../../lab/stack.ts';
-import { oneOf } from '../parts/guest/setting-values.ts';
+import type { Setting, Settings } from '../../lab/stack.ts';
+import { both, oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import type { Layout } from './layout.ts';
-import { withDefault } from './tunables.ts';
 
-export const agentsSetting = withDefault(
-  {
-    name: 'agents',
-    description:
-      "corrected: without the known faults of Debian's agents and units, which other systems do not have. packaged: with them.",
-    schema: oneOf('corrected', 'packaged'),
-  },
-  'corrected',
-);
+export const agentsSetting: Setting = {
+  name: 'agents',
+  description:
+    "corrected: without the known faults of Debian's agents and units, which other systems do not have. packaged: with them.",
+  defaults: both('corrected'),
+  schema: oneOf('corrected', 'packaged'),
+};
 
 export function correctsAgents(settings: Settings): boolean {
   return settings['agents'] === 'corrected';

@@ -4,7 +4,7 @@ import { quorumDeviceOf, sbdOf } from '../../lab/own-cluster/fencing.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
-import { commonPrefix } from './ipv4.ts';
+import { isWithin } from './ipv4.ts';
 import { resolved } from './network-hints.ts';
 import type { Network } from './networks.ts';
 import type { Servers } from './servers.ts';
@@ -69,9 +69,7 @@ export function helpersOf(
   const address = resolved(input, device.host.value);
   if (address.includes(':'))
     throw new NoTwinError(device.host.at, `'${address}' is no IPv4 address`, 'twins have only IPv4');
-  const on = isIPv4(address)
-    ? networks.find(({ addresses, prefix }) => commonPrefix([addresses[0] ?? '', address]) >= prefix)
-    : undefined;
+  const on = isIPv4(address) ? networks.find((each) => isWithin(each, address)) : undefined;
   const quorum = {
     ...helper('quorum', on, address),
     ...(isIPv4(address) && on === undefined && { routed: address }),

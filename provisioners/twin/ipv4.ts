@@ -1,23 +1,19 @@
 import { isIPv4 } from 'node:net';
-
-function numberOf(address: string): number {
-  return address.split('.').reduce((sum, octet) => sum * 256 + Number(octet), 0);
-}
+import { ipv4Number, ipv4Text } from '../../lab/fabric/frame.ts';
 
 /** Returns the nth address of a network; 0 is the network itself. */
 export function nthAddress(address: string, prefix: number, n: number): string {
-  const value = numberOf(address) - (numberOf(address) % 2 ** (32 - prefix)) + n;
-  return [24, 16, 8, 0].map((shift) => (value >>> shift) & 255).join('.');
+  return ipv4Text(ipv4Number(address) - (ipv4Number(address) % 2 ** (32 - prefix)) + n);
 }
 
 /** Returns the number of leading bits that all addresses share. */
 export function commonPrefix([first = '', ...others]: readonly string[]): number {
-  return Math.min(32, ...others.map((other) => Math.clz32(numberOf(first) ^ numberOf(other))));
+  return Math.min(32, ...others.map((other) => Math.clz32(ipv4Number(first) ^ ipv4Number(other))));
 }
 
 /** Reads 24 or 255.255.255.0. */
 export function prefixOfMask(mask: string | undefined): number | undefined {
-  const prefix = mask !== undefined && isIPv4(mask) ? Math.clz32(~numberOf(mask)) : Number(mask ?? NaN);
+  const prefix = mask !== undefined && isIPv4(mask) ? Math.clz32(~ipv4Number(mask)) : Number(mask ?? NaN);
   return Number.isInteger(prefix) && prefix >= 0 && prefix <= 32 ? prefix : undefined;
 }
 
@@ -32,4 +28,12 @@ export function takeAddress(address: string, prefix: number, taken: Set<string>)
   const free = all.find((each) => !taken.has(each));
   if (free !== undefined) taken.add(free);
   return free;
+}
+
+/** Tells whether an address is in the network of these addresses. */
+export function isWithin(
+  { addresses, prefix }: { addresses: readonly string[]; prefix: number },
+  address: string,
+): boolean {
+  return commonPrefix([addresses[0] ?? '', address]) >= prefix;
 }

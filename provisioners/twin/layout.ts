@@ -2,9 +2,10 @@ import type { Cluster, Resource } from '../../lab/own-cluster/cluster.ts';
 import { kindOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, type Input } from './input.ts';
-import { offerOf, type Offer } from './services/offer.ts';
-import { isOn, networksOf, type Networks } from './networks.ts';
+import { isWithin } from './ipv4.ts';
+import { networksOf, type Networks } from './networks.ts';
 import { serversOf, type Servers } from './servers.ts';
+import { offerOf, type Offer } from './services/offer.ts';
 import { storageOf, type Storage } from './storage.ts';
 
 /** What moves between the servers as a whole. */
@@ -43,7 +44,7 @@ export function layoutOf(cluster: Cluster, input: Input): Layout {
   )) {
     const own = movingWith(configuration, other);
     const isUsable = hasData(own) && !services.some((each) => each.group.includes(other));
-    if (isUsable && services.length < mostServices && isOn(networks.all[0], ipOf(other)))
+    if (isUsable && services.length < mostServices && isWithin(networks.all[0], ipOf(other)))
       services.push({ address: other, group: own, offer: offerOf(input, own, {}, services.length) });
     else standIn(other.at, `No client uses ${ipOf(other)}; twin.address in lab.yaml chooses it.`);
   }

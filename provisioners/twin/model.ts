@@ -11,22 +11,18 @@ import { addressPart, mountPart, portPart } from '../model/parts.ts';
 import { slowestResyncMib } from '../parts/cluster/drbd.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
 import type { Design } from './design.ts';
-import { serverNamed } from './servers.ts';
-import { backingDisk } from './disks.ts';
 import { foldersOf, type Layout } from './layout.ts';
 import type { ManagerDesign } from './manager.ts';
+import { serverNamed } from './servers.ts';
 import type { UsedService } from './services/choose.ts';
 import { storageHelper } from './shared-disks.ts';
-import { minorsOf, replicatedFor } from './storage.ts';
+import { backingDisk, minorsOf, replicatedFor } from './storage.ts';
 import { storedRecords } from './stored-records.ts';
 
 /** Describes the twin as a cluster. */
 export function modelOf(design: Design, settings: Settings): ClusterModel {
-  const {
-    manager,
-    storage,
-    used: [first, ...further],
-  } = design;
+  const { manager, storage } = design;
+  const [first, ...further] = design.used;
   const helper = storage.resources.length === 0 ? storageHelper(design) : undefined;
   return {
     manager: managerOf(design, settings),

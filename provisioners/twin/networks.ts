@@ -1,15 +1,15 @@
 import { isIPv4 } from 'node:net';
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
+import { quorumDeviceOf } from '../../lab/own-cluster/fencing.ts';
+import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
 import { wordsOf } from '../../lab/own-cluster/formats/heartbeat.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { optionOf, type Option } from '../../lab/own-cluster/source.ts';
+import { hasSharedData, hasStorageHelper, helpersOf, type Helper } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { commonPrefix, takeAddress } from './ipv4.ts';
 import { networkHints, resolved, type Hint } from './network-hints.ts';
 import type { Servers } from './servers.ts';
-import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
-import { quorumDeviceOf } from '../../lab/own-cluster/fencing.ts';
-import { hasSharedData, hasStorageHelper, helpersOf, type Helper } from './helpers.ts';
 
 export interface Network {
   /** The first one, with the clients, is called `cluster`. */
@@ -25,6 +25,8 @@ export interface Network {
 
 export interface Networks {
   all: [Network, ...Network[]];
+  /** Those over which the servers hear each other. */
+  heartbeat: Network[];
   service: string;
   /** Addresses for the clients, of which not all may be needed. */
   clients: string[];
@@ -137,6 +139,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource | u
   const address = hints.find(({ use }) => use === 'service')?.address ?? another();
   return {
     all: [first, ...further],
+    heartbeat: all.filter(({ uses }) => uses.includes('heartbeat')),
     service: address,
     clients: [another(), another(), ...resourcesOf(input.configuration, 'address').slice(1, 4).map(another)],
     helpers,
@@ -144,10 +147,6 @@ export function networksOf(input: Input, servers: Servers, service: Resource | u
     hosts,
     taken,
   };
-}
-
-export function isOn({ addresses, prefix }: Network, address: string): boolean {
-  return commonPrefix([addresses[0] ?? '', address]) >= prefix;
 }
 
 function pingTargets({ configuration }: Input): Option[] {

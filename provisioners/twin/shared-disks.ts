@@ -5,9 +5,9 @@ import type { Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
 import { awaitDisk, diskPath, loginCommand } from '../parts/iscsi/iscsi-initiator.ts';
 import { bootScriptSteps } from './boot-script.ts';
-import { backingDisk, diskCommands } from './disks.ts';
 import { plainWord } from './input.ts';
 import type { Layout } from './layout.ts';
+import { backingDisk, diskCommands } from './storage.ts';
 
 const iqn = 'iqn.2020-01.example.lab:shared';
 const nameFile = '/etc/iscsi/initiatorname.iscsi';

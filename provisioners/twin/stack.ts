@@ -11,7 +11,7 @@ import { standInText, type StandIn, type TwinFacts } from '../../lab/results/twi
 import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
 import { probeIntervalSetting, sizeSetting } from '../parts/cluster/cluster-settings.ts';
-import { versionsOf } from '../parts/guest/versions.ts';
+import { versionsOf } from '../parts/guest/system.ts';
 import { additionsOf } from './additions.ts';
 import { agentsSetting } from './corrections.ts';
 import { designOf, type Design } from './design.ts';
@@ -50,12 +50,8 @@ export interface TwinRequest {
  */
 export function twinOf(cluster: Cluster, { name, path, options, packages, tools }: TwinRequest): Stack {
   const design = designOf(cluster, options, () => undefined);
-  const {
-    manager,
-    topology,
-    storage,
-    system: { platform },
-  } = design;
+  const { manager, topology, storage } = design;
+  const { platform } = design.system;
   const usages = design.used.map(({ usage }) => usage);
   const isShared = storage.resources.length === 0;
   const title = `Twin of ${name}: ${usages.map((usage) => usage.title).join(' and ')} with ${isShared ? 'a shared disk' : 'DRBD'} and ${manager.title}`;

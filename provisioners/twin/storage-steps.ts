@@ -2,6 +2,8 @@ import { dirname } from 'node:path/posix';
 import { spelledFor84 } from '../../lab/own-cluster/formats/drbd-dialects.ts';
 import { drbdConf, joinDrbdFiles } from '../../lab/own-cluster/formats/drbd-includes.ts';
 import type { DrbdResource } from '../../lab/own-cluster/formats/drbd.ts';
+import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { valueOf } from '../../lab/own-cluster/source.ts';
 import type { PlanSection, PlanStep } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
@@ -9,13 +11,10 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
 import { bootScriptSteps } from './boot-script.ts';
 import type { Layout } from './layout.ts';
-import { backingDisk, diskCommands } from './disks.ts';
-import { sharedDisks } from './shared-disks.ts';
 import type { Server } from './servers.ts';
-import { minorsOf } from './storage.ts';
+import { sharedDisks } from './shared-disks.ts';
+import { backingDisk, diskCommands, minorsOf } from './storage.ts';
 import { tunedText } from './tuned-files.ts';
-import { resourcesOf } from '../../lab/own-cluster/resources.ts';
-import { valueOf } from '../../lab/own-cluster/source.ts';
 
 /** @param fill commands that put the data of the services on the mounted file systems */
 export function storageSection(layout: Layout, settings: Settings, fill: readonly string[]): PlanSection {

@@ -3,9 +3,9 @@ import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
 import { isBelow, minorOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
+import { hasSharedData } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import type { Networks } from './networks.ts';
-import { hasSharedData } from './helpers.ts';
 import type { Server, Servers } from './servers.ts';
 import { lunsOf } from './services/iscsi-targets.ts';
 
@@ -29,6 +29,21 @@ export interface Device {
   logical?: { group: string; name: string };
   /** Of a path below /dev/drbd/by-res, if the files of DRBD are missing. */
   volume?: { resource: string; number: number };
+}
+
+/** The device-mapper device on which faults act: under a DRBD device, or a shared disk. */
+export const backingDisk = (minor: number): string => `lab-data${minor}`;
+
+/** The file behind a device-mapper device. */
+export const imageOf = (disk: string): string => `/var/lib/lab/${disk}.img`;
+
+/** Returns the commands that make the nth disk of a machine, at each boot. */
+export function diskCommands(name: string, mib: number, n: number): string[] {
+  return [
+    `mkdir -p /var/lib/lab; truncate -s ${mib}M ${imageOf(name)}`,
+    `losetup /dev/loop${100 + n} ${imageOf(name)}`,
+    `dmsetup create ${name} --table '0 ${mib * 2048} linear /dev/loop${100 + n} 0'`,
+  ];
 }
 
 export function minorsOf({ hosts }: DrbdResource): number[] {

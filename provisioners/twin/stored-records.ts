@@ -3,11 +3,10 @@ import { isBelow } from '../../lab/own-cluster/resources.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Stored } from '../model/cluster-model.ts';
 import { storedOn } from '../model/replicas.ts';
-import type { Records } from './services/service.ts';
-import { backingDisk, imageOf } from './disks.ts';
 import type { Layout } from './layout.ts';
+import type { Records } from './services/service.ts';
 import { storageHelper } from './shared-disks.ts';
-import type { Storage } from './storage.ts';
+import { backingDisk, imageOf, type Storage } from './storage.ts';
 
 /** Finds the writers' records on the replicas or the shared disk, below the user's mounts and logical volumes. */
 export function storedRecords(layout: Layout, records: Records): Stored {

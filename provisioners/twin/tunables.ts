@@ -1,26 +1,21 @@
 import { z } from 'zod';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import { isSbdDevice, quorumDeviceOf, sbdOf, usualWatchdogSeconds } from '../../lab/own-cluster/fencing.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
-import { secretStandIn } from '../../lab/util/secrets.ts';
 import { isOlderThan } from '../../lab/own-cluster/versions.ts';
 import type { SettingValue } from '../../lab/plans/plan.ts';
 import type { Setting } from '../../lab/stack.ts';
+import { secretStandIn } from '../../lab/util/secrets.ts';
 import {
-  autoFailbackSetting,
-  deadtimeSetting,
-  initdeadSetting,
-  keepaliveSetting,
-  warntimeSetting,
-} from '../parts/cluster/cluster-settings.ts';
-import {
+  both,
   millisecondsBetween,
   oneOf,
   secondsBetween,
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
+import { autoFailbackSetting, timeSettings } from '../parts/heartbeat/settings.ts';
 import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
-import { isSbdDevice, quorumDeviceOf, sbdOf, usualWatchdogSeconds } from '../../lab/own-cluster/fencing.ts';
 
 /** A value of the user's files as a setting, so that --set and lab sweep can change it. */
 export interface Tunable {
@@ -52,11 +47,29 @@ export function tunablesOf(configuration: Configuration): Tunable[] {
 }
 
 export function withDefault(setting: Omit<Setting, 'defaults'>, value: SettingValue): Setting {
-  return { ...setting, defaults: { current: value, period: value } };
+  return { ...setting, defaults: both(value) };
 }
 
-function tunable(setting: Setting, option: Option | undefined): Tunable {
+function tunable(setting: Setting, option?: Option): Tunable {
   return { setting, written: option === undefined ? [] : [option] };
+}
+
+/** A time that has the value of an option, or else a default. */
+function milliseconds(name: string, description: string, otherwise: number, option?: Option): Tunable {
+  const setting = { name, description, unit: 'ms', schema: millisecondsBetween(100, 300_000) };
+  return tunable(withDefault(setting, Number(option?.value ?? otherwise)), option);
+}
+
+function seconds(name: string, description: string, otherwise: number, option?: Option): Tunable {
+  const setting = { name, description, unit: 's', schema: wholeSecondsBetween(Math.min(1, otherwise), 3600) };
+  return tunable(withDefault(setting, Number(option?.value ?? otherwise)), option);
+}
+
+/** Returns the options of corosync.conf with such names, without their sections. */
+function corosyncOptions({ corosync }: Configuration, names: RegExp): Option[] {
+  return (corosync?.options ?? [])
+    .filter(({ name }) => names.test(name))
+    .map((each) => ({ ...each, name: each.name.replace(/.*\./, '') }));
 }
 
 function plain(name: string, description: string, ...written: Option[]): Tunable[] {
@@ -69,20 +82,21 @@ function plain(name: string, description: string, ...written: Option[]): Tunable
 
 /** The defaults are those of heartbeat 3. */
 function ofHeartbeat({ haCf }: Configuration): Tunable[] {
-  const seconds = (name: string, otherwise: number): number =>
+  const timeOf = (name: string, otherwise: number): number =>
     secondsOf(valueOf(haCf, name) ?? String(otherwise));
   const failback = optionOf(haCf, 'auto_failback');
   const failsBack =
     failback === undefined
       ? !isOn(valueOf(haCf, 'nice_failback'))
       : isOn(failback.value) || failback.value === 'legacy';
+  const times = timeSettings({
+    keepalive: timeOf('keepalive', 1),
+    deadtime: timeOf('deadtime', 30),
+    warntime: timeOf('warntime', 0),
+    initdead: timeOf('initdead', 2 * timeOf('deadtime', 30)),
+  });
   return [
-    ...[
-      keepaliveSetting(seconds('keepalive', 1)),
-      deadtimeSetting(seconds('deadtime', 30)),
-      warntimeSetting(seconds('warntime', 0)),
-      initdeadSetting(seconds('initdead', 2 * seconds('deadtime', 30))),
-    ].map((setting) => tunable(setting, optionOf(haCf, setting.name))),
+    ...times.map((setting) => tunable(setting, optionOf(haCf, setting.name))),
     tunable(autoFailbackSetting(failsBack), failback),
   ];
 }
@@ -105,27 +119,13 @@ export const defaultTokenMs = 3000;
 
 function ofCorosync(configuration: Configuration): Tunable[] {
   const tokenMs = isOlderThan(configuration, 'Corosync', '3.1') ? 1000 : defaultTokenMs;
-  const options = (configuration.corosync?.options ?? [])
-    .filter(({ name }) => /^(?:totem|quorum)\.\w+$/.test(name))
-    .map((each) => ({ ...each, name: each.name.replace(/.*\./, '') }));
-  const time = (name: string, description: string): Tunable =>
-    tunable(
-      withDefault(
-        { name, description, unit: 'ms', schema: millisecondsBetween(100, 300_000) },
-        Number(valueOf(options, name) ?? tokenMs),
-      ),
-      optionOf(options, name),
-    );
+  const options = corosyncOptions(configuration, /^(?:totem|quorum)\.\w+$/);
+  const consensus = optionOf(options, 'consensus');
+  const silence = 'Silence after which Corosync forms a new membership.';
+  const wait = 'How long Corosync then waits for the lost server; at least 1.2 times the token.';
   return [
-    time('token', 'Silence after which Corosync forms a new membership.'),
-    ...(optionOf(options, 'consensus') === undefined
-      ? []
-      : [
-          time(
-            'consensus',
-            'How long Corosync then waits for the lost server; at least 1.2 times the token.',
-          ),
-        ]),
+    milliseconds('token', silence, tokenMs, optionOf(options, 'token')),
+    ...(consensus === undefined ? [] : [milliseconds('consensus', wait, tokenMs, consensus)]),
     ...options
       .filter(({ name, value }) => /^\d+$/.test(value) && !name.endsWith('version'))
       .flatMap((each) => plain(each.name, 'An option of Corosync.', each)),
@@ -136,20 +136,13 @@ function ofCorosync(configuration: Configuration): Tunable[] {
 export const quorumDeviceDefaults = { timeout: 10_000, sync_timeout: 30_000 };
 
 function ofQuorumDevice(configuration: Configuration): Tunable[] {
-  const options = (configuration.corosync?.options ?? [])
-    .filter(({ name }) => /^quorum\.device\.(?:(?:sync_)?timeout|net\.(?:algorithm|tie_breaker))$/.test(name))
-    .map((each) => ({ ...each, name: each.name.replace(/.*\./, '') }));
+  const names = /^quorum\.device\.(?:(?:sync_)?timeout|net\.(?:algorithm|tie_breaker))$/;
+  const options = corosyncOptions(configuration, names);
   const description = 'An option of the quorum device.';
   if (quorumDeviceOf(configuration) === undefined) return [];
   return [
     ...Object.entries(quorumDeviceDefaults).map(([name, otherwise]) =>
-      tunable(
-        withDefault(
-          { name: `qdevice.${name}`, description, unit: 'ms', schema: millisecondsBetween(100, 300_000) },
-          Number(valueOf(options, name) ?? otherwise),
-        ),
-        optionOf(options, name),
-      ),
+      milliseconds(`qdevice.${name}`, description, otherwise, optionOf(options, name)),
     ),
     ...options.flatMap((each) => plain(`qdevice.${each.name}`, description, each)),
   ];
@@ -158,48 +151,23 @@ function ofQuorumDevice(configuration: Configuration): Tunable[] {
 function ofFencing(configuration: Configuration): Tunable[] {
   const sbd = sbdOf(configuration);
   const switches = resourcesOf(configuration, 'fence').filter((each) => !isSbdDevice(each));
-  const seconds = (name: string, description: string, otherwise: number, option?: Option): Tunable =>
-    tunable(
-      withDefault(
-        { name, description, unit: 's', schema: wholeSecondsBetween(Math.min(1, otherwise), 3600) },
-        Number(option?.value ?? otherwise),
-      ),
-      option,
-    );
   const ofSwitch = [
     seconds('fence.actSeconds', 'How long a fence device takes to cut the power.', 0),
     seconds('fence.answerSeconds', 'How much later it answers.', 0),
-    tunable(
-      withDefault(
-        {
-          name: 'fence.failing',
-          description: 'A fence device that always fails.',
-          schema: oneOf('none', 'all', ...switches.map(({ id }) => id)),
-        },
-        'none',
-      ),
-      undefined,
-    ),
+    tunable({
+      name: 'fence.failing',
+      description: 'A fence device that always fails.',
+      defaults: both('none'),
+      schema: oneOf('none', 'all', ...switches.map(({ id }) => id)),
+    }),
   ];
   if (sbd === undefined) return ofSwitch;
   const msgwait = 2 * Number(sbd.watchdog?.value ?? usualWatchdogSeconds);
+  const resets = 'A server resets itself if SBD does not feed the watchdog for this long.';
+  const isFenced = 'After this time, a server counts as fenced; it should be twice the watchdog timeout.';
   return [
-    seconds(
-      'sbd.watchdogTimeout',
-      'A server resets itself if SBD does not feed the watchdog for this long.',
-      usualWatchdogSeconds,
-      sbd.watchdog,
-    ),
-    ...(sbd.disks.length === 0
-      ? []
-      : [
-          seconds(
-            'sbd.msgwait',
-            'After this time, a server counts as fenced; it should be twice the watchdog timeout.',
-            msgwait,
-            sbd.msgwait,
-          ),
-        ]),
+    seconds('sbd.watchdogTimeout', resets, usualWatchdogSeconds, sbd.watchdog),
+    ...(sbd.disks.length === 0 ? [] : [seconds('sbd.msgwait', isFenced, msgwait, sbd.msgwait)]),
     ...(switches.length === 0 ? [] : ofSwitch),
   ];
 }
@@ -222,7 +190,7 @@ function ofPacemaker({ cib }: Configuration): Tunable[] {
     ...all('property', 'A property of Pacemaker.', cib?.properties),
     ...all('rsc_defaults', 'A default of all resources.', cib?.defaults),
     ...all('op_defaults', 'A default of all operations.', cib?.operationDefaults),
-    tunable(withDefault(timeout, 20), undefined),
+    tunable(withDefault(timeout, 20)),
     ...(cib?.resources ?? []).flatMap(({ id, agent, type, params, meta, operations, parents }) => [
       ...all(id, `An option of ${type}.`, [
         ...params.filter(({ name }) => !agent.startsWith('stonith:') || /^pcmk_|^delay$/.test(name)),

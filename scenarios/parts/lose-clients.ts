@@ -1,6 +1,6 @@
 import type { Fault } from '../../lab/fault.ts';
 import type { Stage } from '../../lab/scenario.ts';
-import { writersRecover } from './recovery.ts';
+import { serverResumes } from './recovery.ts';
 
 /** Breaks each card of the active server that leads to its clients, until the other server has taken over. */
 export async function loseClients(stage: Stage, fault: (nic: string) => Fault, what: string): Promise<void> {
@@ -15,14 +15,5 @@ export async function loseClients(stage: Stage, fault: (nic: string) => Fault, w
       await stage.clientsWrite();
     },
   );
-  await stage.window(
-    { name: 'return', title: `${victim} is back`, from: stage.peerOf(victim), cause: 'planned' },
-    async () => {
-      for (const cable of [...cables].reverse()) await stage.heal(cable, victim);
-      await stage.observe(stage.detectionMs);
-      await stage.settled();
-      await stage.redundant();
-      await writersRecover(stage);
-    },
-  );
+  await serverResumes(stage, cables.toReversed(), victim, `${victim} is back`);
 }

@@ -1,5 +1,6 @@
 import type { Fault } from '../../lab/fault.ts';
 import type { Stage } from '../../lab/scenario.ts';
+import { lacksDisk } from '../../lab/state/cluster-state.ts';
 
 export function othersThan({ servers }: Stage, server: string): string[] {
   return servers.filter((each) => each !== server);
@@ -31,12 +32,12 @@ export async function serverReturns(
 /** Heals a server that may still believe it is active, and measures the stall until only one server is. */
 export async function serverResumes(
   stage: Stage,
-  fault: Fault,
+  faults: Fault | Fault[],
   server: string,
   title: string,
 ): Promise<void> {
   await stage.window({ name: 'return', title, from: stage.peerOf(server), cause: 'planned' }, async () => {
-    await stage.heal(fault, server);
+    for (const fault of [faults].flat()) await stage.heal(fault, server);
     await stage.observe(stage.detectionMs);
     await stage.settled();
     await stage.redundant();
@@ -101,4 +102,15 @@ export async function resyncReplica(
     await stage.redundant();
     await writersRecover(stage);
   });
+}
+
+/** Heals the disk of a server, and has DRBD use it again. A server that has booted meanwhile does that itself. */
+export async function repairDisk(stage: Stage, fault: Fault, node: string): Promise<void> {
+  const { replication, clearFailures } = stage.anatomy();
+  await stage.heal(fault, node);
+  const server = stage.state().servers[node];
+  // Without events of DRBD, the disk is taken to be detached.
+  if (server === undefined || Object.keys(server.replicas).length === 0 || lacksDisk(server))
+    await stage.order(replication.reattach(node));
+  if (server?.failed === true && clearFailures !== undefined) await stage.order(clearFailures(node));
 }

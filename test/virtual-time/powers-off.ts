@@ -1,6 +1,6 @@
 import { diskError, type Scenario } from '../../index.ts';
-import { repairDisk } from '../../scenarios/parts/repair-disk.ts';
 import { usualChecks } from '../../scenarios/parts/usual-checks.ts';
+import { repairDisk } from '../../scenarios/parts/recovery.ts';
 
 export const scenario: Scenario = {
   name: 'powers-off',

@@ -1,8 +1,6 @@
 import type { Socket } from 'node:net';
-import { openGate } from './gate.ts';
-import type { Delivery, Gate, Report } from './gate.ts';
-import { createHeap } from './heap.ts';
-import type { Heap } from './heap.ts';
+import { openGate, type Delivery, type Gate, type Report } from './gate.ts';
+import { createHeap, type Heap } from './heap.ts';
 
 /** Something on its way to a guest. `taken` is called when it leaves the fabric. */
 export interface Letter extends Delivery {

@@ -1,8 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { setImmediate as turned, setTimeout as pause } from 'node:timers/promises';
 import { RigError } from '../../util/errors.ts';
-import { hasHostWork, hostClock, isAtHostPace, setLabClock } from '../../util/lab-clock.ts';
-import type { LabClock } from '../../util/lab-clock.ts';
+import { hasHostWork, hostClock, isAtHostPace, setLabClock, type LabClock } from '../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
 
 /** What the fabric offers to a participant. */

@@ -3,15 +3,11 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setLabClock } from '../../util/lab-clock.ts';
-import { clockFile } from '../config.ts';
-import type { FabricConfig } from '../config.ts';
-import { pressPower } from '../power-switch.ts';
-import type { PressPower } from '../power-switch.ts';
+import { clockFile, type FabricConfig } from '../config.ts';
+import { pressPower, type PressPower } from '../power-switch.ts';
 import { startConductor } from './conductor.ts';
-import { createGuestLines } from './guest-lines.ts';
-import type { Place } from './guest-lines.ts';
-import { createParticipants } from './participants.ts';
-import type { Participant } from './participants.ts';
+import { createGuestLines, type Place } from './guest-lines.ts';
+import { createParticipants, type Participant } from './participants.ts';
 
 /** The time of a lab whose machines are emulated: it runs when somebody waits for it, and as fast as the machines can. */
 export interface VirtualTime {

@@ -1,10 +1,13 @@
 import { z } from 'zod';
-import { UsageError } from '../../util/errors.ts';
 import type { Fault } from '../../fault.ts';
+import { named } from '../../util/did-you-mean.ts';
+import { UsageError } from '../../util/errors.ts';
+import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
 import { clockJump } from '../clock-jump.ts';
 import { diskError } from '../disk-error.ts';
 import { diskFull } from '../disk-full.ts';
 import { diskStall } from '../disk-stall.ts';
+import { fenceDevice } from '../fence-device.ts';
 import { flap } from '../flap.ts';
 import { freeze } from '../freeze.ts';
 import { halt } from '../halt.ts';
@@ -19,10 +22,7 @@ import { reboot } from '../reboot.ts';
 import { reset } from '../reset.ts';
 import { delayed, lossy, throttled } from '../slow-link.ts';
 import { stopService } from '../stop-service.ts';
-import { named } from '../../util/did-you-mean.ts';
-import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
 import { betweenOf, nicOf, type FaultSite } from './fault-site.ts';
-import { fenceDevice } from '../fence-device.ts';
 
 /** How long a fault lasts if nobody heals it; only some faults end like this. */
 export interface Standing {
@@ -87,6 +87,10 @@ const between = {
 const nic = {
   nic: z.string().optional().describe('network interface, e.g. eth1 (default: the one to the clients)'),
 };
+
+const unitName = z
+  .string()
+  .regex(/^[a-z0-9][a-z0-9.-]{0,40}$/, 'must consist of lower-case letters, digits, dots and hyphens');
 
 export const namedFaults: readonly NamedFault[] = [
   faultOf(
@@ -185,7 +189,7 @@ export const namedFaults: readonly NamedFault[] = [
     'stop-service',
     'stop a service cleanly',
     'state in systemd',
-    { service: unitName().optional().describe('systemd unit (default: the cluster manager)') },
+    { service: unitName.optional().describe('systemd unit (default: the cluster manager)') },
     ({ service }, { anatomy }, standing) => stopService(service ?? anatomy.clusterService, standing),
   ),
   faultOf(
@@ -268,10 +272,4 @@ export const namedFaults: readonly NamedFault[] = [
 /** @throws UsageError with the nearest names */
 export function faultNamed(name: string): NamedFault {
   return named('fault', name, namedFaults);
-}
-
-function unitName() {
-  return z
-    .string()
-    .regex(/^[a-z0-9][a-z0-9.-]{0,40}$/, 'must consist of lower-case letters, digits, dots and hyphens');
 }

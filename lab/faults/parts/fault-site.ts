@@ -1,4 +1,4 @@
-import type { Node, Topology } from '../../machines/topology.ts';
+import type { Topology } from '../../machines/topology.ts';
 import type { Anatomy } from '../../stack/fault-targets.ts';
 import { named } from '../../util/did-you-mean.ts';
 import { UsageError } from '../../util/errors.ts';
@@ -13,7 +13,7 @@ export interface FaultSite {
 }
 
 export function nicOf({ nic }: { nic?: string | undefined }, { node, topology, anatomy }: FaultSite): string {
-  const { nics } = nodeOf(topology, node);
+  const { nics } = named('node', node, topology.nodes);
   const cards = nics.map(({ name, guestName = name }) => ({ name: guestName, id: name }));
   if (nic !== undefined) return named(`NIC of ${node}`, nic, cards).id;
   const found = nics.find(({ network }) => network === anatomy.networks.service);
@@ -30,7 +30,8 @@ export function betweenOf(
   }: { peer?: string | undefined; network?: string | undefined; direction?: Between['direction'] },
   { node, topology }: FaultSite,
 ): Between {
-  const reached = (each: string): string[] => nodeOf(topology, each).nics.map((nic) => nic.network);
+  const reached = (each: string): string[] =>
+    named('node', each, topology.nodes).nics.map((nic) => nic.network);
   const shared = [
     ...new Set(reached(node).filter((each) => peer === undefined || reached(peer).includes(each))),
   ];
@@ -39,19 +40,7 @@ export function betweenOf(
       `${node} and ${peer ?? 'the other nodes'} share no network`,
       'choose another node, e.g. peer=nfs02',
     );
-  const networks =
-    network === undefined
-      ? shared
-      : [
-          named(
-            `network of ${node}`,
-            network,
-            shared.map((name) => ({ name })),
-          ).name,
-        ];
+  const known = shared.map((name) => ({ name }));
+  const networks = network === undefined ? shared : [named(`network of ${node}`, network, known).name];
   return { networks, direction, ...(peer === undefined ? {} : { peer }) };
-}
-
-function nodeOf({ nodes }: Topology, name: string): Node {
-  return named('node', name, nodes);
 }

@@ -1,6 +1,7 @@
 import { bootTimeoutMs, type Fault, type FaultContext } from '../../fault.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { FaultBounds } from './bounds.ts';
+import { untilOutput } from './node-polling.ts';
 import { untilSilent } from './silence.ts';
 
 /** A fault that takes a node down until it has power and has booted. */
@@ -38,6 +39,26 @@ export function powerFault(
 
     healed: async ({ lab, node, signal }) => {
       await lab.reachable(node, bootTimeoutMs, signal);
+    },
+  };
+}
+
+/** A fault after which the node boots at once. It is healed when another boot than the one before runs. */
+export function restartFault(restart: Omit<PowerFault, 'silentForMs'>, bounds?: PowerBounds): Fault {
+  const fault = powerFault({ ...restart, silentForMs: 0 }, bounds);
+  const command = 'cat /proc/sys/kernel/random/boot_id';
+  let before: string | undefined;
+  return {
+    ...fault,
+    inject: async (context) => {
+      const { lab, node, signal } = context;
+      before = (await lab.machine(node).exec(command, { signal })).stdout.trim();
+      await fault.inject(context);
+    },
+    healed: async (context) => {
+      await fault.healed(context);
+      const accepts = (output: string): boolean => output !== '' && output !== before;
+      await untilOutput(context, { until: 'a new boot id', command, accepts, withinMs: 10_000 });
     },
   };
 }

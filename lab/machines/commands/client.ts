@@ -1,11 +1,17 @@
 import { connect } from 'node:net';
 import { Duplex, Readable } from 'node:stream';
-import { chunkBytes, encodeCount, encodeMessage, messageSplitter, windowBytes } from './protocol.ts';
-import type { Kind, Message } from './protocol.ts';
+import {
+  chunkBytes,
+  encodeCount,
+  encodeMessage,
+  messageSplitter,
+  windowBytes,
+  type Kind,
+  type Message,
+} from './protocol.ts';
 import { RigError, messageOf } from '../../util/errors.ts';
 import { hostClock, hostWork } from '../../util/lab-clock.ts';
-import { RemoteMachine } from '../remote-machine.ts';
-import type { CommandChannel, Connection } from '../remote-machine.ts';
+import { RemoteMachine, type CommandChannel, type Connection } from '../remote-machine.ts';
 
 interface Running {
   channel: CommandChannel;

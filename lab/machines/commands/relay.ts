@@ -1,7 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { messageOf } from '../../util/errors.ts';
-import { encodeMessage, messageSplitter } from './protocol.ts';
-import type { Kind, Message } from './protocol.ts';
+import { encodeMessage, messageSplitter, type Kind, type Message } from './protocol.ts';
 
 /** Lets several clients of the host run commands on one guest, whose port takes one connection. */
 export interface CommandRelay {

@@ -11,8 +11,7 @@ import { processorId } from '../../host/processor.ts';
 import { commandMachine } from '../../machines/commands/client.ts';
 import type { Progress } from '../../util/progress.ts';
 import { waitFor } from '../../util/wait.ts';
-import { firstDate, gateOf } from './arguments.ts';
-import type { Accelerator, Hardware, MachineSpec } from './arguments.ts';
+import { firstDate, gateOf, type Accelerator, type Hardware, type MachineSpec } from './arguments.ts';
 import type { Image } from './image.ts';
 import { createOverlay, quitMachine, saveState, startMachine } from './machine.ts';
 import {

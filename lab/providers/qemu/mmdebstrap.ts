@@ -7,7 +7,6 @@ import type { Progress } from '../../util/progress.ts';
 import { runProgram } from '../../util/run-program.ts';
 import { shellQuote as q } from '../../util/shell-quote.ts';
 import { buildErrors, buildHint } from './build-hint.ts';
-import { buildPhase } from './build-phase.ts';
 import { namespaceRefusal, ownNamespace } from './namespaces.ts';
 import { packageArchive, withoutSecrets } from './package-archive.ts';
 
@@ -74,4 +73,11 @@ export async function mmdebstrap(
     );
   }
   await writeFile(log, output);
+}
+
+/** Returns what mmdebstrap begins to do, if a line of its output says so and people care. */
+export function buildPhase(line: string): string | undefined {
+  if (/^I: running --customize-hook .*mke2fs/.test(line)) return 'writing the disk image';
+  if (line.startsWith('I: running apt-get update')) return 'downloading package lists';
+  return /^I: ((?:downloading|extracting|installing) .+?)\.*$/.exec(line)?.[1];
 }

@@ -14,8 +14,7 @@ import {
   runtimeNote,
   serialSocket,
 } from './paths.ts';
-import { machineSpec } from './place.ts';
-import type { LabPlace } from './place.ts';
+import { machineSpec, type LabPlace } from './place.ts';
 import { endMachine, killAll, strayProcesses } from './process.ts';
 
 const controlSocket = 'fabric.sock';

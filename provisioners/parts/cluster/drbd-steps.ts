@@ -1,46 +1,80 @@
-import { addressOn, serversOf, type Topology } from '../../../lab/machines/topology.ts';
+import { addressOn, type Topology } from '../../../lab/machines/topology.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { file, run, wait } from '../guest/steps.ts';
-import { drbdResource, type DrbdResource } from './drbd.ts';
+import { degradedWaitSeconds, pacemakerHandlers, peerWaitSeconds, type DrbdFencing } from './drbd.ts';
 import { usedDevice } from './loop-disk.ts';
-import { common } from './machines.ts';
+import { common, first, servers } from './machines.ts';
 
-/** Writes the resource file of DRBD on every server. Without options it uses the covered loop device, with internal meta-data. */
+export interface DrbdOptions {
+  /** Default: `cluster`. */
+  network?: string;
+  /** Default: the covered loop device. */
+  disk?: string;
+  /** Default: `internal`. */
+  metaDisk?: string;
+  /** Where an init script starts it; a cluster manager decides when to wait and when to give up. */
+  init?: {
+    /** What to do when the only copy left is inconsistent. */
+    inconsistentCommand?: string;
+  };
+  /** What DRBD does to its peer when replication breaks. */
+  fencing?: DrbdFencing;
+  /** Programs that do it. Default: those of Pacemaker. */
+  fencingHandlers?: Readonly<Record<string, string>>;
+  /** Extents of 4 MiB that may be written to without a note in the meta-data. */
+  activityLogExtents?: number;
+}
+
+/** Writes the resource file of DRBD 8.4 on every server (drbd.conf-8.4(5)). */
 export function drbdResourceStep(
   machines: Topology,
   settings: Settings,
   { resource, drbdPort }: { resource: string; drbdPort: number },
-  options: Partial<DrbdResource> & { network?: string } = {},
+  { network = 'cluster', metaDisk = 'internal', fencing = 'dont-care', ...options }: DrbdOptions,
 ): PlanStep {
-  const { network = 'cluster', ...rest } = options;
-  const servers = serversOf(machines).map(({ name }) => name);
-  return file(
-    servers,
-    `/etc/drbd.d/${resource}.res`,
-    drbdResource({
-      name: resource,
-      device: common.device,
-      disk: usedDevice({ device: '/dev/loop0', covered: common.dataDisk }),
-      metaDisk: 'internal',
-      protocol: textSetting(settings, 'drbd.protocol'),
-      resyncRateMib: numberSetting(settings, 'drbd.resyncRate'),
-      nodes: servers.map((name) => ({
-        name,
-        address: addressOn(machines, name, network),
-        port: drbdPort,
-      })),
-      ...rest,
-    }),
-  );
+  const { init, activityLogExtents, fencingHandlers = pacemakerHandlers } = options;
+  const disk = options.disk ?? usedDevice({ device: '/dev/loop0', covered: common.dataDisk });
+  const rateMib = numberSetting(settings, 'drbd.resyncRate');
+  const handlers = Object.entries({
+    ...(init?.inconsistentCommand === undefined ? {} : { 'pri-on-incon-degr': init.inconsistentCommand }),
+    ...(fencing === 'dont-care' ? {} : fencingHandlers),
+  }).map(([event, command]) => `    ${event} "${command}";`);
+  const startup = [
+    `    degr-wfc-timeout ${degradedWaitSeconds};    # The 2 minutes of the articles; DRBD waits no longer than wfc-timeout.`,
+    `    wfc-timeout ${peerWaitSeconds};          # 0, the default, lets a lonely server wait for its peer at boot for ever.`,
+  ];
+  const fixedRate = '    c-plan-ahead 0;          # A fixed rate: no controller that measures and adapts.';
+  const lines = [
+    `resource ${resource} {`,
+    ...(handlers.length === 0 ? [] : ['  handlers {', ...handlers, '  }']),
+    ...(init === undefined ? [] : ['  startup {', ...startup, '  }']),
+    '  disk {',
+    '    on-io-error detach;',
+    ...(fencing === 'dont-care' ? [] : [`    fencing ${fencing};`]),
+    ...(rateMib === 0 ? [] : [`    resync-rate ${rateMib}M;`, fixedRate]),
+    ...(activityLogExtents === undefined ? [] : [`    al-extents ${activityLogExtents};`]),
+    '  }',
+    '  net {',
+    `    protocol ${textSetting(settings, 'drbd.protocol')};`,
+    '    verify-alg crc32c;       # Online verify compares the replicas by it.',
+    '  }',
+    ...servers.flatMap((name) => [
+      `  on ${name} {`,
+      `    device    ${common.device};`,
+      `    disk      ${disk};`,
+      `    address   ${addressOn(machines, name, network)}:${drbdPort};`,
+      `    meta-disk ${metaDisk};`,
+      '  }',
+    ]),
+    '}',
+  ];
+  return file(servers, `/etc/drbd.d/${resource}.res`, `${lines.join('\n')}\n`);
 }
 
-/**
- * Brings up a resource on new disks without an initial sync. Afterwards both replicas are UpToDate and both servers Secondary.
- */
-export function equalReplicas(servers: readonly string[], resource: string): PlanStep[] {
-  const [first = ''] = servers;
+/** Brings up a resource on new disks without an initial sync. Afterwards both replicas are UpToDate and both servers Secondary. */
+export function equalReplicas(resource: string): PlanStep[] {
   const connected = `grep -q '^ *${common.minor}: cs:Connected ' /proc/drbd`;
   return [
     run(servers, 'Write the meta-data and bring the resource up', [
@@ -61,10 +95,9 @@ export function equalReplicas(servers: readonly string[], resource: string): Pla
 }
 
 /** Does the same, then makes the first server Primary and creates an ext4 file system on the device. */
-export function firstStart(servers: readonly string[], resource: string): PlanStep[] {
-  const [first = ''] = servers;
+export function firstStart(resource: string): PlanStep[] {
   return [
-    ...equalReplicas(servers, resource),
+    ...equalReplicas(resource),
     run(
       [first],
       'Create the file system',

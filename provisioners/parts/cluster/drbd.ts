@@ -20,77 +20,6 @@ export const pacemakerHandlers = {
   'unfence-peer': '/usr/lib/drbd/crm-unfence-peer.sh',
 } as const;
 
-export interface DrbdResource {
-  name: string;
-  device: string;
-  disk: string;
-  /** A device, or `internal`. */
-  metaDisk: string;
-  protocol: string;
-  /** 0 leaves it to DRBD. */
-  resyncRateMib: number;
-  nodes: readonly { name: string; address: string; port: number }[];
-  /** Where an init script starts it; a cluster manager decides when to wait and when to give up. */
-  init?: {
-    /** What to do when the only copy left is inconsistent. */
-    inconsistentCommand?: string;
-  };
-  /** What DRBD does to its peer when replication breaks. */
-  fencing?: DrbdFencing;
-  /** Programs that do it. Default: those of Pacemaker. */
-  fencingHandlers?: Readonly<Record<string, string>>;
-  /** Extents of 4 MiB that may be written to without a note in the meta-data. */
-  activityLogExtents?: number;
-}
-
-/** Resource file of DRBD 8.4 (drbd.conf-8.4(5)). */
-export function drbdResource(resource: DrbdResource): string {
-  const { init, activityLogExtents, fencing = 'dont-care', fencingHandlers = pacemakerHandlers } = resource;
-  const handlers = Object.entries({
-    ...(init?.inconsistentCommand === undefined ? {} : { 'pri-on-incon-degr': init.inconsistentCommand }),
-    ...(fencing === 'dont-care' ? {} : fencingHandlers),
-  });
-  return [
-    `resource ${resource.name} {`,
-    ...(handlers.length === 0
-      ? []
-      : ['  handlers {', ...handlers.map(([event, command]) => `    ${event} "${command}";`), '  }']),
-    ...(init === undefined
-      ? []
-      : [
-          '  startup {',
-          `    degr-wfc-timeout ${degradedWaitSeconds};    # The 2 minutes of the articles; DRBD waits no longer than wfc-timeout.`,
-          `    wfc-timeout ${peerWaitSeconds};          # 0, the default, lets a lonely server wait for its peer at boot for ever.`,
-          '  }',
-        ]),
-    '  disk {',
-    '    on-io-error detach;',
-    ...(fencing === 'dont-care' ? [] : [`    fencing ${fencing};`]),
-    ...(resource.resyncRateMib === 0
-      ? []
-      : [
-          `    resync-rate ${resource.resyncRateMib}M;`,
-          '    c-plan-ahead 0;          # A fixed rate: no controller that measures and adapts.',
-        ]),
-    ...(activityLogExtents === undefined ? [] : [`    al-extents ${activityLogExtents};`]),
-    '  }',
-    '  net {',
-    `    protocol ${resource.protocol};`,
-    '    verify-alg crc32c;       # Online verify compares the replicas by it.',
-    '  }',
-    ...resource.nodes.flatMap((node) => [
-      `  on ${node.name} {`,
-      `    device    ${resource.device};`,
-      `    disk      ${resource.disk};`,
-      `    address   ${node.address}:${node.port};`,
-      `    meta-disk ${resource.metaDisk};`,
-      '  }',
-    ]),
-    '}',
-    '',
-  ].join('\n');
-}
-
 /** Space for external meta-data without an index: 36 KiB and a 32768th of the device (drbd.conf-8.4(5)), whole MiB. */
 export function metaDiskMib(deviceMib: number): number {
   return Math.ceil(36 / 1024 + deviceMib / 32_768);
@@ -108,21 +37,18 @@ export interface DrbdState {
 
 /** @returns undefined when the text has no such minor or it is unconfigured */
 export function parseProcDrbd(text: string, minor: number): DrbdState | undefined {
-  const [, connection, role, peerRole, disk, peerDisk, counters] =
-    new RegExp(
-      `^ *${minor}: cs:(\\S+) ro:(\\w+)/(\\w+) ds:(\\w+)/(\\w+)([\\s\\S]*?)(?=^ *\\d+: cs:|$(?![\\s\\S]))`,
-      'm',
-    ).exec(text) ?? [];
-  if (
-    connection === undefined ||
-    role === undefined ||
-    peerRole === undefined ||
-    disk === undefined ||
-    peerDisk === undefined
-  )
-    return undefined;
-  const outOfSync = /\boos:(\d+)/.exec(counters ?? '')?.[1];
-  return { connection, role, peerRole, disk, peerDisk, outOfSyncKib: Number(outOfSync ?? NaN) };
+  const pattern = `^ *${minor}: cs:(\\S+) ro:(\\w+)/(\\w+) ds:(\\w+)/(\\w+)([\\s\\S]*?)(?=^ *\\d+: cs:|$(?![\\s\\S]))`;
+  const found = new RegExp(pattern, 'm').exec(text);
+  if (found === null) return undefined;
+  const [, connection = '', role = '', peerRole = '', disk = '', peerDisk = '', counters = ''] = found;
+  return {
+    connection,
+    role,
+    peerRole,
+    disk,
+    peerDisk,
+    outOfSyncKib: Number(/\boos:(\d+)/.exec(counters)?.[1]),
+  };
 }
 
 /** Returns what keeps the replicas from being connected and up to date, as a server sees it. */

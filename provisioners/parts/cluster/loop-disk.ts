@@ -1,8 +1,9 @@
+import { dirname } from 'node:path/posix';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
-import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
 import { file, run } from '../guest/steps.ts';
-import { common } from './machines.ts';
+import { common, servers } from './machines.ts';
 
 export interface LoopDisk {
   /** /dev/loop0 ... */
@@ -27,12 +28,11 @@ export function dataDisk(settings: Settings, image: string): LoopDisk {
  * @param before units that need the disks
  */
 export function loopDiskSteps(
-  servers: readonly string[],
   disks: readonly LoopDisk[],
   before: readonly string[] = ['drbd.service', 'heartbeat.service'],
 ): PlanStep[] {
   return [
-    createImagesStep(servers, disks),
+    createImagesStep(disks),
     file(servers, `/etc/systemd/system/${loopDiskService}`, loopDiskUnit(disks, before), {
       why: 'After a reboot, the disks must be attached before the cluster starts.',
     }),
@@ -45,8 +45,12 @@ export function loopDiskSteps(
 
 export const loopDiskService = 'lab-loop-disks.service';
 
-export function createImagesStep(servers: readonly string[], disks: readonly LoopDisk[]): PlanStep {
-  return run(servers, 'Create the disk images', createImages(disks), {
+export function createImagesStep(disks: readonly LoopDisk[]): PlanStep {
+  const commands = [
+    `mkdir -p ${[...new Set(disks.map(({ image }) => dirname(image)))].join(' ')}`,
+    ...disks.map(({ image, sizeMib }) => `truncate -s ${sizeMib}M ${image}`),
+  ];
+  return run(servers, 'Create the disk images', commands, {
     why: 'They are sparse files that read as zeroes, so the disks of both servers are equal from the start.',
   });
 }
@@ -56,38 +60,30 @@ export function usedDevice({ device, covered }: Pick<LoopDisk, 'device' | 'cover
   return covered === undefined ? device : `/dev/mapper/${covered}`;
 }
 
-/** Commands that make the image files, sparse: nothing is written until the cluster writes. */
-export function createImages(disks: readonly LoopDisk[]): string[] {
-  return [
-    `mkdir -p ${[...new Set(disks.map((disk) => disk.image.replace(/\/[^/]*$/, '')))].join(' ')}`,
-    ...disks.map((disk) => `truncate -s ${disk.sizeMib}M ${disk.image}`),
-  ];
-}
-
 /** systemd unit that attaches the images at every boot, before whatever uses them. */
 export function loopDiskUnit(disks: readonly LoopDisk[], before: readonly string[]): string {
-  return [
-    '[Unit]',
-    'Description=Loop devices of the replicated storage',
-    'After=local-fs.target',
-    `Before=${before.join(' ')}`,
-    '',
-    '[Service]',
-    'Type=oneshot',
-    'RemainAfterExit=yes',
-    'ExecStartPre=/sbin/modprobe loop',
-    ...(disks.some(({ covered }) => covered !== undefined) ? ['ExecStartPre=/sbin/modprobe dm-mod'] : []),
-    ...disks.map((disk) => `ExecStart=/sbin/losetup ${disk.device} ${disk.image}`),
-    ...coverCommands(disks).map((command) => `ExecStart=/sbin/${command}`),
-    ...disks.flatMap(({ covered }) =>
-      covered === undefined ? [] : [`ExecStop=-/sbin/dmsetup remove ${covered}`],
-    ),
-    ...disks.map((disk) => `ExecStop=-/sbin/losetup -d ${disk.device}`),
-    '',
-    '[Install]',
-    'WantedBy=multi-user.target',
-    '',
-  ].join('\n');
+  const covers = disks.flatMap(({ covered }) => covered ?? []);
+  return bootUnit(
+    [
+      'Description=Loop devices of the replicated storage',
+      'After=local-fs.target',
+      `Before=${before.join(' ')}`,
+    ],
+    [
+      'ExecStartPre=/sbin/modprobe loop',
+      ...(covers.length > 0 ? ['ExecStartPre=/sbin/modprobe dm-mod'] : []),
+      ...disks.map((disk) => `ExecStart=/sbin/losetup ${disk.device} ${disk.image}`),
+      ...coverCommands(disks).map((command) => `ExecStart=/sbin/${command}`),
+      ...covers.map((name) => `ExecStop=-/sbin/dmsetup remove ${name}`),
+      ...disks.map((disk) => `ExecStop=-/sbin/losetup -d ${disk.device}`),
+    ],
+  );
+}
+
+/** Returns a systemd unit that runs commands once at every boot. */
+export function bootUnit(head: readonly string[], commands: readonly string[]): string {
+  const service = ['[Service]', 'Type=oneshot', 'RemainAfterExit=yes', ...commands];
+  return ['[Unit]', ...head, '', ...service, '', '[Install]', 'WantedBy=multi-user.target', ''].join('\n');
 }
 
 /** Commands that cover the disks that are to be; device-mapper counts in sectors of 512 bytes. */

@@ -1,5 +1,6 @@
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import { file, run } from '../guest/steps.ts';
+import { bootUnit } from './loop-disk.ts';
 
 export interface Volume {
   physicalVolume: string;
@@ -65,21 +66,16 @@ export function lvmConf(physicalVolume: string): string {
 }
 
 function volumeGroupUnit({ group, after, before }: Volume): string {
-  return [
-    '[Unit]',
-    `Description=Volume group ${group}`,
-    `Requires=${after}`,
-    `After=${after}`,
-    `Before=${before.join(' ')}`,
-    '',
-    '[Service]',
-    'Type=oneshot',
-    'RemainAfterExit=yes',
-    `ExecStart=/sbin/vgchange --quiet --activate y ${group}`,
-    `ExecStop=-/sbin/vgchange --quiet --activate n ${group}`,
-    '',
-    '[Install]',
-    'WantedBy=multi-user.target',
-    '',
-  ].join('\n');
+  return bootUnit(
+    [
+      `Description=Volume group ${group}`,
+      `Requires=${after}`,
+      `After=${after}`,
+      `Before=${before.join(' ')}`,
+    ],
+    [
+      `ExecStart=/sbin/vgchange --quiet --activate y ${group}`,
+      `ExecStop=-/sbin/vgchange --quiet --activate n ${group}`,
+    ],
+  );
 }

@@ -1,8 +1,17 @@
-import { Topology, type Nic, type Node } from '../../../lab/machines/topology.ts';
+import { addressesOf, addressOf, Topology, type Nic, type Node } from '../../../lab/machines/topology.ts';
+import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Service, Volume } from '../../model/cluster-model.ts';
+import { file } from '../guest/steps.ts';
 import { slowestResyncMib } from './drbd.ts';
+
+/** The machines of the current editions. The service starts on the first server. */
+export const first = 'nfs01';
+export const second = 'nfs02';
+export const servers = [first, second];
+export const clients = ['sv01', 'sv02'];
+export const peerOf = (server: string): string => (server === first ? second : first);
 
 /** Names and paths that the current editions have in common. */
 export const common = {
@@ -10,8 +19,10 @@ export const common = {
   minor: 0,
   /** Device-mapper device between the loop device and DRBD, which can be made to fail or to stall. */
   dataDisk: 'lab-data',
-  /** The server that holds the service first. */
-  preferred: 'nfs01',
+  preferred: first,
+  domain: 'lab.example',
+  /** The addresses of the network `cluster`. */
+  network: '192.168.33.0/24',
   /** The service address. */
   service: '192.168.33.20',
   nic: 'eth1',
@@ -54,16 +65,16 @@ export function fourMachines(
     ]);
   const cable = 'a cable between the servers: heartbeat and replication';
   return Topology.parse({
-    domain: 'lab.example',
+    domain: common.domain,
     networks: [
-      { name: 'cluster', purpose, cidr: '192.168.33.0/24' },
+      { name: 'cluster', purpose, cidr: common.network },
       ...(crossover === undefined ? [] : [{ name: 'crossover', purpose: cable, cidr: crossover.cidr }]),
     ],
     nodes: [
       machine('sv01', 'client', '192.168.33.11'),
       machine('sv02', 'client', '192.168.33.12'),
-      machine('nfs01', 'server', '192.168.33.21', crossover?.addresses[0]),
-      machine('nfs02', 'server', '192.168.33.22', crossover?.addresses[1]),
+      machine(first, 'server', '192.168.33.21', crossover?.addresses[0]),
+      machine(second, 'server', '192.168.33.22', crossover?.addresses[1]),
     ],
     serviceAddresses: [{ address: `${common.service}/24`, network: 'cluster' }],
   });
@@ -75,4 +86,25 @@ export function node(name: string, role: Node['role'], nics: Nic[]): Node {
 
 export function nic(name: string, network: string, address: string): Nic {
   return { name, network, address };
+}
+
+/** Writes /etc/hosts on every node. Names then resolve to addresses and back without any DNS, which rpc.mountd and statd rely on. */
+export function hostsStep(
+  { nodes, domain }: Topology,
+  services: readonly { name: string; address: string }[],
+  remark: { why?: string } = {},
+): PlanStep {
+  const own = nodes.flatMap((each) =>
+    addressesOf(each).flatMap(({ network, address }) =>
+      network === 'cluster' ? { name: each.name, address } : [],
+    ),
+  );
+  const lines = [
+    '127.0.0.1       localhost',
+    '::1             localhost ip6-localhost ip6-loopback',
+    ...[...own, ...services].map(
+      ({ name, address }) => `${addressOf(address).padEnd(15)} ${name}.${domain} ${name}`,
+    ),
+  ];
+  return file([...clients, ...servers], '/etc/hosts', `${lines.join('\n')}\n`, remark);
 }

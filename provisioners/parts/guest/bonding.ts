@@ -1,5 +1,5 @@
-import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Bond, Node } from '../../../lab/machines/topology.ts';
+import type { PlanStep } from '../../../lab/plans/plan.ts';
 import { file, run } from './steps.ts';
 
 export interface BondOptions {
@@ -75,12 +75,11 @@ export function parseBond(text: string): BondState | undefined {
 }
 
 /** Modes that the lab's switch carries, which forms no groups of ports, and the kernel's words for them in /proc/net/bonding. */
-const modeTitles = {
+const modeTitles: Readonly<Record<string, string>> = {
   'balance-rr': 'load balancing (round-robin)',
   'active-backup': 'fault-tolerance (active-backup)',
-} as const;
-export type BondMode = keyof typeof modeTitles;
-export const bondModes: readonly BondMode[] = ['balance-rr', 'active-backup'];
+};
+export const bondModes = Object.keys(modeTitles);
 
 /** What is wrong with a bond; empty when it is up in its mode with every slave. */
 export function bondFaults(
@@ -93,13 +92,8 @@ export function bondFaults(
     (name) => !state.slaves.some((slave) => slave.name === name && slave.up),
   );
   return [
-    ...(state.mode === titleOf(mode) ? [] : [`mode ${state.mode}`]),
+    ...(state.mode === modeTitles[mode] ? [] : [`mode ${state.mode}`]),
     ...(state.up ? [] : [`${bond.name} is down`]),
     ...lacking.map((name) => `${name} is not up in ${bond.name}`),
   ];
-}
-
-function titleOf(mode: string): string | undefined {
-  const known = bondModes.find((each) => each === mode);
-  return known === undefined ? undefined : modeTitles[known];
 }

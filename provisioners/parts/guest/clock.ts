@@ -1,7 +1,12 @@
 import { addressOn, type Topology } from '../../../lab/machines/topology.ts';
 import type { PlanSection } from '../../../lab/plans/plan.ts';
-import { rsyslogConfig } from './logging.ts';
 import { file, packages, run, wait } from './steps.ts';
+
+/** What chrony.conf(5) has on every node. */
+const chronyConf = `driftfile /var/lib/chrony/chrony.drift
+# Step whenever the clock is off by more than 0.1 s: a machine that was restored wakes up in the past.
+makestep 0.1 -1
+`;
 
 /**
  * Synchronises the clocks, so that the logs of different nodes can be compared.
@@ -12,15 +17,22 @@ export function timeSection(machines: Topology, log: string, articleSection?: st
   const [reference = '', ...followers] = all;
   const source = addressOn(machines, reference, 'cluster');
   const range = machines.networks.find(({ name }) => name === 'cluster')?.cidr ?? '';
+  // The leading "-" leaves the file unsynced, as Debian does for its own logs.
+  const rsyslogConf = `$ActionFileDefaultTemplate RSYSLOG_FileFormat\nlocal0.*\t-${log}\n`;
   return {
     title: 'Clocks and logs',
     ...(articleSection === undefined ? {} : { articleSection }),
     text: `The machines cannot reach the internet, so ${reference} is their time server.`,
     steps: [
       packages(all, ['chrony', 'rsyslog']),
-      file([reference], '/etc/chrony/chrony.conf', chronyOfReference(range)),
-      file(followers, '/etc/chrony/chrony.conf', chronyOfFollower(source)),
-      file(all, '/etc/rsyslog.d/10-lab.conf', rsyslogConfig('local0', log)),
+      file([reference], '/etc/chrony/chrony.conf', `local stratum 8\nallow ${range}\n${chronyConf}`),
+      // iburst and short polls let a node that boots agree within seconds.
+      file(
+        followers,
+        '/etc/chrony/chrony.conf',
+        `server ${source} iburst minpoll 2 maxpoll 4\n${chronyConf}`,
+      ),
+      file(all, '/etc/rsyslog.d/10-lab.conf', rsyslogConf),
       run(all, 'Restart both', ['systemctl restart chrony.service rsyslog.service'], {
         why: `The cluster manager logs to ${log}. Every log line has a timestamp in microseconds.`,
       }),
@@ -28,20 +40,3 @@ export function timeSection(machines: Topology, log: string, articleSection?: st
     ],
   };
 }
-
-/** chrony.conf(5) of the time server. It uses its own clock and asks no other server. */
-export function chronyOfReference(network: string): string {
-  return ['local stratum 8', `allow ${network}`, ...common].join('\n');
-}
-
-/** chrony.conf(5) of the other nodes. `iburst` and short polls let a node that boots agree within seconds. */
-export function chronyOfFollower(reference: string): string {
-  return [`server ${reference} iburst minpoll 2 maxpoll 4`, ...common].join('\n');
-}
-
-const common = [
-  'driftfile /var/lib/chrony/chrony.drift',
-  '# Step whenever the clock is off by more than 0.1 s: a machine that was restored wakes up in the past.',
-  'makestep 0.1 -1',
-  '',
-];

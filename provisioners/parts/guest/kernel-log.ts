@@ -1,10 +1,11 @@
-import type { MonitorEvent } from '../../../lab/stack.ts';
+import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import { isKernelCrash } from '../../../lab/results/kernel-crash.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
-import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import type { MonitorEvent } from '../../../lab/stack.ts';
+import { eventIn, type Meanings } from './logging.ts';
 
 /** What the kernel says about mounts, resynchronisation, NFS, iSCSI, bonds and the loss of a peer (Linux 6.1, DRBD 8.4). */
-const meanings: readonly { pattern: RegExp; kind: EventKind }[] = [
+const meanings: Meanings = [
   { pattern: /^EXT4-fs \((?<subject>\w+)\): mounted filesystem\b/, kind: 'mounted' },
   { pattern: /^EXT4-fs \((?<subject>\w+)\): unmounting filesystem\b/, kind: 'unmounted' },
   { pattern: /^XFS \((?<subject>\w+)\): Ending (?:clean mount|recovery)\b/, kind: 'mounted' },
@@ -23,6 +24,10 @@ const meanings: readonly { pattern: RegExp; kind: EventKind }[] = [
   { pattern: /^(?<subject>session\d+): session recovery timed out/, kind: 'session-given-up' },
   { pattern: /^\w+: \(slave (?<subject>\w+)\): link status definitely down/, kind: 'slave-down' },
   { pattern: /^\w+: \(slave (?<subject>\w+)\): link status definitely up/, kind: 'slave-up' },
+  {
+    pattern: /\b(?:error|BUG|Oops|panic|blocked for more than|^drbd_khelper|I\/O error|split-brain)\b/i,
+    kind: 'log',
+  },
 ];
 
 /** A line of /var/log/kern.log. */
@@ -31,19 +36,5 @@ export function parseKernelLine(line: string): MonitorEvent<EventKind> | undefin
   if (parsed?.tag !== 'kernel') return undefined;
   const text = parsed.text.replace(/^\[ *\d+\.\d+\] +/, '').trimEnd();
   if (isKernelCrash(text)) return { source: 'kernel', kind: 'kernel-crashed', text, guestMs: parsed.guestMs };
-  for (const { pattern, kind } of meanings) {
-    const match = pattern.exec(text);
-    if (match === null) continue;
-    const subject = match.groups?.['subject'];
-    return {
-      source: 'kernel',
-      kind,
-      text,
-      guestMs: parsed.guestMs,
-      ...(subject === undefined ? {} : { subject }),
-    };
-  }
-  return /\b(?:error|BUG|Oops|panic|blocked for more than|^drbd_khelper|I\/O error|split-brain)\b/i.test(text)
-    ? { source: 'kernel', kind: 'log', text, guestMs: parsed.guestMs }
-    : undefined;
+  return eventIn({ text, guestMs: parsed.guestMs }, 'kernel', meanings);
 }

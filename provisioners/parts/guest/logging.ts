@@ -1,12 +1,5 @@
-import type { Monitor } from '../../../lab/stack.ts';
-
-/**
- * rsyslog: stamps of RFC 3339 with microseconds everywhere, and heartbeat's facility in a file of its own. The leading
- * "-" leaves the file unsynced, as Debian does for its own logs.
- */
-export function rsyslogConfig(facility: string, file: string): string {
-  return ['$ActionFileDefaultTemplate RSYSLOG_FileFormat', `${facility}.*\t-${file}`, ''].join('\n');
-}
+import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import type { Monitor, MonitorEvent } from '../../../lab/stack.ts';
 
 /** Follows log files until the input closes. */
 export function followLogs(node: string, files: readonly string[], parse: Monitor['parse']): Monitor {
@@ -17,4 +10,18 @@ export function followLogs(node: string, files: readonly string[], parse: Monito
       'tail=$!; cat >/dev/null; kill $tail 2>/dev/null; exit 0',
     parse,
   };
+}
+
+/** What the lines of a log mean that match a pattern. Its group `subject` says what the event is about. */
+export type Meanings = readonly { pattern: RegExp; kind: EventKind }[];
+
+/** Returns the event of the first pattern that a line matches. */
+export function eventIn(
+  { text, guestMs }: { text: string; guestMs: number },
+  source: MonitorEvent['source'],
+  meanings: Meanings,
+): MonitorEvent<EventKind> | undefined {
+  const meaning = meanings.find(({ pattern }) => pattern.test(text));
+  const subject = meaning?.pattern.exec(text)?.groups?.['subject'];
+  return meaning && { source, kind: meaning.kind, text, guestMs, ...(subject !== undefined && { subject }) };
 }

@@ -1,5 +1,5 @@
 import type { PlanStep } from '../../../lab/plans/plan.ts';
-import { file, packages, run, wait } from './steps.ts';
+import { file, packages, startService, wait } from './steps.ts';
 
 export interface MysqlOptions {
   /** As the option file spells it: READ-COMMITTED ... */
@@ -25,12 +25,7 @@ export function mysqlSteps(nodes: readonly string[], options: MysqlOptions): Pla
     file(nodes, '/etc/mysql/mariadb.conf.d/90-lab.cnf', mysqlConf(options), {
       why: 'Unlike SET GLOBAL, an option file still applies after a restart.',
     }),
-    run(
-      nodes,
-      'Start it, now and at every boot',
-      ['systemctl enable --no-reload mariadb.service', 'systemctl restart mariadb.service'],
-      { timeoutMs: 300_000 },
-    ),
+    startService(nodes, 'it', 'mariadb.service', { timeoutMs: 300_000 }),
     wait(
       nodes,
       'MySQL to use this isolation level',

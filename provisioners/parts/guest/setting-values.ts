@@ -1,6 +1,11 @@
 import { z } from 'zod';
+import type { SettingValue } from '../../../lab/plans/plan.ts';
+import type { Setting } from '../../../lab/stack.ts';
 
 /** Values of settings, from the text of `--set` or from YAML. Every refusal says the rule. */
+
+/** The same default in both editions. */
+export const both = (value: SettingValue): Setting['defaults'] => ({ period: value, current: value });
 
 /** Seconds, e.g. 10 or 0.5; a text may end in "s" or "ms". */
 export function secondsBetween(min: number, max: number): z.ZodType<number> {
@@ -36,13 +41,9 @@ export function wholeNumberBetween(min: number, max: number): z.ZodType<number> 
 }
 
 /** A score of Pacemaker that favours: INFINITY, which is 1000000, or less. */
-export const scoreAbove0: z.ZodType<string | number> = z.unknown().transform((value, context) => {
-  if (value === 'INFINITY') return value;
-  const score = wholeNumberBetween(1, 1_000_000).safeParse(value);
-  if (score.success) return score.data;
-  context.addIssue({ code: 'custom', message: 'INFINITY or a whole number from 1 to 1000000' });
-  return z.NEVER;
-});
+export const scoreAbove0 = schemaOf('INFINITY or a whole number from 1 to 1000000', (value) =>
+  value === 'INFINITY' ? value : wholeNumberBetween(1, 1_000_000).safeParse(value).data,
+);
 
 /** A size, kept as a whole number of MiB: 512, 512M and 0.5G are one value. */
 export function mebibytesBetween(min: number, max: number): z.ZodType<number> {
@@ -52,19 +53,16 @@ export function mebibytesBetween(min: number, max: number): z.ZodType<number> {
 
 /** One of a few words; numbers count as their text, for YAML reads 4.1 as a number. */
 export function oneOf(...words: readonly string[]): z.ZodType<string> {
-  return z.unknown().transform((value, context) => {
+  return schemaOf(`one of ${words.join(', ')}`, (value) => {
     const text = typeof value === 'number' ? String(value) : value;
-    if (typeof text === 'string' && words.includes(text)) return text;
-    context.addIssue({ code: 'custom', message: `one of ${words.join(', ')}` });
-    return z.NEVER;
+    return words.find((word) => word === text);
   });
 }
 
-export const flag: z.ZodType<boolean> = z.unknown().transform((value, context) => {
+export const flag = schemaOf('on or off', (value) => {
   if (value === true || value === 'on' || value === 'yes' || value === 'true') return true;
   if (value === false || value === 'off' || value === 'no' || value === 'false') return false;
-  context.addIssue({ code: 'custom', message: 'on or off' });
-  return z.NEVER;
+  return undefined;
 });
 
 /** Comma separated words, nothing that a shell, fstab(5) or haresources could read otherwise. */
@@ -98,13 +96,21 @@ function quantity(
   max: number,
   units: Readonly<Record<string, number>>,
 ): z.ZodType<number> {
-  return z.unknown().transform((value, context) => {
+  return schemaOf(rule, (value) => {
     const text = typeof value === 'number' ? String(value) : typeof value === 'string' ? value : '';
     const [, digits, unit] = /^(\d+(?:\.\d+)?) ?([A-Za-z]*)$/.exec(text) ?? [];
     const factor = unit === undefined || !Object.hasOwn(units, unit) ? undefined : units[unit];
     const found =
       digits === undefined || factor === undefined ? NaN : Math.round(Number(digits) * factor * 1e6) / 1e6;
-    if (found >= min && found <= max) return found;
+    return found >= min && found <= max ? found : undefined;
+  });
+}
+
+/** @param read returns undefined for a value that breaks the rule */
+function schemaOf<T>(rule: string, read: (value: unknown) => T | undefined): z.ZodType<T> {
+  return z.unknown().transform((value, context) => {
+    const found = read(value);
+    if (found !== undefined) return found;
     context.addIssue({ code: 'custom', message: rule });
     return z.NEVER;
   });

@@ -37,3 +37,23 @@ export function wait(
   const { timeoutMs = 120_000, ...rest } = extra;
   return { kind: 'wait', title: `Wait for ${awaited}`, nodes, awaited, until, timeoutMs, ...rest };
 }
+
+/** Starts a service with its new configuration, now and at every boot. @param what e.g. `the mail server` */
+export function startService(
+  nodes: readonly string[],
+  what: string,
+  unit: string,
+  extra: { timeoutMs?: number } = {},
+): RunStep {
+  const commands = [`systemctl enable --no-reload ${unit}`, `systemctl restart ${unit}`];
+  return run(nodes, `Start ${what}, now and at every boot`, commands, extra);
+}
+
+/** Returns commands that add a mount to fstab(5). `noauto`: with a hard mount a boot without the service would wait for it for ever. */
+export function fstabCommands(source: string, folder: string, type: string, ...options: string[]): string[] {
+  return [
+    `mkdir -p ${folder}`,
+    `sed -i '\\# ${folder} ${type} #d' /etc/fstab`,
+    `echo '${source} ${folder} ${type} ${['noauto', '_netdev', ...options].join(',')} 0 0' >> /etc/fstab`,
+  ];
+}

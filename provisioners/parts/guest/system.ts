@@ -1,8 +1,8 @@
-import { impliedSettings } from '../../../lab/results/implied-settings.ts';
 import { currentSystems } from '../../../lab/platforms/current-systems.ts';
 import type { Platform } from '../../../lab/platforms/platform.ts';
+import { impliedSettings } from '../../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import { oneOf } from './setting-values.ts';
+import { both, oneOf } from './setting-values.ts';
 
 const standard = String(impliedSettings['system']);
 
@@ -11,7 +11,7 @@ export const systemSetting: Setting = {
   name: 'system',
   description:
     'Operating system of the machines. The period edition ignores it and uses that of the article.',
-  defaults: { period: standard, current: standard },
+  defaults: both(standard),
   schema: oneOf(...currentSystems.map(({ name }) => name)),
 };
 
@@ -26,4 +26,13 @@ export function systemOf(settings: Settings = {}): Platform {
 /** Returns its name and version, e.g. Debian 12. */
 export function systemTitle(settings: Settings): string {
   return systemOf(settings).title.replace(/ \(.*/, '');
+}
+
+/** Shell command that prints `name version` lines of the guest system, its kernel, DRBD's module and these packages. */
+export function versionsOf(packages: readonly string[]): string {
+  return (
+    '(. /etc/os-release && echo "$ID $(cat /etc/debian_version || echo "$VERSION_ID")") 2>/dev/null; ' +
+    'echo "kernel $(uname -r)"; sed -n "s/^version: \\([^ ]*\\).*/drbd-module \\1/p" /proc/drbd 2>/dev/null; ' +
+    `dpkg-query -W -f '\${Package} \${Version}\\n' ${packages.join(' ')} 2>/dev/null || :`
+  );
 }

@@ -1,9 +1,10 @@
-import type { MonitorEvent } from '../../../lab/stack.ts';
-import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
+import type { MonitorEvent } from '../../../lab/stack.ts';
+import { eventIn, type Meanings } from '../guest/logging.ts';
 
 /** What the lines of heartbeat 3.0.6 and its resource scripts mean; texts from its binary and ResourceManager. */
-const meanings: readonly { pattern: RegExp; kind: EventKind }[] = [
+const meanings: Meanings = [
   { pattern: /\bnode (?<subject>\S+): is dead$/, kind: 'peer-dead' },
   { pattern: /\bLate heartbeat: Node (?<subject>\S+): interval/, kind: 'peer-late' },
   { pattern: /\bStatus update for node (?<subject>\S+): status active$/, kind: 'peer-active' },
@@ -29,12 +30,8 @@ export function parseHeartbeatLine(line: string): MonitorEvent<EventKind> | unde
   if (parsed === undefined) return undefined;
   const { guestMs, tag } = parsed;
   const text = parsed.text.replace(/^\[\d+\]: /, '').trimEnd();
-  for (const { pattern, kind } of meanings) {
-    const match = pattern.exec(text);
-    if (match === null) continue;
-    const subject = match.groups?.['subject'];
-    return { source: 'cluster', kind, text, guestMs, ...(subject === undefined ? {} : { subject }) };
-  }
+  const event = eventIn({ text, guestMs }, 'cluster', meanings);
+  if (event !== undefined) return event;
   return /\b(?:WARN|ERROR|CRIT|EMERG)/i.test(text)
     ? { source: 'cluster', kind: 'log', text: `${tag}: ${text}`, guestMs }
     : undefined;

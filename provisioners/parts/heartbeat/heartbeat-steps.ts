@@ -1,38 +1,47 @@
-import type { PlanStep } from '../../../lab/plans/plan.ts';
-import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
-import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { serversOf, type Topology } from '../../../lab/machines/topology.ts';
-import { authKeys, haCf, type HaCfOptions } from './heartbeat.ts';
+import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { Secrets, Settings } from '../../../lab/stack.ts';
+import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
+import { first, peerOf, servers } from '../cluster/machines.ts';
 import { file, run, wait } from '../guest/steps.ts';
 import { defaultBaud, hasSerialLine, serialPort } from './heartbeat-media.ts';
 import { safeguardLines } from './safeguards.ts';
 
-/** Returns ha.cf for the settings. @param media the network that heartbeat uses, and the speed of a serial line */
-export function haCfOf(
-  machines: Topology,
-  settings: Settings,
-  { baud = defaultBaud, ...network }: Pick<HaCfOptions, 'interfaces' | 'peer'> & { baud?: number },
-): string {
-  return haCf({
-    ...network,
-    ...(hasSerialLine(settings) ? { serial: { device: serialPort, baud } } : {}),
-    times: {
-      keepalive: numberSetting(settings, 'keepalive'),
-      deadtime: numberSetting(settings, 'deadtime'),
-      warntime: numberSetting(settings, 'warntime'),
-      initdead: numberSetting(settings, 'initdead'),
-    },
-    autoFailback: flagSetting(settings, 'autoFailback'),
-    nodes: serversOf(machines).map(({ name }) => name),
-    more: safeguardLines(settings, machines),
-  });
+/** Returns the line of ha.cf for one of its times, in plain seconds or in milliseconds. warntime=0 stands for half of deadtime. */
+export function timeLine(settings: Settings, name: string): string {
+  const given = numberSetting(settings, name);
+  const seconds = name === 'warntime' && given === 0 ? numberSetting(settings, 'deadtime') / 2 : given;
+  return `${name} ${Number.isInteger(seconds) ? seconds : `${Math.round(seconds * 1000)}ms`}`;
+}
+
+/**
+ * Returns ha.cf(5) of a cluster that manages resources itself (haresources), without Pacemaker.
+ * @param medium the line that says how heartbeat uses the network, e.g. `bcast eth1`
+ */
+export function haCfOf(machines: Topology, settings: Settings, medium: string, baud = defaultBaud): string {
+  return [
+    'logfacility local0',
+    ...['keepalive', 'deadtime', 'warntime', 'initdead'].map((name) => timeLine(settings, name)),
+    medium,
+    ...(hasSerialLine(settings) ? [`baud ${baud}`, `serial ${serialPort}`] : []),
+    `auto_failback ${flagSetting(settings, 'autoFailback') ? 'on' : 'off'}`,
+    ...serversOf(machines).map(({ name }) => `node ${name}`),
+    ...safeguardLines(settings, machines),
+    '',
+  ].join('\n');
+}
+
+/** Writes haresources. @param resources in the order of their start, each with its arguments */
+export function haResourcesStep(resources: readonly (readonly string[])[], why: string): PlanStep {
+  const line = [first, ...resources.map((words) => words.join('::'))].join(' ');
+  return file(servers, '/etc/ha.d/haresources', `${line}\n`, { why });
 }
 
 /** @throws TypeError when the caller made no secret authkeys: a known one would be worse than none */
 export function authKeysStep(servers: readonly string[], secrets: Secrets): PlanStep {
   const secret = secrets['authkeys'];
   if (secret === undefined) throw new TypeError('no secret authkeys was given');
-  return file(servers, '/etc/ha.d/authkeys', authKeys(secret), { mode: 0o600, secret: true });
+  return file(servers, '/etc/ha.d/authkeys', `auth 1\n1 sha1 ${secret}\n`, { mode: 0o600, secret: true });
 }
 
 /**
@@ -90,8 +99,7 @@ function startStep(servers: readonly string[]): PlanStep {
 }
 
 /** Waits until the servers see each other. */
-export function seeEachOther(servers: readonly string[]): PlanStep[] {
-  const peerOf = (name: string): string => servers.find((each) => each !== name) ?? '';
+export function seeEachOther(): PlanStep[] {
   return servers.map((name) =>
     wait(
       [name],

@@ -1,8 +1,8 @@
 import type { PlanSection, PlanStep } from '../../../lab/plans/plan.ts';
-import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
+import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
 import { file, packages, run } from '../guest/steps.ts';
-import { heartbeatTime } from './heartbeat.ts';
+import { timeLine } from './heartbeat-steps.ts';
 
 /** The commands and files that the articles of heartbeat-sarge and heartbeat-etch-iscsi have in common. */
 
@@ -79,7 +79,7 @@ export function heartbeatSection(
 
 /** Directives that the articles lack follow those they have, and only if the setting differs from heartbeat's default. */
 function haCf(settings: Settings, end: readonly string[]): string {
-  const line = (name: string): string => `${name} ${heartbeatTime(numberSetting(settings, name))}`;
+  const line = (name: string): string => timeLine(settings, name);
   return [
     'logfacility     local0',
     line('keepalive'),

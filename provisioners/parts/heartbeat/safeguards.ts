@@ -2,7 +2,7 @@ import { addressOn, clientsOf, type Topology } from '../../../lab/machines/topol
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { flag } from '../guest/setting-values.ts';
+import { both, flag } from '../guest/setting-values.ts';
 import { run } from '../guest/steps.ts';
 import { hasSerialLine } from './heartbeat-media.ts';
 
@@ -16,7 +16,7 @@ export const safeguardSettings: readonly Setting[] = [
     description:
       'Whether a standby that lost its replication refuses to take over, since its data is old. Needs heartbeat.media=eth+serial. ' +
       'The period edition ignores it.',
-    defaults: { period: false, current: false },
+    defaults: both(false),
     schema: flag,
   },
   {
@@ -24,7 +24,7 @@ export const safeguardSettings: readonly Setting[] = [
     description:
       'Whether the service moves away from a server that cannot reach the clients. Needs heartbeat.media=eth+serial. The period ' +
       'edition ignores it.',
-    defaults: { period: false, current: false },
+    defaults: both(false),
     schema: flag,
   },
 ];

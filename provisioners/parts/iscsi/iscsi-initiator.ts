@@ -1,11 +1,13 @@
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { Advice } from '../../../lab/results/record.ts';
-import type { Budget, MonitorEvent } from '../../../lab/stack.ts';
+import type { Budget, MonitorEvent, Setting, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientKernelLog } from '../cluster/clients.ts';
 import { followLogs } from '../guest/logging.ts';
+import { both, wholeSecondsBetween } from '../guest/setting-values.ts';
 
 /** Times of open-iscsi, in seconds, as its documentation names them (iscsid.conf). */
 export interface InitiatorTimes {
@@ -15,6 +17,38 @@ export interface InitiatorTimes {
   noopInterval: number;
   noopTimeout: number;
   loginTimeout: number;
+}
+
+export const initiatorSettings: Setting[] = [
+  time(
+    'replacementTimeout',
+    'How long disk operations wait for a lost session before they fail.',
+    120,
+    1,
+    86_400,
+  ),
+  time('noopInterval', 'Silence after which a client pings the target; 0 disables pings.', 5, 0),
+  time('noopTimeout', 'How long a client waits for the response to a ping.', 5, 0),
+  time('loginTimeout', 'Time limit for connecting and logging in.', 15, 1),
+];
+
+function time(name: keyof InitiatorTimes, meaning: string, seconds: number, min: number, max = 600): Setting {
+  return {
+    name: `iscsi.${name}`,
+    description: `${meaning} The default is that of open-iscsi.`,
+    unit: 's',
+    defaults: both(seconds),
+    schema: wholeSecondsBetween(min, max),
+  };
+}
+
+export function initiatorTimes(values: Settings): InitiatorTimes {
+  return {
+    replacementTimeout: numberSetting(values, 'iscsi.replacementTimeout'),
+    noopInterval: numberSetting(values, 'iscsi.noopInterval'),
+    noopTimeout: numberSetting(values, 'iscsi.noopTimeout'),
+    loginTimeout: numberSetting(values, 'iscsi.loginTimeout'),
+  };
 }
 
 /** iscsid.conf of open-iscsi 2.1; what is left out has its default. */

@@ -1,8 +1,11 @@
+import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Advice } from '../../../lab/results/record.ts';
 import type { Budget, Settings, Takeover } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { sum } from '../../model/budget.ts';
 import type { Clients } from '../../model/cluster-model.ts';
+import { clients } from '../cluster/machines.ts';
+import { wait } from '../guest/steps.ts';
 import { nfsPatience } from './nfs-options.ts';
 
 /** Mount options in the order of fstab(5). */
@@ -10,9 +13,14 @@ export function nfsMountOptions(version: string, options: string): string {
   return [options, `vers=${version}`].filter((word) => word !== '').join(',');
 }
 
-/** A line of fstab(5). `noauto`: with a hard mount a boot without the service would wait for it for ever. */
-export function nfsFstabLine(source: string, directory: string, options: string): string {
-  return `${source} ${directory} nfs noauto,_netdev,${options} 0 0`;
+/** Waits until the clients reach the folder of the writers through their mount. */
+export function mountRespondsStep(layout: { clientMountPoint: string; recordsFolder: string }): PlanStep {
+  const { clientMountPoint: folder, recordsFolder } = layout;
+  return wait(
+    clients,
+    'the mount to respond',
+    `ls -d ${folder}/${recordsFolder} && grep ' ${folder} nfs' /proc/mounts`,
+  );
 }
 
 /** First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c, XS_TCP_INIT_REEST_TO). */
@@ -31,6 +39,9 @@ export interface ClientState {
   leaseSeconds: number;
   graceSeconds: number;
 }
+
+/** The defaults of the kernel. */
+export const kernelTimes: ClientState = { leaseSeconds: 90, graceSeconds: 90 };
 
 export function nfsTimes(settings: Settings): ClientState {
   return {

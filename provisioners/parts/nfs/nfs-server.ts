@@ -1,48 +1,23 @@
+import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
+import { common, servers } from '../cluster/machines.ts';
+import { file, run } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
-
-/** exports(5). A fixed fsid keeps file handles valid whatever device number the file system has on the other server. */
-export function exportsFile(path: string, network: string): string {
-  return `${path} ${network}(rw,no_root_squash,sync,no_subtree_check,fsid=1)\n`;
-}
-
-/** /etc/nfs.conf.d: nfs.conf(5). */
-export function nfsConf(options: {
-  threads: number;
-  leaseTime: number;
-  graceTime: number;
-  serviceAddress: string;
-}): string {
-  return [
-    '[nfsd]',
-    `threads=${options.threads}`,
-    `lease-time=${options.leaseTime}`,
-    `grace-time=${options.graceTime}`,
-    'vers3=y',
-    'vers4=y',
-    'vers4.1=y',
-    'vers4.2=y',
-    '',
-    '# Clients hold their locks with the service address: notices of a restart must come from it, at every takeover.',
-    '[sm-notify]',
-    `outgoing-addr=${options.serviceAddress}`,
-    'force=1',
-    '',
-  ].join('\n');
-}
+import type { ClientState } from './nfs-client.ts';
 
 /**
- * Drop-in of nfs-server.service. NFSv4.1 clients compare the server's scope, which the kernel takes from the host name of
+ * Writes a drop-in of nfs-server.service. NFSv4.1 clients compare the server's scope, which the kernel takes from the host name of
  * the process that starts nfsd (RFC 8881, 2.10.4); both servers must show one name or clients refuse to reclaim.
  */
-export function nfsScopeDropIn(scope: string): string {
-  return [
+export function nfsScopeStep(why: string): PlanStep {
+  const dropIn = [
     '[Service]',
     'ExecStart=',
-    `ExecStart=/usr/bin/unshare --uts /bin/sh -c 'hostname ${scope} && exec /usr/sbin/rpc.nfsd'`,
+    `ExecStart=/usr/bin/unshare --uts /bin/sh -c 'hostname nfs.${common.domain} && exec /usr/sbin/rpc.nfsd'`,
     '',
   ].join('\n');
+  return file(servers, '/etc/systemd/system/nfs-server.service.d/lab.conf', dropIn, { why });
 }
 
 /** Units that keep files of /var/lib/nfs open; none may run while the replicated device moves. */
@@ -70,4 +45,55 @@ export function unusedNfsUnits(settings: Settings): string[] {
  */
 export function nfsResourceScript(): string {
   return guestProgram(new URL('nfs-resource.sh', import.meta.url), { units: nfsUnits.join(' ') });
+}
+
+/**
+ * Sets up an NFSv4 server that Pacemaker starts, and whose clients keep their locks when it moves.
+ * @param clientsDirectory where nfsdcld lists the clients; on the replicated disk
+ */
+export function nfs4ServerSteps(
+  settings: Settings,
+  state: ClientState,
+  clientsDirectory: string,
+): PlanStep[] {
+  const conf = `[nfsd]
+threads=8
+vers3=n
+lease-time=${state.leaseSeconds}
+grace-time=${state.graceSeconds}
+
+[nfsdcld]
+storagedir=${clientsDirectory}
+`;
+  const unwanted = 'rpc-statd.service rpc-statd-notify.service rpcbind.service rpcbind.socket';
+  const idle = [
+    'nfs-server.service nfs-client.target nfs-blkmap.service nfsdcld.service',
+    ...unusedNfsUnits(settings),
+  ].join(' ');
+  const initScript = '/etc/init.d/nfs-kernel-server';
+  return [
+    run(servers, 'Stop NFS, and do not start it at boot', [
+      `systemctl disable --no-reload ${idle}`,
+      `systemctl mask --no-reload ${unwanted}`,
+      `systemctl daemon-reload`,
+      `systemctl stop ${idle} ${unwanted}`,
+    ]),
+    file(servers, '/etc/nfs.conf.d/lab.conf', conf, {
+      why: 'nfsdcld records which clients may reclaim their locks. The next server needs this record.',
+    }),
+    nfsScopeStep(
+      'After a failover, clients reclaim their locks only if the server has the same name as before.',
+    ),
+    run(
+      servers,
+      'Let Pacemaker control NFS through systemd',
+      [
+        `dpkg-statoverride --list ${initScript} || dpkg-statoverride --update --add root root 0644 ${initScript}`,
+        'systemctl daemon-reload',
+      ],
+      {
+        why: 'While the init script is executable, the resource agent prefers it. It leaves nfsdcld running, so that the replicated disk cannot be unmounted.',
+      },
+    ),
+  ];
 }

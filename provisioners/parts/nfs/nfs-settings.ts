@@ -1,7 +1,7 @@
-import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { wholeSecondsBetween } from '../guest/setting-values.ts';
+import { both, wholeSecondsBetween } from '../guest/setting-values.ts';
 
 /** Times for which a server keeps the state of NFSv4 clients. `note` is an addition to the descriptions. */
 export const nfsTimeSettings = (note = ''): Setting[] => [
@@ -9,7 +9,7 @@ export const nfsTimeSettings = (note = ''): Setting[] => [
     name: 'nfs.leaseTime',
     description: `How long the server keeps the state of an NFSv4 client that is silent. The default is that of the kernel${note}.`,
     unit: 's',
-    defaults: { period: 90, current: 90 },
+    defaults: both(90),
     schema: wholeSecondsBetween(10, 3600),
   },
   {
@@ -18,7 +18,7 @@ export const nfsTimeSettings = (note = ''): Setting[] => [
       'How long clients may reclaim their locks after the NFS server starts. During this time, new locks and new NFSv4 ' +
       `opens are refused. It ends early when all clients have reclaimed. The default is that of the kernel${note}.`,
     unit: 's',
-    defaults: { period: 90, current: 90 },
+    defaults: both(90),
     schema: wholeSecondsBetween(10, 3600),
   },
 ];

@@ -1,7 +1,8 @@
 // When systemd starts and stops Corosync. Both matter in a cluster that fences.
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import { flag } from '../guest/setting-values.ts';
+import { servers } from '../cluster/machines.ts';
+import { both, flag } from '../guest/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
 import { detectionMs } from './pacemaker-takeover.ts';
 
@@ -11,14 +12,14 @@ export const corosyncUnitSettings = (isOn: boolean): Setting[] => [
     description:
       'Whether Corosync waits after a boot until the other server has noticed the loss. If a fenced server is back sooner, ' +
       'Pacemaker can exit there and stay down.',
-    defaults: { period: isOn, current: isOn },
+    defaults: both(isOn),
     schema: flag,
   },
   {
     name: 'corosync.stopsWithPacemaker',
     description:
       "Whether stopping Pacemaker also stops Corosync. Otherwise DRBD's fence-peer handler can delay the handover by 90 s.",
-    defaults: { period: isOn, current: isOn },
+    defaults: both(isOn),
     schema: flag,
   },
 ];
@@ -28,19 +29,15 @@ export function bootDelaySeconds(values: Settings): number {
   return values['corosync.bootDelay'] === true ? Math.ceil(detectionMs(values) / 1000) + 1 : 0;
 }
 
-export function corosyncUnitSteps(
-  servers: readonly string[],
-  values: Settings,
-  bootDelay = bootDelaySeconds(values),
-): PlanStep[] {
+export function corosyncUnitSteps(values: Settings, bootDelay: number): PlanStep[] {
   return [
-    ...(values['corosync.stopsWithPacemaker'] === true ? stopTogetherSteps(servers) : []),
-    ...(bootDelay === 0 ? [] : bootDelaySteps(servers, bootDelay)),
+    ...(values['corosync.stopsWithPacemaker'] === true ? stopTogetherSteps() : []),
+    ...(bootDelay === 0 ? [] : bootDelaySteps(bootDelay)),
   ];
 }
 
 /** It waits for an uptime, so that a slow boot or a restart of Corosync takes no longer. */
-function bootDelaySteps(servers: readonly string[], seconds: number): PlanStep[] {
+function bootDelaySteps(seconds: number): PlanStep[] {
   const dropIn = `[Service]
 ExecStartPre=/bin/sh -c 'IFS=. read up rest </proc/uptime; [ $$up -ge ${seconds} ] || sleep $$((${seconds} - up))'
 TimeoutStartSec=${seconds + 90}
@@ -54,7 +51,7 @@ TimeoutStartSec=${seconds + 90}
 }
 
 /** Stops Corosync whenever Pacemaker is stopped, as `pcs cluster stop` does. A restart of Pacemaker leaves it running. */
-function stopTogetherSteps(servers: readonly string[]): PlanStep[] {
+function stopTogetherSteps(): PlanStep[] {
   return [
     file(servers, '/etc/systemd/system/corosync.service.d/stop.conf', '[Unit]\nStopWhenUnneeded=yes\n', {
       why: 'If a server runs Corosync without Pacemaker, crm-fence-peer.sh on its peer waits 90 s for it to be fenced, and so do the clients.',

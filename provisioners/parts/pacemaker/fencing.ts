@@ -1,12 +1,12 @@
 import { fenceAgentPath, fenceDevice } from '../../../lab/fabric/fencing.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
-import { textSetting } from '../../../lab/stack/settings.ts';
-import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
-import { guestProgram } from '../../../lab/util/guest-program.ts';
-import type { Constraint, Primitive } from './pacemaker-cib.ts';
-import { file, run } from '../guest/steps.ts';
-import { wholeSecondsBetween } from '../guest/setting-values.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
+import { textSetting } from '../../../lab/stack/settings.ts';
+import { guestProgram } from '../../../lab/util/guest-program.ts';
+import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
+import { both, wholeSecondsBetween } from '../guest/setting-values.ts';
+import { file, run } from '../guest/steps.ts';
+import type { ClusterConfiguration } from './pacemaker-cib.ts';
 
 /**
  * A fence agent (ClusterLabs, FenceAgentAPI.md): options on standard input, or as arguments when a person runs it. Status 0 is
@@ -46,10 +46,9 @@ export function fenceDeviceOf(server: string): string {
 }
 
 /** One device for each server; a device runs on a server that it is not to fence. */
-export function fenceDevices(servers: readonly string[]): {
-  resources: Primitive[];
-  constraints: Constraint[];
-} {
+export function fenceDevices(
+  servers: readonly string[],
+): Pick<ClusterConfiguration, 'resources' | 'constraints'> {
   return {
     resources: servers.map((server) => ({
       kind: 'primitive',
@@ -84,7 +83,7 @@ export function fencingDelaySetting(seconds: number): Setting {
       'How long the standby waits before it fences the active server. If the servers lose each other, the active one is ' +
       'then faster and survives. Each crash of the active server takes this much longer.',
     unit: 's',
-    defaults: { period: seconds, current: seconds },
+    defaults: both(seconds),
     schema: wholeSecondsBetween(0, 60),
   };
 }

@@ -1,18 +1,33 @@
-import { addressOn, serversOf, type Topology } from '../../../lab/machines/topology.ts';
+import { addressOn, type Topology } from '../../../lab/machines/topology.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
-import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import { common } from '../cluster/machines.ts';
+import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
+import { common, first, servers } from '../cluster/machines.ts';
+import { both, millisecondsBetween } from '../guest/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
-import { millisecondsBetween } from '../guest/setting-values.ts';
-import { corosyncConf, type CorosyncOptions } from './corosync.ts';
+import { nfsMountOptions } from '../nfs/nfs-client.ts';
 import { corosyncUnitSteps } from './corosync-unit.ts';
+import { corosyncConf, type CorosyncOptions } from './corosync.ts';
 import { fenceDevices, fences, quorumPolicy } from './fencing.ts';
 import type { ClusterConfiguration } from './pacemaker-cib.ts';
 import { fencePeerStep, membersStep } from './pacemaker-steps.ts';
 
 /** Steps and settings of clusters in which Pacemaker moves an NFS server. */
+
+export const pacemakerLayout = {
+  ...common,
+  resource: 'nfs',
+  serviceName: 'nfsvip',
+  /** Where the clients mount the export. */
+  clientMountPoint: '/mnt',
+  /** Folder of the writers, below the export. */
+  recordsFolder: 'lab',
+  /** What Corosync, Pacemaker and its agents tell syslog, with microseconds. */
+  clusterLog: '/var/log/ha-log',
+  /** Where the plan leaves the configuration of Pacemaker. */
+  cib: '/root/lab-cib.xml',
+} as const;
 
 /** Id of the constraint that brings the service up on the first server, and is deleted then. */
 const firstPlace = 'first-place';
@@ -24,14 +39,14 @@ export function tokenSetting(ms: number): Setting {
       'Silence after which Corosync forms a new membership. A node that does not join within the consensus time, 1.2 ' +
       'times as long, counts as lost (corosync.conf(5)).',
     unit: 'ms',
-    defaults: { period: ms, current: ms },
+    defaults: both(ms),
     schema: millisecondsBetween(500, 120_000),
   };
 }
 
 /** @param further networks besides `cluster` over which the servers hear each other */
 export function clusterNodes(machines: Topology, further: readonly string[] = []): CorosyncOptions['nodes'] {
-  return serversOf(machines).map(({ name }, n) => ({
+  return servers.map((name, n) => ({
     id: n + 1,
     name,
     address: addressOn(machines, name, 'cluster'),
@@ -53,7 +68,6 @@ export function corosyncSteps(
   settings: Settings,
   { logFile, atBoot, bootDelaySeconds, ...remark }: CorosyncStart,
 ): PlanStep[] {
-  const servers = nodes.map(({ name }) => name);
   const tokenMs = numberSetting(settings, 'token');
   const conf = corosyncConf({ clusterName: 'lab', tokenMs, nodes, logFile, facility: 'local0' });
   const start = 'systemctl start pacemaker.service';
@@ -67,7 +81,7 @@ export function corosyncSteps(
         ])
       : run(servers, 'Start Pacemaker', [start]),
     membersStep(servers),
-    ...corosyncUnitSteps(servers, settings, bootDelaySeconds),
+    ...corosyncUnitSteps(settings, bootDelaySeconds),
     ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
   ];
 }
@@ -83,7 +97,7 @@ export function nfsConfiguration(
   own: ClusterConfiguration,
 ): ClusterConfiguration {
   const fenced = fences(settings);
-  const devices = fenceDevices(fenced ? own.nodes.map(({ name }) => name) : []);
+  const devices = fenceDevices(fenced ? servers : []);
   return {
     ...own,
     properties: {
@@ -108,7 +122,7 @@ export function nfsConfiguration(
         id: firstPlace,
         resource: 'drbd-master',
         role: 'Promoted',
-        node: common.preferred,
+        node: first,
         score,
       },
     ],
@@ -118,9 +132,16 @@ export function nfsConfiguration(
 /** @param afterwards a sentence on where the service runs without the constraint */
 export function removeFirstPlaceStep(afterwards: string): PlanStep {
   return run(
-    [common.preferred],
+    [first],
     'Remove the constraint that chose the first server',
     [`cibadmin --delete --xml-text '<rsc_location id="${firstPlace}"/>'`],
-    { why: `It made the service start on ${common.preferred}. ${afterwards}` },
+    { why: `It made the service start on ${first}. ${afterwards}` },
   );
+}
+
+/** Returns the command that mounts a folder of the service on a client, unless it is mounted. */
+export function mountCommand(folder: string, version: string, settings: Settings): string {
+  const { clientMountPoint, serviceName } = pacemakerLayout;
+  const options = nfsMountOptions(version, textSetting(settings, 'nfs.mountOptions'));
+  return `mountpoint -q ${clientMountPoint} || mount -t nfs ${serviceName}:${folder} ${clientMountPoint} -o ${options}`;
 }

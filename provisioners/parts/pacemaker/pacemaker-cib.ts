@@ -54,6 +54,14 @@ export interface ClusterConfiguration {
   constraints: readonly Constraint[];
 }
 
+export function primitive(
+  id: string,
+  agent: string,
+  rest: Pick<Primitive, 'params' | 'operations'>,
+): Primitive {
+  return { kind: 'primitive', id, agent, ...rest };
+}
+
 /** A whole CIB with an empty status section, indented; every value is escaped. */
 export function cibXml(configuration: ClusterConfiguration): string {
   const { properties, defaults, nodes, resources, constraints } = configuration;

@@ -1,9 +1,10 @@
-import type { MonitorEvent } from '../../../lab/stack.ts';
-import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
+import type { MonitorEvent } from '../../../lab/stack.ts';
+import { eventIn, type Meanings } from '../guest/logging.ts';
 
 /** What the lines of Corosync 3.1 and Pacemaker 2.1 and 3.0 mean, which they send to syslog at their default priorities. */
-const meanings: readonly { pattern: RegExp; kind: EventKind }[] = [
+const meanings: Meanings = [
   { pattern: /\[TOTEM *\] Token has not been received in \d+ ms/, kind: 'peer-late' },
   { pattern: /\[TOTEM *\] A processor failed, forming new configuration/, kind: 'token-lost' },
   { pattern: /\bNode (?<subject>\S+) state is now lost\b/, kind: 'peer-dead' },
@@ -43,12 +44,10 @@ export function parsePacemakerLine(line: string): MonitorEvent<EventKind> | unde
   // Every daemon of Pacemaker says the same of a node; the controller is the one that acts upon it.
   if (/^pacemaker-(?:attrd|based|fenced)$/.test(tag) && / state is now /.test(parsed.text)) return undefined;
   const text = parsed.text.trim();
-  for (const { pattern, kind } of meanings) {
-    const match = pattern.exec(text);
-    if (match === null) continue;
-    const subject = match.groups?.['subject']?.replace(/:\d+$/, '');
-    return { source: 'cluster', kind, text, guestMs, ...(subject === undefined ? {} : { subject }) };
-  }
+  const event = eventIn({ text, guestMs }, 'cluster', meanings);
+  // The instances of a clone have numbers.
+  if (event?.subject !== undefined) event.subject = event.subject.replace(/:\d+$/, '');
+  if (event !== undefined) return event;
   return /\b(?:warning|error|crit)\b|\bERROR\b/.test(text) ||
     /State transition .* -> S_(?:IDLE|ELECTION)/.test(text)
     ? { source: 'cluster', kind: 'log', text: `${tag}: ${text}`, guestMs }

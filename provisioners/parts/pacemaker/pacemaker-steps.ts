@@ -14,16 +14,12 @@ export function membersStep(servers: readonly string[]): WaitStep {
 /** Replaces the configuration of the cluster by that in a file. */
 export function loadConfigurationStep(server: string, file: string, fenced: boolean): RunStep {
   const push = `cibadmin --replace --scope configuration --xml-file ${file}`;
-  return fenced
-    ? run(
-        [server],
-        'Verify and load the configuration',
-        [`sed '/name="stonith-enabled"/s/value="true"/value="false"/' ${file} | crm_verify --xml-pipe`, push],
-        {
-          why: 'The file contains no server state. With STONITH enabled, crm_verify would warn that both servers need fencing.',
-        },
-      )
-    : run([server], 'Verify and load the configuration', [`crm_verify --xml-file ${file}`, push]);
+  const title = 'Verify and load the configuration';
+  if (!fenced) return run([server], title, [`crm_verify --xml-file ${file}`, push]);
+  const verify = `sed '/name="stonith-enabled"/s/value="true"/value="false"/' ${file} | crm_verify --xml-pipe`;
+  return run([server], title, [verify, push], {
+    why: 'The file contains no server state. With STONITH enabled, crm_verify would warn that both servers need fencing.',
+  });
 }
 
 /** Succeeds when the designated controller is idle. */

@@ -5,7 +5,7 @@ import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientsReadEachOther } from '../cluster/clients.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { secondsBetween } from '../guest/setting-values.ts';
+import { both, secondsBetween } from '../guest/setting-values.ts';
 
 /** A web server that takes uploads, as the clients reach it. */
 export interface WebService {
@@ -21,7 +21,7 @@ export const httpTimeoutSetting: Setting = {
   description:
     'How long a client waits for a response, including the connection, before it gives up a request.',
   unit: 's',
-  defaults: { period: 5, current: 5 },
+  defaults: both(5),
   schema: secondsBetween(0.5, 60),
 };
 

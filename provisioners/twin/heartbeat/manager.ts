@@ -2,9 +2,9 @@ import { placeText, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Hopeless } from '../../../lab/plans/plan.ts';
 import { parseLog } from '../../../lab/results/log-lines.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { brokenTimes } from '../../parts/cluster/cluster-settings.ts';
 import { wait } from '../../parts/guest/steps.ts';
 import { heartbeat } from '../../parts/heartbeat/manager.ts';
+import { brokenTimes } from '../../parts/heartbeat/settings.ts';
 import type { Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { serverNamed } from '../servers.ts';
@@ -73,9 +73,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
       const name = 'degr-wfc-timeout';
       const seconds = secondsOf(name);
       const usual = heartbeat(settings, {
-        networks: layout.networks.all
-          .filter(({ uses }) => uses.includes('heartbeat'))
-          .map((each) => each.name),
+        networks: layout.networks.heartbeat.map((each) => each.name),
         links: [],
         log: clusterLog,
         fences: hasFenceDevice(layout),

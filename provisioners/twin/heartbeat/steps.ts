@@ -1,12 +1,13 @@
 import { dirname } from 'node:path/posix';
 import { wordsOf } from '../../../lab/own-cluster/formats/heartbeat.ts';
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { optionOf } from '../../../lab/own-cluster/source.ts';
+import { optionOf, valueOf, type Option } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { file, run } from '../../parts/guest/steps.ts';
+import { serialPort } from '../../parts/heartbeat/heartbeat-media.ts';
 import { authKeysStep, startClusterSteps, wholeMessagesStep } from '../../parts/heartbeat/heartbeat-steps.ts';
 import { dopdSteps } from '../../parts/heartbeat/safeguards.ts';
 import { nfsResourceScript } from '../../parts/nfs/nfs-server.ts';
@@ -14,7 +15,8 @@ import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { correctsAgents } from '../corrections.ts';
 import type { Layout } from '../layout.ts';
 import { staysAsItIs, unitOf } from '../own-scripts.ts';
-import { haCfOf } from './ha-cf.ts';
+import type { Server } from '../servers.ts';
+import { changedTunables, tunedText } from '../tuned-files.ts';
 
 const program = (name: string, values?: Record<string, string>): string =>
   guestProgram(new URL(name, import.meta.url), values);
@@ -24,11 +26,8 @@ export function hasFenceDevice({ configuration }: Layout): boolean {
 }
 
 export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {
-  const {
-    servers,
-    nodes,
-    configuration: { haCf },
-  } = layout;
+  const { servers, nodes } = layout;
+  const { haCf } = layout.configuration;
   const plugins = servers.map(({ node }, n) =>
     file(
       [node],
@@ -65,6 +64,70 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
       ? [wholeMessagesStep(nodes), ...startClusterSteps(nodes)]
       : startClusterSteps(nodes).slice(1)),
   ];
+}
+
+/** Returns the ha.cf of a server: the user's, with the few lines that a twin needs. */
+function haCfOf(layout: Layout, server: Server, settings: Settings): string {
+  const { servers, networks, standIn, start } = layout;
+  const { configuration } = server;
+  const { haCf = [] } = configuration;
+  const other = server === servers[0] ? 1 : 0;
+  const source = configuration.sources.find(({ kind }) => kind === 'ha.cf');
+  const lines =
+    source === undefined
+      ? [`bcast ${networks.all[0].nic}`]
+      : tunedText(source, configuration, settings).trimEnd().split('\n');
+  if (source === undefined) standIn(start, 'There is no ha.cf; heartbeat has its defaults.');
+  const replace = ({ at }: Option, line: string, why: string): void => {
+    lines[at.line - 1] = line;
+    standIn(at, why);
+  };
+  for (const option of haCf) {
+    const { name, value } = option;
+    const [first = '', second = ''] = value.split(' ');
+    const peer = networks.all.find(({ nic }) => nic === first)?.addresses[other] ?? '';
+    if (name === 'ucast' && !haCf.some((each) => each.name === name && each.value === `${first} ${peer}`))
+      replace(
+        option,
+        `ucast ${first} ${peer}`,
+        `On ${server.node}, this line names the other server: ${peer}.`,
+      );
+    if (name === 'serial' && value !== serialPort)
+      replace(option, `serial ${serialPort}`, `The serial line is ${serialPort}.`);
+    if (name === 'watchdog') standIn(option.at, "The watchdog is the kernel's softdog.");
+    if (name === 'respawn' && !/\/(?:ipfail|dopd)$/.test(second))
+      replace(option, '', `${second} does not run.`);
+    if (name === 'logfacility' && value === 'none') replace(option, '', 'heartbeat also logs to syslog.');
+    if (name.startsWith('stonith')) replace(option, '', "The lab's power switch is the fence device.");
+  }
+  if (
+    haCf.some(
+      ({ name, value }) =>
+        name === 'stonith' ||
+        (name === 'stonith_host' &&
+          ['*', server.host.toLowerCase()].includes(value.toLowerCase().replace(/ .*/, ''))),
+    )
+  )
+    lines.push(`stonith_host * external/lab ${servers[other].node}`);
+  if (optionOf(haCf, 'node') === undefined) lines.push(...servers.map(({ host }) => `node ${host}`));
+  if ((valueOf(haCf, 'logfacility') ?? 'none') === 'none') {
+    lines.push('logfacility local0');
+    standIn(optionOf(haCf, 'logfacility', 'logfile')?.at ?? start, 'heartbeat also logs to syslog.');
+  }
+  const failback = optionOf(haCf, 'auto_failback');
+  const changed = changedTunables(configuration, settings);
+  const isLegacy = (failback?.value ?? 'legacy') === 'legacy' && settings['autoFailback'] === true;
+  if (isLegacy && !changed.some(({ setting }) => setting.name === 'autoFailback')) {
+    lines[failback === undefined ? lines.length : failback.at.line - 1] = 'auto_failback on';
+    standIn(
+      failback?.at ?? start,
+      'auto_failback is on instead of legacy, with which heartbeat ignores hb_standby.',
+    );
+  }
+  for (const { setting, written, text } of changed)
+    if (written.length === 0 && !setting.name.includes('.'))
+      lines.push(`${setting.name.replace('autoFailback', 'auto_failback')} ${text}`);
+  return `${lines.join('\n')}\n`;
 }
 
 function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {

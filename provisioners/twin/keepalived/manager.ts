@@ -96,9 +96,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
         ),
       ],
     }),
-    networks: {
-      heartbeat: layout.networks.all.filter(({ uses }) => uses.includes('heartbeat')).map(({ name }) => name),
-    },
+    networks: { heartbeat: layout.networks.heartbeat.map(({ name }) => name) },
     targets: {
       clusterService: 'keepalived',
       revive,

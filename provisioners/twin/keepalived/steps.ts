@@ -57,8 +57,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
   const options = configuration.keepalived?.instances[0]?.options;
   const [own, peer] = ['unicast_src_ip', 'unicast_peer'].map((name) => valueOf(options, name));
   const master = layout.servers.indexOf(masterOf(layout));
-  const mastersAddress =
-    own ?? layout.networks.all.find(({ uses }) => uses.includes('heartbeat'))?.addresses[master];
+  const mastersAddress = own ?? layout.networks.heartbeat[0]?.addresses[master];
   return text
     .replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP')
     .replace(/(?<=\bpriority[ \t]+)\d+/g, (priority) => String(Math.max(1, Number(priority) - 10)))

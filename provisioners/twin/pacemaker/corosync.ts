@@ -70,7 +70,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
     obstacle?.at ?? layout.start,
     `corosync.conf is a new one with ${votes}${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,
   );
-  const paths = layout.networks.all.filter(({ uses }) => uses.includes('heartbeat'));
+  const paths = layout.networks.heartbeat;
   const nodes = layout.servers.map((server, s) => {
     const [address = '', ...further] = paths.map(({ addresses }) => addresses[s] ?? '');
     return { id: nodeIdOf(layout, server), name: server.member, address, further };

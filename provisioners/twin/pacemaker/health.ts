@@ -26,7 +26,7 @@ export function supportHealth(layout: Layout): HealthCheck | undefined {
       ].join(' && '),
     ],
     [
-      networks.all.filter(({ uses }) => uses.includes('heartbeat')).length > 1,
+      networks.heartbeat.length > 1,
       'has all its links',
       'lacks a link',
       '! corosync-cfgtool -s | grep -w disconnected',

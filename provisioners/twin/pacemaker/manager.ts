@@ -75,9 +75,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
     model: (settings) => {
       const longest = (names: RegExp): number => Math.max(0, ...timesOf(settings, names));
       const usual = pacemaker(settings, {
-        networks: layout.networks.all
-          .filter(({ uses }) => uses.includes('heartbeat'))
-          .map(({ name }) => name),
+        networks: layout.networks.heartbeat.map(({ name }) => name),
         log: clusterLog,
         files: [],
         drbd: leader.primitive,

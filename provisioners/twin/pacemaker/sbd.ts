@@ -56,10 +56,8 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
 /** Without a disk, SBD does not trust a quorum device that may be slower than the watchdog, and never finishes its start. */
 export function refusedBySbd({ configuration }: Layout, settings: Settings): string[] {
   if (sbdOf(configuration)?.disks.length !== 0 || !('qdevice.sync_timeout' in settings)) return [];
-  const [syncMs, watchdog] = [
-    numberSetting(settings, 'qdevice.sync_timeout'),
-    numberSetting(settings, 'sbd.watchdogTimeout'),
-  ];
+  const syncMs = numberSetting(settings, 'qdevice.sync_timeout');
+  const watchdog = numberSetting(settings, 'sbd.watchdogTimeout');
   return syncMs > 1000 * watchdog
     ? [
         `SBD does not start if qdevice.sync_timeout (${syncMs} ms) is longer than sbd.watchdogTimeout (${watchdog} s)`,

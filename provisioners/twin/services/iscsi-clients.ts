@@ -1,12 +1,13 @@
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { initiatorTimes, settings as iscsiSettings } from '../../heartbeat-etch-iscsi/settings.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import {
   awaitDisk,
   diskPath,
   initiators,
-  iscsiPort,
+  initiatorSettings,
+  initiatorTimes,
   iscsidConf,
+  iscsiPort,
   loginCommand,
 } from '../../parts/iscsi/iscsi-initiator.ts';
 import { NoTwinError } from '../input.ts';
@@ -42,7 +43,7 @@ export function iscsiUsage(layout: Layout, clients: Client[]): Usage {
     title: 'iSCSI',
     port: iscsiPort,
     clients,
-    settings: iscsiSettings.filter(({ name }) => /^iscsi\.\w+(?:Timeout|Interval)$/.test(name)),
+    settings: initiatorSettings,
     steps: (settings) => [
       file(names, '/etc/iscsi/iscsid.conf', iscsidConf(initiatorTimes(settings))),
       ...names.map((name) =>

@@ -6,8 +6,7 @@ import { isOn, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
-import { printEncoded } from '../../model/replicas.ts';
-import { mountOptions, oneOf, softMeaning } from '../../parts/guest/setting-values.ts';
+import { both, mountOptions, oneOf, softMeaning } from '../../parts/guest/setting-values.ts';
 import { run } from '../../parts/guest/steps.ts';
 import { clientStateOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
 import { graceWatch } from '../../parts/nfs/nfs-grace.ts';
@@ -17,8 +16,7 @@ import { NoTwinError } from '../input.ts';
 import { commonPrefix, prefixOfMask, takeAddress } from '../ipv4.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
-import { withDefault } from '../tunables.ts';
-import { clientsCanUse, printEach, recordsFolder, type Usage } from './service.ts';
+import { clientsCanUse, printEach, recordsFolder, recordsIn, type Usage } from './service.ts';
 
 const directory = `/mnt/${recordsFolder}`;
 
@@ -57,22 +55,18 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
     port: 2049,
     clients,
     settings: [
-      withDefault(
-        {
-          name: 'nfs.version',
-          description: 'Version of NFS that the clients use.',
-          schema: oneOf('3', '4.0', '4.1', '4.2'),
-        },
-        hasVersion4 ? '4.2' : '3',
-      ),
-      withDefault(
-        {
-          name: 'nfs.mountOptions',
-          description: `Options of the clients, without the version. ${softMeaning}`,
-          schema: mountOptions,
-        },
-        'hard',
-      ),
+      {
+        name: 'nfs.version',
+        description: 'Version of NFS that the clients use.',
+        defaults: both(hasVersion4 ? '4.2' : '3'),
+        schema: oneOf('3', '4.0', '4.1', '4.2'),
+      },
+      {
+        name: 'nfs.mountOptions',
+        description: `Options of the clients, without the version. ${softMeaning}`,
+        defaults: both('hard'),
+        schema: mountOptions,
+      },
     ],
     validate: (settings) =>
       brokenMountOptions(textSetting(settings, 'nfs.mountOptions'), textSetting(settings, 'nfs.version')),
@@ -107,11 +101,7 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
         ),
     }),
     monitors: (settings) => clientStateOf(settings) && ((server) => [graceWatch(server)]),
-    records: {
-      path: posix.join(chosen.directory, recordsFolder),
-      fromReplica: (place, writers) =>
-        `cd ${place}; ${printEncoded(writers.map(({ path }) => posix.basename(path)))}`,
-    },
+    records: recordsIn(posix.join(chosen.directory, recordsFolder)),
   };
 }
 

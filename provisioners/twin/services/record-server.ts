@@ -2,14 +2,13 @@ import { posix } from 'node:path';
 import { kindOf } from '../../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
-import { printEncoded } from '../../model/replicas.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { webClients } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { recordUnit } from '../own-scripts.ts';
 import { timeoutSetting } from './request-clients.ts';
-import { recordsFolder, type Usage } from './service.ts';
+import { recordsFolder, recordsIn, type Usage } from './service.ts';
 
 const program = '/usr/local/lib/lab/record-server.pl';
 
@@ -49,11 +48,7 @@ export function recordUsage(layout: Layout, clients: Client[], mountPoint: strin
     },
     steps: () => [],
     model: (settings) => webClients(service, settings, timeoutSetting.name),
-    records: {
-      path: folder,
-      fromReplica: (place, writers) =>
-        `cd ${place}; ${printEncoded(writers.map(({ path }) => posix.basename(path)))}`,
-    },
+    records: recordsIn(folder),
   };
 }
 

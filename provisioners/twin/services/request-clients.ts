@@ -1,27 +1,24 @@
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { kindOf } from '../../../lab/own-cluster/resources.ts';
-import type { Settings } from '../../../lab/stack.ts';
+import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
+import { both, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
 import { wait } from '../../parts/guest/steps.ts';
 import { impatientClients } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
-import { withDefault } from '../tunables.ts';
 import { databasePort, dataFolderOf, postgresPrograms } from './database-servers.ts';
 import { clientsCanUse, printEach, type Usage } from './service.ts';
 
 const timeout = 'client.timeout';
 
-export const timeoutSetting = withDefault(
-  {
-    name: timeout,
-    description: 'How long a client waits for an answer.',
-    unit: 's',
-    schema: wholeSecondsBetween(2, 600),
-  },
-  2,
-);
+export const timeoutSetting: Setting = {
+  name: timeout,
+  description: 'How long a client waits for an answer.',
+  unit: 's',
+  defaults: both(2),
+  schema: wholeSecondsBetween(2, 600),
+};
 
 function pace(settings: Settings): { directory: string; intervalMs: number; timeoutMs: number } {
   return {

@@ -1,34 +1,29 @@
 import { posix } from 'node:path';
-import type { Settings } from '../../../lab/stack.ts';
+import type { Setting, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { printEncoded } from '../../model/replicas.ts';
-import { oneOf, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
+import { both, oneOf, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
-import { withDefault } from '../tunables.ts';
-import { clientsCanUse, recordsFolder, type Usage } from './service.ts';
+import { clientsCanUse, recordsFolder, recordsIn, type Usage } from './service.ts';
 
-const settings = [
-  withDefault(
-    {
-      name: 'smb.mount',
-      description: 'hard: clients wait for the server. soft, the default of Linux: their writes fail.',
-      schema: oneOf('hard', 'soft'),
-    },
-    'hard',
-  ),
-  withDefault(
-    {
-      name: 'smb.echoInterval',
-      description: 'Silence after which a client checks its connection.',
-      unit: 's',
-      schema: wholeSecondsBetween(1, 600),
-    },
-    60,
-  ),
+const settings: Setting[] = [
+  {
+    name: 'smb.mount',
+    description: 'hard: clients wait for the server. soft, the default of Linux: their writes fail.',
+    defaults: both('hard'),
+    schema: oneOf('hard', 'soft'),
+  },
+  {
+    name: 'smb.echoInterval',
+    description: 'Silence after which a client checks its connection.',
+    unit: 's',
+    defaults: both(60),
+    schema: wholeSecondsBetween(1, 600),
+  },
 ];
 
 /** Linux clients write to a share on the file system at `mountPoint`. */
@@ -79,11 +74,7 @@ export function sambaUsage(
       attach: () => attach(values),
       read: (writers) => `echo 3 >/proc/sys/vm/drop_caches; ${printEncoded(writers.map(({ path }) => path))}`,
     }),
-    records: {
-      path: folder,
-      fromReplica: (place, writers) =>
-        `cd ${place}; ${printEncoded(writers.map(({ path }) => posix.basename(path)))}`,
-    },
+    records: recordsIn(folder),
   };
 }
 

@@ -1,7 +1,9 @@
+import { basename } from 'node:path/posix';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { WriterData } from '../../../lab/probe.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import type { Clients, HealthCheck, Service } from '../../model/cluster-model.ts';
+import { printEncoded } from '../../model/replicas.ts';
 import { onEachClient } from '../../parts/cluster/clients.ts';
 import type { Client } from '../machines.ts';
 
@@ -21,6 +23,15 @@ export interface Records {
   path: string;
   /** Prints a line of base64 for each writer, on a server. @param place a word for the shell: `path` in a snapshot of the replica */
   fromReplica(place: string, writers: readonly WriterData[]): string;
+}
+
+/** Each writer has a file in a folder. */
+export function recordsIn(folder: string): Records {
+  return {
+    path: folder,
+    fromReplica: (place, writers) =>
+      `cd ${place}; ${printEncoded(writers.map(({ path }) => basename(path)))}`,
+  };
 }
 
 /** How the clients use the measured service. Commands run on a client. */

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { buildPhase } from '../../../../lab/providers/qemu/build-phase.ts';
+import { buildPhase } from '../../../../lab/providers/qemu/mmdebstrap.ts';
 
 describe('the progress of an image build', () => {
   it('has the phases of mmdebstrap, but not its commands and temporary folders', () => {

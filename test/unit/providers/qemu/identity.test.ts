@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect } from 'chai';
 import { seedCommand, setClockCommand } from '../../../../lab/machines/wake.ts';
-import { identityScript } from '../../../../lab/providers/qemu/identity.ts';
+import { identityScript } from '../../../../lab/providers/qemu/give-identity.ts';
 
 const identity = {
   node: {

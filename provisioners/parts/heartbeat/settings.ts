@@ -1,0 +1,66 @@
+import type { Setting, Settings } from '../../../lab/stack.ts';
+import { numberSetting } from '../../../lab/stack/settings.ts';
+import { contradiction } from '../cluster/cluster-settings.ts';
+import { both, flag, secondsBetween } from '../guest/setting-values.ts';
+import { brokenMedia, defaultBaud } from './heartbeat-media.ts';
+import { brokenSafeguards } from './safeguards.ts';
+
+const times = {
+  keepalive: { description: 'Interval between heartbeats.', schema: secondsBetween(0.1, 60) },
+  deadtime: {
+    description: 'Silence after which heartbeat declares the other server dead.',
+    schema: secondsBetween(1, 600),
+  },
+  warntime: {
+    description: 'Silence after which heartbeat logs a warning; 0 means half of deadtime.',
+    schema: secondsBetween(0, 600),
+  },
+  initdead: {
+    description:
+      'How long heartbeat waits for the other server after it starts; at least twice deadtime is recommended.',
+    schema: secondsBetween(10, 1200),
+  },
+};
+type Time = keyof typeof times;
+
+/** Returns settings for times of heartbeat, in the order of `defaults`. @param note an addition to their descriptions */
+export function timeSettings(defaults: Partial<Record<Time, number>>, note = ''): Setting[] {
+  return Object.entries(defaults).map(([name, seconds]) => {
+    const { description, schema } = times[name as Time];
+    return { name, description: description + note, unit: 's', defaults: both(seconds), schema };
+  });
+}
+
+export function autoFailbackSetting(value: boolean, note = ''): Setting {
+  return {
+    name: 'autoFailback',
+    description: `Whether the service moves back to the first server when that returns.${note}`,
+    defaults: both(value),
+    schema: flag,
+  };
+}
+
+/** Returns the rules between the times, media and safeguards of heartbeat that are broken. */
+export function brokenHeartbeat(values: Settings, baud = defaultBaud): string[] {
+  return [...brokenTimes(values), ...brokenMedia(values, baud), ...brokenSafeguards(values)];
+}
+
+/** Returns the rules between the times of heartbeat that are broken. */
+export function brokenTimes(values: Settings): string[] {
+  const value = (name: string): number => numberSetting(values, name);
+  const broken: string[] = [];
+  // Otherwise heartbeat does not start: "Dead time [3000] is too small compared to keeplive [2000]".
+  if (value('deadtime') <= 2 * value('keepalive'))
+    broken.push(
+      contradiction(values, 'deadtime', 'keepalive') + 'deadtime must be longer than twice keepalive',
+    );
+  const warntime = value('warntime');
+  if (warntime > 0 && warntime >= value('deadtime'))
+    broken.push(contradiction(values, 'warntime', 'deadtime') + 'warntime must be shorter than deadtime');
+  if (warntime > 0 && warntime <= value('keepalive'))
+    broken.push(contradiction(values, 'warntime', 'keepalive') + 'warntime must be longer than keepalive');
+  // heartbeat 3.0.6 warns of anything less: "It should be >= deadtime and >= 10 seconds".
+  if (value('initdead') < value('deadtime'))
+    broken.push(contradiction(values, 'initdead', 'deadtime') + 'initdead must be at least deadtime');
+  return broken;
+}
