@@ -56,21 +56,20 @@ export interface PhaseMarker {
   shorten?: Advice[];
 }
 
-export type Workload = NfsAppend | SmbAppend | HttpPut | BlockAppend | SqlInsert | Connect;
+export type Workload = FileAppend | HttpPut | SqlInsert | Connect;
 
 /**
  * Adds one record per operation to a file of the client's own in `directory`, an existing folder as the clients see it, past the
  * client's cache (O_DIRECT and O_DSYNC).
  */
-export interface NfsAppend {
-  kind: 'nfs-append';
+export interface FileAppend {
+  /**
+   * On an export of NFS, a share of Samba, or a disk of the client's, wherever that disk really is. On a disk, each record has
+   * a sector of its own.
+   */
+  kind: 'nfs-append' | 'smb-append' | 'block-append';
   directory: string;
   intervalMs: number;
-}
-
-/** The same on a share of Samba. */
-export interface SmbAppend extends Omit<NfsAppend, 'kind'> {
-  kind: 'smb-append';
 }
 
 /**
@@ -88,16 +87,6 @@ export interface HttpPut {
   timeoutMs: number;
   /** Every so many operations the record is read at once, as a visitor would; 0 is never. */
   readEvery: number;
-}
-
-/**
- * Writes one record per operation into the next sector of a file of the client's own in `directory`, past the client's cache
- * (O_DIRECT and O_DSYNC): a file system on a disk of the client's, wherever that disk really is.
- */
-export interface BlockAppend {
-  kind: 'block-append';
-  directory: string;
-  intervalMs: number;
 }
 
 interface Requests {

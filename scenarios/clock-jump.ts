@@ -1,7 +1,7 @@
 import { clockJump } from '../lab/faults/clock-jump.ts';
 import type { Scenario } from '../lab/scenario.ts';
+import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
-import { whileBroken } from './parts/while-broken.ts';
 
 const jumpSeconds = 3600;
 

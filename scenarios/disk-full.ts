@@ -1,8 +1,8 @@
 import { diskFull } from '../lab/faults/disk-full.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
-import { whileBroken } from './parts/while-broken.ts';
 
 const outageMs = 15_000;
 

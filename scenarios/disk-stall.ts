@@ -1,8 +1,8 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
-import { whileBroken } from './parts/while-broken.ts';
 
 export const diskStallScenario: Scenario = {
   name: 'disk-stall',

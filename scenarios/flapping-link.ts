@@ -1,8 +1,8 @@
 import { flap } from '../lab/faults/flap.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
-import { whileBroken } from './parts/while-broken.ts';
 
 export const flappingLink: Scenario = {
   name: 'flapping-link',

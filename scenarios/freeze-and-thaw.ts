@@ -1,6 +1,6 @@
 import { freeze } from '../lab/faults/freeze.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { serverResumes } from './parts/recovery.ts';
+import { serverFails, serverResumes } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const frozen = freeze();
@@ -14,13 +14,7 @@ export const freezeAndThaw: Scenario = {
   async run(stage) {
     const victim = await stage.active();
     await stage.baseline(3000);
-    await stage.window(
-      { name: 'failover', title: `${victim} is frozen`, from: victim, cause: 'node-lost' },
-      async () => {
-        await stage.inject(frozen, victim);
-        await stage.clientsWrite();
-      },
-    );
+    await serverFails(stage, [frozen], victim, `${victim} is frozen`);
     await serverResumes(stage, frozen, victim, `${victim} resumes`);
   },
 

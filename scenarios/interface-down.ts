@@ -1,7 +1,7 @@
 import { interfaceDown } from '../lab/faults/interface-down.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
-import { loseClients } from './parts/lose-clients.ts';
+import { loseClients } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const interfaceDownScenario: Scenario = {

@@ -1,7 +1,7 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
+import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
-import { whileBroken } from './parts/while-broken.ts';
 
 const cable = linkCut('eth1');
 

@@ -1,8 +1,8 @@
 import { lossy } from '../lab/faults/slow-link.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicas } from './parts/anatomy-needed.ts';
+import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
-import { whileBroken } from './parts/while-broken.ts';
 
 const lostShare = 0.1;
 

@@ -1,7 +1,7 @@
 import { memoryPressure } from '../lab/faults/memory-pressure.ts';
 import type { Scenario } from '../lab/scenario.ts';
+import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
-import { whileBroken } from './parts/while-broken.ts';
 
 const leftMib = 32;
 

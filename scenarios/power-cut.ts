@@ -1,6 +1,6 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { serverReturns } from './parts/recovery.ts';
+import { serverFails, serverReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const plug = powerOff();
@@ -14,13 +14,7 @@ export const powerCut: Scenario = {
   async run(stage) {
     const victim = await stage.active();
     await stage.baseline(3000);
-    await stage.window(
-      { name: 'failover', title: `${victim} has no power`, from: victim, cause: 'node-lost' },
-      async () => {
-        await stage.inject(plug, victim);
-        await stage.clientsWrite();
-      },
-    );
+    await serverFails(stage, [plug], victim, `${victim} has no power`);
     await serverReturns(stage, plug, victim, `${victim} has power again`);
   },
 

@@ -1,7 +1,7 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
-import { loseClients } from './parts/lose-clients.ts';
+import { loseClients } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const serviceCableCut: Scenario = {

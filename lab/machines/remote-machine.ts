@@ -1,10 +1,9 @@
-import type { Duplex, Readable } from 'node:stream';
+import type { Duplex, Readable, Writable } from 'node:stream';
 import { labClock } from '../util/lab-clock.ts';
 import { ClockTrack } from './clock.ts';
 import { CommandError, InterruptedError, RigError, TimeoutError, messageOf } from '../util/errors.ts';
 import type { ExecOptions, ExecResult, Machine, RunningCommand } from './machine.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import { abandon, feed } from './channel.ts';
 import { startClockAgent, type ClockAgent } from './clock-agent.ts';
 import { lineSplitter } from '../util/line-splitter.ts';
 import { WallClock } from './wall-clock.ts';
@@ -244,4 +243,22 @@ export class RemoteMachine implements Machine {
     connection.ready.catch(forget);
     return connection;
   }
+}
+
+/** Passes a stream on as standard input; returns what lets go of it. */
+function feed(input: Readable, command: Writable, onError: (error: Error) => void): () => void {
+  input.on('error', onError);
+  input.pipe(command);
+  return () => {
+    input.off('error', onError);
+    input.unpipe(command);
+    input.pause();
+  };
+}
+
+/** Ends a channel that opened after nobody wanted it any more. */
+function abandon(channel: Duplex & { stderr: Readable; close(): void }): void {
+  channel.resume();
+  channel.stderr.resume();
+  channel.close();
 }

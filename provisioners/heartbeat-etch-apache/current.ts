@@ -2,6 +2,7 @@ import { addressOn } from '../../lab/machines/topology.ts';
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
+import { guestProgram } from '../../lab/util/guest-program.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
@@ -20,7 +21,6 @@ import {
   wholeMessagesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
 import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
-import { apacheResourceScript } from '../parts/web/apache.ts';
 import { section } from './article.ts';
 import { layout, serviceAddresses, topology } from './layout.ts';
 
@@ -223,4 +223,13 @@ function apache(): PlanSection {
       ),
     ],
   };
+}
+
+/**
+ * /etc/ha.d/resource.d/apache2, which heartbeat finds before the init script of that name. The init script of Debian 12 prints
+ * lines of the journal with its status, among them "Stopped" of an earlier stop, and heartbeat searches them for its answer.
+ * `start` returns when the port is open (state 0A of /proc/net/tcp is LISTEN).
+ */
+export function apacheResourceScript(): string {
+  return guestProgram(new URL('../parts/web/apache-resource.sh', import.meta.url));
 }

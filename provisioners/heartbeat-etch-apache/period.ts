@@ -1,11 +1,12 @@
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { textSetting } from '../../lab/stack/settings.ts';
+import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { file, packages, run } from '../parts/guest/steps.ts';
+import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
 import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
-import { periodFiles } from './period-files.ts';
 
 const servers = ['debian1', 'debian2'];
 
@@ -61,13 +62,45 @@ function drbdSetup(settings: Settings): PlanSection {
     title: 'Configuring DRBD',
     articleSection: section.drbdSetup,
     steps: [
-      drbdConfStep(servers, settings, periodFiles.drbdConf),
+      drbdConfStep(servers, settings, drbdConf),
       run(servers, 'Start DRBD', ['/etc/init.d/drbd start'], {
         why: 'On both servers at once: each waits for the other one.',
       }),
     ],
   };
 }
+
+/** The article's file, character by character where no setting changes it. */
+const drbdConf = (protocol: string, rateMib: number): string => `resource repl {
+  protocol ${protocol};
+
+  startup {
+    degr-wfc-timeout 120;
+  }
+
+  disk {
+    on-io-error detach;
+  }
+
+  syncer {
+    rate ${rateMib}M;
+  }
+
+  on debian1 {
+    device      /dev/drbd0;
+    disk        /dev/hda5;
+    address     10.0.0.1:7788;
+    meta-disk   internal;
+  }
+
+  on debian2 {
+    device      /dev/drbd0;
+    disk        /dev/hda5;
+    address     10.0.0.2:7788;
+    meta-disk   internal;
+  }
+}
+`;
 
 const drbdInit: PlanSection = {
   title: 'Initialising the replicas',
@@ -110,6 +143,8 @@ const drbdTest: PlanSection = {
 };
 
 function heartbeat(settings: Settings): PlanSection {
+  const options = textSetting(settings, 'filesystem.options');
+  const haresources = `debian1 192.168.69.16 IPaddr::192.168.69.100 drbddisk::repl Filesystem::/dev/drbd0::/mnt/repl::ext3${options === '' ? '' : `::${options}`} apache MailTo::admin@example.com\n`;
   return {
     title: 'Installing and configuring heartbeat',
     articleSection: section.heartbeat,
@@ -118,16 +153,30 @@ function heartbeat(settings: Settings): PlanSection {
       packages(servers, ['apache'], {
         why: 'Mended: haresources starts it, and the article never installs it.',
       }),
-      file(servers, '/etc/ha.d/authkeys', periodFiles.authkeys, { mode: 0o600 }),
+      file(servers, '/etc/ha.d/authkeys', 'auth 1\n1 md5 "Icimonsupermotdepasse"\n', { mode: 0o600 }),
       run(servers, 'Let nobody else read the key', ['chmod 0600 /etc/ha.d/authkeys']),
-      file(
-        servers,
-        '/etc/ha.d/haresources',
-        periodFiles.haresources(textSetting(settings, 'filesystem.options')),
-      ),
-      file(servers, '/etc/ha.d/ha.cf', periodFiles.haCf(settings)),
+      file(servers, '/etc/ha.d/haresources', haresources),
+      file(servers, '/etc/ha.d/ha.cf', haCf(settings)),
     ],
   };
+}
+
+/** The article's second form, with a serial line, leaves the port out and names eth0. */
+function haCf(settings: Settings): string {
+  return [
+    'node debian1 debian2',
+    'logfile /var/log/ha.log',
+    'logfacility local0',
+    '',
+    `auto_failback ${flagSetting(settings, 'autoFailback') ? 'on' : 'off'}`,
+    '',
+    ...['keepalive', 'warntime', 'deadtime', 'initdead'].map((name) => timeLine(settings, name)),
+    '',
+    ...(hasSerialLine(settings)
+      ? ['baud 9600', 'bcast eth0', 'serial /dev/ttyS0']
+      : ['udpport 694', 'bcast  eth1']),
+    '',
+  ].join('\n');
 }
 
 const tests: PlanSection = {

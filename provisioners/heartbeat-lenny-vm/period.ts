@@ -6,7 +6,6 @@ import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
 import { cardsOfVagrant, drbdConfStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
-import { periodFiles } from './period-files.ts';
 import { heartbeatDefaults } from './settings.ts';
 
 const main = 'hauptserver';
@@ -85,12 +84,11 @@ function drbd(settings: Settings): PlanSection {
         ],
         { timeoutMs: 1_200_000 },
       ),
-      run(
-        servers,
-        'Add both servers to /etc/hosts',
-        periodFiles.hosts.map((line) => `echo '${line}' >> /etc/hosts`),
-      ),
-      drbdConfStep(servers, settings, periodFiles.drbdConf),
+      run(servers, 'Add both servers to /etc/hosts', [
+        "echo '192.168.1.11            hauptserver' >> /etc/hosts",
+        "echo '192.168.1.12            ausfallserver' >> /etc/hosts",
+      ]),
+      drbdConfStep(servers, settings, drbdConf),
       run(servers, 'Initialise DRBD', ['drbdadm create-md r0', 'drbdadm up r0'], {
         why: 'Mended: drbdadm up does not write meta-data.',
       }),
@@ -105,11 +103,48 @@ function drbd(settings: Settings): PlanSection {
   };
 }
 
+/** The article's file, character by character where no setting changes it. A rate of 0 writes no syncer section, as there. */
+const drbdConf = (protocol: string, rate: number): string => `global {
+  usage-count no;
+}
+
+common {
+  protocol ${protocol};${rate === 0 ? '' : `\n  syncer {\n    rate ${rate}M;\n  }`}
+}
+
+resource r0 {
+  on hauptserver {
+    device    /dev/drbd0;
+    disk      /dev/sdb;
+    address   192.168.1.11:7789;
+    meta-disk internal;
+  }
+  on ausfallserver {
+    device    /dev/drbd0;
+    disk      /dev/sdb;
+    address   192.168.1.12:7789;
+    meta-disk internal;
+  }
+}
+`;
+
 function heartbeat(settings: Settings): PlanSection {
+  // The article sets no times, so only changed ones get a line.
   const times = Object.entries(heartbeatDefaults).flatMap(([name, usual]) =>
     settings[name] === usual ? [] : timeLine(settings, name),
   );
-  const failback = flagSetting(settings, 'autoFailback');
+  const haCf = (peer: string): string =>
+    [
+      'logfacility     local0',
+      ...times,
+      `ucast eth1 ${peer}`,
+      `auto_failback ${flagSetting(settings, 'autoFailback') ? 'on' : 'off'}`,
+      'node    hauptserver',
+      'node    ausfallserver',
+      '',
+    ].join('\n');
+  // Without the backslashes, which belong to a line break that the article has lost.
+  const haresources = 'hauptserver drbddisk::r0 Filesystem::/dev/drbd0::/data::ext3\n';
   return {
     title: 'heartbeat',
     articleSection: section.heartbeat,
@@ -124,11 +159,11 @@ function heartbeat(settings: Settings): PlanSection {
         'cp -a /usr/share/doc/heartbeat-2/haresources.gz .',
         'gunzip haresources.gz',
       ]),
-      file([main], '/etc/ha.d/ha.cf', periodFiles.haCf('192.168.1.12', failback, times)),
-      file([main], '/etc/ha.d/haresources', periodFiles.haresources, {
+      file([main], '/etc/ha.d/ha.cf', haCf('192.168.1.12')),
+      file([main], '/etc/ha.d/haresources', haresources, {
         why: 'Mended: the article’s line has a backslash in its middle, which heartbeat takes for a resource, and one at its end.',
       }),
-      file([main], '/etc/ha.d/authkeys', periodFiles.authkeys, { mode: 0o600 }),
+      file([main], '/etc/ha.d/authkeys', 'auth 1\n1 crc\n', { mode: 0o600 }),
       run(
         [main],
         `Copy them to ${backup}`,
@@ -137,7 +172,7 @@ function heartbeat(settings: Settings): PlanSection {
           why: 'Mended: the article copies authkey, to a file whose name is that of the server and the folder. Files were written since the last cd.',
         },
       ),
-      file([backup], '/etc/ha.d/ha.cf', periodFiles.haCf('192.168.1.11', failback, times), {
+      file([backup], '/etc/ha.d/ha.cf', haCf('192.168.1.11'), {
         title: 'Change the address in /etc/ha.d/ha.cf',
       }),
       run(servers, 'Create the mount point', ['mkdir -p /data'], {

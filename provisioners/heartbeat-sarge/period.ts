@@ -3,7 +3,7 @@ import type { Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { packages, run } from '../parts/guest/steps.ts';
-import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import { defaultBaud, hasSerialLine, serialPort } from '../parts/heartbeat/heartbeat-media.ts';
 import {
   buildModuleStep,
   heartbeatSection,
@@ -13,12 +13,12 @@ import {
 } from '../parts/heartbeat/nfs-howto-period.ts';
 import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
-import { periodFiles } from './period-files.ts';
 
 const servers = ['server1', 'server2'];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 3.1. */
 export function periodPlan(settings: Settings): PlanContent {
+  const serialLine = hasSerialLine(settings) ? [`baud ${defaultBaud}`, `serial ${serialPort}`] : [];
   return {
     title: 'Setting Up A Highly Available NFS Server, on Debian Sarge (3.1)',
     introduction: [
@@ -33,14 +33,18 @@ export function periodPlan(settings: Settings): PlanContent {
       {
         title: 'Installing the NFS server',
         articleSection: section.nfs,
-        steps: nfsSteps(servers, periodFiles.exports),
+        steps: nfsSteps(
+          servers,
+          '/data/export/ 192.168.0.0/255.255.255.0(rw,no_root_squash,no_all_squash,sync)\n',
+        ),
       },
       drbdInstall(settings),
       drbdSetup,
       nfsState,
       heartbeatSection(servers, section.heartbeat, settings, {
-        haCfEnd: periodFiles.haCfEnd(hasSerialLine(settings)),
-        haresources: periodFiles.haresources,
+        haCfEnd: [...serialLine, 'bcast   eth0', 'node server1 server2'],
+        haresources:
+          'server1  IPaddr::192.168.0.174/24/eth0 drbddisk::r0 Filesystem::/dev/drbd0::/data::ext3 nfs-kernel-server\n',
       }),
       tests,
       client(settings),
@@ -70,10 +74,54 @@ function drbdInstall(settings: Settings): PlanSection {
     steps: [
       packages(servers, ['kernel-headers-2.6.8-2-386', 'drbd0.7-module-source', 'drbd0.7-utils']),
       buildModuleStep(servers),
-      drbdConfStep(servers, settings, periodFiles.drbdConf),
+      drbdConfStep(servers, settings, drbdConf),
     ],
   };
 }
+
+/** The article's file, character by character where no setting changes it. */
+const drbdConf = (protocol: string, rateMib: number): string => `resource r0 {
+
+ protocol ${protocol};
+ incon-degr-cmd "halt -f";
+
+ startup {
+    degr-wfc-timeout 120;    # 2 minutes.
+  }
+
+  disk {
+    on-io-error   detach;
+  }
+
+  net {
+
+  }
+
+  syncer {
+
+    rate ${rateMib}M;
+
+    group 1;
+
+    al-extents 257;
+  }
+
+ on server1 {                # ** EDIT ** the hostname of server 1 (uname -n)
+   device     /dev/drbd0;        #
+   disk       /dev/sda8;         # ** EDIT ** data partition on server 1
+   address    192.168.0.172:7788; # ** EDIT ** IP address on server 1
+   meta-disk  /dev/sda7[0];      # ** EDIT ** 128MB partition for DRBD on server 1
+  }
+
+ on server2 {                # ** EDIT ** the hostname of server 2 (uname -n)
+   device    /dev/drbd0;         #
+   disk      /dev/sda8;          # ** EDIT ** data partition on server 2
+   address   192.168.0.173:7788;  # ** EDIT ** IP address on server 2
+   meta-disk /dev/sda7[0];       # ** EDIT ** 128MB partition for DRBD on server 2
+  }
+
+}
+`;
 
 const drbdSetup: PlanSection = {
   title: 'Configuring DRBD',
@@ -126,6 +174,7 @@ const tests: PlanSection = {
 function client(settings: Settings): PlanSection {
   const words = textSetting(settings, 'nfs.mountOptions');
   const options = words === '' ? '' : `-o ${words} `;
+  const fstabLine = `192.168.0.174:/data/export  /data    nfs          ${words === '' ? 'rw' : `rw,${words}`}            0    0`;
   return {
     title: 'Configuring the NFS client',
     articleSection: section.client,
@@ -135,7 +184,7 @@ function client(settings: Settings): PlanSection {
         'mkdir /data',
         `mount ${options}192.168.0.174:/data/export /data`,
       ]),
-      run(['client'], 'Mount it at every boot', [`echo '${periodFiles.fstabLine(words)}' >> /etc/fstab`]),
+      run(['client'], 'Mount it at every boot', [`echo '${fstabLine}' >> /etc/fstab`]),
     ],
   };
 }

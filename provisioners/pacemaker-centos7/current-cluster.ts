@@ -2,11 +2,17 @@ import { posix } from 'node:path';
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
-import { first, second, servers } from '../parts/cluster/machines.ts';
+import { first, servers } from '../parts/cluster/machines.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { bootDelaySeconds } from '../parts/pacemaker/corosync-unit.ts';
 import { fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
-import { clusterNodes, corosyncSteps, removeFirstPlaceStep } from '../parts/pacemaker/nfs-cluster.ts';
+import {
+  clusterNodes,
+  corosyncSteps,
+  removeFirstPlaceStep,
+  serviceRunsStep,
+  standbyStep,
+} from '../parts/pacemaker/nfs-cluster.ts';
 import { mendAgent } from '../parts/pacemaker/nfsserver-agent.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
 import { idleCommand, loadConfigurationStep } from '../parts/pacemaker/pacemaker-steps.ts';
@@ -76,7 +82,7 @@ function portblock(): PlanSection {
 }
 
 function pacemaker(settings: Settings): PlanSection {
-  const { device, mountPoint, nic, service, cib } = layout;
+  const { device, mountPoint, cib } = layout;
   const exported = textSetting(settings, 'nfsserver') === 'cloned' ? mountPoint : layout.exported;
   return {
     title: 'Pacemaker',
@@ -87,21 +93,9 @@ function pacemaker(settings: Settings): PlanSection {
         why: 'Pacemaker 2.1 calls the roles of DRBD Promoted and Unpromoted. The group follows the Promoted instance; in the article it is the other way round.',
       }),
       loadConfigurationStep(first, cib, fences(settings)),
-      wait(
-        [first],
-        'the service to run',
-        `crm_mon -1; grep -q '^${exported}[[:space:]]' /var/lib/nfs/etab && ` +
-          `ip -4 -o addr show dev ${nic} | grep -q ' ${service}/' && ` +
-          `grep -q '^${device} ${mountPoint} ' /proc/mounts && ` +
-          '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]',
-        { timeoutMs: 300_000 },
-      ),
+      serviceRunsStep(exported, `grep -q '^${device} ${mountPoint} ' /proc/mounts`),
       removeFirstPlaceStep('From now on, as in the article, no server is preferred.'),
-      wait(
-        [second],
-        'the standby to hold nothing',
-        `cat /proc/drbd; grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ip -4 -o addr show dev ${nic} | grep -q ' ${service}/' && ! grep -q '^${device} ' /proc/mounts`,
-      ),
+      standbyStep(device),
       wait([first], 'Pacemaker to be idle', idleCommand, {
         why: 'As in the article, the first monitor action of DRBD is delayed by a minute. Until then Pacemaker would not react to a failure.',
         timeoutMs: 180_000,

@@ -3,7 +3,7 @@ import type { Settings } from '../../lab/stack.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
-import { clients, first, hostsStep, second, servers } from '../parts/cluster/machines.ts';
+import { clients, first, hostsStep, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
@@ -15,6 +15,8 @@ import {
   corosyncSteps,
   mountCommand,
   removeFirstPlaceStep,
+  serviceRunsStep,
+  standbyStep,
 } from '../parts/pacemaker/nfs-cluster.ts';
 import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
 import { idleCommand, loadConfigurationStep } from '../parts/pacemaker/pacemaker-steps.ts';
@@ -116,27 +118,16 @@ function agents(settings: Settings): PlanSection {
 }
 
 function pacemaker(settings: Settings): PlanSection {
-  const { cib, device, exported, mountPoint, nic, service } = layout;
+  const { cib, device, exported, mountPoint } = layout;
   return {
     title: 'Pacemaker',
     text: 'One file contains all properties, resources and constraints. They are loaded together, so nothing starts before its constraints are known.',
     steps: [
       file([first], cib, cibXml(clusterConfiguration(settings, nodes))),
       loadConfigurationStep(first, cib, fences(settings)),
-      wait(
-        [first],
-        'the service to run',
-        `crm_mon -1; grep -q '^${exported}[[:space:]]' /var/lib/nfs/etab && ` +
-          `ip -4 -o addr show dev ${nic} | grep -q ' ${service}/' && ` +
-          '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]',
-        { timeoutMs: 300_000 },
-      ),
+      serviceRunsStep(exported),
       removeFirstPlaceStep('From now on, the service stays where it is.'),
-      wait(
-        [second],
-        'the standby to hold nothing',
-        `cat /proc/drbd; grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ip -4 -o addr show dev ${nic} | grep -q ' ${service}/' && ! grep -q '^${device} ${mountPoint} ' /proc/mounts`,
-      ),
+      standbyStep(`${device} ${mountPoint}`),
       wait([first], 'Pacemaker to be idle', idleCommand),
     ],
   };

@@ -1,5 +1,5 @@
 import type { Fault } from '../../lab/fault.ts';
-import type { Stage } from '../../lab/scenario.ts';
+import type { ServiceStays, Stage } from '../../lab/scenario.ts';
 import { lacksDisk } from '../../lab/state/cluster-state.ts';
 
 export function othersThan({ servers }: Stage, server: string): string[] {
@@ -10,6 +10,19 @@ export function othersThan({ servers }: Stage, server: string): string[] {
 export async function writersRecover(stage: Stage): Promise<void> {
   await stage.clientsWrite();
   await stage.caughtUp();
+}
+
+/** Breaks the active server, and measures the stall until the clients write again. */
+export async function serverFails(
+  stage: Stage,
+  faults: Fault[],
+  server: string,
+  title: string,
+): Promise<void> {
+  await stage.window({ name: 'failover', title, from: server, cause: 'node-lost' }, async () => {
+    for (const fault of faults) await stage.inject(fault, server);
+    await stage.clientsWrite();
+  });
 }
 
 /** Heals the server that was active, and measures what its return costs: a failback if the cluster does that. */
@@ -113,4 +126,37 @@ export async function repairDisk(stage: Stage, fault: Fault, node: string): Prom
   if (server === undefined || Object.keys(server.replicas).length === 0 || lacksDisk(server))
     await stage.order(replication.reattach(node));
   if (server?.failed === true && clearFailures !== undefined) await stage.order(clearFailures(node));
+}
+
+interface Trouble {
+  fault: Fault;
+  /** How long it lasts, including the time for its proof. */
+  forMs: number;
+  window: Pick<ServiceStays, 'name' | 'title' | 'outageMs' | 'eachOutageMs'>;
+}
+
+/** Injects a fault on the active server for a while, and expects the service to stay there. */
+export async function whileBroken(
+  stage: Stage,
+  server: string,
+  { fault, forMs, window }: Trouble,
+): Promise<void> {
+  await stage.baseline(3000);
+  await stage.window({ ...window, from: server, cause: 'none' }, async () => {
+    const { elapsedMs } = await stage.inject(fault, server);
+    await stage.observe(Math.max(0, forMs - elapsedMs));
+    await stage.heal(fault, server);
+    await writersRecover(stage);
+  });
+  await stage.redundant();
+  await stage.serviceOn(server);
+}
+
+/** Breaks each card of the active server that leads to its clients, until the other server has taken over. */
+export async function loseClients(stage: Stage, fault: (nic: string) => Fault, what: string): Promise<void> {
+  const victim = await stage.active();
+  await stage.baseline(3000);
+  const cables = stage.nicsOf(victim, stage.anatomy().networks.service).map((nic) => fault(nic));
+  await serverFails(stage, cables, victim, `${victim} ${what}`);
+  await serverResumes(stage, cables.toReversed(), victim, `${victim} is back`);
 }

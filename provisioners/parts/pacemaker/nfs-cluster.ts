@@ -2,9 +2,9 @@ import { addressOn, type Topology } from '../../../lab/machines/topology.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
-import { common, first, servers } from '../cluster/machines.ts';
+import { common, first, second, servers } from '../cluster/machines.ts';
 import { both, millisecondsBetween } from '../guest/setting-values.ts';
-import { file, run } from '../guest/steps.ts';
+import { file, run, wait } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
 import { nfsMountOptions } from '../nfs/nfs-client.ts';
 import { corosyncUnitSteps } from './corosync-unit.ts';
@@ -137,6 +137,23 @@ export function removeFirstPlaceStep(afterwards: string): PlanStep {
     [`cibadmin --delete --xml-text '<rsc_location id="${firstPlace}"/>'`],
     { why: `It made the service start on ${first}. ${afterwards}` },
   );
+}
+
+const hasAddress = `ip -4 -o addr show dev ${common.nic} | grep -q ' ${common.service}/'`;
+
+/** Waits until the first server exports a folder. @param further commands that must also succeed */
+export function serviceRunsStep(exported: string, ...further: string[]): PlanStep {
+  const isExported = `grep -q '^${exported}[[:space:]]' /var/lib/nfs/etab`;
+  const conditions = [isExported, hasAddress, ...further, '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]'];
+  return wait([first], 'the service to run', `crm_mon -1; ${conditions.join(' && ')}`, {
+    timeoutMs: 300_000,
+  });
+}
+
+/** @param mount how a line of /proc/mounts with the replicated file system begins */
+export function standbyStep(mount: string): PlanStep {
+  const command = `cat /proc/drbd; grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ${hasAddress} && ! grep -q '^${mount} ' /proc/mounts`;
+  return wait([second], 'the standby to hold nothing', command);
 }
 
 /** Returns the command that mounts a folder of the service on a client, unless it is mounted. */

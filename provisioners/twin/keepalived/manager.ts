@@ -1,6 +1,6 @@
-import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import { kindOf, resourcesOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
-import type { Hopeless } from '../../../lab/plans/plan.ts';
+import type { Hopeless, PlanStep } from '../../../lab/plans/plan.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
@@ -12,11 +12,15 @@ import type { Manager, Timer } from '../../model/cluster-model.ts';
 import { order } from '../../model/fault-targets.ts';
 import { drbdSilenceMs } from '../../parts/cluster/drbd.ts';
 import { condition } from '../../parts/guest/conditions.ts';
-import { run, wait } from '../../parts/guest/steps.ts';
+import { file, run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
+import { NoTwinError, plainWord } from '../input.ts';
 import { foldersOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
-import { keepalivedSteps, masterOf } from './steps.ts';
+import { vrrpOwner } from '../network-hints.ts';
+import { staysAsItIs, unitOf } from '../own-scripts.ts';
+import type { Server } from '../servers.ts';
+import { tunedText } from '../tuned-files.ts';
 
 /** keepalived does not log what its scripts do, so the kernel and the network show it. */
 const endings: Partial<Record<ResourceKind, Ending[]>> = {
@@ -46,6 +50,89 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
     started: (resource) => endings[kindOf(resource)] ?? [['connection-accepted'], ['service-holder']],
     model: (settings) => modelOf(layout, settings),
   };
+}
+
+/** Returns the server with the higher priority. If only one file was given, that is the server to which it belongs. */
+function masterOf({ servers, configuration }: Layout): Server {
+  const priority = ({ configuration: { keepalived } }: Server): number =>
+    Number(valueOf(keepalived?.instances[0]?.options, 'priority') ?? 100);
+  if (hasOneFile(servers)) return servers[vrrpOwner(configuration)] ?? servers[0];
+  return servers[priority(servers[1]) > priority(servers[0]) ? 1 : 0];
+}
+
+function hasOneFile([one, other]: Layout['servers']): boolean {
+  return one.configuration.keepalived?.source.file === other.configuration.keepalived?.source.file;
+}
+
+function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
+  const { servers, nodes, start, standIn } = layout;
+  standIn(start, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
+  return [
+    ...servers.flatMap((server) => [
+      file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings)),
+      ...(server.configuration.keepalived?.scripts ?? []).map(({ text: path, at, source }) => {
+        if (source === undefined)
+          throw new NoTwinError(at, `the script ${path} is missing`, 'add it to the files');
+        return file([server.node], plainWord(path, 'the script', at), source.text, {
+          mode: 0o755,
+          secret: true,
+        });
+      }),
+    ]),
+    ...unitSteps(layout),
+    run(nodes, 'Start DRBD and keepalived at every boot', [
+      "echo 'drbdadm up all' >>/usr/local/lib/lab/disks.sh",
+      'systemctl enable keepalived.service',
+    ]),
+  ];
+}
+
+function confOf(layout: Layout, server: Server, settings: Settings): string {
+  const { configuration } = server;
+  const source = configuration.keepalived?.source;
+  const text = source === undefined ? '' : `${tunedText(source, configuration, settings).trimEnd()}\n`;
+  if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
+  layout.standIn(
+    layout.start,
+    `${server.node} gets the same keepalived.conf, as BACKUP with a lower priority.`,
+  );
+  const options = configuration.keepalived?.instances[0]?.options;
+  const [own, peer] = ['unicast_src_ip', 'unicast_peer'].map((name) => valueOf(options, name));
+  const master = layout.servers.indexOf(masterOf(layout));
+  const mastersAddress = own ?? layout.networks.heartbeat[0]?.addresses[master];
+  return text
+    .replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP')
+    .replace(/(?<=\bpriority[ \t]+)\d+/g, (priority) => String(Math.max(1, Number(priority) - 10)))
+    .replace(
+      /\b\d+(?:\.\d+){3}\b/g,
+      (address) => (address === own ? peer : address === peer ? mastersAddress : undefined) ?? address,
+    );
+}
+
+/** Provides the units that the user's scripts start. */
+function unitSteps(layout: Layout): PlanStep[] {
+  return resourcesOf(layout.configuration).flatMap((resource) => {
+    const { type, at } = resource;
+    const unit = unitOf(layout, resource);
+    if (
+      staysAsItIs(layout, resource) ||
+      unit === type ||
+      (unit === undefined && kindOf(resource) !== 'other')
+    )
+      return [];
+    layout.standIn(
+      at,
+      unit === undefined
+        ? `${type} does nothing, because the twin does not have it.`
+        : `${type} starts and stops ${unit}.service.`,
+    );
+    const commands =
+      unit === undefined
+        ? 'ExecStart=/bin/true'
+        : `ExecStart=/bin/systemctl start ${unit}\nExecStop=/bin/systemctl stop ${unit}`;
+    const path = `/etc/systemd/system/${plainWord(type, 'the unit', at)}.service`;
+    return [file(layout.nodes, path, `[Service]\nType=oneshot\nRemainAfterExit=yes\n${commands}\n`)];
+  });
 }
 
 /** keepalived runs its scripts once when it becomes master. Units and programs that they have started may still be on their way. */

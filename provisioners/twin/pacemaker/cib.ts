@@ -1,4 +1,5 @@
 import { metaAttributes } from '../../../lab/audit/known-options.ts';
+import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import { olderNames, setsOf } from '../../../lab/own-cluster/formats/cib-pairs.ts';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
@@ -11,6 +12,7 @@ import {
   xmlOf,
   type Element,
 } from '../../../lab/own-cluster/tools/element.ts';
+import { versionsOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { addedValues } from '../additions.ts';
 import { NoTwinError } from '../input.ts';
@@ -23,44 +25,33 @@ import { adaptAgent } from './agents.ts';
 import { nodeIdOf } from './corosync.ts';
 import { fences, powerSwitchParams } from './fence-devices.ts';
 import { removePairs, setAgent, setPairs } from './pairs.ts';
-import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
-import { versionsOf } from '../../../lab/own-cluster/versions.ts';
 
 /** The constraint that chooses the first active server. It is deleted once the service runs. */
 export const firstPlace = 'lab-first-place';
 
-/** Returns the ids of the primitive and the clone of a DRBD resource. */
-function drbdIds(
-  { configuration }: Layout,
-  name: string,
-): { primitive: string; clone: string; isAdded: boolean } {
+interface Ids {
+  primitive: string;
+  /** The outermost group or clone around it, or else the primitive itself. */
+  whole: string;
+  /** The user's files lack it. */
+  isAdded: boolean;
+}
+
+function drbdIds({ configuration }: Layout, name: string): Ids {
   const own = resourcesOf(configuration, 'drbd').find((each) => drbdNames([each]).includes(name));
   return {
     primitive: own?.id ?? `lab-drbd-${name}`,
-    clone: own?.parents.at(-1)?.id ?? `lab-clone-${name}`,
+    whole: own?.parents.at(-1)?.id ?? `lab-clone-${name}`,
     isAdded: own === undefined,
   };
 }
 
 /** Returns what starts first in the first service, and what an operator bans to move it. */
-export function leaderOf(layout: Layout): {
-  primitive: string;
-  whole: string;
-  isPromoted: boolean;
-  isAdded: boolean;
-} {
+export function leaderOf(layout: Layout): Ids & { isPromoted: boolean } {
   const [replicated] = layout.storage.resources;
-  if (replicated !== undefined) {
-    const { primitive, clone, isAdded } = drbdIds(layout, replicated.name);
-    return { primitive, whole: clone, isPromoted: true, isAdded };
-  }
-  const [first = layout.address] = layout.group;
-  return {
-    primitive: first.id,
-    whole: (first.parents.at(-1) ?? first).id,
-    isPromoted: false,
-    isAdded: false,
-  };
+  if (replicated !== undefined) return { ...drbdIds(layout, replicated.name), isPromoted: true };
+  const [{ id, parents } = layout.address] = layout.group;
+  return { primitive: id, whole: parents.at(-1)?.id ?? id, isPromoted: false, isAdded: false };
 }
 
 /** Returns the user's configuration of Pacemaker, with the changed settings and the stand-ins. */
@@ -215,7 +206,7 @@ function keepDrbdOnItsServers(layout: Layout, section: Section): void {
   for (const { member, node } of layout.servers.slice(layout.storage.holders.length))
     for (const { name, at } of layout.storage.resources) {
       layout.standIn(at, `${node} has no replica, and a constraint of the twin keeps DRBD off it.`);
-      const rsc = drbdIds(layout, name).clone;
+      const rsc = drbdIds(layout, name).whole;
       section('constraints').children.push(
         element('rsc_location', {
           id: `lab-${name}-not-on-${node}`,
@@ -231,7 +222,7 @@ function keepDrbdOnItsServers(layout: Layout, section: Section): void {
 /** Posted files often lack the resource that promotes DRBD. With DRBD 9 there may be none, because it promotes itself. */
 function addDrbd(layout: Layout, section: Section): void {
   for (const resource of layout.storage.resources) {
-    const { primitive, clone, isAdded } = drbdIds(layout, resource.name);
+    const { primitive, whole: clone, isAdded } = drbdIds(layout, resource.name);
     if (!isAdded) continue;
     const { configuration } = layout;
     if (

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { once } from 'node:events';
 import { expect } from 'chai';
-import { apacheResourceScript } from '../../../../../provisioners/parts/web/apache.ts';
 import { parseHeartbeatLine } from '../../../../../provisioners/parts/heartbeat/heartbeat-log.ts';
+import { apacheResourceScript } from '../../../../../provisioners/heartbeat-etch-apache/current.ts';
 
 describe('the resource script of Apache', () => {
   let folder: string;
