@@ -1,28 +1,24 @@
-import type { Plan, PlanSection } from '../../lab/plans/plan.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import type { PlanSection } from '../../lab/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { heartbeatTime, warntimeOf } from '../parts/heartbeat/heartbeat.ts';
-import { cardsOfVagrant } from '../parts/guest/period-machines.ts';
-import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { drbdConfStep } from '../parts/period-edition.ts';
-import { article, section } from './article.ts';
-import { completePlan } from '../parts/complete-plan.ts';
-import { periodFiles } from './period-files.ts';
+import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
+import type { PlanContent } from '../model/plan.ts';
+import { file, packages, run } from '../parts/guest/steps.ts';
+import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
+import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
+import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
+import { section } from './article.ts';
 
 const servers = ['debian1', 'debian2'];
 
 /** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 4.0. */
-export function periodPlan(settings: Settings): Plan {
-  return completePlan(article.topology(), {
-    stack: 'heartbeat-etch-apache',
-    edition: 'period',
+export function periodPlan(settings: Settings): PlanContent {
+  return {
     title: 'Serveur Linux haute disponibilité, on Debian Etch (4.0)',
     introduction: [
-      'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.',
+      notRun,
       'Network cards are eth0, which the clients see, and eth1, which a crossed cable joins to that of the other server. The article names no client.',
       cardsOfVagrant,
     ],
-    settings,
     sections: [
       {
         title: 'How it works',
@@ -44,7 +40,7 @@ export function periodPlan(settings: Settings): Plan {
       tests,
       { title: 'Conclusion', articleSection: section.conclusion, steps: [] },
     ],
-  });
+  };
 }
 
 const drbdInstall: PlanSection = {
@@ -66,13 +62,45 @@ function drbdSetup(settings: Settings): PlanSection {
     title: 'Configuring DRBD',
     articleSection: section.drbdSetup,
     steps: [
-      drbdConfStep(servers, settings, periodFiles.drbdConf),
+      drbdConfStep(servers, settings, drbdConf),
       run(servers, 'Start DRBD', ['/etc/init.d/drbd start'], {
         why: 'On both servers at once: each waits for the other one.',
       }),
     ],
   };
 }
+
+/** The article's file, character by character where no setting changes it. */
+const drbdConf = (protocol: string, rateMib: number): string => `resource repl {
+  protocol ${protocol};
+
+  startup {
+    degr-wfc-timeout 120;
+  }
+
+  disk {
+    on-io-error detach;
+  }
+
+  syncer {
+    rate ${rateMib}M;
+  }
+
+  on debian1 {
+    device      /dev/drbd0;
+    disk        /dev/hda5;
+    address     10.0.0.1:7788;
+    meta-disk   internal;
+  }
+
+  on debian2 {
+    device      /dev/drbd0;
+    disk        /dev/hda5;
+    address     10.0.0.2:7788;
+    meta-disk   internal;
+  }
+}
+`;
 
 const drbdInit: PlanSection = {
   title: 'Initialising the replicas',
@@ -82,15 +110,7 @@ const drbdInit: PlanSection = {
     run(['debian1'], 'Make debian1 the master', ['drbdadm -- --do-what-I-say primary all']),
     run(['debian1'], 'See that the sync has begun', ['cat /proc/drbd']),
     run(['debian2'], 'See the same on debian2', ['dmesg']),
-    wait(
-      servers,
-      'the initial sync to end',
-      "cat /proc/drbd; grep -q 'cs:Connected .* ld:Consistent' /proc/drbd",
-      {
-        why: 'Nine minutes by the article’s listing: 2832888 KB at 5,140 K/sec.',
-        timeoutMs: 3_600_000,
-      },
-    ),
+    initialSyncStep(servers, 1, 'Nine minutes by the article’s listing: 2832888 KB at 5,140 K/sec.'),
     run(['debian1'], 'See that the replica is consistent', ['cat /proc/drbd']),
   ],
 };
@@ -123,7 +143,8 @@ const drbdTest: PlanSection = {
 };
 
 function heartbeat(settings: Settings): PlanSection {
-  const seconds = (name: string): string => heartbeatTime(numberSetting(settings, name));
+  const options = textSetting(settings, 'filesystem.options');
+  const haresources = `debian1 192.168.69.16 IPaddr::192.168.69.100 drbddisk::repl Filesystem::/dev/drbd0::/mnt/repl::ext3${options === '' ? '' : `::${options}`} apache MailTo::admin@example.com\n`;
   return {
     title: 'Installing and configuring heartbeat',
     articleSection: section.heartbeat,
@@ -132,34 +153,30 @@ function heartbeat(settings: Settings): PlanSection {
       packages(servers, ['apache'], {
         why: 'Mended: haresources starts it, and the article never installs it.',
       }),
-      file(servers, '/etc/ha.d/authkeys', periodFiles.authkeys, { mode: 0o600 }),
+      file(servers, '/etc/ha.d/authkeys', 'auth 1\n1 md5 "Icimonsupermotdepasse"\n', { mode: 0o600 }),
       run(servers, 'Let nobody else read the key', ['chmod 0600 /etc/ha.d/authkeys']),
-      file(
-        servers,
-        '/etc/ha.d/haresources',
-        periodFiles.haresources(textSetting(settings, 'filesystem.options')),
-      ),
-      file(
-        servers,
-        '/etc/ha.d/ha.cf',
-        periodFiles.haCf(
-          {
-            autoFailback: flagSetting(settings, 'autoFailback') ? 'on' : 'off',
-            keepalive: seconds('keepalive'),
-            warntime: heartbeatTime(
-              warntimeOf({
-                warntime: numberSetting(settings, 'warntime'),
-                deadtime: numberSetting(settings, 'deadtime'),
-              }),
-            ),
-            deadtime: seconds('deadtime'),
-            initdead: seconds('initdead'),
-          },
-          textSetting(settings, 'heartbeat.media'),
-        ),
-      ),
+      file(servers, '/etc/ha.d/haresources', haresources),
+      file(servers, '/etc/ha.d/ha.cf', haCf(settings)),
     ],
   };
+}
+
+/** The article's second form, with a serial line, leaves the port out and names eth0. */
+function haCf(settings: Settings): string {
+  return [
+    'node debian1 debian2',
+    'logfile /var/log/ha.log',
+    'logfacility local0',
+    '',
+    `auto_failback ${flagSetting(settings, 'autoFailback') ? 'on' : 'off'}`,
+    '',
+    ...['keepalive', 'warntime', 'deadtime', 'initdead'].map((name) => timeLine(settings, name)),
+    '',
+    ...(hasSerialLine(settings)
+      ? ['baud 9600', 'bcast eth0', 'serial /dev/ttyS0']
+      : ['udpport 694', 'bcast  eth1']),
+    '',
+  ].join('\n');
 }
 
 const tests: PlanSection = {
