@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Place } from '../own-cluster/source.ts';
 import { oneOf, strictShape } from '../util/strict-schema.ts';
 import { catalogue, type FindingId } from './catalogue.ts';
 import { finding, type Finding } from './finding.ts';
@@ -14,28 +15,22 @@ export type Acceptance = z.infer<typeof Acceptance>;
 
 export function withAccepted(
   findings: readonly Finding[],
-  entries: readonly (Acceptance & { writtenAt: number })[],
+  entries: (Acceptance & { at: Place })[],
 ): Finding[] {
   const fits = ({ id, file, line }: Acceptance, each: Finding): boolean =>
     each.id === id && (file ?? each.file) === each.file && (line ?? each.line) === each.line;
+  const unused = entries.filter((entry) => !findings.some((each) => fits(entry, each)));
   return [
     ...findings.map((each) => {
       const accepted = entries.find((entry) => fits(entry, each))?.reason;
       return accepted === undefined ? each : { ...each, accepted };
     }),
-    ...entries
-      .filter((entry) => !findings.some((each) => fits(entry, each)))
-      .map(({ id, writtenAt }) =>
-        finding(
-          'unused-accept',
-          'note',
-          { file: 'lab.yaml', line: writtenAt },
-          {
-            message: `This entry for ${id} fits no finding.`,
-            consequence: 'It may hide a later one.',
-            remedy: 'Remove it.',
-          },
-        ),
-      ),
+    ...unused.map(({ id, at }) =>
+      finding('unused-accept', 'note', at, {
+        message: `This entry for ${id} fits no finding.`,
+        consequence: 'It may hide a later one.',
+        remedy: 'Remove it.',
+      }),
+    ),
   ];
 }

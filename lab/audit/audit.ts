@@ -6,7 +6,7 @@ import { earlyAcknowledgement, notReplicated } from './durability.ts';
 import { fenceDelayEatsTimeout, fenceRace, noFencing, sameController, skipsFencing } from './fencing.ts';
 import { notRead, serversDiffer } from './files.ts';
 import { severities, type Finding, type Rule } from './finding.ts';
-import { keepalivedPromotes, stopKeepsDisk } from './keepalived.ts';
+import { forcedPromotion, stopKeepsDisk, weightWithoutPreemption } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
 import { addressElsewhere, notTiedToData, unknownNeeds } from './placement.ts';
@@ -26,7 +26,7 @@ import { unknownOption } from './unknown-option.ts';
 
 const rules: readonly Rule[] = [
   ...[noFencing, sameController, skipsFencing, fenceDelayEatsTimeout, fenceRace],
-  ...[keepalivedPromotes, stopKeepsDisk],
+  ...[forcedPromotion, stopKeepsDisk, weightWithoutPreemption],
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogBeforeVote],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientsUnwatched],
   ...[twoPrimaries, promotedTwice, protection, handlerOfOtherVersion, needsDrbd9, riskyOptions],

@@ -32,7 +32,7 @@ const entries = {
     source: 'keepalived.conf(5), shutdown_script; systemd.kill(5)',
   },
   'watchdog-without-sbd': {
-    finds: 'Pacemaker relies on a watchdog, and has found no SBD',
+    finds: 'Pacemaker relies on a watchdog, and has found no SBD or does not wait for it',
     source: 'Pacemaker Explained, stonith-watchdog-timeout',
   },
   'sbd-without-majority': {
@@ -44,6 +44,10 @@ const entries = {
     finds: 'the watchdog of SBD is quicker than the quorum device',
     scenario: 'power-cut',
     source: 'ClusterLabs/sbd, pull request 76',
+  },
+  'sbd-needs-disk': {
+    finds: 'the quorum device is too slow to keep the servers up without the disk of SBD',
+    source: 'ClusterLabs/sbd, sbd-cluster.c',
   },
   'unknown-node': {
     finds: 'the files, or a file and the host name, disagree about the name of a server',
@@ -159,7 +163,7 @@ const entries = {
     source: 'crm_simulate(8)',
   },
   'no-takeover': {
-    finds: 'a resource never starts, or does not move when its server fails',
+    finds: 'a resource never starts, or does not move when its server or its check fails',
     scenario: 'power-cut',
     source: 'crm_simulate(8)',
   },
@@ -204,7 +208,7 @@ const entries = {
   },
   rejected: {
     finds: 'an error that crm_verify or Corosync reports',
-    source: 'crm_verify(8); corosync(8), -t',
+    source: 'crm_verify(8); corosync(8)',
   },
   'servers-differ': { finds: 'a line that only one server has' },
   'not-checked': { finds: 'a part that matters is missing, empty or unreadable; the exit code is 2' },

@@ -1,5 +1,6 @@
 import type { Cluster, Configuration } from '../own-cluster/cluster.ts';
 import { startsPacemaker, wordsOf } from '../own-cluster/formats/heartbeat.ts';
+import { include } from '../own-cluster/formats/keepalived-includes.ts';
 import { collectHint } from '../own-cluster/input/collect.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf } from '../own-cluster/resources.ts';
 import { valueOf, type Line } from '../own-cluster/source.ts';
@@ -7,9 +8,10 @@ import { listed } from '../util/counted.ts';
 import { asSentence } from '../util/sentence.ts';
 import type { Answers } from './ask/answers.ts';
 import { finding, type Finding } from './finding.ts';
-import { deviceOf, replicatedName } from './needs.ts';
+import { deviceOf, isDrbdDevice, replicatedName, selfReplicating } from './needs.ts';
 
 const collect = `Add the missing files; ${collectHint}.`;
+const checkByHand = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
 
 function gap({ text, at }: Line, remedy = collect): Finding {
   return finding('not-checked', 'warning', at, {
@@ -57,7 +59,7 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
     const name =
       kindOf(each) === 'drbd'
         ? valueOf(each.params, 'drbd_resource')
-        : device?.startsWith('/dev/drbd') === true
+        : isDrbdDevice(device)
           ? (replicatedName(configuration, device) ?? device)
           : undefined;
     return name === undefined || name === 'all' ? [] : { name, at: each.at };
@@ -69,6 +71,8 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
       : (drbd?.resources ?? []);
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
   const [nfs] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
+  // lab collect writes the host name, and has looked for the files of a pattern without braces.
+  const isCollected = sources.some(({ kind }) => kind === 'hostname');
   const lines: (Line | false)[] = [
     manager === undefined && { text: `Nothing says what the cluster runs: ${ofManager} is missing`, at },
     manager !== undefined &&
@@ -102,6 +106,15 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
       ({ text, at: place, source }) =>
         source === undefined && { text: `The script ${text} is not among the files`, at: place },
     ),
+    ...(keepalived?.lines ?? [])
+      .filter(({ text }) => include.test(text) && !(isCollected && /^[^{]*\*[^{]*$/.test(text)))
+      .map((each) => ({ ...each, text: `'${each.text.trim()}' finds none of these files` })),
+    ...resourcesOf(configuration, 'filesystem')
+      .filter((each) => manager === 'keepalived' && deviceOf(each) === undefined)
+      .map((each) => ({ text: `/etc/fstab is missing, or does not have ${each.id}`, at: each.at })),
   ];
-  return lines.flatMap((each) => (each === false ? [] : gap(each)));
+  const ownData = selfReplicating(configuration).map(({ id, at: place }) =>
+    gap({ text: `lab does not check how ${id} replicates its data`, at: place }, checkByHand),
+  );
+  return [...lines.flatMap((each) => (each === false ? [] : gap(each))), ...ownData];
 }

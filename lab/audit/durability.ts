@@ -1,10 +1,14 @@
 import type { Configuration } from '../own-cluster/cluster.ts';
-import { isSameMachine, membersNamed } from '../own-cluster/nodes.ts';
+import type { Host } from '../own-cluster/formats/drbd.ts';
+import { isAmong, membersNamed } from '../own-cluster/nodes.ts';
 import { exportsOf, isBelow, isCloned, isPromotable, metaOf, resourcesOf } from '../own-cluster/resources.ts';
 import { optionOf, valueOf } from '../own-cluster/source.ts';
-import { finding, type Finding, type Rule } from './finding.ts';
+import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
 import { deviceOf, isUnknownStorage } from './needs.ts';
 import { optionSets } from './replication.ts';
+
+const areNodes = (configuration: Configuration, hosts: readonly Host[]): boolean =>
+  hosts.length > 0 && hosts.every((host) => isAmong(membersNamed(configuration), host));
 
 const writableExports = (configuration: Configuration) =>
   exportsOf(configuration).filter(({ options }) => options.findLast((each) => /^r[ow]$/.test(each)) === 'rw');
@@ -21,13 +25,15 @@ export const earlyAcknowledgement: Rule = (configuration) => [
         remedy: 'Export it with sync.',
       }),
     ),
-  // Not serious, because it is the usual choice for a distant replica.
-  ...optionSets(configuration).flatMap((options) => {
+  ...optionSets(configuration).flatMap((options, n) => {
     const protocol = optionOf(options, 'protocol');
     if (protocol === undefined || !/^[AB]$/i.test(protocol.value)) return [];
-    return finding('async-replication', 'warning', protocol.at, {
+    // It is the usual choice for a distant replica, which is no node of the cluster.
+    const { hosts = [] } = configuration.drbd?.resources[n] ?? {};
+    const isSure = configuration.keepalived !== undefined || areNodes(configuration, hosts);
+    return finding('async-replication', seriousIf(isSure), protocol.at, {
       message: `DRBD uses protocol ${protocol.value}, so it does not wait for the disk of its peer.`,
-      consequence: `The last acknowledged writes can be lost if ${/A/i.test(protocol.value) ? 'the active server crashes' : 'both servers lose power'}.`,
+      consequence: `${isSure ? 'The' : 'Unless the peer is only a backup, the'} last acknowledged writes can be lost if ${/A/i.test(protocol.value) ? 'the active server crashes' : 'both servers lose power'}.`,
       remedy: 'Use protocol C between servers that take over from each other.',
       about: [protocol.value.toUpperCase()],
       set: ['drbd.protocol=C'],
@@ -40,8 +46,9 @@ export const earlyAcknowledgement: Rule = (configuration) => [
     if (off === undefined) return [];
     return finding('no-flushes', 'warning', off.at, {
       message: `${off.name} is off.`,
-      consequence: 'After a power cut, a replica can lack writes although DRBD calls it up to date.',
-      remedy: 'Switch it on, unless the cache of each disk survives a power cut.',
+      consequence:
+        'Unless the cache of each disk survives a power cut, a replica can then lack writes although DRBD calls it up to date.',
+      remedy: 'Switch it on.',
     });
   }),
 ];
@@ -69,16 +76,12 @@ function pastDrbd(configuration: Configuration): Finding[] {
 }
 
 function oneReplica(configuration: Configuration): Finding[] {
-  const members = membersNamed(configuration);
   return resourcesOf(configuration, 'drbd').flatMap((disk) => {
     const most = metaOf(configuration, disk, 'clone-max');
     const { hosts = [] } =
       configuration.drbd?.resources.find(({ name }) => name === valueOf(disk.params, 'drbd_resource')) ?? {};
     // One instance is right if its peer is at another site.
-    const inCluster = hosts.every(({ name, address, at }) =>
-      members.some((each) => isSameMachine(each, { name, addresses: [address], at })),
-    );
-    if (most?.value !== '1' || hosts.length < 2 || !inCluster) return [];
+    if (most?.value !== '1' || hosts.length < 2 || !areNodes(configuration, hosts)) return [];
     return finding('not-replicated', 'serious', most.at, {
       message: `${disk.id} has clone-max=1, so DRBD runs on only one server.`,
       consequence: 'The other server gets no write. It cannot take over, or does so with old data.',

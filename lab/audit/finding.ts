@@ -1,10 +1,16 @@
 import type { Configuration } from '../own-cluster/cluster.ts';
+import { withoutMadeUp } from '../own-cluster/input/placeholders.ts';
 import type { Place } from '../own-cluster/source.ts';
 import type { Answers } from './ask/answers.ts';
 import type { FindingId } from './catalogue.ts';
 
-/** `serious`: data is lost, or nothing takes over. `warning`: clients or operators will notice. `note`: good to know. */
+/**
+ * `serious`: nothing runs, nothing takes over, or writes are lost, whatever the manager. If that depends on something that the files do not
+ * show, the finding names it, and is less severe. `warning`: clients or operators will notice. `note`: good to know.
+ */
 export const severities = ['serious', 'warning', 'note'] as const;
+
+export const seriousIf = (isSure = false): Finding['severity'] => (isSure ? 'serious' : 'warning');
 
 export interface Finding extends Place {
   id: FindingId;
@@ -32,7 +38,14 @@ export function finding(
   { file, line }: Place,
   words: Pick<Finding, 'message' | 'consequence' | 'remedy' | 'isLostInTwin' | 'about' | 'set'>,
 ): Finding {
-  return { id, severity, file, line, ...words };
+  const [message, remedy] = [withoutMadeUp(words.message), withoutMadeUp(words.remedy)];
+  return { id, severity, file, line, ...words, message, remedy };
+}
+
+/** Tells whether the cluster does not start at all with it. */
+export function keepsFromStarting({ id, severity, consequence }: Finding): boolean {
+  const fatal = ['unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
+  return severity === 'serious' && (fatal.includes(id) || consequence === 'It does not start.');
 }
 
 /** Tells whether it says that something could not be checked. */

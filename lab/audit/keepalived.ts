@@ -2,43 +2,51 @@ import { managerOf, resourcesOf } from '../own-cluster/resources.ts';
 import { optionOf, valueOf } from '../own-cluster/source.ts';
 import { finding, type Rule } from './finding.ts';
 
-/** Only warnings, because keepalived cannot fence: whoever chose it has no setting to correct. */
-export const keepalivedPromotes: Rule = (configuration) =>
-  (managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : []).flatMap(
-    ({ id, params, at }) => [
-      finding('no-fencing', 'warning', at, {
-        message: `keepalived promotes ${id}, and has no fencing.`,
-        consequence:
-          'When the servers lose each other, both become active, and the writes to one of them are lost.',
-        remedy: 'Use Pacemaker with a fence device, if you cannot afford to lose writes.',
+export const forcedPromotion: Rule = (configuration) =>
+  resourcesOf(configuration, 'drbd')
+    .filter(({ agent, params }) => agent.startsWith('script:') && valueOf(params, 'force') !== undefined)
+    .map(({ id, at }) =>
+      finding('forced-promotion', 'serious', at, {
+        message: `${id} is promoted by force, without fencing.`,
+        consequence: 'A replica with old or half-copied data becomes active too.',
+        remedy: 'Remove --force, and try again for a while if DRBD refuses.',
       }),
-      ...(valueOf(params, 'force') === undefined
-        ? []
-        : [
-            finding('forced-promotion', 'warning', at, {
-              message: `${id} is promoted by force, without fencing.`,
-              consequence: 'A replica with old or half-copied data becomes active too.',
-              remedy: 'Remove --force, and try again for a while if DRBD refuses.',
-            }),
-          ]),
-    ],
-  );
+    );
+
+/** A check with a weight only changes the priority, which a standby with nopreempt ignores. Some checks stop keepalived themselves. */
+export const weightWithoutPreemption: Rule = ({ keepalived }) =>
+  (keepalived?.instances ?? [])
+    .filter(({ options }) => optionOf(options, 'nopreempt') && valueOf(options, 'state') !== 'MASTER')
+    .flatMap(({ options }) => options.filter(({ name }) => name.startsWith('track_')))
+    .flatMap(({ value, at }) => {
+      const [name = '', , own] = value.split(' ');
+      const check = keepalived?.checks.find((each) => each.name === name)?.options;
+      const command = optionOf(check, 'script');
+      const script = keepalived?.scripts.find((each) => each.at === command?.at);
+      const stops = /(?:stop|kill).*keepalived|keepalived +stop/.test(
+        `${command?.value ?? ''}\n${script?.source?.text ?? ''}`,
+      );
+      if (Number(own ?? valueOf(check, 'weight') ?? 0) === 0 || stops) return [];
+      return finding('no-takeover', script && script.source === undefined ? 'warning' : 'serious', at, {
+        message: `The check ${name} has a weight, so it only changes the priority, and nopreempt ignores that.`,
+        consequence: 'When the check fails, nothing takes over.',
+        remedy: 'Remove the weight, so that the server gives up the address.',
+        isLostInTwin: true,
+      });
+    });
 
 export const stopKeepsDisk: Rule = (configuration) => {
   const { keepalived } = configuration;
   const [disk] = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : [];
-  if (disk === undefined || /^[^#!\n]*\bshutdown_script\s/m.test(keepalived?.source.text ?? '')) return [];
+  if (disk === undefined || keepalived?.lines.some(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text)))
+    return [];
+  const { at } = optionOf(keepalived?.instances[0]?.options, 'notify_stop') ?? disk;
   return [
-    finding(
-      'stop-keeps-disk',
-      'warning',
-      optionOf(keepalived?.instances[0]?.options, 'notify_stop')?.at ?? disk.at,
-      {
-        message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,
-        consequence:
-          'Unless its unit has KillMode=process, systemd kills a notify script. The other server then gets the address, but not the disk.',
-        remedy: 'Demote it in a shutdown_script of global_defs.',
-      },
-    ),
+    finding('stop-keeps-disk', 'warning', at, {
+      message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,
+      consequence:
+        'Unless its unit has KillMode=process, systemd kills a notify script. The other server then gets the address, but not the disk.',
+      remedy: 'Demote it in a shutdown_script of global_defs.',
+    }),
   ];
 };

@@ -1,8 +1,9 @@
 import { startsPacemaker, wordsOf } from '../own-cluster/formats/heartbeat.ts';
 import { isMadeUp } from '../own-cluster/input/placeholders.ts';
-import { corosyncNodes, isSameMachine, isSameNode, membersNamed } from '../own-cluster/nodes.ts';
-import { optionOf, placeText } from '../own-cluster/source.ts';
-import { finding, type Rule } from './finding.ts';
+import { corosyncNodes, isAmong, isSameNode, membersNamed, shortName } from '../own-cluster/nodes.ts';
+import { optionOf, placeText, startOf } from '../own-cluster/source.ts';
+import { drbdVersionsOf } from '../own-cluster/versions.ts';
+import { finding, seriousIf, type Rule } from './finding.ts';
 
 export const unknownNode: Rule = (configuration) => {
   const { haCf, haresources = [], drbd, cib, corosync, sources } = configuration;
@@ -11,10 +12,14 @@ export const unknownNode: Rule = (configuration) => {
   if ([...members.map(({ name }) => name), ...haresources.map(({ node }) => node)].some(isMadeUp)) return [];
   const ofCorosync = corosyncNodes(corosync).map(({ name }) => name);
   const replicas = (drbd?.resources ?? []).flatMap(({ hosts }) => hosts);
-  const isMember = ({ name, address, at }: (typeof replicas)[number]): boolean =>
-    members.some((each) => isSameMachine(each, { name, addresses: [address], at }));
   const own = sources.find(({ kind }) => kind === 'hostname');
   const hostName = own?.text.replace(/#.*/g, '').trim() ?? '';
+  // DRBD 9 ignores capitals, and a domain that only one of the names has.
+  const plain = (name: string, other: string) => (other.includes('.') ? name.toLowerCase() : shortName(name));
+  const fitsIn9 = replicas.some(({ name }) => plain(name, hostName) === plain(hostName, name));
+  const isSpared = fitsIn9 && drbdVersionsOf(configuration).includes('9');
+  const ofDrbd = isSpared && !drbdVersionsOf(configuration).includes('8.4') ? [] : replicas;
+  const hasHostNames = haCf !== undefined || replicas.some((host) => isAmong(members, host));
   const remedy = 'Use the names that uname -n prints, in all files.';
   return [
     ...(nodes.length === 0 || startsPacemaker(haCf) ? [] : haresources)
@@ -40,10 +45,10 @@ export const unknownNode: Rule = (configuration) => {
     // A third host of DRBD may be a tiebreaker outside of the cluster.
     ...(members.length === 0 ? [] : (drbd?.resources ?? []))
       .flatMap(({ hosts }) => (hosts.length === 2 ? hosts : []))
-      .filter((host) => host.name !== '' && !isMadeUp(host.name) && !isMember(host))
+      .filter((host) => host.name !== '' && !isMadeUp(host.name) && !isAmong(members, host))
       .map(({ name, at }) =>
         // The nodes of Corosync need not have their host names.
-        finding('unknown-node', haCf !== undefined || replicas.some(isMember) ? 'serious' : 'warning', at, {
+        finding('unknown-node', seriousIf(hasHostNames), at, {
           message: `DRBD replicates to ${name}, but the cluster has only ${members.map((each) => each.name).join(' and ')}.`,
           consequence:
             'Unless that is another name of the same machine, the service cannot move to this replica.',
@@ -51,21 +56,16 @@ export const unknownNode: Rule = (configuration) => {
         }),
       ),
     ...[
-      { program: 'heartbeat', names: nodes, own: hostName.toLowerCase() },
-      { program: 'DRBD', names: replicas.map(({ name }) => name), own: hostName },
+      { program: 'heartbeat', names: nodes, own: hostName.toLowerCase(), isSure: true },
+      { program: 'DRBD', names: ofDrbd.map(({ name }) => name), own: hostName, isSure: !isSpared },
     ]
       .filter(({ names, own: name }) => !names.includes(name) && names.some((each) => isSameNode(each, name)))
-      .map(({ program, names }) =>
-        finding(
-          'unknown-node',
-          'serious',
-          { file: own?.file ?? '', line: 1 },
-          {
-            message: `The host name is ${hostName}, but ${program} knows only ${[...new Set(names)].join(' and ')}.`,
-            consequence: `${program} does not find this server in its file, and does not start.`,
-            remedy,
-          },
-        ),
+      .map(({ program, names, isSure }) =>
+        finding('unknown-node', seriousIf(isSure), startOf(own?.file), {
+          message: `The host name is ${hostName}, but ${program} knows only ${[...new Set(names)].join(' and ')}.`,
+          consequence: `${isSure ? '' : 'Unless it has version 9, '}${program} does not find this server in its file, and does not start.`,
+          remedy,
+        }),
       ),
   ];
 };
@@ -85,16 +85,11 @@ export const ignoredFile: Rule = ({ haCf, haresources, cib, drbd, sources }) => 
     ...sources
       .filter((source) => source.kind === 'drbd' && !included.includes(source))
       .map(({ file }) =>
-        finding(
-          'ignored-file',
-          'warning',
-          { file, line: 1 },
-          {
-            message: 'drbd.conf does not include this file.',
-            consequence: 'Its options have no effect.',
-            remedy: 'Include it or delete it.',
-          },
-        ),
+        finding('ignored-file', 'warning', startOf(file), {
+          message: 'drbd.conf does not include this file.',
+          consequence: 'Its options have no effect.',
+          remedy: 'Include it or delete it.',
+        }),
       ),
   ];
 };

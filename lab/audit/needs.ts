@@ -31,6 +31,31 @@ export function isUnknownStorage({ type }: Resource): boolean {
   return /^(?:zfs|Raid1|mdraid|crypt|iscsi|rbd|.*\.mount)$/i.test(type);
 }
 
+/** Agents for networks, locks, monitoring and notices, and the part of an iSCSI target that has no disk. */
+export const withoutData =
+  /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
+
+/** Tells whether it may take writes. A web server only does so on a file system, which is a resource of its own. */
+export function mayKeepData(resource: Resource): boolean {
+  return (
+    !['address', 'ping', 'fence', 'apache', 'nginx'].includes(kindOf(resource)) &&
+    !withoutData.test(resource.type)
+  );
+}
+
+/** Returns the services with roles, and the databases without any storage of the cluster. They have to replicate their data themselves. */
+export function selfReplicating(configuration: Configuration): Resource[] {
+  const all = resourcesOf(configuration).filter((each) => kindOf(each) !== 'drbd' && mayKeepData(each));
+  const hasStorage = all.some((each) => kindOf(each) === 'filesystem' || isUnknownStorage(each));
+  const database = /^(?:mysqld?|mariadb|galera|pgsql|postgres|patroni|redis|mongo)/;
+  return all.filter((each) => isPromotable(each) || (!hasStorage && database.test(each.type)));
+}
+
+/** A volume group may have a name such as drbdvg. */
+export function isDrbdDevice(path = ''): boolean {
+  return /^\/dev\/drbd(?:[\d_][^/]*$|\/by-)/.test(path);
+}
+
 /** Returns the device that a file system or a LUN is on. */
 export function deviceOf(resource: Resource): string | undefined {
   return ['filesystem', 'lun'].includes(kindOf(resource))
@@ -59,7 +84,7 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
     // drbddisk without an argument promotes all.
     return disks.filter(({ params }) =>
       name === undefined
-        ? device.startsWith('/dev/drbd')
+        ? isDrbdDevice(device)
         : [name, 'all'].includes(valueOf(params, 'drbd_resource') ?? 'all'),
     );
   };

@@ -144,18 +144,13 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
     return addresses.flatMap((address) => {
       const late = lateFor(address);
       if (late === undefined) return [];
-      return finding(
-        'address-before-export',
-        hasSafeOne ? 'note' : certainly(configuration, answers),
-        (address.parents[0] ?? address).at,
-        {
-          message: `The address ${address.id} can start before the export ${late.id}, and stop after it.`,
-          consequence: `${hasSafeOne ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
-          remedy:
-            'Start the address last, or keep port 2049 closed with portblock until the export is there.',
-          about: exports.map(({ id }) => id),
-        },
-      );
+      const severity = hasSafeOne ? 'note' : certainly(configuration, answers);
+      return finding('address-before-export', severity, (address.parents[0] ?? address).at, {
+        message: `The address ${address.id} can start before the export ${late.id}, and stop after it.`,
+        consequence: `${hasSafeOne ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
+        remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is there.',
+        about: exports.map(({ id }) => id),
+      });
     });
   });
 };

@@ -5,7 +5,7 @@ import { listed } from '../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
 import { finding, type Finding, type Rule } from './finding.ts';
-import { isUnknownStorage, needsOf } from './needs.ts';
+import { isUnknownStorage, needsOf, withoutData } from './needs.ts';
 
 /** Returns the ways in which the manager may start the whole cluster. */
 export function startsOf(configuration: Configuration, { rehearsals }: Answers): Activation[][] {
@@ -59,7 +59,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
       message: isApart
         ? `${resource.id} can start on ${node} while ${names} is not ${state} there.`
         : `${resource.id} does not wait until ${names} is ${state}.`,
-      consequence: `${isSure ? 'Its' : 'If its data is there, its'} start can fail${kindOf(data) === 'filesystem' ? ', or it writes to the local disk instead' : ', and the service stays down'}.`,
+      consequence: `${isSure ? 'Its' : 'Unless its data is elsewhere, its'} start can fail${kindOf(data) === 'filesystem' ? ', or it writes to the local disk instead' : ', and the service stays down'}.`,
       remedy:
         configuration.cib === undefined
           ? `Start it after ${data.id}, in the same line or script.`
@@ -68,10 +68,6 @@ export const notTiedToData: Rule = (configuration, answers) => {
     });
   });
 };
-
-/** Agents for networks, locks, monitoring and notices, and the part of an iSCSI target that has no disk. */
-const withoutData =
-  /^(?:MailTo|ClusterMon|Dummy|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
 
 /** If nothing shows which data a resource needs, it has to wait for some. Otherwise only its owner can tell. */
 export const unknownNeeds: Rule = (configuration, answers) => {

@@ -1,10 +1,10 @@
 import type { Configuration } from '../own-cluster/cluster.ts';
-import { propertyOf } from '../own-cluster/formats/cib-pairs.ts';
+import { isFencingOff } from '../own-cluster/fencing.ts';
 import { sectionsOf } from '../own-cluster/formats/corosync.ts';
 import { nodeLists } from '../own-cluster/nodes.ts';
 import { kindOf, managerOf, resourcesOf } from '../own-cluster/resources.ts';
 import { isOn, optionOf, valueOf } from '../own-cluster/source.ts';
-import { finding, type Finding, type Rule } from './finding.ts';
+import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
 
 /** Undefined without the quorum section of Corosync 2 or 3. */
 export function votesOf(configuration: Configuration) {
@@ -20,7 +20,8 @@ export function votesOf(configuration: Configuration) {
     (sum, { options }) => sum + Number(valueOf(options, 'quorum_votes') ?? 1) - 1,
     0,
   );
-  const total = nodes + extra + (device === undefined ? 0 : Number(valueOf(device.options, 'votes') ?? 1));
+  const ofDevice = device === undefined ? 0 : Number(valueOf(device.options, 'votes') ?? nodes - 1);
+  const total = nodes + extra + ofDevice;
   const heavy = listed.find(
     ({ options }) => 2 * Number(valueOf(options, 'quorum_votes') ?? 1) >= total && total > 2,
   );
@@ -28,7 +29,7 @@ export function votesOf(configuration: Configuration) {
     quorum,
     total,
     expected,
-    device,
+    ofDevice,
     heavy,
     twoNode: on('two_node'),
     tieBreaker: on('auto_tie_breaker'),
@@ -39,51 +40,44 @@ export const votes: Rule = (configuration) => {
   const found: Finding[] = [];
   const counted = votesOf(configuration);
   if (counted === undefined || Number.isNaN(counted.total)) return found;
-  const { quorum, total, expected, device, heavy, twoNode, tieBreaker } = counted;
-  const ignores = valueOf(configuration.cib?.properties, 'no-quorum-policy') === 'ignore';
-  const stops = ignores ? 'warning' : 'serious';
+  const { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker } = counted;
+  const { cib } = configuration;
+  const ignores = valueOf(cib?.properties, 'no-quorum-policy') === 'ignore';
   if (expected !== undefined && Number(expected.value) !== total)
     found.push(
       // pcs cluster setup writes its own corosync.conf.
-      finding(
-        'votes',
-        configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0
-          ? 'warning'
-          : 'serious',
-        expected.at,
-        {
-          message: `expected_votes is ${expected.value}, but there are ${total} votes.`,
-          consequence:
-            'Quorum may be calculated for another cluster: a minority can get it, or a majority can lack it.',
-          remedy: 'List all nodes in nodelist, and remove expected_votes.',
-        },
-      ),
-    );
-  if (twoNode !== undefined && total > 2)
-    found.push(
-      finding('votes', device === undefined ? 'warning' : 'serious', twoNode.at, {
-        message: `two_node is on, but there are ${total} votes.`,
+      finding('votes', seriousIf(cib?.source.kind !== 'pcs' || cib.nodes.length === 0), expected.at, {
+        message: `expected_votes is ${expected.value}, but there are ${total} votes.`,
         consequence:
-          device === undefined
-            ? 'Corosync switches two_node off.'
-            : 'Corosync does not start again with both two_node and a quorum device.',
-        remedy: 'Remove two_node.',
+          'Quorum may be calculated for another cluster: a minority can get it, or a majority can lack it.',
+        remedy: 'List all nodes in nodelist, and remove expected_votes.',
       }),
     );
-  if (heavy !== undefined && twoNode === undefined)
+  // With a quorum device, Corosync itself refuses it.
+  if (twoNode !== undefined && total > 2 && ofDevice === 0)
     found.push(
-      finding('votes', stops, heavy.at, {
+      finding('votes', 'serious', twoNode.at, {
+        message: `two_node is on, but there are ${total} votes.`,
+        consequence: 'A node that is cut off keeps quorum, and can fence the majority or write beside it.',
+        remedy: 'Remove two_node.',
+        isLostInTwin: true,
+      }),
+    );
+  if (heavy !== undefined && twoNode === undefined && !ignores)
+    found.push(
+      finding('votes', 'serious', heavy.at, {
         message: `This node has at least half of the ${total} votes.`,
         consequence: 'When it fails, the others have no quorum.',
         remedy: 'Give each node one vote.',
       }),
     );
+  const { at } = tieBreaker ?? optionOf(quorum.options, 'two_node') ?? expected ?? quorum;
   if (total === 2 && (twoNode === undefined || tieBreaker !== undefined))
     found.push(
-      finding('votes', stops, (tieBreaker ?? optionOf(quorum.options, 'two_node') ?? expected ?? quorum).at, {
+      finding('votes', seriousIf(!ignores), at, {
         message: `The cluster has two votes, and ${tieBreaker === undefined ? 'two_node is off' : 'auto_tie_breaker prefers one node'}.`,
         consequence: ignores
-          ? 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service, even with old data.'
+          ? 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service, even with old data unless DRBD prevents it.'
           : `When ${tieBreaker === undefined ? 'one server' : 'that node'} fails, the other loses quorum and stops the service.`,
         remedy: `${tieBreaker === undefined ? 'Set' : 'Replace it with'} two_node: 1 in quorum, or add a quorum device.`,
         set: ['two_node=1', ...(tieBreaker === undefined ? [] : ['auto_tie_breaker=0'])],
@@ -127,7 +121,7 @@ export function linksOf({ haCf, corosync }: Configuration): number | undefined {
 }
 
 export const oneLink: Rule = (configuration) => {
-  const { haCf, corosync, cib } = configuration;
+  const { haCf, corosync } = configuration;
   const link = optionOf(
     [...(haCf ?? []), ...(corosync?.options ?? [])].toReversed(),
     'bcast',
@@ -138,14 +132,14 @@ export const oneLink: Rule = (configuration) => {
     'totem.interface.bindnetaddr',
   );
   if (link === undefined || linksOf(configuration) !== 1 || /^(?:bond|team)/.test(link.value)) return [];
-  const fences =
+  const isFenced =
     managerOf(configuration) === 'heartbeat'
       ? optionOf(haCf, 'stonith', 'stonith_host') !== undefined
-      : isOn(propertyOf(cib?.properties ?? [], 'fencing-enabled')?.value ?? 'true');
+      : !isFencingOff(configuration);
   return [
-    finding('one-link', fences ? 'note' : 'warning', link.at, {
+    finding('one-link', isFenced ? 'note' : 'warning', link.at, {
       message: 'The servers hear each other over one link only.',
-      consequence: `Unless it is a bond, one cable or switch that fails ${fences ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
+      consequence: `Unless it is a bond, one cable or switch that fails ${isFenced ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
       remedy: `Add ${corosync === undefined ? 'a second ucast or bcast' : 'ring1_addr'} on another network.`,
     }),
   ];
@@ -161,7 +155,8 @@ export const clientsUnwatched: Rule = (configuration) => {
   return [
     finding('clients-unwatched', 'note', address.at, {
       message: 'Nothing checks that the active server can reach its clients.',
-      consequence: 'If that cable fails, the servers still hear each other, and nothing takes over.',
+      consequence:
+        'Unless it is a bond, that link can fail while the servers still hear each other, and nothing takes over.',
       remedy: `Use a bond, or ${configuration.cib === undefined ? 'ping and ipfail in ha.cf' : 'ocf:pacemaker:ping with a location rule'}.`,
     }),
   ];

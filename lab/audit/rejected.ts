@@ -1,6 +1,7 @@
-import { linesOf, valueOf } from '../own-cluster/source.ts';
+import { sectionsOf } from '../own-cluster/formats/corosync.ts';
+import { linesOf, valueOf, type Place } from '../own-cluster/source.ts';
 import { isOlderThan, versionsOf } from '../own-cluster/versions.ts';
-import { finding, type Rule } from './finding.ts';
+import { finding, type Finding, type Rule } from './finding.ts';
 
 /** Other releases accept other things, so then an error only leaves the question open. */
 export const rejectedByPacemaker: Rule = (configuration) => {
@@ -28,6 +29,23 @@ const ofServer = /authkey|local host|No valid (?:name|address)|local node|bindne
 export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) => {
   const { corosync, sources } = configuration;
   const source = sources.find(({ kind }) => kind === 'corosync');
+  const [quorum] = sectionsOf(corosync, 'quorum');
+  const [, ofQuorum] = /for reason 'configuration error: (.*?)!?'/.exec(corosyncSaid) ?? [];
+  const refusal = (severity: 'serious' | 'note', at: Place, reason: string, remedy: string): Finding[] => [
+    finding('rejected', severity, at, {
+      message: `Corosync reports: ${reason.replace(/\.?\s*$/, '')}.`,
+      consequence:
+        severity === 'serious'
+          ? 'It does not start.'
+          : 'Corosync 3 does not start with this file; older releases may.',
+      remedy,
+    }),
+  ];
+  // Corosync 2 refuses the same quorum options.
+  if (quorum !== undefined && ofQuorum !== undefined) {
+    const { at } = quorum.options.find(({ name }) => ofQuorum.includes(name)) ?? quorum;
+    return refusal('serious', at, ofQuorum, "See votequorum(5); 'corosync -t' does not notice this.");
+  }
   const [, line, reason] =
     /parser? error(?: in config)?: (?:\/tmp\/corosync\.conf:(\d+): )?(.*)/.exec(corosyncSaid) ?? [];
   // The finding unknown-option has the lines without a colon.
@@ -48,20 +66,8 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
     !/unknown-\d|198\.18\.255/.test(source.text) &&
     (reason.includes('expected to be integer') ? own?.startsWith('1') !== true : is3 === true);
   if (!isSure && own !== undefined) return [];
-  return [
-    finding(
-      'rejected',
-      isSure ? 'serious' : 'note',
-      { file: source.file, line: Number(line ?? 1) },
-      {
-        message: `Corosync reports: ${reason.replace(/\.?\s*$/, '')}.`,
-        consequence: isSure
-          ? 'It does not start.'
-          : 'Corosync 3 does not start with this file; older releases may.',
-        remedy: text.includes('#')
-          ? 'Give the comment a line of its own.'
-          : "Correct it; 'corosync -t' tests the file.",
-      },
-    ),
-  ];
+  const remedy = text.includes('#')
+    ? 'Give the comment a line of its own.'
+    : "Correct it; 'corosync -t' tests the file.";
+  return refusal(isSure ? 'serious' : 'note', { file: source.file, line: Number(line ?? 1) }, reason, remedy);
 };

@@ -1,8 +1,8 @@
 import type { Configuration } from '../own-cluster/cluster.ts';
 import { managerOf, resourcesOf } from '../own-cluster/resources.ts';
 import { optionOf, valueOf, type Option } from '../own-cluster/source.ts';
-import { versionsOf } from '../own-cluster/versions.ts';
-import { finding, type Finding, type Rule } from './finding.ts';
+import { drbdVersionsOf, versionsOf } from '../own-cluster/versions.ts';
+import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
 
 /** The options of each resource; those of `common` if no resource was given. */
 export function optionSets({ drbd }: Configuration): Option[][] {
@@ -61,7 +61,7 @@ export const protection: Rule = (configuration) =>
       managerOf(configuration) === 'keepalived'
     )
       return [];
-    return finding('stale-takeover', 'warning', resource.at, {
+    return finding('stale-takeover', seriousIf(managerOf(configuration) !== undefined), resource.at, {
       message: `${resource.name} has neither a fencing policy nor quorum.`,
       consequence: `If replication fails first, ${consequence.toLowerCase()}`,
       remedy: `Add ${addPolicy}. Use the handler ${script}.`,
@@ -80,12 +80,13 @@ export const riskyOptions: Rule = (configuration) =>
       optionOf(options, 'after-resync-target'),
       optionOf(options, 'wfc-timeout'),
     ];
+    const isGuarded = (valueOf(options, 'fencing') ?? 'dont-care') !== 'dont-care';
     return [
       discards &&
         finding('discards-writes', 'warning', discards.at, {
           message: `${discards.name} is ${discards.value}.`,
           consequence:
-            'After a split brain, DRBD can discard acknowledged writes before anybody has seen them.',
+            'Unless fencing prevents every split brain, DRBD can discard acknowledged writes before anybody has seen them.',
           remedy: 'Use disconnect or consensus, with after-sb-0pri discard-zero-changes, and decide by hand.',
           set: [`drbd.${discards.name}=disconnect`],
         }),
@@ -98,9 +99,9 @@ export const riskyOptions: Rule = (configuration) =>
       wait !== undefined &&
         Number(wait.value) > 0 &&
         managerOf(configuration) === 'heartbeat' &&
-        finding('boots-alone', 'warning', wait.at, {
+        finding('boots-alone', seriousIf(!isGuarded), wait.at, {
           message: `DRBD waits only ${wait.value} s for its peer at boot.`,
-          consequence: 'A server that boots alone then becomes active, even with old data.',
+          consequence: `${isGuarded ? 'Unless the fence-peer handler prevents it, a' : 'A'} server that boots alone then becomes active, even with old data.`,
           remedy: 'Remove wfc-timeout, and let an operator decide.',
           set: ['drbd.wfc-timeout=0'],
         }),
@@ -108,11 +109,7 @@ export const riskyOptions: Rule = (configuration) =>
   });
 
 export const handlerOfOtherVersion: Rule = (configuration) => {
-  const installed = valueOf(versionsOf(configuration), 'DRBD');
-  const possible =
-    installed === undefined
-      ? (configuration.drbd?.versions ?? [])
-      : [installed.startsWith('9') ? '9' : '8.4'];
+  const possible = drbdVersionsOf(configuration);
   return optionSets(configuration)
     .flat()
     .flatMap(({ value, at }) => {

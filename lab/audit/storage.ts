@@ -8,9 +8,10 @@ import {
   resourcesOf,
 } from '../own-cluster/resources.ts';
 import { isOn, optionOf, placeText, valueOf } from '../own-cluster/source.ts';
-import { versionsOf } from '../own-cluster/versions.ts';
-import { finding, type Rule } from './finding.ts';
-import { deviceOf, needsOf, replicatedName } from './needs.ts';
+import { drbdVersionsOf } from '../own-cluster/versions.ts';
+import type { Activation } from './ask/transition.ts';
+import { finding, seriousIf, type Rule } from './finding.ts';
+import { deviceOf, isDrbdDevice, needsOf, replicatedName } from './needs.ts';
 import { optionSets } from './replication.ts';
 import type { Resource } from '../own-cluster/cluster.ts';
 
@@ -40,7 +41,7 @@ export const twoPrimaries: Rule = (configuration) =>
         single === undefined
           ? 'DRBD allows two primaries, and these files do not say what is on the device.'
           : `DRBD allows two primaries, but only one machine may mount ${valueOf(single.params, 'fstype') ?? 'its file system'} (${placeText(single.at)}).`,
-      consequence: 'DRBD no longer prevents a mount on both servers, which destroys ext4 or XFS.',
+      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${single === undefined ? 'a file system unless it is made for that' : 'ext4 or XFS'}.`,
       remedy:
         "Remove allow-two-primaries and 'become-primary-on both', unless you use GFS2, OCFS2 or live migration.",
     });
@@ -49,47 +50,32 @@ export const twoPrimaries: Rule = (configuration) =>
 export const neverPromoted: Rule = (configuration) => {
   const disks = resourcesOf(configuration, 'drbd');
   const needs = needsOf(configuration);
-  const installed = valueOf(versionsOf(configuration), 'DRBD');
-  const { versions = ['8.4', '9'] } = configuration.drbd ?? {};
-  const [has9, has84] = [
-    installed?.startsWith('9') ?? !versions.includes('8.4'),
-    installed?.startsWith('8') ?? !versions.includes('9'),
-  ];
+  const versions = drbdVersionsOf(configuration);
+  const has84 = !versions.includes('9') || managerOf(configuration) === 'heartbeat';
   const unpromoted = resourcesOf(configuration).filter(
     (each) =>
-      deviceOf(each)?.startsWith('/dev/drbd') === true &&
+      isDrbdDevice(deviceOf(each)) &&
       !needs.get(each)?.some(({ anyOf }) => anyOf.some((one) => disks.includes(one))),
   );
+  const isWhole = configuration.cib?.isPartial !== true;
   return [
     ...disks
       .filter((each) => each.agent.startsWith('ocf:') && !isPromotable(each))
       .map((resource) =>
-        finding(
-          'never-promoted',
-          configuration.cib?.isPartial === true || has9 ? 'warning' : 'serious',
-          (resource.parents.at(-1) ?? resource).at,
-          {
-            message: `${resource.id} is ${isCloned(resource) ? 'a plain clone' : 'not a promotable clone'}.`,
-            consequence: 'Pacemaker never makes DRBD primary, so nothing that waits for it starts.',
-            remedy:
-              'Make it a clone with promotable=true and notify=true; older versions call this ms or master.',
-          },
-        ),
-      ),
-    ...(has9 ? [] : unpromoted).map((each) =>
-      finding(
-        'never-promoted',
-        (has84 || managerOf(configuration) === 'heartbeat') && configuration.cib?.isPartial !== true
-          ? 'serious'
-          : 'warning',
-        each.at,
-        {
-          message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
-          consequence: 'Only DRBD 9 promotes itself. With DRBD 8.4, the start fails.',
+        finding('never-promoted', seriousIf(isWhole), (resource.parents.at(-1) ?? resource).at, {
+          message: `${resource.id} is ${isCloned(resource) ? 'a plain clone' : 'not a promotable clone'}.`,
+          consequence: 'Pacemaker never makes DRBD primary, so nothing that waits for it starts.',
           remedy:
-            'Let the cluster manager promote DRBD, or add /proc/drbd to these files if it shows version 9.',
-        },
+            'Make it a clone with promotable=true and notify=true; older versions call this ms or master.',
+        }),
       ),
+    ...(versions.includes('8.4') ? unpromoted : []).map((each) =>
+      finding('never-promoted', seriousIf(has84 && isWhole), each.at, {
+        message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
+        consequence: 'Unless DRBD has version 9, which promotes itself, the start fails.',
+        remedy:
+          'Let the cluster manager promote DRBD, or add /proc/drbd to these files if it shows version 9.',
+      }),
     ),
   ];
 };
@@ -103,16 +89,11 @@ export const withoutNotify: Rule = (configuration) =>
         !isOn(valueOf(each.params, 'ignore_missing_notifications')),
     )
     .map((each) =>
-      finding(
-        'without-notify',
-        configuration.cib?.isPartial === true ? 'warning' : 'serious',
-        (each.parents.at(-1) ?? each).at,
-        {
-          message: `The clone of ${each.id} does not have notify=true.`,
-          consequence: 'The agent of DRBD refuses to start.',
-          remedy: 'Add the meta attribute notify=true to the clone.',
-        },
-      ),
+      finding('without-notify', seriousIf(!configuration.cib?.isPartial), (each.parents.at(-1) ?? each).at, {
+        message: `The clone of ${each.id} does not have notify=true.`,
+        consequence: 'The agent of DRBD refuses to start.',
+        remedy: 'Add the meta attribute notify=true to the clone.',
+      }),
     );
 
 export const promotedTwice: Rule = (configuration) =>
@@ -130,9 +111,14 @@ export const promotedTwice: Rule = (configuration) =>
     });
   });
 
-export const runsTwice: Rule = (configuration) =>
+const timesIn = (start: readonly Activation[], one: Resource): number =>
+  start.filter(({ resource }) => resource === one).length;
+
+export const runsTwice: Rule = (configuration, { rehearsals }) =>
   resourcesOf(configuration, 'address', 'filesystem')
     .filter((each) => isCloned(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')
+    // A constraint can tie a clone to one node.
+    .filter((each) => rehearsals?.each.some(({ start }) => timesIn(start, each) > 1) ?? true)
     .filter((each) =>
       kindOf(each) === 'filesystem'
         ? /^(?:ext\d|xfs|btrfs)$/.test(valueOf(each.params, 'fstype') ?? '') &&

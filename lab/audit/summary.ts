@@ -1,14 +1,16 @@
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
 import { unfenceable } from './fencing.ts';
-import type { Finding } from './finding.ts';
+import { keepsFromStarting, type Finding } from './finding.ts';
+import { words } from './known-options.ts';
+import { isDrbdDevice } from './needs.ts';
 import { linksOf, votesOf } from './quorum.ts';
 import { quorumOf } from './replication.ts';
 import { outcomeOf } from './takeover.ts';
 import type { Configuration, Resource } from '../own-cluster/cluster.ts';
-import { sbdOf } from '../own-cluster/fencing.ts';
-import { propertyOf } from '../own-cluster/formats/cib-pairs.ts';
-import { membersNamed, nodeLists } from '../own-cluster/nodes.ts';
+import { isFencingOff, sbdOf, watchdogWaitOf } from '../own-cluster/fencing.ts';
+import { withoutMadeUp } from '../own-cluster/input/placeholders.ts';
+import { membersNamed, nodeLists, ringAddresses } from '../own-cluster/nodes.ts';
 import { isCloned, kindOf, managerOf, movingWith, resourcesOf } from '../own-cluster/resources.ts';
 import { valueOf } from '../own-cluster/source.ts';
 import { counted, listed } from '../util/counted.ts';
@@ -17,6 +19,7 @@ import { counted, listed } from '../util/counted.ts';
 export type Row = readonly [string, string];
 
 const unknown = 'unknown';
+const printed = ([label, text]: Row): Row => [withoutMadeUp(label), withoutMadeUp(text)];
 const idsOf = (resources: readonly Resource[]): string =>
   listed(
     resources.map(({ id }) => id),
@@ -37,15 +40,14 @@ export function understood(configuration: Configuration, { rehearsals }: Answers
   const rows: Row[] = [
     [
       'nodes',
-      `${nodes.map(({ name }) => name).join(', ') || unknown}; ${manager === undefined ? 'no cluster manager' : manager.replace('pace', 'Pace')}${links === undefined ? '' : `, ${counted(links, 'link')}`}`,
+      `${nodes.map(({ name }) => name).join(', ') || ringAddresses(configuration).join(', ') || unknown}; ${manager === undefined ? 'no cluster manager' : manager.replace('pace', 'Pace')}${links === undefined ? '' : `, ${counted(links, 'link')}`}`,
     ],
     ['quorum', quorumText(configuration)],
     ['fencing', fencingText(configuration)],
     ...replicationTexts(configuration).map((text): Row => ['replication', text]),
     ...serviceTexts(configuration, start).map((text): Row => ['service', text]),
   ];
-  // Such names stand for placeholders.
-  return rows.map(([label, text]) => [label, text.replace(/unknown-\d+|198\.18\.255\.\d+/g, '?')]);
+  return rows.map(printed);
 }
 
 function quorumText(configuration: Configuration): string {
@@ -54,15 +56,11 @@ function quorumText(configuration: Configuration): string {
   const manager = managerOf(configuration);
   if (manager === 'heartbeat' || manager === 'keepalived') return 'none';
   const ofPcs = configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0;
-  const unsaid =
-    configuration.corosync === undefined
-      ? ofPcs
-        ? 'as pcs cluster setup makes it'
-        : unknown
-      : 'no section in corosync.conf';
+  const withoutFile = ofPcs ? 'as pcs cluster setup makes it' : unknown;
+  const unsaid = configuration.corosync === undefined ? withoutFile : 'no section in corosync.conf';
   return [
     votes === undefined ? unsaid : Number.isNaN(votes.total) ? unknown : counted(votes.total, 'vote'),
-    votes?.device && 'one from a quorum device',
+    votes?.ofDevice && `${votes.ofDevice === 1 ? 'one' : votes.ofDevice} from a quorum device`,
     votes?.twoNode && 'two_node',
     votes?.tieBreaker && 'auto_tie_breaker',
     policy && `no-quorum-policy=${policy}`,
@@ -73,8 +71,7 @@ function quorumText(configuration: Configuration): string {
 
 function fencingText(configuration: Configuration): string {
   const { cib, haCf } = configuration;
-  const enabled = propertyOf(cib?.properties ?? [], 'fencing-enabled');
-  if (/^(?:off|no?|false|0)$/i.test(enabled?.value ?? '')) return 'off';
+  if (isFencingOff(configuration)) return 'off';
   const sbd = sbdOf(configuration);
   const devices = [
     ...resourcesOf(configuration, 'fence').map(({ id, type }) => `${id} (${type})`),
@@ -89,7 +86,7 @@ function fencingText(configuration: Configuration): string {
   ];
   const lacking = unfenceable(configuration);
   if (devices.length === 0)
-    return cib === undefined && haCf === undefined && managerOf(configuration) !== 'keepalived'
+    return (cib?.isPartial ?? (haCf === undefined && managerOf(configuration) !== 'keepalived'))
       ? unknown
       : 'no device';
   return `${listed(devices, 5)}${lacking.length === 0 ? '' : `; none for ${lacking.join(' and ')}`}`;
@@ -106,7 +103,7 @@ function replicationTexts(configuration: Configuration): string[] {
     ].join('; ');
   });
   const mentions = resourcesOf(configuration).some(
-    (each) => kindOf(each) === 'drbd' || each.params.some(({ value }) => value.startsWith('/dev/drbd')),
+    (each) => kindOf(each) === 'drbd' || each.params.some(({ value }) => isDrbdDevice(value)),
   );
   return texts.length > 0 ? atMost(texts) : [mentions ? 'DRBD, without its files' : 'none in these files'];
 }
@@ -123,7 +120,7 @@ function serviceTexts(configuration: Configuration, start: readonly Activation[]
   const name = ({ id, type }: Resource): string => (id.includes(type) ? id : `${id} (${type})`);
   const texts = [...groups].map(
     (group) =>
-      (group === clones ? 'on every node: ' : '') +
+      (group === clones ? 'cloned: ' : '') +
       listed(group.toSorted((a, b) => (rank.get(a) ?? rank.size) - (rank.get(b) ?? rank.size)).map(name), 12),
   );
   return texts.length > 0 ? atMost(texts) : [unknown];
@@ -134,28 +131,20 @@ function atMost(texts: readonly string[]): string[] {
 }
 
 /** Returns what Pacemaker's scheduler would do after each failure. It takes for granted that quorum, fencing and the agents work. */
-export function consequences({ rehearsals }: Answers, findings: readonly Finding[]): Row[] {
-  const obstacles = [
-    'votes',
-    'sbd-without-majority',
-    'watchdog-without-sbd',
-    'watchdog-before-vote',
-    'fence-delay-eats-timeout',
-    'quorum-of-two',
-    'policy-without-handler',
-    'without-notify',
-    'no-fencing',
-    'not-tied-to-data',
-    'not-replicated',
-    'rejected',
-  ];
-  const doubts = [
-    ...new Set(
-      findings
-        .filter(({ id, severity }) => severity === 'serious' && obstacles.includes(id))
-        .map(({ id }) => id),
-    ),
-  ];
+export function consequences(
+  configuration: Configuration,
+  { rehearsals }: Answers,
+  findings: readonly Finding[],
+): Row[] {
+  // The scheduler was given a device, so that it starts anything at all.
+  const lacksDevice =
+    resourcesOf(configuration, 'fence').length === 0 && watchdogWaitOf(configuration) === undefined;
+  if ((lacksDevice && !isFencingOff(configuration)) || findings.some(keepsFromStarting)) return [];
+  const obstacles = words(`
+    votes sbd-without-majority watchdog-before-vote fence-delay-eats-timeout quorum-of-two policy-without-handler without-notify
+    no-fencing not-tied-to-data not-replicated rejected`);
+  const serious = findings.flatMap(({ id, severity }) => (severity === 'serious' ? id : []));
+  const doubts = [...new Set(serious)].filter((id) => obstacles.includes(id));
   const rows = [
     ...(rehearsals?.each ?? []).map((each): Row => {
       const { moved, down, back } = outcomeOf(each);
@@ -167,14 +156,10 @@ export function consequences({ rehearsals }: Answers, findings: readonly Finding
             `${node} takes over ${idsOf(moved.filter((one) => one.node === node).map(({ resource }) => resource))}`,
         ),
         ...(down.length > 0 ? [`no node takes over ${idsOf(down)}`] : []),
-        ...(moved.length + down.length === 0 ? ['it ran no service'] : []),
+        ...(moved.length + down.length === 0 ? ['nothing has to move'] : []),
         ...(moved.length === 0
           ? []
-          : [
-              back.length > 0
-                ? `it takes ${idsOf(back)} back when it returns`
-                : 'nothing moves when it returns',
-            ]),
+          : [`${back.length > 0 ? `it takes ${idsOf(back)} back` : 'nothing moves'} when it returns`]),
       ];
       return [each.node, parts.join('; ')];
     }),
@@ -188,7 +173,7 @@ export function consequences({ rehearsals }: Answers, findings: readonly Finding
             ? 'it is restarted on the same node'
             : 'it moves to another node',
       ]),
-  ];
+  ].map(printed);
   return rows.length === 0 || doubts.length === 0
     ? rows
     : [...rows, ['but', `the scheduler does not know all that is found below; see ${doubts.join(', ')}`]];

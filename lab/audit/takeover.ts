@@ -11,7 +11,7 @@ import {
   resourcesOf,
   serviceKinds,
 } from '../own-cluster/resources.ts';
-import { isOn, optionOf, valueOf, wordPattern, linesOf, type Line } from '../own-cluster/source.ts';
+import { isOff, isOn, optionOf, valueOf, wordPattern, linesOf, type Line } from '../own-cluster/source.ts';
 import { attribute, descendantsOf } from '../own-cluster/tools/element.ts';
 import { listed } from '../util/counted.ts';
 import { servicesOf, type Rehearsal } from './ask/scheduler.ts';
@@ -20,7 +20,11 @@ import { finding, type Finding, type Rule } from './finding.ts';
 import { certainly, wholeOf } from './placement.ts';
 import { neverPromoted } from './storage.ts';
 
-const moves = (resource: Resource): boolean => !isCloned(resource) && kindOf(resource) !== 'fence';
+/** What is promoted on both servers does not move either. */
+const moves = (resource: Resource): boolean =>
+  !isCloned(resource) &&
+  kindOf(resource) !== 'fence' &&
+  !resource.parents.some(({ meta }) => Number(valueOf(meta, 'promoted-max', 'master-max')) > 1);
 const resourcesIn = (activations: readonly Activation[]): Resource[] =>
   [...new Set(activations.map(({ resource }) => resource))].filter(moves);
 
@@ -96,7 +100,7 @@ export const noTakeover: Rule = (configuration, answers) => {
           down.map((each) => (isPromotable(each) ? `${each.id} as promoted` : each.id)),
           5,
         )}.`,
-        consequence: 'It stays down until somebody steps in.',
+        consequence: `${matters ? 'It' : 'Unless that is intended, it'} stays down until somebody steps in.`,
         remedy:
           cause === undefined
             ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
@@ -174,10 +178,8 @@ export const failsBack: Rule = (configuration, { rehearsals }) => {
   const consequence = 'Clients wait a second time, at a moment that nobody chose.';
   const option = optionOf(haCf, 'auto_failback', 'nice_failback');
   const at = (option ?? wordsOf(haCf, 'node')[0])?.at;
-  const isOff =
-    option !== undefined &&
-    (option.name === 'nice_failback' ? isOn(option.value) : /^(?:off|no?|false|0)$/i.test(option.value));
-  if (managerOf(configuration) === 'heartbeat' && at !== undefined && !isOff)
+  const stays = (option?.name === 'nice_failback' ? isOn : isOff)(option?.value);
+  if (managerOf(configuration) === 'heartbeat' && at !== undefined && !stays)
     return [
       finding('fails-back', 'warning', at, {
         message: `The service moves back when ${haresources?.[0]?.node ?? ''} returns.`,
@@ -221,7 +223,7 @@ export const notRestarted: Rule = (_, { rehearsals }) =>
     .map(({ resource: { id, at } }) =>
       finding('not-restarted', 'warning', at, {
         message: `If ${id} fails, Pacemaker does not start it again.`,
-        consequence: 'It stays down until somebody steps in.',
+        consequence: 'Unless that is intended, it stays down until somebody steps in.',
         remedy: 'Remove on-fail from its monitor, or set it to restart.',
         about: [id],
         set: [`${id}.monitor.on-fail=restart`],
@@ -243,7 +245,7 @@ export const unwatched: Rule = (configuration) => {
     return services.slice(0, isWatched ? 0 : 1).map(({ id, at }) =>
       finding('unwatched', 'note', at, {
         message: `${manager ?? ''} watches the servers, but not ${id}.`,
-        consequence,
+        consequence: `Unless another program watches it, nothing restarts or moves it if it dies.`,
         remedy:
           manager === 'heartbeat' ? 'Let mon or monit watch it, or use Pacemaker.' : 'Add a track_script.',
         about: [id],

@@ -1,11 +1,9 @@
 import { basename } from 'node:path/posix';
 import { UsageError } from '../util/errors.ts';
-import { kindByPath, type Kind } from './input/file-kinds.ts';
+import { kindByPath, ofPacemaker, type Kind } from './input/file-kinds.ts';
 import { oneHint } from './one-cluster.ts';
 import { nameOf, type Source } from './source.ts';
 
-/** The best source of Pacemaker's configuration comes first. */
-export const ofPacemaker: readonly Kind[] = ['cib', 'crmsh', 'pcs-config', 'pcs'];
 const isCopy = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
 
 export const hasOddName = ({ file, path = file }: Source): boolean => kindByPath(path) === undefined;

@@ -2,7 +2,7 @@ import type { Configuration, Resource } from './cluster.ts';
 import { propertyOf } from './formats/cib-pairs.ts';
 import { sectionsOf } from './formats/corosync.ts';
 import { resourcesOf } from './resources.ts';
-import { isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
+import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
 import { isMadeUp } from './input/placeholders.ts';
 import { attribute, descendantsOf } from './tools/element.ts';
 
@@ -21,6 +21,10 @@ export const usualWatchdogSeconds = 5;
 
 export function isSbdDevice({ type }: Resource): boolean {
   return type === 'fence_sbd' || type === 'external/sbd';
+}
+
+export function isFencingOff({ cib }: Configuration): boolean {
+  return isOff(propertyOf(cib?.properties ?? [], 'fencing-enabled')?.value);
 }
 
 /** Returns the property with which Pacemaker relies on a watchdog, if it does. */
@@ -75,11 +79,8 @@ export function isMakeshift(type: string): boolean {
 }
 
 /** Returns the devices that Pacemaker can use against a node, as far as their parameters and bans show. */
-export function devicesAgainst(
-  configuration: Configuration,
-  node: string,
-  others: readonly string[],
-): Resource[] {
+export function devicesAgainst(configuration: Configuration, node: string, nodes: string[]): Resource[] {
+  const others = nodes.filter((each) => each !== node);
   const bans = descendantsOf(configuration.cib?.configuration, 'rsc_location').filter(
     (each) => attribute(each, 'score') === '-INFINITY',
   );

@@ -1,8 +1,9 @@
 import { isIP } from 'node:net';
 import type { Configuration } from './cluster.ts';
 import { sectionsOf } from './formats/corosync.ts';
+import type { Host } from './formats/drbd.ts';
 import { wordsOf } from './formats/heartbeat.ts';
-import { optionOf, type Place } from './source.ts';
+import { optionOf, valueOf, type Place } from './source.ts';
 import { isMadeUp } from './input/placeholders.ts';
 
 export interface NamedNode {
@@ -46,6 +47,16 @@ export function corosyncNodes(corosync: Configuration['corosync']): NamedNode[] 
     const addresses = options.filter((each) => /^ring\d_addr$/.test(each.name)).map(({ value }) => value);
     return name === undefined ? [] : { name: name.value, addresses, at: name.at };
   });
+}
+
+/** Returns the first address of each node of Corosync. It may be a name, and is all that some lists have. */
+export function ringAddresses({ corosync }: Configuration): string[] {
+  return sectionsOf(corosync, 'nodelist.node').flatMap(({ options }) => valueOf(options, 'ring0_addr') ?? []);
+}
+
+/** Tells whether a host of DRBD is one of these nodes. */
+export function isAmong(members: readonly NamedNode[], { name, address, at }: Host): boolean {
+  return members.some((each) => isSameMachine(each, { name, addresses: [address], at }));
 }
 
 /** The name of a node in the cluster need not be its host name. */

@@ -1,4 +1,4 @@
-import { bestFirst, byServer, hasOddName, isScript, ofPacemaker, stepsAmong } from './choose-sources.ts';
+import { bestFirst, byServer, hasOddName, isScript, stepsAmong } from './choose-sources.ts';
 import type { Cluster, Configuration } from './cluster.ts';
 import { olderNames } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
@@ -9,17 +9,17 @@ import { readHaCf, readHaresources } from './formats/heartbeat.ts';
 import { readExports, readNfsConf } from './formats/nfs.ts';
 import { readPcsScript } from './formats/pcs.ts';
 import type { Collected } from './input/collect.ts';
-import type { Kind } from './input/file-kinds.ts';
+import { ofPacemaker, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
 import { ensureOneCluster } from './one-cluster.ts';
-import { UnreadableError, nameOf, type Line, type Source } from './source.ts';
+import { UnreadableError, nameOf, startOf, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
 import { isOlderThan } from './versions.ts';
 import { readKeepalived } from './formats/keepalived.ts';
 import { readSbd } from './formats/sbd.ts';
 
 const changesCluster =
-  /(?<![\w-])(?:pcs |crm (?:-\S+ )*(?:configure|resource|node)|cibadmin .*-(?:[CMRDP]|-create|-modify|-replace|-delete)|crm_(?:attribute|resource) )/;
+  /(?<![\w-])(?:pcs +(?:-\S+ +(?:\S+ +)?)*(?:"?\$|(?:resource|stonith|constraint|property|cluster|node|quorum|tag) )|crm (?:-\S+ )*(?:configure|resource|node)|cibadmin .*-(?:[CMRDP]|-create|-modify|-replace|-delete)|crm_(?:attribute|resource) )/;
 
 type Report = Pick<Cluster, 'unread' | 'skipped' | 'unchecked'>;
 
@@ -144,10 +144,7 @@ async function readConfiguration(
       if (bad === undefined) throw error;
       unused.add(bad);
       if (named !== undefined && hasOddName(bad))
-        skipped.push({
-          text: 'This file quotes DRBD, but is none of its files',
-          at: { file: bad.file, line: 1 },
-        });
+        skipped.push({ text: 'This file quotes DRBD, but is none of its files', at: startOf(bad.file) });
       else unread.push(error);
       return await readReplication();
     }
@@ -157,7 +154,7 @@ async function readConfiguration(
     haresources: await one('haresources', readHaresources),
     corosync: await one('corosync', readCorosync),
     sbd: all('sbd').flatMap(readSbd),
-    keepalived: await one('keepalived', (source) => readKeepalived(source, all('copied'))),
+    keepalived: await one('keepalived', (source) => readKeepalived(source, all('copied'), all('fstab')[0])),
     exports: (await attempt(() => all('exports').flatMap(readExports))) ?? [],
     nfsConf: (await attempt(() => readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped))) ?? [],
   };

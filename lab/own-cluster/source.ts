@@ -17,6 +17,8 @@ export interface Place {
   line: number;
 }
 
+export const startOf = (file = ''): Place => ({ file, line: 1 });
+
 /** A named value of any format. */
 export interface Option {
   name: string;
@@ -44,9 +46,9 @@ export function uncommented(line: string): string {
 }
 
 /** Returns the lines that say something: trimmed, without comments, and joined where one ends with a backslash. */
-export function statementsOf(source: Pick<Source, 'file' | 'text'>, clean = uncommented): Line[] {
+export function statementsOf(source: Pick<Source, 'file' | 'text'> | Line[], clean = uncommented): Line[] {
   const statements: Line[] = [];
-  for (const { text, at } of linesOf(source)) {
+  for (const { text, at } of Array.isArray(source) ? source : linesOf(source)) {
     const last = statements.at(-1);
     if (last?.text.endsWith('\\') === true)
       last.text = `${last.text.slice(0, -1)} ${clean(text).trim()}`.trim();
@@ -66,6 +68,10 @@ export function valueOf(options: readonly Option[] | undefined, ...names: string
 
 export function isOn(value: string | undefined): boolean {
   return /^(?:on|y|yes|true|1)$/i.test(value ?? '');
+}
+
+export function isOff(value: string | undefined): boolean {
+  return /^(?:off|no?|false|0)$/i.test(value ?? '');
 }
 
 /** Reads a time of heartbeat or Pacemaker, such as 500ms, 10 or 2min; NaN if it is none. */

@@ -32,6 +32,13 @@ export function versionsOf({ sources, cib }: Configuration): (Option & { name: S
   });
 }
 
+/** Returns the versions of DRBD that the servers may have. */
+export function drbdVersionsOf(configuration: Configuration): string[] {
+  const installed = valueOf(versionsOf(configuration), 'DRBD');
+  if (installed === undefined) return configuration.drbd?.versions ?? ['8.4', '9'];
+  return [installed.startsWith('9') ? '9' : '8.4'];
+}
+
 /** Tells whether the files show that the user's release of a program is older than this one. */
 export function isOlderThan(configuration: Configuration, software: Software, release: string): boolean {
   const own = valueOf(versionsOf(configuration), software);

@@ -1,35 +1,86 @@
 /** What stands for every secret, in findings and in the twin. */
 export const secretStandIn = 'replaced-by-lab';
 
-/** The parameters with secrets in the metadata of fence-agents and resource-agents 4.12, and names like them. */
-const name = String.raw`(?:[\w.-]{0,40}(?:passw(?:or)?d|secret|community|api[_-]?key|access_key|_token)[\w-]{0,20}|token(?!=\d+\s|=\d+$)|key|key_value|tlskey|hexadecimal_kg|\w*_pass|\w*_pw)`;
+/** The parameters with secrets in the metadata of the agents of Debian 12 and 13, and names like them. */
+const name = String.raw`[\w.-]{0,60}?(?:(?:passw(?:or)?d|passphrase|secret|community|api[_-]?key|access_?key|[_-]token)[\w-]{0,20}|token(?!=\d+(?!\S))|(?<!operation_|transition-)key|key_value|hexadecimal_kg|(?<!by)pass|pwd?|cookie|webhook)`;
 
-/** Replaces passwords and shared secrets in a configuration file. Every line stays where it is. */
+const quoted = String.raw`\{\{[^}\n]*\}\}|<[^>\n]*>|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|\\".*?\\"|&quot;.*?&quot;|&apos;.*?&apos;`;
+/** A character of a value without quotes. The ends of a command of the shell and of a string are none. */
+const plain = String.raw`(?:(?![;&|)}]+(?!\S)|\\"|&quot;)(?:\\ |[^\s"']|'(?=\w)))`;
+/** An empty value, a variable or a command of the shell is no secret, and a script needs it. */
+const isLiteral = String.raw`(?!(?:""|'')(?!\w)|"?(?:\$\(|\x60|\$\{?\w+\}?(?![^\s"',;&)}])))`;
+const value = `${isLiteral}(?:${quoted}|${plain}+)`;
+/** In a list of options, a connection string or a query, a value ends where the next option begins. */
+const listedValue = String.raw`${isLiteral}(?:${quoted}|(?:(?!(?:[,;]|&(?:amp;)?)[\w.-]+=)${plain})+)`;
+const restOfLine = String.raw`(?:\\\n|.)*`;
+const restOfCommand = String.raw`(?:\\\n|(?!;\s|\s[|&]).)*`;
+
+/** What comes before a secret, and the secret. */
+const anywhere: readonly (readonly [string, string])[] = [
+  [String.raw`(?<!\S)${name}(?:=| += +)`, value],
+  [String.raw`(?<=[^\s\w.-])${name}=`, listedValue],
+  [String.raw`(?<!\S)--${name} +(?!-)`, value],
+  // YAML, JSON, files with sections, and the headers of HTTP. Corosync has a token and a key.
+  [String.raw`(?:^[ \t]*(?!token\b|key\b)|["';])${name}(?:\\?"|'|&quot;)?(?: *: *| += +)`, value],
+  [String.raw`\bAuthorization: *(?:\w+ +)?|\bauth_pass[ \t]+|\bidentified by +`, value],
+  [String.raw`\buser(?:name)?=[^\s,%"']+%`, listedValue],
+  [String.raw`:\/\/[^\s:/@"']*:`, String.raw`(?!\d+\/)[^\s"']{1,200}(?=@)`],
+  [String.raw`\bhttps?:\/\/`, String.raw`[^\s:/@"']+(?=@)`],
+  [String.raw`\becho +(?:-\w+ +)?`, String.raw`${value}(?= *\| *(?:sudo +)?(?:ch|smb)?passwd\b)`],
+];
+
+/** Commands and statements, and what comes before a secret in them. */
+const within: readonly (readonly [string, string])[] = [
+  [String.raw`\b(?:ipmitool|sshpass|fence_\w+) ${restOfCommand}`, ' -[Ppky] *'],
+  [String.raw`\bpcs .{0,200}\bauth\b${restOfCommand}`, ' -p *'],
+  [String.raw`\b(?:mysql|mariadb)[\w-]* ${restOfCommand}`, ' -p'],
+  [String.raw`\b(?:curl|smbclient) ${restOfCommand}`, String.raw` (?:-u *|--user[ =])["']?[^\s:%]*[:%]`],
+  [String.raw`\b(?:redis|valkey)-cli ${restOfCommand}`, ' -a +'],
+  [String.raw`\bldap[a-z]+ ${restOfCommand}`, ' -w *'],
+  [String.raw`\bsnmp[a-z]+ ${restOfCommand}`, ' -[cAX] *'],
+  [String.raw`\bnsupdate${restOfCommand}`, `[ "']-y *`],
+  [String.raw`<recipient\b[^>]*|\brecipient(?::| add| update) ${restOfLine}`, String.raw`\bvalue=`],
+  [String.raw`(?:^[ \t]*|configure )alert ${restOfLine}`, String.raw`\sto[\s\\{]+(?:value=)?`],
+];
+
+/** Replaces passwords, tokens and shared secrets in a configuration file, a script or a log. Every line stays where it is. */
 export function withoutSecrets(text: string): string {
-  return (
-    text
-      .replace(/(shared-secret\s*)(?:"(?:[^"\\\n]|\\.)*"|[^\s;]+)(?=\s*;)/g, `$1"${secretStandIn}"`)
-      .replace(/<nvpair\b(?:"[^"]*"|'[^']*'|[^>"'])*>/g, (pair) =>
-        new RegExp(`\\bname=["']${name}["']`, 'i').test(pair)
-          ? pair.replace(/\bvalue=(?:"[^"]*"|'[^']*')/, `value="${secretStandIn}"`)
-          : pair,
-      )
-      .replace(
-        new RegExp(
-          `((?:^|\\s)${name}=)(?!"?[$\`])(?:\\{\\{[^}]*\\}\\}|<[^>\\n]*>|"(?:[^"\\\\\\n]|\\\\.)*"|'[^'\\n]*'|[^\\s"']+)`,
-          'gi',
-        ),
-        `$1${secretStandIn}`,
-      )
-      // Within a value: a connection string, a URL, or the command of a handler.
-      .replace(/(?<=[\s"';&?-])((?:pg|mysql_)?(?:pass(?:word)?|pwd)=)[^\s"';&]+/gi, `$1${secretStandIn}`)
-      .replace(/(:\/\/[^\s:/@"']+:)[^\s@"']+(?=@)/g, `$1${secretStandIn}`)
-      .replace(/(\b(?:ipmitool|sshpass|fence_\w+) [^"\n]*?-[Pp] *)[^\s"';]+/g, `$1${secretStandIn}`)
-      .replace(/(pcs .*\bauth\b.* -p[ \t]*)\S+/g, `$1${secretStandIn}`)
-      .replace(/^[ \t]*key[ \t]*:.*/gm, `# key: ${secretStandIn}`)
-      .replace(/^([ \t#]*(?:incoming|outgoing)user[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
-      .replace(/(\bauth_pass[ \t]+)\S+/g, `$1${secretStandIn}`)
-      // The arguments of heartbeat's fence devices have no names.
-      .replace(/^([ \t#]*stonith_host[ \t]+\S+[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
+  let clean = text
+    .replace(/(shared-secret\s*)(?:"(?:[^"\\\n]|\\.)*"|[^\s;]+)(?=\s*;)/g, `$1"${secretStandIn}"`)
+    .replace(/<nvpair\b(?:"[^"]*"|'[^']*'|[^>"'])*>/g, (pair) =>
+      isSecretPair.test(pair) ? replaced(pair, String.raw`\bvalue\s*=\s*`, `"[^"]*"|'[^']*'`) : pair,
+    )
+    .replace(/(?<=-BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^]*?(?=-----END)/g, (key) =>
+      key.replace(/.+/g, secretStandIn),
+    )
+    .replace(/^[ \t]*key[ \t]*:.*/gm, `# key: ${secretStandIn}`)
+    .replace(/^([ \t#]*(?:incoming|outgoing)user[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
+    // The arguments of heartbeat's fence devices have no names.
+    .replace(/^([ \t#]*stonith_host[ \t]+\S+[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`);
+  for (const [before, secret] of anywhere) clean = replaced(clean, before, secret);
+  for (const [part, before] of within)
+    clean = clean.replace(new RegExp(part, 'gim'), (found) => replaced(found, before, value, 'g'));
+  return clean.replace(/^.*\bhttps?:\/\/.*/gm, withoutHooks);
+}
+
+const isSecretPair = new RegExp(String.raw`\bname\s*=\s*["']${name}["']`, 'i');
+
+/** Keeps the quotes around a secret, which XML and JSON need. */
+function replaced(text: string, before: string, secret: string, flags = 'gim'): string {
+  return text.replace(new RegExp(`(${before})(${secret})`, flags), (_, kept: string, found: string) => {
+    const [quote = ''] = /^(?:\\?"|'|&quot;|&apos;)/.exec(found) ?? [];
+    return kept + quote + secretStandIn + quote + found.replace(/.+/g, '');
+  });
+}
+
+/** The path of a web hook is its password. Links in comments, and what checks ask their own server, stay unless they have a token. */
+function withoutHooks(line: string): string {
+  return line.replace(
+    /(\bhttps?:\/\/[^\s/?"'<>]+[/?])([^\s"'<>\\]*[^\s"'<>\\;)])/g,
+    (url, start: string, path: string) => {
+      const isRemote = /^https:\/\/(?!localhost|[\d.]+[:/]|\[|\$)/.test(start) && !/^\s*#/.test(line);
+      const hasToken = path.split(/[^\w-]/).some((part) => part.length >= 16 && /\d/.test(part));
+      return isRemote || hasToken ? start + secretStandIn : url;
+    },
   );
 }

@@ -1,4 +1,5 @@
 import { audit } from '../../lab/audit/audit.ts';
+import { keepsFromStarting } from '../../lab/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { Cluster } from '../../lab/own-cluster/cluster.ts';
 import { collectHint } from '../../lab/own-cluster/input/collect.ts';
@@ -16,6 +17,7 @@ import { topologyOf } from './machines.ts';
 import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
 import { usedServices, type UsedService } from './services/choose.ts';
+import { ensureSupported } from './storage.ts';
 import { systems } from './system.ts';
 
 /** All that is decided about a twin before its settings are known. */
@@ -26,14 +28,9 @@ export interface Design extends Layout {
   used: [UsedService, ...UsedService[]];
 }
 
-/** With one of these findings, the cluster itself does not start. */
-const fatal = ['unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
-
 /** @throws NoTwinError with what is missing or not supported */
 export function designOf(given: Cluster, options: TwinOptions, standIn: Input['standIn']): Design {
-  const obstacle = audit(given).find(
-    ({ id, severity }) => id === 'placeholder' || (severity === 'serious' && fatal.includes(id)),
-  );
+  const obstacle = audit(given).find((each) => each.id === 'placeholder' || keepsFromStarting(each));
   if (obstacle !== undefined)
     throw new NoTwinError(obstacle, obstacle.message.replace(/\.$/, ''), obstacle.remedy);
   const [unread] = given.unread;
@@ -58,6 +55,7 @@ export function designOf(given: Cluster, options: TwinOptions, standIn: Input['s
   const system = systems[options.system ?? (isNewer ? 'debian-13' : 'debian-12')];
   const input = { configuration, options, system, start, standIn };
   reportSystem(input);
+  ensureSupported(configuration);
   const layout = layoutOf(cluster, input);
   const used = usedServices(layout);
   const clients = used.flatMap(({ usage }) => usage.clients);

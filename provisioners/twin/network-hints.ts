@@ -63,7 +63,9 @@ export function networkHints(input: Input, servers: Servers, service: Resource |
     ...keepalivedHints(input, servers),
   ];
   for (const { nic, at, ofServers = [] } of hints) {
-    if (nic !== undefined && (!/^\w[\w.-]{0,14}$/.test(nic) || nic === 'lo'))
+    if (nic === 'lo')
+      throw new NoTwinError(at, 'an address on lo needs a load balancer', 'name a card in a copy');
+    if (nic !== undefined && !/^\w[\w.-]{0,14}$/.test(nic))
       throw unreadable(
         at,
         `Linux does not allow the name '${nic}' for a network card`,

@@ -1,7 +1,8 @@
+import { selfReplicating } from '../../lab/audit/needs.ts';
 import { clusterFileSystems } from '../../lab/audit/storage.ts';
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
-import { isBelow, minorOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { isBelow, isPromotable, minorOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import type { Networks } from './networks.ts';
@@ -45,6 +46,22 @@ export function replicatedFor(
       devices.some(({ user, minor }) => group.includes(user) && minorsOf(resource).includes(minor)) ||
       drbdNames(group).includes(resource.name),
   );
+}
+
+/** Names the limits that no further file would lift, before anything is missed. */
+export function ensureSupported(configuration: Configuration): void {
+  const [own] = selfReplicating(configuration).filter(isPromotable);
+  if (own !== undefined && resourcesOf(configuration, 'drbd', 'filesystem', 'lun').length === 0)
+    throw new NoTwinError(
+      own.at,
+      `${own.id} replicates itself`,
+      'twins keep data on DRBD or on a shared disk',
+    );
+  for (const { params, at } of resourcesOf(configuration, 'filesystem')) {
+    const type = valueOf(params, 'fstype') ?? '';
+    if (clusterFileSystems.includes(type))
+      throw new NoTwinError(at, `twins have no ${type}`, 'twins have one active server');
+  }
 }
 
 /** @param group the resources of the measured service */
@@ -123,13 +140,7 @@ function mountsOf({ configuration, standIn }: Input): Storage['mounts'] {
     const { params, at } = resource;
     const type = valueOf(params, 'fstype') ?? 'ext4';
     if (!['ext2', 'ext3', 'ext4', 'xfs', 'none'].includes(type))
-      throw new NoTwinError(
-        at,
-        `twins have no ${type}`,
-        clusterFileSystems.includes(type)
-          ? 'twins have one active server'
-          : 'use ext4 or xfs in a copy of the files',
-      );
+      throw new NoTwinError(at, `twins have no ${type}`, 'use ext4 or xfs in a copy of the files');
     if (valueOf(params, 'fstype') === undefined) standIn(at, 'No type of file system is given; it is ext4.');
     const word = (name: string): string => plainWord(valueOf(params, name), `the ${name}`, at);
     return { resource, type, device: word('device'), directory: word('directory') };

@@ -8,9 +8,12 @@ export type Locate = (at: Place) => Place;
 
 const textOf = ({ message, consequence, remedy }: Finding): string => `${message} ${consequence} ${remedy}`;
 
-/** SARIF 2.1.0. Stand-ins are left out here and below, because they are no fault of the files. */
+/** Stand-ins are no fault of the files. Accepted findings are left out too, because GitHub ignores the suppressions of SARIF. */
+const isOpen = ({ id, accepted }: Finding): boolean => id !== 'stand-in' && accepted === undefined;
+
+/** SARIF 2.1.0. */
 export function sarifOf(all: readonly Finding[], locate: Locate): unknown {
-  const findings = all.filter(({ id }) => id !== 'stand-in');
+  const findings = all.filter(isOpen);
   const rules = [...new Set(findings.map(({ id }) => id))].map((id) => ({
     id,
     shortDescription: { text: catalogue[id].finds },
@@ -30,9 +33,6 @@ export function sarifOf(all: readonly Finding[], locate: Locate): unknown {
           },
         },
       ],
-      ...(each.accepted !== undefined && {
-        suppressions: [{ kind: 'external', justification: each.accepted }],
-      }),
     };
   });
   return {
@@ -45,10 +45,8 @@ export function sarifOf(all: readonly Finding[], locate: Locate): unknown {
 /** Workflow commands of GitHub Actions. */
 export function annotationsOf(findings: readonly Finding[], locate: Locate): string[] {
   const levels = { serious: 'error', warning: 'warning', note: 'notice' };
-  return findings
-    .filter(({ id, accepted }) => id !== 'stand-in' && accepted === undefined)
-    .map((each) => {
-      const { file, line } = locate(each);
-      return `::${levels[each.severity]} file=${file.replace(/[%\r\n:,]/g, encodeURIComponent)},line=${line},title=${each.id}::${textOf(each).replace(/[%\r\n]/g, encodeURIComponent)}`;
-    });
+  return findings.filter(isOpen).map((each) => {
+    const { file, line } = locate(each);
+    return `::${levels[each.severity]} file=${file.replace(/[%\r\n:,]/g, encodeURIComponent)},line=${line},title=${each.id}::${textOf(each).replace(/[%\r\n]/g, encodeURIComponent)}`;
+  });
 }

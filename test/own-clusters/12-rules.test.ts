@@ -20,6 +20,22 @@ const unconstrained = crm(/^(?:colocation|order).*/gm, '');
 const longDelay = plus('property stonith-timeout=20 priority-fencing-delay=30');
 const exported = (line: string) => ({ ...heartbeat, exports: `${line}\n` });
 const onZfs = crm(/Filesystem.*ext4/, 'ZFS params pool=tank', smallCluster);
+const voting = (from: string | RegExp, to: string, name = 'quorum-device') =>
+  edited(filesOf(name), 'corosync.conf', from, to);
+const withoutDisk = {
+  ...plus('property stonith-watchdog-timeout=10', filesOf('quorum-device')),
+  'node/sbd': 'SBD_WATCHDOG_TIMEOUT=35\n',
+};
+const stateless = (lines: string): Files => ({
+  'corosync.conf': (pacemaker['corosync.conf'] ?? '').replace(/ +name:.*\n/g, ''),
+  'crm.txt': `primitive address IPaddr2 params ip=10.0.2.20\nrsc_defaults resource-stickiness=9\n${lines}\n`,
+});
+const vrrp = (check: string, script = ''): Files => ({
+  'etc/keepalived/keepalived.conf': 'include conf.d/*.conf\n',
+  'etc/keepalived/conf.d/a.conf': `vrrp_script up {\nscript /etc/keepalived/up.sh\n${check}\n}\nvrrp_instance a {\nnopreempt\ntrack_script {\nup\n}\nnotify_master /etc/keepalived/up.sh\nvirtual_ipaddress {\n192.0.2.9\n}\n}\n`,
+  'etc/keepalived/up.sh': `#!/bin/sh\n${script}\n`,
+});
+const longName = { ...smallCluster, 'etc/hostname': 'APP1.example.com\n' };
 
 /** Each differs from a sound cluster in one way. */
 const cases: Record<string, [Files, ...string[]]> = {
@@ -70,7 +86,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   knet_mtu: [corosync('token: 4000', 'knet_mtu: 1400')],
   'neither a policy nor quorum': [
     res('fencing resource-and-stonith;', '', withoutHandlers),
-    'stale-takeover orders.res:1',
+    'stale-takeover! orders.res:1',
   ],
   'a policy without a handler': [withoutHandlers, 'policy-without-handler! orders.res:5'],
   'the handler of DRBD 9 with 8.4': [
@@ -106,10 +122,13 @@ const cases: Record<string, [Files, ...string[]]> = {
   ],
   'notify_stop instead of a shutdown script': [
     edited(filesOf('keepalived'), 'keepalived.conf', /^\}[^]*/m, 'notify_stop /etc/keepalived/stop.sh\n}\n'),
-    'no-fencing start.sh:5',
+    'no-fencing! start.sh:5',
     'stop-keeps-disk keepalived.conf:19',
   ],
-  'protocol A': [edited(heartbeat, 'drbd.conf', 'protocol C', 'protocol A'), 'async-replication drbd.conf:3'],
+  'protocol A': [
+    edited(heartbeat, 'drbd.conf', 'protocol C', 'protocol A'),
+    'async-replication! drbd.conf:3',
+  ],
   'no flushes, in the old spelling': [
     edited(heartbeat, 'drbd.conf', 'disk {', '$& no-disk-flushes;'),
     'no-flushes drbd.conf:5',
@@ -121,11 +140,7 @@ const cases: Record<string, [Files, ...string[]]> = {
   'one instance of DRBD': [crm('notify=true', '$& clone-max=1'), 'not-replicated! crm.txt:3'],
   'a database on the local disk': [crm('/srv/orders/data', '/srv/data'), 'not-replicated crm.txt:6'],
   'an export of the local disk': [exported('/var/lib *(rw,fsid=0)\n/home *(rw)'), 'not-replicated exports:2'],
-  'two promotions of one primary': [
-    crm('notify=true', '$& promoted-max=2'),
-    'two-primaries crm.txt:3',
-    'fails-back crm.txt:1',
-  ],
+  'two promotions of one primary': [crm('notify=true', '$& promoted-max=2'), 'two-primaries crm.txt:3'],
   'two devices with one address': [crm('198.51.100.2', '198.51.100.1'), 'no-fencing crm.txt:15'],
   'two devices with one address and two ports': [crm('198.51.100.2', '198.51.100.1 ipport=6231')],
   'data that needs only quorum': [plus('rsc_defaults requires=quorum'), 'no-fencing crm.txt:18'],
@@ -146,6 +161,72 @@ const cases: Record<string, [Files, ...string[]]> = {
     'not-checked crm.txt:8',
   ],
   'a notice outside the group': [plus('primitive mail MailTo params email=root op monitor interval=60')],
+  'two_node with three nodes': [
+    voting('provider', 'two_node: 1\n$&', 'three-nodes'),
+    'votes! corosync.conf:34',
+    'fence-race crm.txt:19',
+  ],
+  'a quorum device with a tie breaker': [
+    voting('provider', 'auto_tie_breaker: 1\n$&'),
+    'rejected! corosync.conf:27',
+  ],
+  'a quorum device with two_node': [voting('provider', 'two_node: 1\n$&'), 'rejected! corosync.conf:27'],
+  'a wait that is shorter than the watchdog': [withoutDisk, 'watchdog-without-sbd! crm.txt:26'],
+  'a disk of SBD, and a slow quorum device': [
+    voting('two_node: 1', 'device {\nmodel: net\nnet {\nhost: 192.0.2.20\n}\n}', 'sbd'),
+    'sbd-needs-disk sbd.txt:2',
+  ],
+  'one device for both, without a delay': [crm(/^property.*/m, '', filesOf('sbd')), 'fence-race crm.txt:14'],
+  'a plain clone of DRBD 9': [
+    {
+      ...crm('ms disks', 'clone disks'),
+      'proc/drbd': 'version: 9.2.0',
+      'orders.res': (pacemaker['orders.res'] ?? '').replaceAll('peer.sh', 'peer.9.sh'),
+    },
+    'never-promoted! crm.txt:3',
+  ],
+  'a cloned address that a set ties to DRBD': [
+    plus(
+      'clone all address\ncolocation once inf: all service disks:Master',
+      crm('database address', 'database'),
+    ),
+  ],
+  'a volume group whose name begins with drbd': [crm(/shop/g, 'drbdvg')],
+  'an address on lo': [crm('ip=192.0.2.100', '$& nic=lo', smallCluster)],
+  'no fencing, and no data': [stateless('property stonith-enabled=false'), 'no-fencing crm.txt:3'],
+  'a database that replicates itself': [
+    stateless(
+      'primitive db pgsqlms\nclone dbs db meta promotable=true\ncolocation a inf: address dbs:Promoted\nprimitive off stonith:fence_apc params delay=5',
+    ),
+    'not-checked crm.txt:3',
+  ],
+  'a check of keepalived without a weight': [vrrp('')],
+  'a weight with nopreempt': [vrrp('weight -20'), 'no-takeover! etc/keepalived/conf.d/a.conf:8'],
+  'a weight of a check that stops keepalived': [
+    vrrp('weight -20', 'pgrep nginx || systemctl stop keepalived'),
+  ],
+  'a mount without fstab': [vrrp('', 'mount /srv'), 'not-checked etc/keepalived/up.sh:2'],
+  'a mount by fstab': [
+    { ...vrrp('', 'mount /srv'), 'etc/fstab': '/dev/sdb /srv xfs noauto\n' },
+    'no-fencing! etc/keepalived/up.sh:2',
+  ],
+  'an include without its file': [
+    edited(vrrp(''), 'etc/keepalived/keepalived.conf', /$/, 'include /opt/more.conf\n'),
+    'not-checked etc/keepalived/keepalived.conf:2',
+  ],
+  'a full host name with DRBD 8.4': [longName, 'unknown-node! etc/hostname:1'],
+  'a full host name with DRBD 9': [
+    edited({ ...longName, 'proc/drbd': 'version: 9.2.0' }, 'app.res', /peer\.sh/g, 'peer.9.sh'),
+  ],
+  'no fencing, but the quorum of DRBD': [
+    {
+      ...plus('property stonith-enabled=false', filesOf('three-nodes')),
+      'files.res': `resource files { device /dev/drbd0; disk /dev/sdb; meta-disk internal; options { quorum majority; }
+        ${['files1', 'files2', 'witness'].map((name, n) => `on ${name} { address 198.51.100.1${n + 1}:7788; node-id ${n}; ${n === 2 ? 'disk none;' : ''} }`).join(' ')}
+        connection-mesh { hosts files1 files2 witness; } }`,
+    },
+    'no-fencing crm.txt:27',
+  ],
   'another host name': [
     { ...heartbeat, 'etc/hostname': 'left.example.com\n' },
     'unknown-node! etc/hostname:1',

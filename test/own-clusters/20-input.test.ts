@@ -8,8 +8,8 @@ import { below, edited, filesOf, findingsOf, folderWith, problemsOf, typed } fro
 const cluster = filesOf('heartbeat-nfs');
 const problems = [
   'no-fencing ha.cf:8',
-  'one-link ha.cf:5',
   'stale-takeover drbd.d/home.res:1',
+  'one-link ha.cf:5',
   'state-stays-behind haresources:1',
 ];
 const oldCib = `<cib validate-with="pacemaker-1.0" epoch="1" num_updates="0" admin_epoch="0"><configuration>

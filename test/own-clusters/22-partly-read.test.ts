@@ -53,19 +53,19 @@ const cases: Record<string, [Files, ...string[]]> = {
   ],
   'scripts in several folders, of which the first needs the last': [
     { 'corosync.conf': corosync, 'a/ties.sh': tie, 'b/make.sh': `${address}\n${web}\n${off}` },
-    'no-fencing! b/make.sh:3',
+    'no-fencing b/make.sh:3',
   ],
   'two attempts at one script': [
     { 'corosync.conf': corosync, 'first.sh': address, 'second.sh': [address, web, tie, off].join('\n') },
-    'no-fencing! second.sh:4',
     'not-checked first.sh:1',
+    'no-fencing second.sh:4',
   ],
   'a copy of a terminal': [
     {
       'corosync.conf': corosync,
       'session.txt': `[root@a ~]# ${address}\nAssumed agent name\n[root@a ~]# ${off}\n`,
     },
-    'no-fencing! session.txt:3',
+    'no-fencing session.txt:3',
   ],
   'an Ansible role with a loop': [
     {
@@ -73,8 +73,8 @@ const cases: Record<string, [Files, ...string[]]> = {
       'defaults/main.yml': 'properties: [{ name: stonith-enabled, value: false }]',
       'tasks/main.yml': `- command: ${address}\n- command: pcs property set {{ item.name }}={{ item.value }}\n  loop: '{{ properties }}'\n`,
     },
-    'no-fencing! tasks/main.yml:2',
     'not-checked tasks/main.yml:1',
+    'no-fencing tasks/main.yml:2',
   ],
   'the output of pcs config': [
     {
@@ -82,7 +82,20 @@ const cases: Record<string, [Files, ...string[]]> = {
       'ticket.txt':
         'Resources:\n Resource: address (class=ocf provider=heartbeat type=IPaddr2)\n  Attributes: ip=10.0.2.20\nCluster Properties:\n cluster-infrastructure: cman\n stonith-enabled: false\n',
     },
-    'no-fencing! ticket.txt:6',
+    'no-fencing ticket.txt:6',
+  ],
+  'the output of pcs resource config, with a monitor': [
+    {
+      'corosync.conf': corosync,
+      'pcs.txt':
+        'Resource: web (class=ocf provider=heartbeat type=apache)\n  Operations:\n    monitor: web-monitor-interval-9s\n      interval=9s\n',
+    },
+    'not-checked pcs.txt:1',
+  ],
+  'the last line of a pager': [{ ...pacemaker, 'crm.txt': `${crm}(END)\n` }, 'not-checked crm.txt:18'],
+  'pcs in a list of packages': [
+    { 'corosync.conf': corosync, 'a.sh': `apt-get install pcs resource-agents\n${address}` },
+    'no-fencing! a.sh:1',
   ],
   'a link that was saved as a file': [
     {

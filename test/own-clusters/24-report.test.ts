@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { edited, findingsOf, folderWith, sound, typed } from './files.ts';
+import { edited, example, findingsOf, folderWith, sound, typed } from './files.ts';
 
 const unfenced = edited(sound.heartbeat, 'ha.cf', /^stonith/gm, '#stonith');
 
@@ -70,6 +70,23 @@ describe('the result of an audit', () => {
       folderWith({ ...unfenced, 'lab.yaml': 'accept: [{ id: no-fencing }]' }),
     );
     expect([code, stderr.includes('reason')], stderr).to.deep.equal([64, true]);
+  });
+
+  it('leaves accepted findings out of SARIF, and passes the example of keepalived', async () => {
+    const { code, stdout } = await typed('audit', example('keepalived'), '--format', 'sarif');
+    expect([code, stdout.includes('no-fencing')]).to.deep.equal([0, false]);
+  });
+
+  it('names nodes by their addresses, and never by a made-up name', async () => {
+    const corosync = (sound.pacemaker['corosync.conf'] ?? '').replace(/ +name:.*\n/g, '');
+    const script = 'pcs resource create a IPaddr2 ip=10.0.2.20\npcs property set stonith-enabled=false\n';
+    const byAddress = await typed('audit', folderWith({ 'corosync.conf': corosync, 'a.sh': script }));
+    expect(byAddress.stdout).to.match(/nodes +[\d.]+, [\d.]+;[^]*\d takes over a/);
+    const byVariable = await typed(
+      'audit',
+      folderWith({ 'a.sh': `pcs cluster setup c $one $two\n${script}` }),
+    );
+    expect(byVariable.stdout).to.include('? takes over a').and.not.include('unknown-');
   });
 
   it('has an explanation for each id', async () => {

@@ -191,7 +191,27 @@ describe('the plan of a twin', () => {
     ).to.deep.equal(['110', '100']);
   });
 
+  it('gives keepalived what it includes, and what it mounts by fstab', async () => {
+    const { 'keepalived.conf': conf = '', ...rest } = edited(
+      filesOf('keepalived'),
+      'start.sh',
+      '-t ext4 /dev/drbd0 ',
+      '',
+    );
+    const files = {
+      ...rest,
+      'keepalived.conf': 'include /etc/keepalived/conf.d/*\n',
+      'conf.d/web.conf': conf,
+      fstab: '/dev/drbd0 /srv/web xfs noauto\n',
+    };
+    expect((await planOf(files, 'advert_int=3'))('web2', 'keepalived.conf')).to.match(
+      /priority 100[^]*advert_int 3/,
+    );
+    expect((await typed('plan', folderWith(files))).stdout).to.include('/dev/drbd0 /srv/web xfs noauto');
+  });
+
   const refused: [Files, RegExp][] = [
+    [edited(nfs, 'haresources', /ext\d.*/, 'gfs2'), /twins have no gfs2/],
     [{ 'ha.cf': 'node a b' }, /the resources are missing.*found ha.cf/],
     [edited(nfs, 'ha.cf', 'south', 'south west'), /has 3 nodes/],
     [edited(nfs, 'ha.cf', '192.0.2.12', '<peer>'), /ha.cf:5.*placeholder/],

@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import type { Finding } from '../../lab/audit/finding.ts';
 import { workFolder } from '../e2e/rig.ts';
 import { runLab } from '../unit/cli/run-lab.ts';
+import { expectOneSeverity } from './severity.ts';
 
 export type Files = Record<string, string>;
 
@@ -108,7 +109,7 @@ export function folderWith(files: Record<string, string | Buffer>): string {
 /** In this process, with the real tools. */
 export const typed = (...words: string[]) => runLab(workFolder, words, process.env);
 
-/** Also checks the exit code. */
+/** Also checks the exit code, and the severity of each finding. */
 export async function findingsOf(path: string, ...more: string[]): Promise<Finding[]> {
   const { code, stdout, stderr } = await typed('audit', path, '--json', ...more);
   expect(code, stderr).to.be.oneOf([0, 1, 2]);
@@ -116,6 +117,7 @@ export async function findingsOf(path: string, ...more: string[]): Promise<Findi
   const open = findings.filter(({ accepted }) => accepted === undefined);
   const isOpen = open.some(({ id }) => ['not-checked', 'placeholder'].includes(id));
   expect(code).to.equal(open.some(({ severity }) => severity === 'serious') ? 1 : isOpen ? 2 : 0);
+  expectOneSeverity(findings);
   return findings;
 }
 

@@ -7,7 +7,7 @@ import { rehearse, type Rehearsals } from './scheduler.ts';
 export interface Answers {
   /** Of Pacemaker; absent without it. */
   rehearsals?: Rehearsals;
-  /** The output of Corosync, if it refuses its file. */
+  /** What Corosync prints when it tests its file, and when it starts with its quorum options. */
   corosyncSaid?: string;
 }
 

@@ -1,7 +1,7 @@
 import type { Configuration, Resource } from '../../own-cluster/cluster.ts';
 import { olderNames } from '../../own-cluster/formats/cib-pairs.ts';
 import type { Cib } from '../../own-cluster/formats/cib.ts';
-import { isSameMachine, membersNamed, nodeLists } from '../../own-cluster/nodes.ts';
+import { isAmong, membersNamed, nodeLists, ringAddresses } from '../../own-cluster/nodes.ts';
 import { isCloned, isPromotable, kindOf, membersOf, resourcesOf } from '../../own-cluster/resources.ts';
 import { isOn, valueOf } from '../../own-cluster/source.ts';
 import {
@@ -20,9 +20,11 @@ export function nodesToSimulate(configuration: Configuration): string[] {
     ({ attributes: { node, attribute: name, value } }) => (name === '#uname' ? value : node) ?? [],
   );
   const ofDrbd = nodeLists(configuration)[0]?.map(({ name }) => name) ?? [];
-  const known = [members, mentioned.every((name) => ofDrbd.includes(name)) ? ofDrbd : []].find(
-    ({ length }) => length > 1,
-  ) ?? [...new Set([...members, ...mentioned])];
+  const known = [
+    members,
+    mentioned.every((name) => ofDrbd.includes(name)) ? ofDrbd : [],
+    mentioned.length === 0 ? ringAddresses(configuration) : [],
+  ].find(({ length }) => length > 1) ?? [...new Set([...members, ...mentioned])];
   return [...known, ...['server1', 'server2'].slice(known.length)];
 }
 
@@ -32,16 +34,11 @@ export function holdersOf(configuration: Configuration, disk: Resource, nodes: r
     configuration.drbd?.resources.find(({ name }) => name === valueOf(disk.params, 'drbd_resource'))?.hosts ??
     [];
   const members = membersNamed(configuration);
-  const own = nodes.filter((node) =>
-    hosts.some(
-      ({ name, address, at, volumes }) =>
-        volumes.some((each) => each.disk !== 'none') &&
-        isSameMachine(
-          { name, addresses: [address], at },
-          members.find((each) => each.name === node) ?? { name: node, addresses: [], at },
-        ),
-    ),
-  );
+  const withDisk = hosts.filter(({ volumes }) => volumes.some((each) => each.disk !== 'none'));
+  const own = nodes.filter((name) => {
+    const node = members.find((each) => each.name === name) ?? { name, addresses: [], at: disk.at };
+    return withDisk.some((host) => isAmong([node], host));
+  });
   if (own.length > 1) return own;
   const banned = descendantsOf(configuration.cib?.configuration, 'rsc_location')
     .filter(

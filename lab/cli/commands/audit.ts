@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { NoTwinError } from '../../../provisioners/twin/input.ts';
 import { auditText } from '../../../reports/audit/text.ts';
 import { audit } from '../../audit/audit.ts';
-import { finding, isGap, type Finding } from '../../audit/finding.ts';
+import { finding, isGap, keepsFromStarting, type Finding } from '../../audit/finding.ts';
 import type { Edition } from '../../plans/plan.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import { resolveSettings } from '../../stack/settings.ts';
@@ -75,13 +75,15 @@ export function defineAudit(program: Program, context: CliContext): void {
         isBuiltIn || given.includes('/') ? given : `./${given}`,
         ...set.flatMap((each) => ['--set', each]),
       ];
+      const all = audit(cluster, answers);
       const run = (scenario: string | undefined): string | undefined =>
         scenario === undefined ||
         subject === undefined ||
+        all.some(keepsFromStarting) ||
         scenarioNamed(scenario).unsuited?.(subject) !== undefined
           ? undefined
           : `lab scenario ${scenario} --stack ${stack.map(shellQuote).join(' ')}`;
-      const found = audit(cluster, answers).map(({ isLostInTwin, ...each }) => {
+      const found = all.map(({ isLostInTwin, ...each }) => {
         const command =
           each.severity === 'note' || isLostInTwin === true ? undefined : run(catalogue[each.id].scenario);
         delete each.about;
@@ -91,7 +93,7 @@ export function defineAudit(program: Program, context: CliContext): void {
       const accepted = [path === context.cwd ? undefined : own, config].flatMap((each) =>
         (each?.accept ?? []).map((entry, n) => ({
           ...entry,
-          writtenAt: Number(/\d+/.exec(each?.lineOf(['accept', n]) ?? '')?.[0] ?? 1),
+          at: { file: 'lab.yaml', line: Number(/\d+/.exec(each?.lineOf(['accept', n]) ?? '')?.[0] ?? 1) },
         })),
       );
       const findings = withAccepted([...found, ...ofTwin], accepted);
@@ -103,7 +105,7 @@ export function defineAudit(program: Program, context: CliContext): void {
       else {
         const report = {
           understood: understood(cluster.configurations[0], first),
-          consequences: consequences(first, findings),
+          consequences: consequences(cluster.configurations[0], first, findings),
           findings,
           firstRun: run('hard-halt'),
         };

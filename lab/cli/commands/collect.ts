@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { findProgram } from '../../host/programs.ts';
 import { folderOfServer, readServer, type ServerFile } from '../../own-cluster/input/read-server.ts';
+import { placeText } from '../../own-cluster/source.ts';
 import { HostError, UsageError, messageOf } from '../../util/errors.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
@@ -45,7 +46,11 @@ export function defineCollect(program: Program, context: CliContext): void {
       const written = [...servers].map(([server, files]) => ({
         server,
         files: files.map(({ path }) => path),
+        replaced: files.flatMap(({ path, replaced }) => replaced.map((line) => ({ file: path, line }))),
       }));
+      const places = written.flatMap(({ server, replaced }) =>
+        replaced.map((at) => `  ${server}/${placeText(at)}`),
+      );
       if (json === true) printJson(context, { folder, servers: written });
       else
         print(
@@ -53,7 +58,10 @@ export function defineCollect(program: Program, context: CliContext): void {
           [
             ...written.flatMap(({ server, files }) => [`${server}:`, ...files.map((path) => `  ${path}`)]),
             '',
-            'Passwords in options are replaced. Read the files before you share them: commands may contain others.',
+            places.length === 0 ? 'lab found no secret to replace.' : 'Secrets were replaced in these lines:',
+            ...places,
+            'Read the files before you share them. lab cannot recognise a secret in a comment, under an unusual name,',
+            'or among the arguments of your own scripts.',
             `Next: lab audit ${shellQuote(/^[./]/.test(out) ? out : `./${out}`)}\n`,
           ].join('\n'),
         );
@@ -66,10 +74,10 @@ async function write(folder: string, servers: ReadonlyMap<string, readonly Serve
   const fresh = await mkdtemp(`${folder}.new-`);
   try {
     for (const [server, files] of servers)
-      for (const { path, text, isLink } of files.toSorted((a, b) => Number(a.isLink) - Number(b.isLink))) {
+      for (const { path, text } of files) {
         const file = join(fresh, server, path);
         await makeFolder(dirname(file));
-        await (isLink ? symlink(text, file) : writeFile(file, text));
+        await writeFile(file, text);
       }
     await rename(fresh, folder);
   } catch (error) {

@@ -32,6 +32,7 @@ export interface DrbdResource {
   hosts: { name: string; address: string; port: number; volumes: Volume[]; at: Place }[];
   at: Place;
 }
+export type Host = DrbdResource['hosts'][number];
 
 export interface Volume {
   number: number;

@@ -3,10 +3,13 @@ import { basename } from 'node:path/posix';
 import type { Resource } from '../cluster.ts';
 import { statementsOf, unreadable, valueOf, type Line, type Option, type Source } from '../source.ts';
 import type { ResourceLine } from './heartbeat.ts';
+import { joinKeepalived } from './keepalived-includes.ts';
 import { expandInCommand } from './shell-variables.ts';
 
 export interface Keepalived {
   source: Source;
+  /** With those of the included files. */
+  lines: Line[];
   instances: Instance[];
   /** Each vrrp_script. */
   checks: { name: string; options: Option[] }[];
@@ -27,9 +30,10 @@ interface Block extends Option {
 /** Programs of the system, as opposed to the user's scripts. */
 const ofSystem = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;
 
-/** @param copied the user's scripts */
-export function readKeepalived(source: Source, copied: readonly Source[]): Keepalived {
-  const blocks = blocksOf(source);
+/** @param copied the user's scripts, and the files that it may include */
+export function readKeepalived(source: Source, copied: readonly Source[], fstab?: Source): Keepalived {
+  const lines = joinKeepalived(source, copied);
+  const blocks = blocksOf(lines);
   const scriptOf = ({ value, at }: Option): Keepalived['scripts'] => {
     const [path = ''] = value.split(' ');
     const found = copied.find(({ file }) => basename(file) === basename(path));
@@ -54,7 +58,7 @@ export function readKeepalived(source: Source, copied: readonly Source[]): Keepa
       const addresses = options
         .filter((each) => each.name === 'virtual_ipaddress')
         .flatMap((each) => addressOf(each, options));
-      return { node: '', at, options, resources: [...addresses, ...resourcesIn(commands)] };
+      return { node: '', at, options, resources: [...addresses, ...resourcesIn(commands, fstab)] };
     });
   const scripts = optionsOf(blocks.flatMap(({ children }) => children)).filter(({ name }) =>
     /^(?:notify\w*|(?:startup_|shutdown_)?script)$/.test(name),
@@ -62,15 +66,15 @@ export function readKeepalived(source: Source, copied: readonly Source[]): Keepa
   const checks = blocks
     .filter(({ name }) => name === 'vrrp_script')
     .map(({ value: name, children }) => ({ name, options: optionsOf(children) }));
-  return { source, instances, checks, scripts: scripts.flatMap(scriptOf) };
+  return { source, lines, instances, checks, scripts: scripts.flatMap(scriptOf) };
 }
 
-function blocksOf(source: Source): Block[] {
+function blocksOf(lines: Line[]): Block[] {
   const top: Block[] = [];
   const open: Block[] = [];
   const clean = (line: string): string =>
     line.replace(/"[^"]*"|[#!].*/g, (found) => (found.startsWith('"') ? found : ''));
-  for (const { text, at } of statementsOf(source, clean))
+  for (const { text, at } of statementsOf(lines, clean))
     for (const part of text.match(/[{}]|(?:"[^"]*"|[^{}])+/g) ?? []) {
       const siblings = open.at(-1)?.children ?? top;
       const [name = '', ...words] = part.trim().replace(/["']/g, '').split(/\s+/);
@@ -120,8 +124,21 @@ function addressOf({ value, at }: Option, options: readonly Option[]): Resource[
   return isIPv4(ip) || ip.includes(':') ? [resource('IPaddr2', { ip, cidr_netmask: mask, nic }, at)] : [];
 }
 
+/** Returns what a command mounts. If it names only the device or the folder, fstab has the rest. */
+function mountOf(command: string, fstab: Source | undefined): Record<string, string | undefined> | undefined {
+  const [, words = ''] =
+    /^(?!.*(?:\b(?:echo|logger|printf|remount)\b|[: ]\/\/|:\/)).*(?<![\w-])mount( .*)/.exec(command) ?? [];
+  const [one, other] = words.replace(/\d?>.*/, '').match(/(?<= )(?:\/|UUID=|LABEL=)\S*/g) ?? [];
+  if (one === undefined || (other !== undefined && /^\/(?!dev\/)/.test(one))) return undefined;
+  if (other !== undefined) return { directory: other, device: one, fstype: /-t +(\w+)/.exec(words)?.[1] };
+  const entries = (fstab === undefined ? [] : statementsOf(fstab)).map(({ text }) => text.split(/\s+/));
+  const [device, directory = one, fstype] =
+    entries.find((each) => each.includes(one.replace(/\/$/, ''))) ?? [];
+  return { directory, device, fstype };
+}
+
 /** The commands are only read, so a branch that is never taken counts too. */
-function resourcesIn(commands: readonly Line[]): Resource[] {
+function resourcesIn(commands: readonly Line[], fstab: Source | undefined): Resource[] {
   const variables = new Map<string, string>();
   const found = commands.flatMap(({ text: written, at }) => {
     const text = expandInCommand(written, variables).replace(/["']/g, '');
@@ -129,7 +146,7 @@ function resourcesIn(commands: readonly Line[]): Resource[] {
     if (variable !== undefined) variables.set(variable, value);
     return text.split(/[;&|]+/).flatMap((command) => {
       const promoted = /\bdrbdadm\b.* primary (?:-\S+ +)*([\w.-]+)/.exec(command)?.[1];
-      const [, device, directory] = /(?<![\w-])mount .*?(\/dev\/\S+) +(\/\S*)/.exec(command) ?? [];
+      const mount = mountOf(command, fstab);
       const units =
         /\bsystemctl (?:-\S+ +)*(?:re)?start ([\w@. -]+)/.exec(command)?.[1] ??
         /(?:\bservice |\/etc\/init\.d\/)([\w.-]+) (?:re)?start\b/.exec(command)?.[1];
@@ -138,9 +155,7 @@ function resourcesIn(commands: readonly Line[]): Resource[] {
         ...(promoted === undefined
           ? []
           : [resource('drbddisk', { drbd_resource: promoted, force: isForced }, at)]),
-        ...(device === undefined
-          ? []
-          : [resource('Filesystem', { directory, device, fstype: /-t +(\w+)/.exec(command)?.[1] }, at)]),
+        ...(mount === undefined ? [] : [resource('Filesystem', mount, at)]),
         ...(units?.match(/(?<!\S)[a-z][\w@.-]*/gi) ?? []).map((unit) =>
           resource(unit.replace(/\.service$/, ''), {}, at),
         ),

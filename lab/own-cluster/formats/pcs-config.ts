@@ -1,10 +1,12 @@
-import { linesOf, type Line, type Source } from '../source.ts';
+import { linesOf, startOf, type Line, type Source } from '../source.ts';
 import { element, xmlOf, type Element } from '../tools/element.ts';
 
 /** A line of the output with the lines that are indented below it. */
 interface Entry extends Line {
   below: Entry[];
 }
+
+const ofOperation = /^(?:interval|timeout|role|enabled|on-fail|start-delay)$/;
 
 /**
  * Turns the output of `pcs config` (0.9 to 0.12) into a configuration of Pacemaker.
@@ -50,10 +52,9 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
         /(?<=^|\s)(?=(?:start|stop|monitor|promote|demote|notify|reload\S*?|migrate_\w+|validate-all|methods):?\s)/,
       )
       .flatMap((each) => {
-        const { interval, timeout, role, 'on-fail': onFail } = pairsIn([{ text: each }]);
-        return interval === undefined
-          ? []
-          : made('op', { name: /[\w-]+/.exec(each)?.[0], interval, timeout, role, 'on-fail': onFail });
+        const pairs = Object.entries(pairsIn([{ text: each.replace(/^[\w-]+:/, '') }]));
+        const own = Object.fromEntries(pairs.filter(([name]) => ofOperation.test(name)));
+        return 'interval' in own ? made('op', { name: /[\w-]+/.exec(each)?.[0], ...own }) : [];
       });
     return [
       made(
@@ -151,6 +152,8 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
     .filter(({ text }) => !/^No /.test(text))
     .slice(0, 1))
     skipped.push({ text: 'lab does not read fencing levels and tags in the output of pcs', at });
+  if (!top.some(({ text }) => /^(?:Cluster Name|Stonith Devices|Cluster Properties):/.test(text)))
+    skipped.push({ text: "A part of 'pcs config' does not show the fencing", at: startOf(source.file) });
   return { xml: xmlOf(configuration), skipped };
 }
 

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { encodingOf } from '../../util/config-file.ts';
 import { count, listed } from '../../util/counted.ts';
 import { UsageError } from '../../util/errors.ts';
+import { joinKeepalived } from '../formats/keepalived-includes.ts';
 import { unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
 import { entriesOf } from './entries.ts';
 import {
@@ -9,10 +10,10 @@ import {
   isNeverRead,
   kindByPath,
   kindOf,
+  ofCluster,
   ofReactor,
   ofReport,
   otherContent,
-  type Kind,
 } from './file-kinds.ts';
 import { typedIn } from './terminal-session.ts';
 import { withoutSecrets } from '../../util/secrets.ts';
@@ -30,18 +31,8 @@ export interface Collected {
 }
 
 const limits = { files: 200_000, fileMib: 8, totalMib: 256 };
+const ofNfsState = /(?:^|\/)var\/lib\/nfs$/;
 const mib = 1024 * 1024;
-const ofCluster: readonly Kind[] = [
-  'ha.cf',
-  'haresources',
-  'corosync',
-  'keepalived',
-  'drbd',
-  'cib',
-  'crmsh',
-  'pcs',
-  'pcs-config',
-];
 
 const targetOf = (file: string, link: string): string => posix.join(posix.dirname(file), link);
 
@@ -54,9 +45,14 @@ export const collectHint = "'lab collect <host>...' copies the files from the se
 export async function collect(path: string): Promise<Collected> {
   const { texts, links } = await readTexts(path);
   const isReport = [...texts.keys()].some((file) => ofReport.test(file));
+  const files = [...texts].map(([file, text = '']) => ({ file, text }));
+  const roots = files.filter(({ file, text }) => kindOf(file, text) === 'keepalived');
   const called = new Set(
-    [...texts].flatMap(([file, text = '']) =>
-      kindOf(file, text) === 'keepalived' ? (text.match(/(?<=\/)[\w.-]+(?![\w./-])/g) ?? []) : [],
+    roots.flatMap((root) =>
+      joinKeepalived(root, files).flatMap(({ text, at }) => [
+        ...(text.match(/(?<=\/)[\w.-]+(?![\w./-])/g) ?? []),
+        ...(at.file === root.file ? [] : [posix.basename(at.file)]),
+      ]),
     ),
   );
   const variables = variablesOf(texts);
@@ -86,7 +82,7 @@ export async function collect(path: string): Promise<Collected> {
     const sources =
       isText && (named !== undefined || !isReport) ? sourcesIn(file, text, variables, called) : [];
     const content = otherContent(file, text);
-    if (link !== undefined && /(?:^|\/)var\/lib\/nfs$/.test(file))
+    if (link !== undefined && ofNfsState.test(file))
       collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
     else if (content === ofReactor)
       collected.unchecked.push({
@@ -117,7 +113,7 @@ export async function collect(path: string): Promise<Collected> {
   );
 }
 
-/** Returns what a file is, or what it writes. @param called the names of the scripts that keepalived calls */
+/** Returns what a file is, or what it writes. @param called the names of the files that keepalived calls or includes */
 function sourcesIn(
   file: string,
   written: string,
@@ -143,7 +139,7 @@ function sourcesIn(
       file,
       kind,
       ...part,
-      ...([...ofCluster, 'copied'].includes(kind) && { text: withoutSecrets(part.text) }),
+      ...([...ofCluster, 'copied', 'fstab'].includes(kind) && { text: withoutSecrets(part.text) }),
     };
   });
 }
@@ -176,9 +172,10 @@ async function readTexts(
     texts.set(file, content === undefined ? undefined : decoded(content));
     if (link !== undefined) links.set(file, link);
   }
-  // Where links are not possible, Git and unzip write their target into a file.
+  // Git and unzip write the target of a link into a file where links are not possible, and lab collect always does.
   for (const [file, text = ''] of texts)
-    if (/^\S*\/\S+$/.test(text) && texts.has(targetOf(file, text))) links.set(file, text);
+    if (ofNfsState.test(file) ? text !== '' : /^\S*\/\S+$/.test(text) && texts.has(targetOf(file, text)))
+      links.set(file, text.trim());
   return { texts, links };
 }
 

@@ -1,32 +1,17 @@
 import { basename } from 'node:path/posix';
 
 /** `copied`: goes to the twin as it is. `versions`: lists the installed packages. */
-export type Kind =
-  | 'ha.cf'
-  | 'haresources'
-  | 'corosync'
-  | 'sbd'
-  | 'keepalived'
-  | 'drbd'
-  | 'cib'
-  | 'crmsh'
-  | 'pcs'
-  | 'pcs-config'
-  | 'exports'
-  | 'nfs.conf'
-  | 'nfs-variables'
-  | 'hosts'
-  | 'hostname'
-  | 'lab.yaml'
-  | 'versions'
-  | 'copied'
-  | 'nfs-state';
+export type Kind = (typeof byPath)[number][1] | 'pcs' | 'pcs-config' | 'copied' | 'nfs-state';
 
-const byPath: readonly (readonly [RegExp, Kind])[] = [
+/** The best source of Pacemaker's configuration comes first. */
+export const ofPacemaker: readonly Kind[] = ['cib', 'crmsh', 'pcs-config', 'pcs'];
+export const ofCluster = [...ofPacemaker, 'ha.cf', 'haresources', 'corosync', 'keepalived', 'drbd'];
+
+const byPath = [
   [/\/ha\.cf$/, 'ha.cf'],
   [/\/haresources$/, 'haresources'],
   [/\/corosync\.conf$/, 'corosync'],
-  [/\/(?:(?:sysconfig|default)\/sbd|sbd\.txt)$/, 'sbd'],
+  [/(?<!bin|\.d)\/sbd(?:\.txt)?$/, 'sbd'],
   [/\/keepalived\.conf$/, 'keepalived'],
   [/\/drbd\.conf$|\.res$|\/global_common\.conf$|\/drbd\.d\/.*\.conf$/, 'drbd'],
   [/\/(?:cib\.xml|pcs_cluster_cib|cibadmin_[-\w]*)$/, 'cib'],
@@ -35,10 +20,11 @@ const byPath: readonly (readonly [RegExp, Kind])[] = [
   [/(?<!\.d)\/nfs\.conf(?:\.d\/.*\.conf)?$/, 'nfs.conf'],
   [/\/sysconfig\/nfs$/, 'nfs-variables'],
   [/\/etc\/hosts$|^\/hosts$/, 'hosts'],
+  [/\/fstab$/, 'fstab'],
   [/\/etc\/hostname$/, 'hostname'],
   [/^\/lab\.yaml$/, 'lab.yaml'],
   [/\/(?:sysinfo\.txt|installed-rpms|installed-debs|packages\.txt|proc\/drbd|os-release)$/, 'versions'],
-];
+] as const;
 
 /** Own agents, handlers and units, and the targets of tgt. */
 const copied =

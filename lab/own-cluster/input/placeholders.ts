@@ -1,4 +1,5 @@
 import { linesOf, uncommented, type Line, type Source } from '../source.ts';
+import { ofCluster } from './file-kinds.ts';
 
 const everywhere =
   /\{\{[^}]*\}\}|\{%.*?%\}|<%[^%]*%>|%[A-Z]\w{2,}%|@[A-Z][A-Z\d_]{2,}@|\b(?=[\d.]*[xy])(?:(?:\d{1,3}|[xy]{1,3})\.){3}(?:\d{1,3}|[xy]{1,3})\b|\b(?:change_?me|replace_?me|your[_-]\w+)\b/i;
@@ -10,6 +11,10 @@ const mostInLine = 50;
 /** Tells whether a name stands for a placeholder. */
 export function isMadeUp(name: string): boolean {
   return /unknown-\d|^198\.18\.255\./.test(name);
+}
+
+export function withoutMadeUp(text: string): string {
+  return text.replace(/unknown-\d+|198\.18\.255\.\d+/g, '?');
 }
 
 /** Returns a value that fits where a placeholder stands, so that the rest of its file can be read. Equal ones get equal values. */
@@ -45,12 +50,7 @@ export function madeUpValue(placeholder: string, before: string): string {
 export function withoutPlaceholders(source: Source): { source: Source; placeholders: Line[] } {
   const { kind } = source;
   const placeholders: Line[] = [];
-  if (
-    !['ha.cf', 'haresources', 'corosync', 'drbd', 'cib', 'crmsh', 'pcs', 'exports', 'keepalived'].includes(
-      kind,
-    )
-  )
-    return { source, placeholders };
+  if (![...ofCluster, 'exports'].includes(kind) || kind === 'pcs-config') return { source, placeholders };
   const find = (text: string): string | undefined => {
     const said = uncommented(text);
     // A quoted text with a space is a command, which may use variables. Scripts of pcs set their own, and so does keepalived.

@@ -1,13 +1,15 @@
+import { normalize } from 'node:path/posix';
 import { HostError, RigError, UsageError, inQuotes } from '../../util/errors.ts';
 import { guestProgram } from '../../util/guest-program.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { withoutSecrets } from '../../util/secrets.ts';
 
-/** A file of a server without its secrets, or a symbolic link with its target as text. */
+/** A file of a server without its secrets. */
 export interface ServerFile {
   path: string;
   text: string;
-  isLink: boolean;
+  /** The numbers of the lines that had one. */
+  replaced: number[];
 }
 
 export interface Access {
@@ -46,7 +48,7 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
     );
   // What comes first is from the login, e.g. a greeting.
   const parts = [...end.stdout.matchAll(/\0([a-z]+) ([^\0]*)\0([^\0]*)/g)].map(
-    ([, kind, path = '', text = '']) => ({ kind, path, text }),
+    ([, kind, path = '', text = '']) => ({ kind, path: normalize(path), text }),
   );
   const refused = parts.filter(({ kind }) => kind === 'refused').map(({ path }) => `/${path}`);
   if (refused.length > 0)
@@ -58,10 +60,9 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
     path.split('/').every((name) => /^[^\p{Cc}\\]+$/u.test(name) && !/^\.\.?$/.test(name));
   if (parts.pop()?.kind !== 'end' || !parts.every(isPlain))
     throw new RigError(`the answer of ${destination} is incomplete or damaged`, 'try again');
-  return parts.map(({ kind, path, text }) =>
-    // Nothing may be written through a link, so there is only this one.
-    kind === 'link' && path === 'var/lib/nfs'
-      ? { path, text: text.trim(), isLink: true }
-      : { path, text: withoutSecrets(text), isLink: false },
-  );
+  // A file may be included twice.
+  return [...new Map(parts.map(({ path, text }) => [path, text]))].map(([path, own]) => {
+    const [text, lines] = [withoutSecrets(own), own.split('\n')];
+    return { path, text, replaced: text.split('\n').flatMap((line, n) => (line === lines[n] ? [] : n + 1)) };
+  });
 }

@@ -31,6 +31,11 @@ def from_xml():
 
 def from_crmsh():
     statements = [words[0] for words in request['commands']]
+    # crmsh would take the (END) of a pager for its command end.
+    for number, statement in enumerate(statements):
+        if not re.match(r'[A-Za-z]', statement):
+            refused.append({'number': number, 'error': f'{statement[:40]} is no statement'})
+            statements[number] = 'show'
     # Definitions are loaded at once, because they may refer to later ones. A file may have each set of options only once. As commands,
     # further ones add to it.
     definition = re.compile(r'(node|primitive|group|clone|ms|master|bundle|location|coll?ocation|order|rsc_template|rsc_ticket|tag|alert|'
@@ -57,7 +62,7 @@ def from_crmsh():
         for number, part in enumerate(re.split(r'ERROR: \S*lab-next.*', said)[:len(statements)]):
             refused.extend({'number': number, 'error': error} for error in re.findall(r'ERROR: (.*)', part)[:1])
     if not os.path.exists('/tmp/saved.xml'):
-        answer({'error': said})
+        answer({'error': re.sub(r'.*lab-next.*\n', '', said)})
     os.replace('/tmp/saved.xml', cib)
 
 

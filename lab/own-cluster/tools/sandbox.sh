@@ -10,7 +10,7 @@ for device in null zero urandom; do
   mount --bind "/dev/$device" "$root/dev/$device"
 done
 mkdir -p "$root/var/log/crmsh" "$root/var/cache/crm" "$root/var/lib/drbd" "$root/var/lib/corosync" \
-  "$root/var/lib/pacemaker/cib" "$root/var/tmp"
+  "$root/var/lib/pacemaker/cib" "$root/var/tmp" "$root/var/run" "$root/dev/shm"
 mount -o remount,bind,ro "$root"
 exec chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp USER=root LC_ALL=C.UTF-8 OCF_ROOT=/usr/lib/ocf \
   setpriv --no-new-privs --bounding-set -all --inh-caps -all "$@"

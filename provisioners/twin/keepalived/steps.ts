@@ -1,5 +1,6 @@
+import { joinKeepalived } from '../../../lab/own-cluster/formats/keepalived-includes.ts';
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { valueOf } from '../../../lab/own-cluster/source.ts';
+import { valueOf, type Source } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { file, run } from '../../parts/guest/steps.ts';
@@ -40,6 +41,9 @@ export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] 
     ...unitSteps(layout),
     run(nodes, 'Start DRBD and keepalived at every boot', [
       "echo 'drbdadm up all' >>/usr/local/lib/lab/disks.sh",
+      ...(layout.configuration.sources.some(({ kind }) => kind === 'fstab') ? layout.storage.mounts : []).map(
+        ({ device, directory, type }) => `echo '${device} ${directory} ${type} noauto 0 0' >>/etc/fstab`,
+      ),
       'systemctl enable keepalived.service',
     ]),
   ];
@@ -48,7 +52,14 @@ export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] 
 function confOf(layout: Layout, server: Server, settings: Settings): string {
   const { configuration } = server;
   const source = configuration.keepalived?.source;
-  const text = source === undefined ? '' : `${tunedText(source, configuration, settings).trimEnd()}\n`;
+  if (source === undefined) return '';
+  const tuned = (each: Source): Source => ({
+    ...each,
+    text: tunedText({ ...each, kind: 'keepalived' }, configuration, settings),
+  });
+  const copied = configuration.sources.filter(({ kind }) => kind === 'copied');
+  const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) => line.text);
+  const text = `${lines.join('\n').trimEnd()}\n`;
   if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
   layout.standIn(
     layout.start,

@@ -1,14 +1,7 @@
-import {
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  readdirSync,
-  readlinkSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
+import { collect } from '../../../lab/own-cluster/input/collect.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 const server = {
@@ -18,6 +11,10 @@ const server = {
   'etc/drbd.d/my data.res': 'resource r0 { net { shared-secret "do-not-keep"; } }\n',
   'etc/tgt/conf.d/a.conf':
     '<target iqn.2020-01.com.example:a>\n  incominguser backup do-not-keep\n</target>\n',
+  'var/lib/linstor.d/b.res': 'resource b { net { shared-secret "do-not-keep"; } }\n',
+  'etc/keepalived/keepalived.conf': 'include /etc/keepalived/conf.d/*.conf\nauth_pass do-not-keep\n',
+  'etc/keepalived/conf.d/a.conf': 'include ../../../opt/vrrp\nauth_pass do-not-keep\n',
+  'opt/vrrp': 'include vrrp\nauth_pass do-not-keep\n',
   'var/lib/pacemaker/cib/cib.xml': '<nvpair id="a" name="passwd" value="do-not-keep"/>\n',
 };
 
@@ -50,20 +47,34 @@ describe('lab collect', () => {
         'var/lib/pacemaker/cib/cib.xml',
         'etc/drbd.d/my data.res',
         'etc/tgt/conf.d/a.conf',
+        'var/lib/linstor.d/b.res',
+        'etc/keepalived/keepalived.conf',
+        'etc/keepalived/conf.d/a.conf',
+        'opt/vrrp',
       ];
+      const replaced = files.map((file) => ({ file, line: /\.(?:xml|res)$/.test(file) ? 1 : 2 }));
       const all = [...files, 'var/lib/nfs', 'etc/hostname', 'packages.txt'];
       expect(JSON.parse(stdout)).to.deep.equal({
         folder: join(folder, 'my-cluster'),
-        servers: ['one', 'two'].map((name) => ({ server: name, files: all })),
+        servers: ['one', 'two'].map((name) => ({ server: name, files: all, replaced })),
       });
       for (const file of files)
         expect(readFileSync(join(folder, 'my-cluster/two', file), 'utf8'), file)
           .to.include('replaced-by-lab')
           .and.not.include('do-not-keep');
-      expect(readlinkSync(join(folder, 'my-cluster/one/var/lib/nfs'))).to.equal('/data/nfs');
+      expect(readFileSync(join(folder, 'my-cluster/one/var/lib/nfs'), 'utf8')).to.include('/data/nfs');
+      const { sources } = await collect(join(folder, 'my-cluster/one'));
+      expect(sources).to.deep.include({ file: 'var/lib/nfs', kind: 'nfs-state', text: '/data/nfs' });
+      expect(sources.find(({ file }) => file === 'opt/vrrp')?.kind).to.equal('copied');
       expect(readFileSync(join(folder, 'calls'), 'utf8')).to.equal(
         '-T admin@one cd / && sudo -n sh -s\n-T two cd / && sudo -n sh -s\n',
       );
+    }));
+
+  it('lists the lines in which it replaced a secret', () =>
+    inFolder(async (folder) => {
+      const { stdout } = await collectIn(folder, ['one']);
+      expect(stdout).to.include('  one/etc/ha.d/ha.cf:2\n').and.include('cannot recognise');
     }));
 
   const answering = (text: string): string => `cat >/dev/null; printf '${text}'`;

@@ -14,7 +14,10 @@ describe('the audit, with recorded answers of the tools', () => {
   });
 
   it('finds what the examples with mistakes have', async () => {
-    expect(await serious('heartbeat-nfs')).to.deep.equal(['no-fencing in ha.cf']);
+    expect(await serious('heartbeat-nfs')).to.deep.equal([
+      'no-fencing in ha.cf',
+      'stale-takeover in drbd.d/home.res',
+    ]);
   });
 
   const edits: [Parameters<typeof exampleCluster>[0], RegExp, string, string[]][] = [
