@@ -1,5 +1,5 @@
 import { kindOf, resourcesOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
-import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
+import { isOn, optionOf, valueOf, type Source } from '../../../lab/own-cluster/source.ts';
 import type { Hopeless, PlanStep } from '../../../lab/plans/plan.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
@@ -21,6 +21,7 @@ import { vrrpOwner } from '../network-hints.ts';
 import { staysAsItIs, unitOf } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { tunedText } from '../tuned-files.ts';
+import { joinKeepalived } from '../../../lab/own-cluster/formats/keepalived-includes.ts';
 
 /** keepalived does not log what its scripts do, so the kernel and the network show it. */
 const endings: Partial<Record<ResourceKind, Ending[]>> = {
@@ -82,6 +83,9 @@ function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
     ...unitSteps(layout),
     run(nodes, 'Start DRBD and keepalived at every boot', [
       "echo 'drbdadm up all' >>/usr/local/lib/lab/disks.sh",
+      ...(layout.configuration.sources.some(({ kind }) => kind === 'fstab') ? layout.storage.mounts : []).map(
+        ({ device, directory, type }) => `echo '${device} ${directory} ${type} noauto 0 0' >>/etc/fstab`,
+      ),
       'systemctl enable keepalived.service',
     ]),
   ];
@@ -90,7 +94,14 @@ function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
 function confOf(layout: Layout, server: Server, settings: Settings): string {
   const { configuration } = server;
   const source = configuration.keepalived?.source;
-  const text = source === undefined ? '' : `${tunedText(source, configuration, settings).trimEnd()}\n`;
+  if (source === undefined) return '';
+  const tuned = (each: Source): Source => ({
+    ...each,
+    text: tunedText({ ...each, kind: 'keepalived' }, configuration, settings),
+  });
+  const copied = configuration.sources.filter(({ kind }) => kind === 'copied');
+  const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) => line.text);
+  const text = `${lines.join('\n').trimEnd()}\n`;
   if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
   layout.standIn(
     layout.start,
