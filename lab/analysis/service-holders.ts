@@ -1,5 +1,4 @@
-import { holderOf } from '../results/record.ts';
-import type { Tenure } from '../results/record.ts';
+import { holderOf, type Tenure } from '../results/record.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 
 /** Gaps in the frames of a holder that are shorter than this do not end its tenure. */

@@ -1,5 +1,4 @@
-import type { Check, Judgement } from '../check.ts';
-import { worstFirst } from '../check.ts';
+import { worstFirst, type Check, type Judgement } from '../check.ts';
 import { independentReads } from '../results/missing-writes.ts';
 import type { ClientResult, RunRecord } from '../results/record.ts';
 

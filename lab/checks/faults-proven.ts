@@ -1,5 +1,4 @@
-import type { Check, Judgement } from '../check.ts';
-import { worstFirst } from '../check.ts';
+import { worstFirst, type Check, type Judgement } from '../check.ts';
 import type { FaultResult, RunRecord } from '../results/record.ts';
 
 /** Every fault provably took effect and was healed. A run whose fault did nothing shows nothing. */

@@ -1,5 +1,4 @@
-import type { Check, Judgement } from '../check.ts';
-import { worstFirst } from '../check.ts';
+import { worstFirst, type Check, type Judgement } from '../check.ts';
 import type { ClientResult, RunRecord } from '../results/record.ts';
 
 /** Phases are reported in tenths of a second, so clocks must be better than this. */

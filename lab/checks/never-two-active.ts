@@ -1,6 +1,5 @@
 import type { Check, Judgement } from '../check.ts';
-import { overlapsOf, overlapToleranceMs as toleranceMs } from '../results/overlaps.ts';
-import type { Overlap } from '../results/overlaps.ts';
+import { overlapsOf, overlapToleranceMs as toleranceMs, type Overlap } from '../results/overlaps.ts';
 import type { RunRecord, Tenure } from '../results/record.ts';
 
 /** For checks of your own. */

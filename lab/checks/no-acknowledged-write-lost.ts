@@ -1,5 +1,4 @@
-import type { Check, Judgement } from '../check.ts';
-import { worstFirst } from '../check.ts';
+import { worstFirst, type Check, type Judgement } from '../check.ts';
 import { independentReads, missingNumbers, unreadReplicas, whyUnchecked } from '../results/missing-writes.ts';
 import type { ClientResult, ReadBack, RunRecord } from '../results/record.ts';
 

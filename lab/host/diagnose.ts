@@ -2,8 +2,7 @@ import { bestProvider, type Candidate, type ProviderChoice } from './candidates.
 import { imageSpaceMib, labSpaceMib } from './capacity.ts';
 import type { Findings, FoundRequirement } from './findings.ts';
 import { isAtLeast } from './programs.ts';
-import type { Requirement } from './requirements.ts';
-import { mendCommand, packageManagerOf } from './requirements.ts';
+import { mendCommand, packageManagerOf, type Requirement } from './requirements.ts';
 
 /** One line of the doctor's table. */
 export interface Diagnosed {

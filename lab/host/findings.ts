@@ -1,12 +1,9 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Candidate } from './candidates.ts';
-import type { Capacity, KvmDevice } from './capacity.ts';
-import { capacityOf, kvmDevice } from './capacity.ts';
-import type { HostKind } from './programs.ts';
-import { isNeeded, versionOf, whereIs } from './programs.ts';
-import type { Requirement } from './requirements.ts';
-import { requirements } from './requirements.ts';
+import { capacityOf, kvmDevice, type Capacity, type KvmDevice } from './capacity.ts';
+import { isNeeded, versionOf, whereIs, type HostKind } from './programs.ts';
+import { requirements, type Requirement } from './requirements.ts';
 
 export interface FoundRequirement {
   requirement: Requirement;

@@ -1,17 +1,15 @@
 import { appendFile, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import pRetry from 'p-retry';
 import { HostError } from '../util/errors.ts';
 import { holdLock } from '../util/file-lock.ts';
 import type { Progress } from '../util/progress.ts';
 import { lastLines, runProgram } from '../util/run-program.ts';
 import { pause } from '../util/wait.ts';
 import { errorOfAll, type Warning } from './candidates.ts';
-import { missingRequirements } from './programs.ts';
-import type { HostKind } from './programs.ts';
-import { debianPackages, mendCommand, packageManagerOf } from './requirements.ts';
-import type { Requirement } from './requirements.ts';
+import { missingRequirements, type HostKind } from './programs.ts';
+import { debianPackages, mendCommand, packageManagerOf, type Requirement } from './requirements.ts';
 import { makeFolder } from '../util/make-folder.ts';
+import pRetry from 'p-retry';
 
 export interface InstallOptions {
   host: HostKind;

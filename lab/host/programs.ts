@@ -2,8 +2,7 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { readOrEmpty } from '../util/files.ts';
-import { requirements } from './requirements.ts';
-import type { Requirement } from './requirements.ts';
+import { requirements, type Requirement } from './requirements.ts';
 
 /** Debian keeps mke2fs here, and leaves these folders out of the PATH of ordinary users. */
 const administratorFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin'];

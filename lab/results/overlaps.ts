@@ -1,5 +1,4 @@
-import { holderOf } from './record.ts';
-import type { Tenure } from './record.ts';
+import { holderOf, type Tenure } from './record.ts';
 
 /** In real time, shorter overlaps prove nothing: a busy host delays frames, and the programs that stamp the events. */
 export const overlapToleranceMs = 250;

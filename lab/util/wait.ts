@@ -1,6 +1,5 @@
 import { InterruptedError, TimeoutError, UsageError, messageOf } from './errors.ts';
-import { hostClock, hostWork, labClock } from './lab-clock.ts';
-import type { LabClock } from './lab-clock.ts';
+import { hostClock, hostWork, labClock, type LabClock } from './lab-clock.ts';
 
 /** The result of one check: done, or the current state. */
 export type Seen<T> = { done: true; value: T } | { done: false; state: string };

@@ -1,7 +1,6 @@
 import { posix, win32 } from 'node:path';
 import { UsageError } from '../util/errors.ts';
-import type { Nic, Node, Topology } from '../machines/topology.ts';
-import { addressOf, prefixOf } from '../machines/topology.ts';
+import { addressOf, prefixOf, type Nic, type Node, type Topology } from '../machines/topology.ts';
 import { plain } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyString } from './ruby.ts';

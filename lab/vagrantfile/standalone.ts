@@ -14,8 +14,13 @@ import type { VagrantfileRequest } from './request.ts';
 import { asFolder, asOneFile, fixedFile, type VagrantFolderFile } from './ruby-files.ts';
 import { rubyComment, rubyString, rubyStrings } from './ruby.ts';
 import { hooksOf, withLifeCycle } from './standalone/life-cycle.ts';
-import { diskCreation, diskDefinitions, loopDisksOf, withDiskPlaceholders } from './standalone/loop-disks.ts';
-import type { LoopDisk } from './standalone/loop-disks.ts';
+import {
+  diskCreation,
+  diskDefinitions,
+  loopDisksOf,
+  withDiskPlaceholders,
+  type LoopDisk,
+} from './standalone/loop-disks.ts';
 import { machineDefinitions } from './standalone/machines.ts';
 import { withRealDisks } from './standalone/real-disks.ts';
 import { scriptsOf } from './standalone/scripts.ts';

@@ -1,7 +1,13 @@
 import { labToken } from '../util/lab-token.ts';
 import { TimeoutError } from '../util/errors.ts';
-import { judgeLock, noNfsLock } from './nfs-lock.ts';
-import type { LockFacts, LockTry, LockWatch, StartLockWatch } from './nfs-lock.ts';
+import {
+  judgeLock,
+  noNfsLock,
+  type LockFacts,
+  type LockTry,
+  type LockWatch,
+  type StartLockWatch,
+} from './nfs-lock.ts';
 import type { NfsLock } from '../results/record.ts';
 import { clientsOf } from '../machines/topology.ts';
 import { startLockContender, startLockHolder } from './lock-clients.ts';

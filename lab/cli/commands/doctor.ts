@@ -1,9 +1,7 @@
 import { exitCode, messageOf } from '../../util/errors.ts';
 import { neededMemoryMib } from '../../host/capacity.ts';
-import type { Diagnosed, Diagnosis } from '../../host/diagnose.ts';
-import { diagnose } from '../../host/diagnose.ts';
-import type { Findings } from '../../host/findings.ts';
-import { finishedKernel, gatherFindings } from '../../host/findings.ts';
+import { diagnose, type Diagnosed, type Diagnosis } from '../../host/diagnose.ts';
+import { finishedKernel, gatherFindings, type Findings } from '../../host/findings.ts';
 import { cacheFolder } from '../../host/folders.ts';
 import { ensureHostPackages } from '../../host/install.ts';
 import { thisHost } from '../../host/programs.ts';

@@ -1,6 +1,5 @@
 import type { ProviderChoice } from '../../host/candidates.ts';
-import type { LabConfig } from './config.ts';
-import { configFile } from './config.ts';
+import { configFile, type LabConfig } from './config.ts';
 import type { CliContext } from '../context.ts';
 import type { GlobalOptions } from '../program.ts';
 

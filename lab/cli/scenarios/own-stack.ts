@@ -38,6 +38,7 @@ const StackShape = strictShape({
       name: words,
       description: words,
       unit: z.string().optional(),
+      isOptional: z.boolean().optional(),
       defaults: strictShape({ current: value, period: value }),
       schema: z.custom<Setting['schema']>(
         (schema) => typeof (schema as Partial<z.ZodType> | undefined)?.safeParse === 'function',
@@ -73,7 +74,10 @@ const StackShape = strictShape({
   readBack: method,
   versionsCommand: words,
   logFiles: z.array(words),
-});
+  twin: method.optional(),
+  audit: method.optional(),
+  maxStallSeconds: z.number().positive().optional(),
+} satisfies Record<keyof Stack, z.ZodType>);
 
 /**
  * Returns a stack.

@@ -2,8 +2,16 @@ import type { Socket } from 'node:net';
 import { setImmediate as settled } from 'node:timers/promises';
 import type { LabClock } from '../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
-import { aloneUntilNs, createMail, createPlayer, look, nextNs, run } from './player.ts';
-import type { Letter, Player } from './player.ts';
+import {
+  aloneUntilNs,
+  createMail,
+  createPlayer,
+  look,
+  nextNs,
+  run,
+  type Letter,
+  type Player,
+} from './player.ts';
 
 /** Those for whom time runs. */
 export interface Audience {

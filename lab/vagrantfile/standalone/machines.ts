@@ -1,5 +1,4 @@
-import { addressOf, clientsOf, prefixOf, serversOf } from '../../machines/topology.ts';
-import type { Nic, Node } from '../../machines/topology.ts';
+import { addressOf, clientsOf, prefixOf, serversOf, type Nic, type Node } from '../../machines/topology.ts';
 import { dialects } from '../dialects.ts';
 import { block } from '../lines.ts';
 import { netmaskOf, nicsInOrder } from '../machine.ts';

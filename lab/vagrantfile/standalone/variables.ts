@@ -1,5 +1,4 @@
-import { addressOf, addressesOf, clientsOf, serversOf } from '../../machines/topology.ts';
-import type { Topology } from '../../machines/topology.ts';
+import { addressOf, addressesOf, clientsOf, serversOf, type Topology } from '../../machines/topology.ts';
 import type { Plan } from '../../plans/plan.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { VagrantfileRequest } from '../request.ts';

@@ -3,8 +3,7 @@ import type { LockWait } from '../../../lab/results/lock-wait.ts';
 import type { RunRecord, Window } from '../../../lab/results/record.ts';
 import { exactSeconds, shortSeconds } from '../../shared/figures.ts';
 import { retriesIn } from '../estimated-stall.ts';
-import { phaseParts, unattributed } from '../phase-parts.ts';
-import type { PhasePart } from '../phase-parts.ts';
+import { phaseParts, unattributed, type PhasePart } from '../phase-parts.ts';
 import { listed } from './words.ts';
 
 /** Frames that follow each other within this time belong to one attempt. */

@@ -1,7 +1,6 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { aboutSeconds, capitalised } from '../../shared/figures.ts';
-import { h } from '../../shared/html.ts';
-import type { Content, Html } from '../../shared/html.ts';
+import { h, type Content, type Html } from '../../shared/html.ts';
 import { changesOf, type Change } from '../changes.ts';
 import { confirmedFindings, preventionSentence } from '../findings.ts';
 import { unbroken } from './head.ts';

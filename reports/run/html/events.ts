@@ -2,8 +2,7 @@ import type { RunRecord } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { moment } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/counted.ts';
-import { h } from '../../shared/html.ts';
-import type { Content, Html } from '../../shared/html.ts';
+import { h, type Content, type Html } from '../../shared/html.ts';
 
 /** Everything that happened, as a table; with JavaScript it can be filtered by source, node and text. */
 export function eventSection(record: RunRecord): Html {

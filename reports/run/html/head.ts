@@ -2,8 +2,7 @@ import type { RunRecord, Verdict } from '../../../lab/results/record.ts';
 import { shortSeconds } from '../../shared/figures.ts';
 import { cautionsOf } from '../explain.ts';
 import { brokenDetail, lockWaitSentence, openChecks, shownVerdict, verdictSentences } from '../verdict.ts';
-import { h } from '../../shared/html.ts';
-import type { Content, Html } from '../../shared/html.ts';
+import { h, type Content, type Html } from '../../shared/html.ts';
 
 const marks: Readonly<Record<Verdict, string>> = { pass: '✓', fail: '✕', unknown: '?' };
 

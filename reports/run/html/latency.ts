@@ -1,13 +1,10 @@
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
 import { latency, moment, quantile, shortSeconds } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/counted.ts';
-import { decadeLabel, logAxis, timeTicks } from '../../shared/chart-axis.ts';
-import type { LogAxis } from '../../shared/chart-axis.ts';
-import { h, inlineJson } from '../../shared/html.ts';
-import type { Html } from '../../shared/html.ts';
+import { decadeLabel, logAxis, timeTicks, type LogAxis } from '../../shared/chart-axis.ts';
+import { h, inlineJson, type Html } from '../../shared/html.ts';
 import { axisLane, failingLane, overlapLanes, runLanes, serverLanes, writesEndMs } from './lanes.ts';
-import { pointsOf, thinned } from './points.ts';
-import type { Point } from './points.ts';
+import { pointsOf, thinned, type Point } from './points.ts';
 
 /** Most operations drawn per client; beyond it stretches keep their extremes. */
 const mostPoints = 2400;

@@ -11,12 +11,10 @@ import { cachedBuild } from '../../../util/cached-build.ts';
 import type { PackageSource } from '../../../platforms/package-source.ts';
 import type { Platform } from '../../../platforms/platform.ts';
 import type { Progress } from '../../../util/progress.ts';
-import { ensureImage } from '../../qemu/image.ts';
-import type { Image } from '../../qemu/image.ts';
+import { ensureImage, type Image } from '../../qemu/image.ts';
 import { cacheDirectory, makePrivate } from '../../qemu/paths.ts';
 import { boxChanges } from './changes.ts';
-import { boxFormat } from './formats.ts';
-import type { BoxProvider } from './formats.ts';
+import { boxFormat, type BoxProvider } from './formats.ts';
 import { packBox } from './pack.ts';
 
 /** Raise when the way a box is packed changes in a manner that neither its changes nor its format show. */

@@ -1,5 +1,4 @@
-import { createHash } from 'node:crypto';
-import type { Hash } from 'node:crypto';
+import { createHash, type Hash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { open, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,8 +9,7 @@ import type { Progress } from '../../../util/progress.ts';
 import { bootCode } from '../../qemu/image-content.ts';
 import { changeFileSystem, ensureFiles, extractFile } from './change-filesystem.ts';
 import { bootLinks, boxChanges } from './changes.ts';
-import { boxFormat } from './formats.ts';
-import type { BoxProvider } from './formats.ts';
+import { boxFormat, type BoxProvider } from './formats.ts';
 import { beforeFirstPartition, firstSector, sectorBytes } from './partition.ts';
 import { runTool } from './run-tool.ts';
 

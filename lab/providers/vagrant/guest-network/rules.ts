@@ -3,13 +3,11 @@ import { CommandError, HostError, RigError, UsageError, messageOf } from '../../
 import type { ExecResult } from '../../../machines/machine.ts';
 import { guestProgram } from '../../../util/guest-program.ts';
 import { didYouMean } from '../../../util/did-you-mean.ts';
-import { ruleSchema } from '../../../fabric/network.ts';
-import type { ActiveRule, LabNetwork, NetworkRule } from '../../../fabric/network.ts';
+import { ruleSchema, type ActiveRule, type LabNetwork, type NetworkRule } from '../../../fabric/network.ts';
 import { shellQuote } from '../../../util/shell-quote.ts';
 import { complaints } from '../../../util/strict-schema.ts';
 import type { Node } from '../../../machines/topology.ts';
-import type { Guests } from './guests.ts';
-import { macsOn, nicsOn } from './guests.ts';
+import { macsOn, nicsOn, type Guests } from './guests.ts';
 
 /** Emulated guests are slow, and frames that wait get up to 5 s to leave when a rule ends. */
 const changeTimeoutMs = 60_000;

@@ -1,18 +1,13 @@
 import { labClock } from '../../../util/lab-clock.ts';
 import { RigError, UsageError } from '../../../util/errors.ts';
-import { frameWatch } from '../../../fabric/frame-watch.ts';
-import type { FrameWatch } from '../../../fabric/frame-watch.ts';
-import { filterSchema } from '../../../fabric/sighting.ts';
-import type { Sighting, SightingFilter } from '../../../fabric/sighting.ts';
+import { frameWatch, type FrameWatch } from '../../../fabric/frame-watch.ts';
+import { filterSchema, type Sighting, type SightingFilter } from '../../../fabric/sighting.ts';
 import type { LabNetwork } from '../../../fabric/network.ts';
 import { complaints } from '../../../util/strict-schema.ts';
-import { addressOf, addressesOf, clientsOf } from '../../../machines/topology.ts';
-import type { Node } from '../../../machines/topology.ts';
-import { startCapture } from './capture.ts';
-import type { Capture, CaptureRequest } from './capture.ts';
+import { addressOf, addressesOf, clientsOf, type Node } from '../../../machines/topology.ts';
+import { startCapture, type Capture, type CaptureRequest } from './capture.ts';
 import { duplicates } from './duplicates.ts';
-import type { Guests } from './guests.ts';
-import { macsOn, nicsOn } from './guests.ts';
+import { macsOn, nicsOn, type Guests } from './guests.ts';
 
 /**
  * Captures on the clients in place of the fabric. They see what the clients send and get and every broadcast, before rules
