@@ -6,14 +6,15 @@ import { importOwnModule } from './own-module.ts';
 
 /** Whether a word is the path of a file and not the name of something built in. */
 export function isPath(text: string): boolean {
-  return /[/\\]/.test(text) || /^\.\.?$|\.(?:[cm]?[jt]s|tar(?:\.\w+)?|t[gbx]z2?|ya?ml)$/.test(text);
+  return /[/\\]/.test(text) || /^\.\.?$|\.(?:[cm]?[jt]s|tar(?:\.\w+)?|t[gbx]z2?|ya?ml)$/i.test(text);
 }
 
 /** What a user's file exports, by name. @throws UsageError if there is no such file, or it cannot be loaded */
 export async function ownExports(file: string): Promise<Record<string, unknown>> {
   if (!existsSync(file))
     throw new UsageError(`there is no file ${file}`, "'lab list' shows the built-in stacks and scenarios");
-  if (/\.ya?ml$/.test(file)) return { scenario: await (await import('./steps-file.ts')).readStepsFile(file) };
+  if (/\.ya?ml$/i.test(file))
+    return { scenario: await (await import('./steps-file.ts')).readStepsFile(file) };
   let module: Record<string, unknown>;
   try {
     module = await importOwnModule(file);

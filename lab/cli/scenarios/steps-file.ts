@@ -32,7 +32,7 @@ export async function readStepsFile(file: string): Promise<Scenario> {
 
 /** Returns the name of the file, or for scenario.yaml that of its folder, if a scenario may have it. */
 function nameOf(file: string): string {
-  const [own = '', folder = ''] = [basename(file).replace(/\.ya?ml$/, ''), basename(dirname(file))].map(
+  const [own = '', folder = ''] = [basename(file).replace(/\.ya?ml$/i, ''), basename(dirname(file))].map(
     (each) => each.toLowerCase().replace(/[^a-z0-9]+/g, '-'),
   );
   const isFree = /^\w.{0,40}$/.test(folder) && !scenarios.some(({ name }) => name === folder);

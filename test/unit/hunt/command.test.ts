@@ -12,6 +12,7 @@ import { CommandError, NotRecoveredError, RigError, messageOf } from '../../../l
 import { fakeAnatomy, fakeStage } from '../../fakes/stage.ts';
 import { inFolder, runLab } from '../cli/run-lab.ts';
 import { simulated } from './simulated-cluster.ts';
+import { isPath, ownExports } from '../../../lab/cli/scenarios/own-file.ts';
 
 const steps: Step[] = [
   { do: 'port-cut', on: 'standby' },
@@ -49,6 +50,13 @@ describe('a scenario in YAML', () => {
         writeFileSync(join(cwd, folder, 'scenario.yaml'), stepsFileText(steps));
         expect(await readStepsFile(join(cwd, folder, 'scenario.yaml'))).to.include({ name });
       }
+    }));
+
+  it('is loaded whatever the case of its ending', () =>
+    inFolder(async (cwd) => {
+      writeFileSync(join(cwd, 'steps.YAML'), stepsFileText(steps));
+      expect(isPath('steps.YAML')).to.equal(true);
+      expect((await ownExports(join(cwd, 'steps.YAML'))).scenario).to.include({ name: 'steps' });
     }));
 
   it('holds the manager back through the reset of a slow start', async () => {
