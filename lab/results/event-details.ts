@@ -11,7 +11,8 @@ const signs = {
     /Unexpected result \(.*\) was recorded for monitor of (?<resource>[^\s:]+)\S* on (?<server>\S+)/,
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
-  decided: /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[\w.-]+)/,
+  decided:
+    /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[\w.-]+)(?:.* due to required (?<value>[\w.-]+))?/,
   // Not the attributes that Pacemaker keeps for itself, nor one that a server gets after its boot.
   'attribute-changed':
     /Setting (?!master-|fail-count|last-failure|shutdown|terminate|#(?!health))(?<resource>[^\s[]+)\[(?<server>[^\]]+)\].*: (?!\(unset\) -> (?!red|yellow|-))\S+ -> (?<value>\S+)/,
@@ -69,7 +70,10 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
   const parts = [...(time ?? '').matchAll(/([\d.]+) ?(ms|[hms])/g)];
   return {
     ...event,
-    ...(pattern && { shows: shows as Sign, ...pattern.exec(text)?.groups }),
+    ...(pattern && {
+      shows: shows as Sign,
+      ...Object.fromEntries(Object.entries(pattern.exec(text)?.groups ?? {}).filter(([, each]) => each)),
+    }),
     ...(action !== undefined && { action }),
     ...(/timed[ _]out|timer expired|did not complete/i.test(text) && { timedOut: true }),
     ...(time !== undefined && {

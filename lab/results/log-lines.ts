@@ -103,6 +103,8 @@ export function reasonOf(line: LogLine): Reason {
     words
       .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
       .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; ')
+      // The scheduler pads the server of an action, which would push its reason off the screen.
+      .replace(/^(Actions: \w+ +\S+) +\(.*?\)/, '$1')
       .replace(/ {2,}/g, ' '),
   );
   const shortened = text.length > 200 ? `${text.slice(0, 200)}…` : text;

@@ -66,7 +66,7 @@ export function storiesOf(record: RunRecord): Story[] {
   });
 }
 
-/** What happens three times or more is counted, and each line of a log is quoted once. */
+/** What happens three times or more is counted, and each line of a log is quoted once. A command is always shown. */
 export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] {
   const seen = new Set<string>();
   const isNew = (text: string): boolean => seen.size < seen.add(shapeOf(text)).size;
@@ -81,7 +81,11 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
     if (same.length > 2 && same[0] !== story[n]) return [];
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
-    const lines = quotes.filter((each) => isNew(each.text)).map((each) => quoted(each, text));
+    const isRepeated =
+      weight === 'trigger' && quotes.length > 0 && quotes[0]?.text === story[n - 1]?.quotes?.[0]?.text;
+    const lines = isRepeated
+      ? ['# the same']
+      : quotes.filter((each) => weight === 'trigger' || isNew(each.text)).map((each) => quoted(each, text));
     return { at: at(atMs), event: text + count, note: isNew(setting) ? setting : '', quotes: lines, weight };
   });
 }

@@ -42,15 +42,17 @@ export function verdictSentences(record: RunRecord): string[] {
   const stalls = stallSentences(record);
   const incidents = incidentSentences(record, [...harms, ...stalls].join(' '));
   const check = leadingCheck(record);
-  const isStallFirst = harms.length === 0 && check === undefined;
+  const main = mainOutage(record);
+  // A lost lock has no cause of its own to begin with.
+  const isLesser = harms.join() === sentence(lostLock) && main?.isClean === false && main.causes.length > 0;
+  const isStallFirst = (harms.length === 0 || isLesser) && check === undefined;
   const unchecked = uncheckedSentence(record);
   const isFailed = record.verdict === 'fail';
   return [
     isFailed ? '' : unchecked,
-    ...harms,
     ...(isStallFirst
-      ? [...stalls, ...incidents]
-      : [...incidents, ...(check ? [sentence(check.message)] : []), ...stalls]),
+      ? [...stalls, ...harms, ...incidents]
+      : [...harms, ...incidents, ...(check ? [sentence(check.message)] : []), ...stalls]),
     silenceSentence(record.clients),
     record.checks.some(({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail')
       ? ''
@@ -59,6 +61,8 @@ export function verdictSentences(record: RunRecord): string[] {
     limitSentence(record),
   ].filter((each) => each !== '');
 }
+
+const lostLock = 'a file lock was lost';
 
 /** The names of machines and programs keep their case. */
 const sentence = (clause: string): string =>
@@ -129,7 +133,7 @@ function harmSentences(record: RunRecord): string[] {
     ...(loss === '' ? (seconds > 0 ? [split] : []) : [loss + why]),
     ...(record.locks?.outcome === 'lost' &&
     !findings.some(({ id }) => id === 'server-scope' || id === 'state-stays-behind')
-      ? ['a file lock was lost']
+      ? [lostLock]
       : []),
     ...(cause === undefined && predicted.length > 0
       ? [[...new Set(predicted)].slice(0, 2).join(', and ')]

@@ -55,7 +55,16 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
       ? (timersAsLongAs(run, toMs - atMs, node) ??
         linesWith(run, /^notify(?:_master)? /, node) ??
         'the script of notify_master')
-      : 'the script that keepalived runs when it stops being master';
+      : lastMs(
+            run,
+            atMs + longMs,
+            { kind: 'became-backup', node: holder },
+            { shows: 'fault-state', node: holder },
+          ) >
+          atMs - longMs
+        ? 'the script of notify_backup or notify_fault'
+        : (linesWith(run, /^(?:notify_stop|shutdown_script) /, holder) ??
+          'a keepalived that is stopped runs only notify_stop and shutdown_script');
   return [
     master,
     { atMs: atMs + 1, text, weight, setting: script, quotes, waits: [{ fromMs: atMs, toMs, because: text }] },

@@ -2,44 +2,85 @@ import type { TimelineEvent } from '../../results/timeline.ts';
 import { reasonOf } from '../../results/log-lines.ts';
 import { listed } from '../../util/counted.ts';
 import { before, lastMs, nextMs, triggers, work, isServed, hadService, after } from './find-events.ts';
-import { longMs, type Teller } from './happening.ts';
-import { settingOf, linesWith, together } from './name-settings.ts';
+import { longMs, type Happening, type Run, type Teller } from './happening.ts';
+import { settingOf, linesWith, together, timersAsLongAs } from './name-settings.ts';
 import { metaOf, restartedMs } from './resources.ts';
 
 /** The scheduler logs all actions of a decision within this time. */
 const sameMs = 50;
 
-/** Tells of a decision that stops the service without a new place, or that restarts it although nothing has failed. */
-const decided: Teller = (event, run) => {
-  const { atMs, shows } = event;
-  if (run.events.find((each) => each.shows === shows && each.atMs > atMs - sameMs)?.text !== event.text)
-    return [];
+const resourcesIn = (lines: readonly TimelineEvent[]): string[] => [
+  ...new Set(lines.flatMap(({ resource }) => resource ?? [])),
+];
+
+/** Tells of a decision to stop or restart resources that have not failed. Each of its actions is a line of the log. */
+const decided: Teller = ({ atMs, shows, text }, run) => {
   const all = run.events.filter((each) => each.shows === shows && Math.abs(each.atMs - atMs) < sameMs);
-  const actions = new Set(all.map(({ action }) => action));
-  const named = (lines: readonly TimelineEvent[]): string[] => [
-    ...new Set(lines.flatMap(({ resource }) => resource ?? [])),
-  ];
+  if (all[0]?.text !== text) return [];
+  return all.some(({ action }) => action === 'restart') ? restarted(all, run) : stopped(all, run);
+};
+
+function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
   const restarts = all.filter(({ action }) => action === 'restart');
   const [first] = restarts;
-  if (first !== undefined && before(run, atMs - sameMs, work, { text: first.text })?.text !== first.text) {
-    const text = `Pacemaker ${actions.size > 1 ? 'also ' : ''}decides to restart ${listed(named(restarts))}`;
-    const setting =
-      actions.size > 1
-        ? linesWith(run, new RegExp(`\\b(?:group|order)\\b.* ${first.resource ?? ''}\\b`))
-        : undefined;
-    return [{ text, weight: 'step', setting, quotes: [reasonOf(first)], stopsService: actions.size === 1 }];
-  }
-  if (![...actions].every((action) => action === 'stop' || action === 'demote')) return [];
-  const [resources, quotes] = [named(all), [reasonOf(event)]];
-  const toMs = Math.min(...resources.map((each) => restartedMs(each, atMs, run)));
+  if (
+    first === undefined ||
+    before(run, first.atMs - sameMs, work, { text: first.text })?.text === first.text
+  )
+    return [];
+  const isRecovery = all.some(({ action }) => action === 'recover');
+  const text = `Pacemaker ${isRecovery ? 'also ' : ''}decides to restart ${listed(resourcesIn(restarts))}`;
+  const setting =
+    first.value && linesWith(run, new RegExp(`\\b(?:group|order)\\b.* ${first.value}(?![\\w-])`));
+  return [
+    { atMs: first.atMs, text, weight: 'step', setting, quotes: [reasonOf(first)], stopsService: !isRecovery },
+  ];
+}
+
+function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
+  const others = resourcesIn(all.filter(({ action }) => action !== 'stop' && action !== 'demote'));
+  const stops = all.filter(({ resource = '' }) => !others.includes(resource));
+  const [first] = stops;
+  if (first === undefined) return [];
+  const { atMs, shows } = first;
+  // A decision may only concern a standby, or repeat the one that has stopped the service.
+  const isNews = isServed(run, atMs)
+    ? hadService(run, after(run, atMs, { kind: 'resource-stopping' })?.node ?? '', atMs)
+    : before(run, atMs - sameMs, { shows, action: 'stop' }, { kind: 'peer-dead' })?.shows !== shows;
+  if (!isNews) return [];
+  const toMs = Math.min(...resourcesIn(stops).map((each) => restartedMs(each, atMs, run)));
   const fromMs = Math.max(
     atMs,
     lastMs(run, toMs, { kind: ['resource-stopped', 'resource-failed', 'fence-confirmed'] }),
   );
-  if (toMs - fromMs < longMs || isServed(run, toMs)) return [];
+  // While others move, a stop only matters if the address waits for its end.
+  const matters =
+    others.length === 0 || (toMs < Infinity && nextMs(run, atMs, { kind: 'address-added' }) > toMs);
+  if (!matters || toMs - fromMs < longMs || isServed(run, toMs)) return [];
   const text = 'Pacemaker stops the service, and plans no start on another server';
-  return [{ text, weight: 'trouble', quotes, waits: [{ fromMs, toMs, because: text, isRough: true }] }];
-};
+  const setting = bansOf(run, resourcesIn(stops)) ?? timersAsLongAs(run, toMs - atMs);
+  const waits = [{ fromMs, toMs, because: text, isRough: true }];
+  return [
+    {
+      atMs,
+      text,
+      weight: 'trouble',
+      setting,
+      quotes: [reasonOf(first)],
+      waits,
+    },
+  ];
+}
+
+/** Cites the constraints that keep these resources, or their group, off a server. */
+function bansOf(run: Run, resources: readonly string[]): string | undefined {
+  const groups = (run.twin?.statements ?? []).flatMap(({ text }) => {
+    const [word, id = '', ...members] = text.split(' ');
+    return word === 'group' && members.some((each) => resources.includes(each)) ? id : [];
+  });
+  const ids = [...resources, ...groups].filter((id) => /^[\w-]+$/.test(id)).join('|');
+  return linesWith(run, new RegExp(`location.*[ "](?:${ids})[ "](?!rule).*(?:-inf|avoids)`, 'i'));
+}
 
 /** Tells of a node attribute, such as that of a ping resource, if Pacemaker next acts without another reason. */
 const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = '' }, run) => {

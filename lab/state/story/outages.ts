@@ -31,6 +31,9 @@ export interface Outage extends Stall {
 /** Shorter stalls get no story. */
 const shortestMs = 1000;
 
+/** The end of a wait may be logged this much later than the write that it lets through. */
+const lateMs = 100;
+
 const known = new WeakMap<object, Outage[]>();
 
 /** Returns the outages of a run in order of time. */
@@ -187,7 +190,7 @@ function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: reado
     .sort((a, b) => Number(a.isRough ?? false) - Number(b.isRough ?? false));
   // The service came back without what took longer than the outage, so it did not need that.
   return [
-    ...ofHappenings.filter(({ toMs }) => gap.open || toMs <= gap.endMs),
+    ...ofHappenings.filter(({ toMs }) => gap.open || toMs <= gap.endMs + lateMs),
     ...ofState,
     ...ofPhases,
   ].filter(({ fromMs, toMs }) => overlapMs(gap, fromMs, toMs) > 0);

@@ -292,16 +292,19 @@ describe('the cause of an outage', () => {
     const decides = (action: string) =>
       line(10, 'nfs02', `notice: Actions: ${action}    ( nfs01 )  due to node availability`);
     const away = [
+      begins(10.1, 'nfs01', 'stop', 'fs'),
+      event(10.5, 'nfs01', 'resource-stopped', 'fs'),
       drbd(11, 'nfs01', 'role:Secondary'),
       begins(48, 'nfs01', 'start', 'fs'),
       ends(49, 'nfs01', 'fs'),
     ];
     const { causes, story } = outage([decides('Stop fs'), ...away]);
     expect(causes).to.deep.equal(['Pacemaker stops the service, and plans no start on another server']);
-    expect(story.find(isTrouble)?.quotes?.[0]?.text).to.equal(
-      'Actions: Stop fs ( nfs01 ) due to node availability',
-    );
-    expect(outage([decides('Stop fs'), decides('Move vip'), ...away]).causes).to.deep.equal([]);
+    expect(story.find(isTrouble)?.quotes?.[0]?.text).to.equal('Actions: Stop fs due to node availability');
+    expect(
+      outage([decides('Stop fs'), decides('Move vip'), event(12, 'nfs02', 'address-added', 'vip'), ...away])
+        .causes,
+    ).to.deep.equal([]);
   });
 
   it('is an attribute only if a stop follows without another reason', () => {
