@@ -56,7 +56,7 @@ describe('a scenario in YAML', () => {
     inFolder(async (cwd) => {
       writeFileSync(join(cwd, 'steps.YAML'), stepsFileText(steps));
       expect(isPath('steps.YAML')).to.equal(true);
-      expect((await ownExports(join(cwd, 'steps.YAML'))).scenario).to.include({ name: 'steps' });
+      expect((await ownExports(join(cwd, 'steps.YAML')))['scenario']).to.include({ name: 'steps' });
     }));
 
   it('holds the manager back through the reset of a slow start', async () => {
