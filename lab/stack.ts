@@ -62,15 +62,23 @@ export type Workload = FileAppend | HttpPut | SqlInsert | Connect;
  * Adds one record per operation to a file of the client's own in `directory`, an existing folder as the clients see it, past the
  * client's cache (O_DIRECT and O_DSYNC).
  */
-export interface FileAppend {
-  /**
-   * On an export of NFS, a share of Samba, or a disk of the client's, wherever that disk really is. On a disk, each record has
-   * a sector of its own.
-   */
-  kind: 'nfs-append' | 'smb-append' | 'block-append';
+export interface NfsAppend {
+  kind: 'nfs-append';
   directory: string;
   intervalMs: number;
 }
+
+/** The same on a share of Samba. */
+export interface SmbAppend extends Omit<NfsAppend, 'kind'> {
+  kind: 'smb-append';
+}
+
+/** The same on a disk of the client's, wherever that disk really is. Each record has a sector of its own. */
+export interface BlockAppend extends Omit<NfsAppend, 'kind'> {
+  kind: 'block-append';
+}
+
+export type FileAppend = NfsAppend | SmbAppend | BlockAppend;
 
 /**
  * Puts one record per operation into a file of the client's own below `directory`, a path of a web server that takes PUT with

@@ -71,7 +71,7 @@ function withReasons(phase: Phase, waits: readonly (Wait & Span)[]): Phase[] {
     ({ fromMs, toMs }) => toMs < Infinity && Math.min(toMs, endMs) - Math.max(fromMs, startMs) >= longMs,
   );
   if (phase.name !== 'unexplained' || wait === undefined) return [phase];
-  const own = { ...wait, phase: 'trouble', toMs: Math.min(wait.toMs, endMs), governedBy: wait.because };
+  const own = { ...wait, phase: 'trouble', toMs: Math.min(wait.toMs, endMs) };
   return withSpan([phase], own).flatMap((each) => withReasons(each, waits));
 }
 
