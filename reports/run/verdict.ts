@@ -148,7 +148,7 @@ function lossHint(record: RunRecord): string {
     return `${settingOf(record, ['drbd.protocol']) ?? ''} acknowledges writes before the peer has them`;
   const hint =
     protocol === 'C' && lostByCrash(factsOf(record))
-      ? '. The replicas were in sync at the crash, so look for a cache, such as an async export'
+      ? '. No server took over with old data, so look for a cache, such as an async export'
       : '';
   return `the events do not show why${hint}`;
 }
