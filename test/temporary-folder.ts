@@ -23,7 +23,7 @@ if (process.env[marker] === undefined) {
   const runtime = mkdtempSync(join(short, `lab-test-${process.pid}-`));
   if (process.platform !== 'win32') {
     usePrivateRuntime(runtime);
-    // What tsx has translated before: without it every process that a test starts would translate everything anew.
+    // The cache of tsx: without it, every process that a test starts would compile everything again.
     const translated = `tsx-${userInfo().uid}`;
     mkdirSync(join(system, translated), { recursive: true });
     symlinkSync(join(system, translated), join(folder, translated));

@@ -48,7 +48,7 @@ describe('a host that is not ready', () => {
         .and.not.include('apt-get');
     });
 
-  it('is told first what ARM cannot run, and its night leaves that out', async () => {
+  it('reports first what ARM cannot run, and skips that in a night', async () => {
     Object.defineProperty(process, 'arch', { value: 'arm64' });
     expect(await refusal('up heartbeat-sarge --provider qemu')).to.include('needs an x86-64 host');
     expect(await refusal('up heartbeat-lenny-vm --provider virtualbox')).to.include('does not run on ARM');
