@@ -8,6 +8,7 @@ import { renderTerminal } from '../../../../reports/run/terminal.ts';
 import { verdictSentences } from '../../../../reports/run/verdict.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
 import { causes } from '../../../fixtures/gallery/causes.ts';
+import { outcomeOf } from '../../../../lab/hunt/outcome.ts';
 
 const layout = { colour: false, width: 100 };
 
@@ -78,6 +79,13 @@ describe('the gallery of real failures', () => {
     const { message } =
       galleryRun('busy-mount').checks.find(({ name }) => name === 'stall-within-budget') ?? {};
     expect(message).to.match(/over the budget of 22\.0 s, because the stop of files on app1 times out/);
+  });
+
+  it('has the cause in the finding of a hunt', () => {
+    const checks = [{ name: 'stall-when-owed', verdict: 'fail' as const, message: 'sv01 waited 54 s' }];
+    expect(outcomeOf({ ...galleryRun('leftover-ban'), checks }, []).harm?.message).to.equal(
+      'sv01 waited 54 s, because Pacemaker stops the service, and plans no start on another server',
+    );
   });
 
   it('has the story on the page', () => {
