@@ -30,6 +30,8 @@ export interface LabRequest {
   platform: Platform;
   /** The lab is not needed after this command. In virtual time it ends soon after it, also if the command is killed. */
   isTemporary?: boolean | undefined;
+  /** For `up`: the servers will get the fence agent of the lab. */
+  fences?: boolean;
 }
 
 export interface Provider {

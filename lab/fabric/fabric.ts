@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import type { Fencing } from './fencing.ts';
 import type { LabNetwork } from './network.ts';
 
 const name = z.string().min(1);
@@ -17,8 +16,6 @@ export interface Fabric extends LabNetwork {
    */
   startCapture(network: string, file: string): Promise<string>;
   stopCapture(id: string): Promise<{ file: string; frames: number } | undefined>;
-  /** The last fencing of each server. */
-  fencings(): Promise<Fencing[]>;
   /** Closes this control connection; the fabric keeps running. */
   close(): void;
 }

@@ -1,13 +1,16 @@
 import type { Duplex } from 'node:stream';
-import { join } from 'node:path';
 import { labClock } from '../util/lab-clock.ts';
 import { UsageError, messageOf } from '../util/errors.ts';
 import type { Sighting } from './sighting.ts';
-import type { Fencing } from './fencing.ts';
+import type { FenceAction, Fencing, PowerState } from './fencing.ts';
 import { lineSplitter } from '../util/line-splitter.ts';
-import type { FabricConfig } from './config.ts';
 import { maxRequestLength, parseFenceRequest, requestId, type FenceRequest } from './fence-request.ts';
-import { pressPower, type PressPower } from './power-switch.ts';
+
+/** Acts on the power of a server. Returns its state afterwards, and the time at which the action was known to be done. */
+export type PressPower = (
+  node: string,
+  action: 'status' | FenceAction,
+) => Promise<{ state: PowerState; atMs: number }>;
 
 type FenceSighting = Extract<Sighting, { kind: 'fencing' }>;
 
@@ -30,19 +33,14 @@ const maxWaiting = 8;
  * that shoot at each other one stays.
  */
 export function createFenceRoom(
-  { directory, powerSwitch }: Pick<FabricConfig, 'directory' | 'powerSwitch'>,
+  servers: readonly string[],
   log: (line: string) => void,
-  press: PressPower = pressPower,
+  press: PressPower,
 ): FenceRoom {
   const last = new Map<string, Fencing>();
   const watchers = new Set<(sighting: FenceSighting) => void>();
   let turn = Promise.resolve();
   let waiting = 0;
-  const monitorOf = (node: string): string => {
-    const found = powerSwitch.find((each) => each.node === node);
-    if (found === undefined) throw new UsageError(`there is no server ${node} in this lab`);
-    return join(directory, found.monitor);
-  };
   const isGone = (asker: string, askedMs: number): boolean => {
     const done = last.get(asker);
     return done !== undefined && done.action !== 'on' && done.atMs >= askedMs;
@@ -51,8 +49,8 @@ export function createFenceRoom(
     asker: string,
     { action, node }: Exclude<FenceRequest, { action: 'list' }>,
   ): Promise<string> => {
-    const monitor = monitorOf(node);
-    if (action === 'status') return (await press(monitor, node, action)).state;
+    if (!servers.includes(node)) throw new UsageError(`there is no server ${node} in this lab`);
+    if (action === 'status') return (await press(node, action)).state;
     if (node === asker) throw new UsageError(`${asker} cannot fence itself`);
     const tell = (outcome: FenceSighting['outcome'], atMs: number, reason?: string): void => {
       log(`${asker} fences ${node} (${action}): ${outcome}${reason === undefined ? '' : `: ${reason}`}`);
@@ -69,7 +67,7 @@ export function createFenceRoom(
     };
     tell('asked', labClock.nowMs());
     try {
-      const { state, atMs } = await press(monitor, node, action);
+      const { state, atMs } = await press(node, action);
       last.set(node, { atMs, by: asker, node, action, state });
       tell('done', atMs);
       return state;
@@ -87,7 +85,7 @@ export function createFenceRoom(
       log(`${asker} was powered off before its turn came: ${request.action} is not done`);
       return undefined;
     }
-    if (request.action === 'list') return powerSwitch.map(({ node }) => node).join(' ');
+    if (request.action === 'list') return servers.join(' ');
     return await perform(asker, request);
   };
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Servers ask the host over a serial channel, not over a network, to power each other off and on. */
+/** Servers ask the host to power each other off and on: over a serial port under qemu, and over a terminal of SSH with Vagrant. */
 
 /** Name of the channel's end in the guest (virtio-serial). */
 export const fencePort = 'lab.fence';

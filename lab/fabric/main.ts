@@ -10,6 +10,7 @@ import { serveControl, type ControlRoom } from './control.ts';
 import { createFenceRoom } from './fence-channel.ts';
 import { identify, identityText, runningFabric } from './identity.ts';
 import { attachPort, listen } from './listen.ts';
+import { pressPower } from './power-switch.ts';
 import { createSerialLine } from './serial-line.ts';
 import { drawn } from '../util/seeded-random.ts';
 import { startVirtualTime } from './time/virtual-time.ts';
@@ -30,7 +31,10 @@ async function main(configPath: string | undefined): Promise<void> {
   const pidText = await claim(directory);
   const time = config.gates === undefined ? undefined : startVirtualTime(config, config.gates, log);
   const fabric = createSwitch(config, log, time === undefined ? Math.random : repeatable());
-  const fencing = createFenceRoom(config, log, time?.pressPower);
+  const monitors = new Map(config.powerSwitch.map(({ node, monitor }) => [node, join(directory, monitor)]));
+  const fencing = createFenceRoom([...monitors.keys()], log, (node, action) =>
+    (time?.pressPower ?? pressPower)(monitors.get(node) ?? '', node, action),
+  );
   const room: ControlRoom = { fabric, fencing, config, captures: new Map(), lastCapture: 0, time };
   const clients = new Set<Socket>();
   const servers: Server[] = [];

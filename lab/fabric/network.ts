@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Fencing } from './fencing.ts';
 import type { Sighting, SightingFilter } from './sighting.ts';
 
 /**
@@ -20,6 +21,8 @@ export interface LabNetwork {
     filter: SightingFilter,
     onSighting: (sighting: Sighting) => void,
   ): Promise<{ stop(): Promise<void> }>;
+  /** The last fencing of each server. */
+  fencings(): Promise<Fencing[]>;
   /** When the witness last had a frame from this node, on this network or on any; null when it never had one. */
   lastFrameFromMs(node: string, network?: string): Promise<number | null>;
 }

@@ -1,18 +1,10 @@
 import { z } from 'zod';
 import { hostClock, labClock } from '../util/lab-clock.ts';
 import { RigError } from '../util/errors.ts';
-import type { FenceAction, PowerState } from './fencing.ts';
+import type { PressPower } from './fence-channel.ts';
+import type { PowerState } from './fencing.ts';
 import { connectQmp, type Qmp } from '../machines/qmp.ts';
 import { pause } from '../util/wait.ts';
-
-/** The state that QEMU reported after the action. */
-export interface Pressed {
-  state: PowerState;
-  atMs: number;
-}
-
-/** Acts on the power of a node through the monitor of its machine. */
-export type PressPower = (monitor: string, node: string, action: 'status' | FenceAction) => Promise<Pressed>;
 
 /** Time limit for a killed process to end. */
 const dyingMs = 5000;
@@ -25,7 +17,10 @@ const Status = z.looseObject({ status: z.string() });
  * off, and stays so: only `lab` starts one.
  * @throws RigError or TimeoutError when it was not done, or is not known to be done
  */
-export const pressPower: PressPower = async (monitor, node, action) => {
+export async function pressPower(
+  monitor: string,
+  ...[node, action]: Parameters<PressPower>
+): ReturnType<PressPower> {
   const qmp = await monitorOf(monitor, node);
   if (qmp === undefined) {
     if (action === 'on') throw new RigError(`${node} has no machine that could be switched on`);
@@ -55,7 +50,7 @@ export const pressPower: PressPower = async (monitor, node, action) => {
   } finally {
     qmp.close();
   }
-};
+}
 
 async function reset(qmp: Qmp): Promise<void> {
   await Promise.all([qmp.event('RESET'), qmp.command('system_reset')]);

@@ -94,7 +94,7 @@ export const sightingSchema = z.discriminatedUnion('kind', [
     wakes: count,
     worstLateMs: z.number().nonnegative(),
   }),
-  /** The observer read too slowly: this many sightings before this one were discarded. */
-  z.strictObject({ kind: z.literal('missed'), atMs: z.number(), count }),
+  /** This many sightings before this one are missing. Without a `reason`, the observer read too slowly. */
+  z.strictObject({ kind: z.literal('missed'), atMs: z.number(), count, reason: z.exactOptional(z.string()) }),
 ]);
 export type Sighting = z.output<typeof sightingSchema>;

@@ -28,7 +28,7 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
     ),
 
     liftedByCluster: async ({ lab, node }, injectedMs) => {
-      const fencings = (await lab.fabric?.fencings()) ?? [];
+      const fencings = await lab.network.fencings();
       const fenced = fencings.find((each) => each.node === node && each.atMs >= injectedMs);
       if (fenced?.state !== 'on') return undefined;
       const agoSeconds = ((labClock.nowMs() - fenced.atMs) / 1000).toFixed(1);

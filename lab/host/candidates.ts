@@ -38,12 +38,18 @@ export interface ProviderChoice {
   why: string;
 }
 
-/** The default provider. On Linux it is QEMU, which needs no Vagrant, unless another one has proved itself here. */
+/** The default provider. On Linux for x86-64 it is QEMU, which needs no Vagrant, unless another one has proved itself here. */
 export function bestProvider(
   candidates: readonly Candidate[],
   platform: NodeJS.Platform = process.platform,
+  arch: string = process.arch,
 ): ProviderChoice {
   if (platform !== 'linux') return { name: 'virtualbox', why: 'default; the other providers need Linux' };
+  if (arch !== 'x64')
+    return {
+      name: candidates.find(({ usable }) => usable)?.name ?? 'libvirt',
+      why: 'default; qemu needs x86-64',
+    };
   const proven = candidates.find(({ usable, hasStarted }) => usable && hasStarted === true);
   if (proven !== undefined) return { name: proven.name, why: `default; found ${proven.found.join(', ')}` };
   const untried = candidates.find(({ usable }) => usable);

@@ -29,8 +29,8 @@ export interface Diagnosis {
 }
 
 /** Draws conclusions from the findings. */
-export function diagnose(findings: Findings): Diagnosis {
-  if (findings.host.platform !== 'linux') return withoutLinux(findings);
+export function diagnose(findings: Findings, arch: string = process.arch): Diagnosis {
+  if (findings.host.platform !== 'linux' || arch !== 'x64') return withoutQemu(findings, arch);
   const rows = [
     row('Node.js', findings.nodeVersion, 'ok'),
     ...findings.requirements.map((each) => requirementRow(each, findings)),
@@ -43,7 +43,7 @@ export function diagnose(findings: Findings): Diagnosis {
   ];
   const embeddedIsReady = rows.every((each) => each.verdict !== 'missing');
   const usable = findings.candidates.find((candidate) => candidate.usable);
-  const best = bestProvider(findings.candidates, 'linux');
+  const best = bestProvider(findings.candidates, 'linux', arch);
   const needsFlag = !embeddedIsReady && best.name === 'qemu' && usable !== undefined;
   return {
     rows: rows.map((each) =>
@@ -56,27 +56,28 @@ export function diagnose(findings: Findings): Diagnosis {
   };
 }
 
-/** On macOS and Windows only VirtualBox counts. */
-function withoutLinux({ candidates, host, nodeVersion }: Findings): Diagnosis {
-  const virtualbox = candidates.filter(({ name }) => name === 'virtualbox');
-  const linux = host.platform === 'win32' ? 'WSL 2' : 'Linux';
+/** Only the providers of Vagrant count, and on macOS and Windows only VirtualBox. */
+function withoutQemu({ candidates, host, nodeVersion }: Findings, arch: string): Diagnosis {
+  const possible = candidates.filter(({ name }) => name === 'virtualbox' || host.platform === 'linux');
+  const ready = possible.some(({ usable }) => usable);
+  const linux = host.platform === 'win32' && arch === 'x64' ? 'WSL 2' : 'Linux on x86-64';
   return {
     rows: [
       row('Node.js', nodeVersion, 'ok'),
-      ...virtualbox.map((each): Diagnosed => ({
+      ...possible.map((each): Diagnosed => ({
         ...candidateRow(each),
-        ...(each.usable ? {} : { verdict: 'missing' }),
+        ...(ready ? {} : { verdict: 'missing' }),
       })),
       row(
         'provider qemu',
-        'needs Linux',
+        'needs Linux on x86-64',
         'note',
-        `for fencing, virtual time and replay, run lab in ${linux}`,
+        `for virtual time, replays and hunts, run lab in ${linux}`,
       ),
     ],
-    ready: virtualbox.some(({ usable }) => usable),
+    ready,
     installable: [],
-    provider: bestProvider(candidates, host.platform),
+    provider: bestProvider(candidates, host.platform, arch),
     pace: 'The first start downloads about 600 MB from Debian and makes a box of it. Later clusters are clones of that.',
   };
 }

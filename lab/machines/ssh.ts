@@ -1,3 +1,4 @@
+import { Duplex } from 'node:stream';
 import ssh2, { type Algorithms } from 'ssh2';
 import { RigError, messageOf } from '../util/errors.ts';
 import { RemoteMachine, type Connection } from './remote-machine.ts';
@@ -31,6 +32,40 @@ export class SshMachine extends RemoteMachine {
   }
 }
 
+/** Runs a command on a terminal, over a connection of its own. The terminal closes if the machine is silent for ten seconds. */
+export async function openTerminal(name: string, endpoint: SshEndpoint, command: string): Promise<Duplex> {
+  const client = new ssh2.Client();
+  const impatient = { readyTimeout: 10_000, keepaliveInterval: 2000, keepaliveCountMax: 4 };
+  await handshake(
+    name,
+    client,
+    () => Promise.resolve(endpoint),
+    () => true,
+    impatient,
+  );
+  return await new Promise((resolve, reject) => {
+    run(
+      name,
+      client,
+      command,
+      (channel) => {
+        // A channel of ssh2 waits for the other side before it closes, and that may be gone.
+        const terminal = new Duplex({
+          read: () => undefined,
+          write: (chunk: Buffer, _encoding, done) => void channel.write(chunk, done),
+        });
+        channel.on('data', (chunk: Buffer) => terminal.push(chunk));
+        for (const each of [channel, client]) each.once('close', () => terminal.destroy());
+        resolve(terminal.once('close', () => client.destroy()));
+      },
+      { pty: true },
+    ).catch((error: unknown) => {
+      client.destroy();
+      reject(error instanceof Error ? error : new Error(messageOf(error)));
+    });
+  });
+}
+
 function connect(name: string, endpoint: () => Promise<SshEndpoint>, onClose: () => void): Connection {
   const client = new ssh2.Client();
   client.setMaxListeners(64);
@@ -52,6 +87,7 @@ async function run(
   client: ssh2.Client,
   command: string,
   attach: Parameters<Awaited<Connection['ready']>['run']>[1],
+  options: ssh2.ExecOptions = {},
 ): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     const fail = (error: Error): void => {
@@ -63,7 +99,7 @@ async function run(
     };
     client.once('close', lost);
     try {
-      client.exec(command, (error, channel) => {
+      client.exec(command, options, (error, channel) => {
         if (error !== undefined) {
           fail(error);
           return;
@@ -84,6 +120,7 @@ async function handshake(
   client: ssh2.Client,
   endpoint: () => Promise<SshEndpoint>,
   isWanted: () => boolean,
+  patience = { readyTimeout: 20_000, keepaliveInterval: 10_000, keepaliveCountMax: 12 },
 ): Promise<void> {
   const { host, port, user, privateKey, hostKey, algorithms } = await endpoint();
   try {
@@ -106,9 +143,7 @@ async function handshake(
         port,
         username: user,
         privateKey,
-        readyTimeout: 20_000,
-        keepaliveInterval: 10_000,
-        keepaliveCountMax: 12,
+        ...patience,
         hostVerifier: (key: Buffer) => acceptsHostKey(hostKey, key),
         algorithms: (algorithms ?? fastAlgorithms) as Algorithms,
       });

@@ -19,6 +19,8 @@ export interface Platform {
     disabledUnits?: readonly string[];
     own?: OwnPackages;
   };
+  /** The platform to which its image adds packages. Its box is prepared from the box of that one. */
+  addsTo?: Platform;
   /** A public Vagrant box of it. A platform with `cloudImage` uses it only if the user gives a version or an address. */
   box?: Box;
   /** The public box for VirtualBox, if it is another one. */

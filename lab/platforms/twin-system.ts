@@ -1,4 +1,5 @@
 import { debian12 } from './debian-12.ts';
+import { debian13 } from './debian-13.ts';
 import { debianImage } from './debian-image.ts';
 import type { Platform } from './platform.ts';
 
@@ -30,13 +31,14 @@ const disabledUnits = [
 export type TwinSystem = Platform & { image: NonNullable<Platform['image']> };
 
 /** Twins have images of their own, so that the built-in stacks do not wait for them. */
-function twinSystemOf(release: number, suite: string, further: readonly string[]): TwinSystem {
-  const image = debianImage(suite);
+function twinSystemOf(release: number, addsTo: Platform, further: readonly string[]): TwinSystem {
+  const image = debianImage(addsTo.image?.suite ?? '');
   return {
     name: `debian-${release}-twin`,
     title: `Debian ${release} twin`,
     init: 'systemd',
-    haltNowCommand: debian12.haltNowCommand,
+    haltNowCommand: addsTo.haltNowCommand,
+    addsTo,
     image: {
       ...image,
       packages: [...image.packages.filter((name) => !unused.includes(name)), ...added, ...further],
@@ -46,7 +48,7 @@ function twinSystemOf(release: number, suite: string, further: readonly string[]
 }
 
 /** The usual system of twins. */
-export const twinSystem = twinSystemOf(12, 'bookworm', ['sosreport']);
+export const twinSystem = twinSystemOf(12, debian12, ['sosreport']);
 
 /** With Pacemaker 3, for those who ask for it. */
-export const newerTwinSystem = twinSystemOf(13, 'trixie', ['fence-agents-sbd']);
+export const newerTwinSystem = twinSystemOf(13, debian13, ['fence-agents-sbd']);

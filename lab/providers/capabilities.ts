@@ -1,10 +1,10 @@
-import type { Capability, ProviderName } from '../provider.ts';
+import { capabilities, type Capability, type ProviderName } from '../provider.ts';
 
-const withVagrant: readonly Capability[] = ['power', 'pause', 'link', 'snapshot', 'network-rules'];
+const withVagrant = capabilities.filter((each) => each !== 'fabric');
 
 /** Capabilities of each provider. docs/providers.md describes them. */
 export const providerCapabilities: Readonly<Record<ProviderName, ReadonlySet<Capability>>> = {
-  qemu: new Set([...withVagrant, 'fabric', 'fence']),
+  qemu: new Set(capabilities),
   virtualbox: new Set(withVagrant),
   libvirt: new Set(withVagrant),
 };

@@ -6,12 +6,16 @@ import { RigError } from '../util/errors.ts';
 import type { Platform } from '../platforms/platform.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, LabRequest, Provider } from '../provider.ts';
+import { makeFolder } from '../util/make-folder.ts';
 import { together } from '../util/concurrent.ts';
 import type { PackageSource } from '../platforms/package-source.ts';
 import { providerCapabilities } from './capabilities.ts';
 import { forgetLab, rememberLab } from './vagrant/all-labs.ts';
+import { keepRulesOverReboots } from './vagrant/guest-network/rules.ts';
 import type { Hypervisor, MachineId } from './vagrant/hypervisor.ts';
-import { openVagrantLab, type VagrantPlace } from './vagrant/lab.ts';
+import { startFencing, stopFencing, untilFencingWorks } from './vagrant/fencing/client.ts';
+import { fencingFiles } from './vagrant/fencing/files.ts';
+import { fenceOrderOf, openVagrantLab, type VagrantPlace } from './vagrant/lab.ts';
 import { makeMachines } from './vagrant/make.ts';
 import { machineId, readState } from './vagrant/state.ts';
 import { destroyMachines, madeMachines } from './vagrant/unmake.ts';
@@ -74,15 +78,20 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
   };
 
   /** The lab once every node answers; the machines stay as they are when one does not. */
-  const opened = async (place: VagrantPlace, signal: AbortSignal): Promise<Lab> => {
+  const opened = async (
+    place: VagrantPlace,
+    signal: AbortSignal,
+    prepare?: typeof keepRulesOverReboots,
+  ): Promise<Lab> => {
+    await startFencing(place.directory, fenceOrderOf(place));
     const lab = openVagrantLab(place, { checkEveryMs: 3000 });
     try {
       await together(
-        lab.topology.nodes.map(
-          ({ name }) =>
-            (inner) =>
-              lab.reachable(name, 300_000, inner),
-        ),
+        lab.topology.nodes.map(({ name, role }) => async (inner) => {
+          await lab.reachable(name, 300_000, inner);
+          await prepare?.(lab.machine(name), inner);
+          if (role === 'server') await untilFencingWorks(place.directory, lab.machine(name), inner);
+        }),
         signal,
       );
       return lab;
@@ -120,8 +129,13 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
           `vagrant up succeeded, but machines are missing in ${directory}`,
           'run lab down --purge, then lab up',
         );
+      if (request.fences === true) await makeFolder(fencingFiles(directory).folder, { mode: 0o700 });
       await rememberStart(hypervisor.name, process.env);
-      return await opened(place, signal);
+      return await opened(
+        place,
+        signal,
+        request.platform.init === 'systemd' ? keepRulesOverReboots : undefined,
+      );
     },
     attach: async (request, _signal, { evenBroken = false } = {}) => {
       const place = await placeOf(request);
@@ -130,13 +144,18 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       const runs = evenBroken
         ? states.some((state) => state === 'running')
         : states.every((state) => state === 'running');
-      return runs ? openVagrantLab(place) : undefined;
+      if (!runs) return undefined;
+      // Somebody may have started the machines without lab.
+      await startFencing(place.directory, fenceOrderOf(place));
+      return openVagrantLab(place);
     },
     restore: async (request, snapshot, progress, signal) => {
       const place = await placeOf(request);
       const ids = await idsOf(request);
       if (place === undefined || !(await hypervisor.hasSnapshot(ids, snapshot))) return undefined;
       return await progress.step('restore the snapshot of all nodes', async () => {
+        // Its logins would not survive, and it might end while all machines are off.
+        await stopFencing(place.directory);
         await hypervisor.restoreSnapshot(ids, snapshot);
         return await opened(place, signal);
       });
@@ -144,6 +163,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
     destroy: async (name, { purge }) => {
       const directory = join(home, name);
       if (!purge) {
+        await stopFencing(directory);
         const ids = await madeMachines(directory, hypervisor.name);
         await together(ids.map((id) => () => hypervisor.powerOff(id)));
         return;

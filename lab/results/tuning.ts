@@ -41,10 +41,14 @@ const undetected = 'nobody took over until the lost server was declared dead';
 /** Returns shorter times of detection that the settings allow, the least risky one first; none if it is short already. */
 export function shorterDetections(settings: Settings): Detection[] {
   const { deadtime, token } = settings;
+  // The settings of a twin do not show whether its fencing works.
+  const mayFence = Object.keys(settings).some((name) => /^(?:fence|sbd)\./.test(name));
   const guard =
     settings['fencing'] === 'host'
       ? 'it is then switched off and on'
-      : 'without fencing, both servers are then active';
+      : mayFence
+        ? 'it is then fenced, if your cluster fences, or else both servers can be active'
+        : 'without fencing, both servers are then active';
   const risk = (seconds: number): string =>
     `a server that is too busy to send a heartbeat for ${seconds} s is declared dead; ${guard}`;
   if (typeof deadtime === 'number') {

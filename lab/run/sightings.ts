@@ -76,7 +76,7 @@ function noteSighting(
       {
         source,
         kind: 'sightings-missed',
-        text: `${sighting.count} frames were not recorded, because there were too many`,
+        text: sighting.reason ?? `${sighting.count} frames were not recorded, because there were too many`,
       },
       sighting.atMs,
       uncertaintyMs,

@@ -1,4 +1,6 @@
 import { ensureAble } from '../stack/provider-support.ts';
+import { fenceAgentPath } from '../fabric/fencing.ts';
+import type { Plan } from '../plans/plan.ts';
 import { hostClock } from '../util/lab-clock.ts';
 import { HostError, LabError, RigError, UsageError, messageOf } from '../util/errors.ts';
 import {
@@ -121,8 +123,14 @@ async function provision(
   let opened: Lab | undefined;
   let watch: StartWatch | undefined;
   try {
-    const lab = (opened = await spec.provider.up(requestOf(spec), progress, signal));
-    const plan = spec.stack.plan(spec.edition, spec.settings, secretsOf(spec.stack.secretNames));
+    const planOf = (): Plan =>
+      spec.stack.plan(spec.edition, spec.settings, secretsOf(spec.stack.secretNames));
+    const fences = planOf().sections.some(({ steps }) =>
+      steps.some((step) => step.kind === 'file' && step.path === fenceAgentPath),
+    );
+    const lab = (opened = await spec.provider.up({ ...requestOf(spec), fences }, progress, signal));
+    // Only now is it known whether the lab has virtual time, in which its secrets are fixed.
+    const plan = planOf();
     const starting = (watch = watchStart(lab));
     await progress.step(
       `provision ${spec.stack.name}`,

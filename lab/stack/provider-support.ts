@@ -25,11 +25,9 @@ export function unsupported(
 /** @throws HostError if the provider does not support something that these settings need */
 export function ensureAble(
   provider: Pick<Provider, 'name' | 'capabilities'>,
-  stack: Pick<Stack, 'name' | 'needs' | 'twin'>,
+  stack: Pick<Stack, 'name' | 'needs'>,
   settings: Settings,
 ): void {
-  if (stack.twin !== undefined && provider.name !== 'qemu')
-    throw new HostError(`twins such as ${stack.name} do not run on ${provider.name}`, 'use --provider qemu');
   for (const { capability, setting } of stack.needs?.(settings) ?? []) {
     const reason = unsupported(provider, [capability]);
     if (reason !== undefined)

@@ -23,9 +23,9 @@ export function nicsInOrder(node: Node): Nic[] {
   return nics;
 }
 
-/** The keywords of a network that give a NIC its address; a NIC without one is left to the guest. */
+/** The keywords of a network that give a NIC its address; a NIC without one, or one that the plan renames, is left to the guest. */
 export function addressing(nic: Nic): string {
-  if (nic.address === undefined) return 'auto_config: false';
+  if (nic.address === undefined || nic.guestName !== undefined) return 'auto_config: false';
   return `ip: ${rubyString(addressOf(nic.address))}, netmask: ${rubyString(netmaskOf(prefixOf(nic.address)))}`;
 }
 

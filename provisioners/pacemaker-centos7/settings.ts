@@ -45,7 +45,7 @@ export const settings: readonly Setting[] = [
     name: 'fencing',
     description:
       'What happens to a lost server. none: nothing, as in the article. host: the host switches it off and on before ' +
-      'the other server takes over, and no-quorum-policy is stop. Only the provider qemu supports host.',
+      'the other server takes over, and no-quorum-policy is stop.',
     defaults: both('none'),
     schema: oneOf('none', 'host'),
   },

@@ -21,7 +21,7 @@ export const settings: readonly Setting[] = [
     name: 'fencing',
     description:
       'What happens to a lost server. host: the host switches it off and on before the other server takes over. none: ' +
-      'nothing; both servers are then active after a failure of the network. Only the provider qemu supports host.',
+      'nothing; both servers are then active after a failure of the network.',
     defaults: both('host'),
     schema: oneOf('host', 'none'),
   },

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path/posix';
 import { Topology } from '../../lab/machines/topology.ts';
 import type { PlanSection } from '../../lab/plans/plan.ts';
 import { complaints } from '../../lab/util/strict-schema.ts';
@@ -7,8 +8,10 @@ import type { Helper } from './helpers.ts';
 import { layoutFor, type Layout } from './layout.ts';
 import { NoTwinError } from './input.ts';
 import { nthAddress } from './ipv4.ts';
-import { managementAddress } from './networks.ts';
 import { bootScriptSteps } from './boot-script.ts';
+
+/** The address by which the provider reaches the machine, and a mark that it came by DHCP. */
+const [addressFile, leaseFile] = ['/usr/local/lib/lab/address', '/usr/local/lib/lab/address-is-leased'];
 
 export interface Client {
   name: string;
@@ -54,7 +57,13 @@ export function topologyOf(layout: Layout, clients: readonly Client[]): Topology
     nodes: [
       ...clients.map(({ name, address, source }) =>
         node(name, 'client', [
-          { name: 'eth1', network: 'cluster', address: `${address}/${prefix}`, sendsFrom: source },
+          {
+            name: 'eth1',
+            guestName: 'eth1',
+            network: 'cluster',
+            address: `${address}/${prefix}`,
+            sendsFrom: source,
+          },
         ]),
       ),
       ...hostsOf(layout).map(({ name, role, addresses }) =>
@@ -134,6 +143,9 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
     steps: [
       file(all, '/etc/hosts', `${hosts.join('\n')}\n`),
       run(all, 'Leave the cards to a script', [
+        `mkdir -p ${dirname(addressFile)}`,
+        `ip -4 -o address show eth0 | sed -n '1s,.* inet \\([0-9.]*\\).*,\\1,p' >${addressFile}`,
+        `if pkill -x dhclient; then touch ${leaseFile}; fi`,
         "printf 'auto lo\\niface lo inet loopback\\n' >/etc/network/interfaces",
         ': >/etc/resolv.conf',
       ]),
@@ -154,7 +166,10 @@ function renamed(nics: readonly string[]): string[] {
     '  ip address flush dev "eth$n"; ip link set "eth$n" down; ip link set "eth$n" name "lab$n"',
     'done',
     ...nics.map((nic, n) => `ip link set lab${n + 1} name ${nic}`),
-    `ip address add ${managementAddress}/32 dev lab0; ip link set lab0 up`,
-    `ip route add default dev lab0 table 99; ip rule add from ${managementAddress} table 99`,
+    `read -r own <${addressFile}`,
+    'ip address add "$own/32" dev lab0; ip link set lab0 up',
+    'ip route add default dev lab0 table 99; ip rule add from "$own" table 99',
+    // Vagrant finds a machine of libvirt by its lease. The client renews that, and changes nothing.
+    `[ ! -e ${leaseFile} ] || dhclient -nw -sf /bin/true lab0`,
   ];
 }

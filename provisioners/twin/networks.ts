@@ -39,8 +39,8 @@ export interface Networks {
   taken: Set<string>;
 }
 
-/** The address by which the provider reaches each machine. */
-export const managementAddress = '10.0.2.15';
+/** The address by which QEMU and VirtualBox reach each machine. */
+const managementAddress = '10.0.2.15';
 
 export function networksOf(input: Input, servers: Servers, service: Resource | undefined): Networks {
   const hints = networkHints(input, servers, service);

@@ -28,7 +28,10 @@ export async function startSshServer(
       context.accept();
     });
     client.on('session', (accept) => {
-      accept().on('exec', (acceptExec, _reject, info) => {
+      const session = accept().on('pty', (acceptTerminal) => {
+        acceptTerminal();
+      });
+      session.on('exec', (acceptExec, _reject, info) => {
         const channel = acceptExec();
         channel.on('error', () => undefined);
         run(info.command, channel);

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { HostError, LabError } from '../../lab/util/errors.ts';
 import type { NetworkRule } from '../../lab/fabric/network.ts';
+import { guestProgram } from '../../lab/util/guest-program.ts';
 import { within } from '../../lab/util/wait.ts';
 import { failureOf } from '../fakes/failure.ts';
 import { addressOfNode, eventually, macOf, startRig } from './rig.ts';
@@ -90,6 +91,33 @@ describe('rules that guests keep', () => {
     const files = '(ls /run/lab/network-rules; grep -al ^lab-network-rule /proc/[0-9]*/cmdline) 2>/dev/null';
     return await rig.run(node, [...looks, files].join('; '));
   }
+
+  it('come back at a boot, unless they have ended', async () => {
+    await rig.run('sv01', 'mount -t tmpfs none /var/lib && mkdir -p /var/lib/lab/network-rules');
+    const input = guestProgram(
+      new URL('../../lab/providers/vagrant/guest-network/rules.pl', import.meta.url),
+    );
+    const reboot = async (): Promise<void> => {
+      await rig.run('sv01', 'pkill -f ^lab-network-rule; nft flush ruleset; rm -r /run/lab');
+      await rig.machine('sv01').exec('perl - boot', { input });
+    };
+    try {
+      const id = await network.addRule(rule(drop, nfs01ToSv01));
+      await network.addRule(rule(drop, { from: 'nfs02', to: 'sv01' }));
+      await rig.run(
+        'sv01',
+        `cd /var/lib/lab/network-rules; sed -i 's/until=[0-9]*/until=1/' $(ls | grep -v ${id})`,
+      );
+      await reboot();
+      expect((await network.rules()).map((each) => each.id)).to.deep.equal([id]);
+      expect((await ping('sv01', 'nfs01')).received).to.equal(0);
+      await network.removeRule(id);
+      await reboot();
+      expect(await network.rules()).to.deep.equal([]);
+    } finally {
+      await rig.run('sv01', 'umount /var/lib');
+    }
+  });
 
   it('drop frames of one direction between two nodes, ARP included, and no others', async () => {
     const id = await network.addRule(rule(drop, nfs01ToSv01));

@@ -200,7 +200,7 @@ export async function startRig(): Promise<Rig> {
         return stdout + stderr;
       },
       open: () => {
-        const network = guestNetwork({ topology, machine, macOf });
+        const network = guestNetwork({ topology, machine, macOf }, '/nonexistent');
         networks.push(network);
         return network;
       },

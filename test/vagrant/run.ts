@@ -6,6 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { missingRequirements, thisHost } from '../../lab/host/programs.ts';
 import { mendCommand } from '../../lab/host/requirements.ts';
+import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
+import { twinSystem } from '../../lab/platforms/twin-system.ts';
 import { debian12 } from '../../lab/platforms/debian-12.ts';
 import { debian13 } from '../../lab/platforms/debian-13.ts';
 import { ensureImage } from '../../lab/providers/qemu/image.ts';
@@ -29,7 +31,11 @@ async function outside(args: string[]): Promise<number> {
     return unavailable('the test needs Linux and root, for namespaces');
   if (missing.length > 0) return unavailable(mendCommand(missing, 'apt', { root: true }));
   // There is no network inside.
-  if (args[0] !== '--no-guests') await ensureImage(debian12, silent, AbortSignal.timeout(runTimeoutMs));
+  if (args[0] !== '--no-guests') {
+    const signal = AbortSignal.timeout(runTimeoutMs);
+    for (const platform of [debian12, twinSystem]) await ensureImage(platform, silent, signal);
+    await ensureTools(silent, signal);
+  }
   if (args[0] !== '--no-guests' && args[0] !== '--exec')
     await Promise.all([debian12, debian13].map(debianServer));
   return await insideNamespaces(fileURLToPath(import.meta.url), args, {

@@ -7,9 +7,10 @@ import { lab, testFolder, type Outcome } from './lab.ts';
 /** Runs a scenario; again when the host was too busy for figures, at most three times. */
 export async function runScenario(
   name: string,
+  ...flags: string[]
 ): Promise<{ record: RunRecord; outcome: Outcome; starved: boolean }> {
   for (let attempt = 1; ; attempt++) {
-    const outcome = await lab('scenario', name, '--keep', '--json');
+    const outcome = await lab('scenario', name, '--keep', '--json', ...flags);
     if (outcome.stdout === '')
       throw new Error(`no record; status ${String(outcome.status)}: ${outcome.stderr}`);
     const [record] = RunRecord.array().parse(JSON.parse(outcome.stdout));

@@ -67,6 +67,23 @@ describe('a machine of VirtualBox, through the real VBoxManage', () => {
     expect(countsOf(machine)[0]).to.equal(0);
   });
 
+  it('starts from its beginning after a reset', async () => {
+    await hypervisor.powerOn(id);
+    await counted(machine, 5);
+    await hypervisor.reset(id);
+    await waitFor(
+      'a second beginning',
+      () =>
+        Promise.resolve(
+          countsOf(machine).lastIndexOf(0) > 0
+            ? { done: true, value: true }
+            : { done: false, state: 'it counts on' },
+        ),
+      { timeoutMs: 60_000, everyMs: 100 },
+    );
+    expect(await hypervisor.state(id)).to.equal('running');
+  });
+
   it('goes on where it was when it was saved, and from its beginning when its power was cut meanwhile', async () => {
     await hypervisor.powerOn(id);
     const before = await counted(machine, 20);

@@ -4,6 +4,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join, win32 } from 'node:path';
 import type { ServerChannel } from 'ssh2';
 import { messageOf } from '../../lab/util/errors.ts';
+import { waitFor, within } from '../../lab/util/wait.ts';
 import { tellsClocks } from '../fakes/clock-agent.ts';
 import { startSshServer } from '../fakes/ssh-server.ts';
 import { fakeVirtualBox, type FakeMachine } from '../unit/providers/virtualbox/fake-virtualbox.ts';
@@ -25,6 +26,8 @@ export interface StandIns {
   verbs: string[];
   /** All commands and files that the guests got. */
   received: string[];
+  /** Asks as the fence agent of a server would, over the newest login, and returns the answer. */
+  fence(node: string, request: string): Promise<string>;
   close(): Promise<void>;
 }
 
@@ -33,11 +36,17 @@ export async function installStandIns(wine: Wine): Promise<StandIns> {
   const machine = (node: string): FakeMachine => virtualbox.machine(idOf(node));
   const verbs: string[] = [];
   const received: string[] = [];
+  const terminals = new Map<string, ServerChannel>();
   const running = (): string[] => nodes.filter((node) => machine(node).state === 'running');
   const guests = await Promise.all(
     nodes.map((node) =>
       startSshServer((command, channel) => {
         received.push(command);
+        if (command.startsWith('stty'))
+          terminals.set(
+            node,
+            channel.once('close', () => terminals.delete(node)),
+          );
         channel.on('data', (chunk: Buffer) => received.push(chunk.toString()));
         if (!tellsClocks(command, channel)) answerAsGuest(node, command, channel, running);
       }),
@@ -102,6 +111,20 @@ export async function installStandIns(wine: Wine): Promise<StandIns> {
     machine,
     verbs,
     received,
+    fence: async (node, request) => {
+      const terminal = await waitFor(
+        `a login to ${node}`,
+        () => {
+          const value = terminals.get(node);
+          return Promise.resolve(
+            value === undefined ? { done: false, state: 'none' } : { done: true, value },
+          );
+        },
+        { timeoutMs: 60_000 },
+      );
+      terminal.write(`a1 ${request}\n`);
+      return String(await within('an answer', 60_000, once(terminal, 'data'))).trim();
+    },
     close: async () => {
       server.close();
       await Promise.all(guests.map((guest) => guest.close()));

@@ -14,9 +14,14 @@ const checkout = 'C:\\Zoë Doe\\lab';
 const project = 'C:\\Zoë Doe\\new project';
 const npm = 'C:\\node\\node_modules\\npm\\bin\\npm-cli.js';
 
-/** No guest runs, so none can be asked for its health. */
+/** No guest runs, so none can be asked for its health. The fence agent in the plan makes the host fence. */
 const ownStack = `import { heartbeatSarge } from 'failover-lab';
-export const stack = { ...heartbeatSarge, name: 'own', health: async () => [{ what: 'all', ok: true, found: 'well' }] };
+const agent = { kind: 'file', title: 'Agent', nodes: ['nfs01'], path: '/usr/sbin/fence_lab', mode: 0o755, content: '' };
+const plan = (...given) => {
+  const whole = heartbeatSarge.plan(...given);
+  return { ...whole, sections: [...whole.sections, { title: 'Fencing', steps: [agent] }] };
+};
+export const stack = { ...heartbeatSarge, name: 'own', plan, health: async () => [{ what: 'all', ok: true, found: 'well' }] };
 `;
 
 describe('on Windows', () => {
@@ -87,6 +92,7 @@ describe('on Windows', () => {
         .to.include('winget install Hashicorp.Vagrant')
         .and.include('winget install Oracle.VirtualBox');
     expect(await lab('up heartbeat-sarge --provider qemu', 69)).to.include('provider qemu needs Linux');
+    expect(await lab('hunt heartbeat-sarge --tries 1', 69)).to.include('a hunt needs virtual time');
   });
 
   it('a standalone cluster has scripts that Linux can run', async () => {
@@ -157,7 +163,7 @@ describe('on Windows', () => {
     let standIns: StandIns | undefined;
     after(() => standIns?.close());
 
-    it('comes up, loses a server, is restored and goes down', async () => {
+    it('comes up, loses a server, is restored, fences and goes down', async () => {
       const { env, verbs, received, ...cluster } = (standIns = await installStandIns(wine));
       // lab allows 1 s to pause all machines. On a busy host, Wine takes longer to start VBoxManage once.
       await write(
@@ -181,6 +187,9 @@ describe('on Windows', () => {
 
       expect(await run('up')).to.include('restored from its snapshot');
       expect(cluster.machine('nfs01').state).to.equal('running');
+
+      expect(await cluster.fence('nfs01', 'off nfs02')).to.equal('a1 ok off');
+      expect(cluster.machine('nfs02').state).to.equal('poweroff');
 
       await run('down');
       expect(cluster.machine('sv01').state).to.equal('poweroff');

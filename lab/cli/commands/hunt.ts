@@ -9,7 +9,7 @@ import { down } from '../../run/run.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
 import { durationSeconds } from '../../util/duration.ts';
-import { UsageError, exitCode } from '../../util/errors.ts';
+import { HostError, UsageError, exitCode } from '../../util/errors.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
@@ -94,6 +94,11 @@ export function defineHunt(program: Program, context: CliContext): void {
         throw new UsageError(
           'a hunt needs provider qemu and virtual time, so that its findings repeat',
           'leave out --provider and --time',
+        );
+      if (process.platform !== 'linux' || process.arch !== 'x64')
+        throw new HostError(
+          'a hunt needs virtual time, which needs Linux on x86-64',
+          "on this host, 'lab nightly' runs the built-in scenarios",
         );
       const limit = {
         ...(options.tries !== undefined && { tries: countOf('--tries', options.tries, 1, 100_000) }),

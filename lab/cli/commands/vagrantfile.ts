@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { vagrantFolder, vagrantfile } from '../../../Vagrantfile.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
 import { parseBox, type Box } from '../../platforms/box.ts';
-import { UsageError, inQuotes } from '../../util/errors.ts';
+import { HostError, UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { sourceVariables, type PackageSource } from '../../platforms/package-source.ts';
 import { defaultBox, publicBox, type Platform } from '../../platforms/platform.ts';
@@ -135,17 +135,18 @@ function filesOf(
   oneFile: boolean,
 ): VagrantFolderFile[] {
   const { provider } = request;
-  const anatomy = stack.anatomy(edition, settings);
-  const capabilities = new Set(providerCapabilities[provider]);
-  // A standalone cluster brings its own power switch.
-  if (standalone !== undefined && anatomy?.fences === true) capabilities.add('fence');
-  ensureAble({ name: provider, capabilities }, stack, settings);
+  if (stack.twin !== undefined)
+    throw new HostError(
+      `a twin such as ${stack.name} cannot run without lab`,
+      `lab up starts it with Vagrant if you add --provider ${provider}`,
+    );
+  ensureAble({ name: provider, capabilities: providerCapabilities[provider] }, stack, settings);
   if (standalone === undefined)
     return oneFile ? [{ path: 'Vagrantfile', text: vagrantfile(request) }] : vagrantFolder(request);
   return standaloneFolder(request, {
     plan: (secrets) => stack.plan(edition, settings, secrets),
     secretNames: stack.secretNames,
-    anatomy,
+    anatomy: stack.anatomy(edition, settings),
     oneFile,
     ...standalone,
   });

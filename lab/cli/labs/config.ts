@@ -85,7 +85,7 @@ export function parseConfig(text: string): LabConfig {
 /** What lab.yaml has for providers. */
 export function providerSettings(config: LabConfig): Omit<ProviderOptions, 'home'> {
   return {
-    boxFor: (platform) => config.boxes?.[platform.name],
+    boxFor: (platform) => config.boxes?.[(platform.addsTo ?? platform).name],
     packages: config.image ?? {},
     virtualTime: config.virtualTime,
   };

@@ -38,6 +38,12 @@ function ensurePossible(spec: LabSpec): void {
   if (provider.name !== 'virtualbox' && process.platform !== 'linux')
     throw new HostError(`provider ${provider.name} needs Linux`, 'use --provider virtualbox');
   ensureAble(provider, stack, settings);
+  const cards = Math.max(...stack.topology(edition, settings).nodes.map(({ nics }) => nics.length));
+  if (provider.name === 'virtualbox' && cards > 7)
+    throw new HostError(
+      `${stack.name} needs ${cards} network cards in a machine, but VirtualBox has room for 7`,
+      'use another provider, or fewer networks',
+    );
   if (provider.name !== 'qemu') ensureRunsOn(process.arch, spec);
   else if (process.arch !== 'x64')
     throw new HostError(`provider qemu needs an x86-64 host, not ${process.arch}`, 'use --provider libvirt');

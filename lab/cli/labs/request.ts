@@ -72,7 +72,7 @@ export async function labRequest(
   const { stack } = chosen;
   const name = checkedName(options.name ?? inherited?.description.name ?? stack.name);
   const resolved = resolve(chosen, asked, config);
-  const choice = await choiceFor(context, options, config, home, name, stack);
+  const choice = await choiceFor(context, options, config, home, name);
   const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
   const existing = running.find((lab) => lab.description.name === name);
   const keepsSettings =
@@ -94,11 +94,8 @@ async function choiceFor(
   config: LabConfig,
   home: string,
   name: string,
-  stack: Stack,
 ): Promise<ProviderChoice> {
-  const asked =
-    askedProvider(options, context.env, config) ??
-    (stack.twin === undefined ? undefined : ({ name: 'qemu', why: 'twins need it' } as const));
+  const asked = askedProvider(options, context.env, config);
   const holder = await providerOfLab(home, name);
   if (holder === undefined) return asked ?? bestProvider(await vagrantCandidates(context.env));
   if (asked === undefined || asked.name === holder)

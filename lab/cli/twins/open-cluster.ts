@@ -1,3 +1,4 @@
+import { answersOn } from '../../audit/ask/answers.ts';
 import { ensureHostPackages } from '../../host/install.ts';
 import { cacheFolder } from '../../host/folders.ts';
 import { missingRequirements, thisHost } from '../../host/programs.ts';
@@ -6,10 +7,10 @@ import type { Collected } from '../../own-cluster/input/collect.ts';
 import { readCluster } from '../../own-cluster/read-cluster.ts';
 import { toolsIn, type Tools } from '../../own-cluster/tools/sandbox.ts';
 import { ensureTools } from '../../own-cluster/tools/build.ts';
-import { HostError } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
 import { parseConfig, readConfig, type LabConfig } from '../labs/config.ts';
 import { progressOf } from '../terminal/progress.ts';
+import { vagrantMachine, whyInMachine, withMachineTools } from './tools-machine.ts';
 
 export interface OpenedCluster {
   cluster: Cluster;
@@ -25,6 +26,18 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
   const config = await readConfig(context.cwd);
   const text = collected.sources.find(({ kind }) => kind === 'lab.yaml')?.text;
   const own = text === undefined ? undefined : parseConfig(text);
+  const why = whyInMachine(process, context.env);
+  if (why !== undefined) {
+    const machine = vagrantMachine(context, config, why);
+    const cluster = await withMachineTools(context, machine, async (tools) => {
+      const read = await readCluster(collected, tools);
+      // The audit asks these questions later, when the machine is gone, and finds the answers in the cache.
+      await Promise.all(read.configurations.map((each) => answersOn(each, tools)));
+      return read;
+    });
+    const tools: Tools = (...request) => withMachineTools(context, machine, (ask) => ask(...request));
+    return { cluster, own, config, tools };
+  }
   let ready: Promise<Tools> | undefined;
   // Both servers mostly have the same files.
   const answers = new Map<string, Promise<unknown>>();
@@ -39,11 +52,6 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
 
 async function readyTools(context: CliContext, config: LabConfig): Promise<Tools> {
   const { env, signal } = context;
-  if (process.platform !== 'linux' || process.arch !== 'x64')
-    throw new HostError(
-      `the tools that read DRBD's and Pacemaker's files do not run on ${process.platform} (${process.arch})`,
-      'run lab on Linux for x86-64; a virtual machine will do',
-    );
   const progress = progressOf(context, { colour: true });
   try {
     const host = thisHost(env);

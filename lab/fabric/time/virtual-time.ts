@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setLabClock } from '../../util/lab-clock.ts';
 import { clockFile, type FabricConfig } from '../config.ts';
-import { pressPower, type PressPower } from '../power-switch.ts';
+import { pressPower } from '../power-switch.ts';
 import { startConductor } from './conductor.ts';
 import { createGuestLines, type Place } from './guest-lines.ts';
 import { createParticipants, type Participant } from './participants.ts';
@@ -15,7 +15,7 @@ export interface VirtualTime {
   join(): Participant;
   /** Has to be called before a participant is told anything. */
   readonly tell: () => void;
-  readonly pressPower: PressPower;
+  readonly pressPower: typeof pressPower;
   /** Takes the gate of a machine. */
   attach(node: string, socket: Socket): void;
   /** Takes the connection of a guest to one of the fabric's sockets. */

@@ -14,8 +14,12 @@ const healTimeoutMs = 120_000;
  * @throws RigError if a node does not come back, or a fault inside it cannot be healed
  */
 export async function healLab(lab: Lab, signal: AbortSignal): Promise<string[]> {
-  const rules = await lab.network.rules();
-  for (const { id } of rules) await lab.network.removeRule(id);
+  const removeRules = async (): Promise<string[]> => {
+    const rules = await lab.network.rules();
+    for (const { id } of rules) await lab.network.removeRule(id);
+    return rules.map((rule) => `removed ${ruleInWords(rule)}`);
+  };
+  const removed = await removeRules();
   const nodes = await together(
     lab.topology.nodes.map(
       ({ name }) =>
@@ -24,7 +28,8 @@ export async function healLab(lab: Lab, signal: AbortSignal): Promise<string[]> 
     ),
     signal,
   );
-  return [...rules.map((rule) => `removed ${ruleInWords(rule)}`), ...nodes.flat()];
+  // With Vagrant, a node that was down has brought its rules back.
+  return [...removed, ...nodes.flat(), ...(await removeRules()).filter((each) => !removed.includes(each))];
 }
 
 async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {

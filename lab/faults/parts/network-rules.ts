@@ -1,6 +1,7 @@
 import { labClock } from '../../util/lab-clock.ts';
 import type { Fault, FaultContext } from '../../fault.ts';
-import type { ActiveRule, NetworkRule } from '../../fabric/network.ts';
+import type { ActiveRule, LabNetwork, NetworkRule } from '../../fabric/network.ts';
+import { together } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/wait.ts';
 import { defaultTtlMs, type FaultBounds } from './bounds.ts';
 
@@ -29,7 +30,10 @@ export function rulesFault(
     ttlMs,
 
     inject: async (context) => {
-      for (const wish of wishes(context)) added.push(await context.lab.network.addRule({ ...wish, ttlMs }));
+      const { network } = context.lab;
+      await forEach(network, wishes(context), async (wish) =>
+        added.push(await network.addRule({ ...wish, ttlMs })),
+      );
     },
 
     proven: async (context) => {
@@ -60,7 +64,7 @@ export function rulesFault(
     },
 
     heal: async ({ lab }) => {
-      for (const id of added) await lab.network.removeRule(id);
+      await forEach(lab.network, added, (id) => lab.network.removeRule(id));
       added.length = 0;
     },
 
@@ -74,10 +78,21 @@ export function rulesFault(
             ? { done: true, value: true }
             : { done: false, state: `still active ${left.map(directionOf).join(' and ')}` };
         },
-        { timeoutMs: 10_000, everyMs: 100, signal: context.signal },
+        // With Vagrant, a look takes 10 s if a node is down.
+        { timeoutMs: 60_000, everyMs: 100, signal: context.signal },
       );
     },
   };
+}
+
+/** A guest takes long to change a rule. One after the other, a partition would be a one-way cut for seconds. */
+async function forEach<T>(
+  { witness }: LabNetwork,
+  items: readonly T[],
+  change: (item: T) => Promise<unknown>,
+): Promise<void> {
+  if (witness === 'fabric') for (const item of items) await change(item);
+  else await together(items.map((item) => () => change(item)));
 }
 
 function isSame(rule: ActiveRule, wish: RuleWish): boolean {

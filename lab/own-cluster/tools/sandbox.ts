@@ -11,12 +11,25 @@ export type Tools = (
 const text = (name: string): string => guestProgram(new URL(name, import.meta.url));
 const env = (): Record<string, string> => ({ PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` });
 
-/** @param root the folder with the tools */
-export function toolsIn(root: string, signal: AbortSignal): Tools {
+/** @param run runs a command in a sandbox, and returns its output */
+export function toolsThrough(run: (command: string[], input: string) => Promise<string>): Tools {
   return async (program, request) => {
     const command = ['python3', '-c', text('common.py') + text(program)];
-    return JSON.parse(await inSandbox(root, command, JSON.stringify(request), signal)) as unknown;
+    return JSON.parse(await run(command, JSON.stringify(request))) as unknown;
   };
+}
+
+/** @param root the folder with the tools */
+export function toolsIn(root: string, signal: AbortSignal): Tools {
+  return toolsThrough((command, input) => inSandbox(root, command, input, signal));
+}
+
+/** Returns the arguments with which unshare runs a command in the folder with the tools. */
+export function inNamespaces(root: string, command: string[]): string[] {
+  return [
+    ...['--mount', '--net', '--ipc', '--uts', '--pid', '--kill-child'],
+    ...['sh', '-c', text('sandbox.sh'), 'sandbox', root, ...command],
+  ];
 }
 
 /** Runs a command in the folder with the tools, and returns its output. */
@@ -30,15 +43,14 @@ export async function inSandbox(
     ...diesWithParent('KILL'),
     'unshare',
     ...(process.getuid?.() === 0 ? [] : ['--map-root-user']),
-    ...['--mount', '--net', '--ipc', '--uts', '--pid', '--kill-child'],
-    ...['sh', '-c', text('sandbox.sh'), 'sandbox', root, ...command],
+    ...inNamespaces(root, command),
   ];
   // unshare ignores SIGTERM while it waits.
   const end = await runProgram(file, args, { env: env(), input, timeoutMs: 300_000, graceMs: 100, signal });
   if (!end.succeeded)
     throw new HostError(
       `the sandbox that reads configuration files ${end.how}:\n${lastLines(end.stderr, 8)}`,
-      'it needs Linux namespaces, which lab doctor checks',
+      'it needs Linux namespaces, which lab doctor checks; with Vagrant, LAB_AUDIT_MACHINE=on uses a virtual machine instead',
     );
   return end.stdout;
 }

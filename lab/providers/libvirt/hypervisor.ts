@@ -82,6 +82,9 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
       else if (state !== 'running') await virsh(['start', id]);
       await until(id, 'running');
     },
+    reset: async (id) => {
+      await virsh(['reset', id]);
+    },
     pause,
     resume,
     link: async (machine, nic, wanted) => {

@@ -3,31 +3,35 @@ import { join } from 'node:path';
 import type { OwnPackages } from '../../platforms/platform.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 
-const inImage = '/own-packages';
+/** Where the guest finds them while they are installed. */
+export const ownPackagesFolder = '/own-packages';
+
+/** Copies a user's packages to a new folder. */
+export async function copyOwnPackages({ debs, apt }: OwnPackages, folder: string): Promise<void> {
+  await mkdir(folder);
+  for (const [n, { file }] of debs.entries()) await copyFile(file, join(folder, `${n}.deb`));
+  if (apt === undefined) return;
+  await writeFile(join(folder, 'key.asc'), apt.key);
+  await writeFile(join(folder, 'own.list'), `deb [signed-by=${ownPackagesFolder}/key.asc] ${apt.source}\n`);
+}
+
+/** Returns the command that installs them in the guest, and removes their folder. */
+export function installOwnPackages({ debs, apt }: OwnPackages): string {
+  const wanted = [...debs.map((_, n) => `${ownPackagesFolder}/${n}.deb`), ...(apt?.packages ?? [])];
+  const list = `cp ${ownPackagesFolder}/own.list /etc/apt/sources.list.d/`;
+  return [
+    `chmod -R a+rX ${ownPackagesFolder}`,
+    ...(apt === undefined ? [] : [list, 'apt-get update --error-on=any']),
+    `apt-get install --yes --no-install-recommends --allow-downgrades ${wanted.map(shellQuote).join(' ')}`,
+    `rm -rf ${ownPackagesFolder} /etc/apt/sources.list.d/own.list`,
+  ].join('\n');
+}
 
 /** Copies a user's packages to the folder of a build, and returns the options of mmdebstrap that install them. */
 export async function ownPackageHooks(own: OwnPackages | undefined, work: string): Promise<string[]> {
   if (own === undefined) return [];
-  const { debs, apt } = own;
   const folder = join(work, 'own-packages');
-  await mkdir(folder);
-  for (const [n, { file }] of debs.entries()) await copyFile(file, join(folder, `${n}.deb`));
-  if (apt !== undefined) {
-    await writeFile(join(folder, 'key.asc'), apt.key);
-    await writeFile(join(folder, 'own.list'), `deb [signed-by=${inImage}/key.asc] ${apt.source}\n`);
-  }
-  const wanted = [...debs.map((_, n) => `${inImage}/${n}.deb`), ...(apt?.packages ?? [])];
-  const commands = [
-    `cp -r ${shellQuote(folder)} "$1"${inImage}`,
-    `chmod -R a+rX "$1"${inImage}`,
-    ...(apt === undefined
-      ? []
-      : [
-          `cp "$1"${inImage}/own.list "$1"/etc/apt/sources.list.d/`,
-          'chroot "$1" apt-get update --error-on=any',
-        ]),
-    `chroot "$1" apt-get install --yes --allow-downgrades ${wanted.map(shellQuote).join(' ')}`,
-    `rm -r "$1"${inImage}`,
-  ];
-  return [`--customize-hook=${commands.join(' && ')}`];
+  await copyOwnPackages(own, folder);
+  const install = `chroot "$1" sh -ec ${shellQuote(installOwnPackages(own))}`;
+  return [`--customize-hook=cp -r ${shellQuote(folder)} "$1"${ownPackagesFolder} && ${install}`];
 }

@@ -16,6 +16,8 @@ export interface Hypervisor {
   powerOff(id: string): Promise<void>;
   /** Returns when the machine runs, not when its system has booted. */
   powerOn(id: string): Promise<void>;
+  /** Presses the reset button of a machine that runs. */
+  reset(id: string): Promise<void>;
   pause(id: string): Promise<void>;
   resume(id: string): Promise<void>;
   /**

@@ -7,9 +7,11 @@ import { alignClock } from '../../machines/wake.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Platform } from '../../platforms/platform.ts';
 import type { Lab } from '../../provider.ts';
-import type { Node, Topology } from '../../machines/topology.ts';
+import { serversOf, type Node, type Topology } from '../../machines/topology.ts';
 import { waitFor } from '../../util/wait.ts';
 import { makeFolder } from '../../util/make-folder.ts';
+import { isFencedOff, isFencingServed, startFencing, untilFencingWorks } from './fencing/client.ts';
+import { fencingFiles, type FenceOrder } from './fencing/files.ts';
 import { guestNetwork } from './guest-network.ts';
 import type { Hypervisor, MachineId } from './hypervisor.ts';
 import type { VagrantState } from './state.ts';
@@ -82,14 +84,24 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
   const lastLines = (node: string, lines: number, fromByte?: number): Promise<string> =>
     lastConsoleLines(consoleFile(directory, node), lines, fromByte);
   let looking = false;
+  const isDown = async ({ node, id }: MachineId): Promise<string | undefined> => {
+    if (mayBeDown.has(node.name)) return undefined;
+    const seen = await hypervisor.state(id);
+    return seen === 'running' || seen === 'paused' || mayBeDown.has(node.name) ? undefined : seen;
+  };
   const lookAround = async (): Promise<void> => {
-    for (const { node, id } of everyId) {
-      if (mayBeDown.has(node.name)) continue;
-      const seen = await hypervisor.state(id);
-      if (seen === 'running' || seen === 'paused' || mayBeDown.has(node.name)) continue;
-      const words = await lastLines(node.name, 15);
-      tellBroken(new RigError(`${node.name} is ${seen}; last lines of its console:\n${words}`));
+    for (const each of everyId) {
+      const { name } = each.node;
+      if ((await isDown(each)) === undefined || (await isFencedOff(directory, name))) continue;
+      // Fencing may have switched it on again meanwhile.
+      const seen = await isDown(each);
+      if (seen === undefined) continue;
+      tellBroken(
+        new RigError(`${name} is ${seen}; last lines of its console:\n${await lastLines(name, 15)}`),
+      );
     }
+    if (mayBeDown.size < names.length && !(await isFencingServed(directory)))
+      tellBroken(new RigError('the fence server has ended', `see ${fencingFiles(directory).log}`));
   };
   const timer =
     checkEveryMs !== undefined
@@ -105,11 +117,15 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
             });
         }, checkEveryMs).unref()
       : undefined;
-  const network = guestNetwork({
-    topology,
-    machine,
-    macOf: (node, nic) => state.nodes[node]?.macs[nic] ?? '',
-  });
+  const network = guestNetwork(
+    {
+      topology,
+      machine,
+      macOf: (node, nic) => state.nodes[node]?.macs[nic] ?? '',
+      isOff: (node) => mayBeDown.has(node),
+    },
+    directory,
+  );
 
   return {
     name: place.name,
@@ -130,6 +146,8 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
       machine(node).setAway('its power is off');
       if (wanted === 'off') return;
       await hypervisor.powerOn(id);
+      // It has ended if no machine had power.
+      await startFencing(directory, fenceOrderOf(place));
       mayBeDown.delete(node);
     },
     powerState: async (node) => {
@@ -153,6 +171,8 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
         await keepSnapshot(directory, name);
       });
       await Promise.all(names.map((node) => awaken(node, bootTimeoutMs, signal)));
+      for (const server of serversOf(topology))
+        await untilFencingWorks(directory, machine(server.name), signal);
     },
     close: () => {
       closing = true;
@@ -160,6 +180,18 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
       network.close();
       for (const each of machines) each.disconnect();
     },
+  };
+}
+
+export function fenceOrderOf(place: VagrantPlace): FenceOrder {
+  return {
+    provider: place.hypervisor.name,
+    machines: [...place.ids.values()],
+    servers: serversOf(place.topology).map(({ name }) => ({
+      node: name,
+      id: place.ids.get(name) ?? '',
+      ssh: endpointOf(place, name),
+    })),
   };
 }
 

@@ -4,6 +4,7 @@ import { guestProgram } from '../../util/guest-program.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { kernelArguments } from '../qemu/arguments.ts';
 import { daemonSettings, quietSystem } from '../qemu/image-content.ts';
+import { installOwnPackages, ownPackagesFolder } from '../qemu/own-packages.ts';
 
 /** A box boots and joins the network in its own way. */
 const ofTheBox = /^(?:linux-image-|grub-|isc-dhcp-client$)/;
@@ -40,11 +41,15 @@ export function preparationScripts(
   ].map(
     ({ path, content }) => `mkdir -p /${posix.dirname(path)}\nprintf %s ${shellQuote(content)} >/${path}`,
   );
+  const own =
+    image?.own === undefined ? [] : [`mv /tmp${ownPackagesFolder} /`, installOwnPackages(image.own)];
+  const disabled = (image?.disabledUnits ?? []).map((unit) => `systemctl disable ${shellQuote(unit)} || :`);
   const values = {
     console,
     files: files.join('\n'),
-    packages: packages.map(shellQuote).join(' '),
-    quietSystem: quietSystem(),
+    // No line is added for a platform without these, because the name of a box has the hash of its scripts.
+    packages: [packages.map(shellQuote).join(' '), ...own].join('\n'),
+    quietSystem: [quietSystem(), ...disabled].join('\n'),
   };
   return {
     prepare: guestProgram(new URL('prepare-box.sh', import.meta.url), values),

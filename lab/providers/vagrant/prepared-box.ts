@@ -10,6 +10,7 @@ import { HostError } from '../../util/errors.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import type { Progress } from '../../util/progress.ts';
+import { copyOwnPackages, ownPackagesFolder } from '../qemu/own-packages.ts';
 import { cacheDirectory } from '../qemu/paths.ts';
 import type { BoxProvider } from './box/formats.ts';
 import { vagrant } from './command.ts';
@@ -38,9 +39,12 @@ const oneMachine: Topology = {
   serviceAddresses: [],
 };
 
-const provisioners = (provider: BoxProvider): string[] => [
+const provisioners = (provider: BoxProvider, hasOwnPackages: boolean): string[] => [
   "# The new box has to accept Vagrant's well-known key.",
   'config.ssh.insert_key = false',
+  ...(hasOwnPackages
+    ? [`config.vm.provision "file", source: ".${ownPackagesFolder}", destination: "/tmp${ownPackagesFolder}"`]
+    : []),
   `config.vm.provision "prepare", type: "shell", path: "prepare.sh", env: Lab::Host.proxies(:${provider})`,
   'config.vm.provision "prove", type: "shell", path: "prove.sh", run: "never"',
 ];
@@ -52,7 +56,9 @@ export async function preparedBox(
   signal: AbortSignal,
 ): Promise<Box> {
   const { platform, provider, source } = preparation;
-  const definition = JSON.stringify([source, preparationScripts(platform, process.arch, false)]);
+  const own = platform.image?.own;
+  const contents = own === undefined ? [] : [own.debs.map(({ sha256 }) => sha256), own.apt];
+  const definition = JSON.stringify([source, preparationScripts(platform, process.arch, false), ...contents]);
   const id = `${platform.name}-${createHash('sha256').update(definition).digest('hex').slice(0, 8)}`;
   const name = `lab/${id}`;
   const folder = join(cacheDirectory(), 'preparing');
@@ -82,12 +88,20 @@ async function writeFolder(
   { platform, provider, source, emulated }: Preparation,
 ): Promise<void> {
   await makeFolder(join(work, 'nodes', 'base'));
+  const own = platform.image?.own;
+  if (own !== undefined) await copyOwnPackages(own, join(work, ownPackagesFolder));
   const machine = vagrantfile({
-    ...{ lab: `lab-${id}`, topology: oneMachine, platform, provider, box: source },
+    ...{
+      lab: `lab-${id}`,
+      topology: oneMachine,
+      platform: platform.addsTo ?? platform,
+      provider,
+      box: source,
+    },
     options: {
       accelerator: emulated ? 'tcg' : 'kvm',
       consoleDirectory: join(work, 'nodes'),
-      lastLines: provisioners(provider),
+      lastLines: provisioners(provider, own !== undefined),
     },
   });
   await writeFile(join(work, 'Vagrantfile'), machine);

@@ -2,12 +2,14 @@ import { spawn } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { nodeArguments } from '../../util/node-arguments.ts';
+import { forgetLab } from './all-labs.ts';
 import { destroyMachines } from './unmake.ts';
 
 /** Removes a folder of Vagrant with its machines. */
 export async function removeScratchMachine(folder: string): Promise<void> {
   await destroyMachines(folder);
   await rm(folder, { recursive: true, force: true });
+  await forgetLab(folder);
 }
 
 /**

@@ -37,7 +37,8 @@ export function sourceBox(
   const title = ({ name, version = '' }: Box): string => `${name} ${version}`.trim();
   if (configured !== undefined) {
     const isComplete =
-      platform.image === undefined || configured.name.startsWith('lab/') || configured.prepare === false;
+      platform.addsTo === undefined &&
+      (platform.image === undefined || configured.name.startsWith('lab/') || configured.prepare === false);
     return {
       use: isComplete ? 'as it is' : 'prepared',
       box: configured,
@@ -46,14 +47,15 @@ export function sourceBox(
   }
   const obstacle = platform.image === undefined ? `lab has none of ${platform.title}` : buildObstacle(host);
   if (obstacle === undefined) return { use: 'packed', why: 'packed from the system image' };
-  const box = defaultBox(platform, provider);
+  const { addsTo: plain = platform } = platform;
+  const box = defaultBox(plain, provider);
   if (box === undefined)
     throw new HostError(
       `there is no public box of ${platform.title}, and no system image: ${obstacle}`,
       `use --edition current, or name your own box under boxes.${platform.name} in lab.yaml`,
     );
   const use = platform.image === undefined ? 'as it is' : 'prepared';
-  const origin = baseBox(platform) === undefined ? 'public' : "from Debian's cloud image";
+  const origin = baseBox(plain) === undefined ? 'public' : "from Debian's cloud image";
   return { use, box, why: `${title(box)} (${origin}; no system image, because ${obstacle})` };
 }
 
@@ -84,6 +86,7 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
     // Somebody's own box may have all that their stack needs, and no way to get the packages of the other stacks.
     if (
       configured === undefined ||
+      platform.addsTo !== undefined ||
       configured.name === baseBox(platform)?.name ||
       !(error instanceof HostError)
     )

@@ -5,6 +5,8 @@ import type { ProviderName } from '../../provider.ts';
 import { silent, type Progress } from '../../util/progress.ts';
 import { Node } from '../../machines/topology.ts';
 import { vagrant } from './command.ts';
+import { stopFencing } from './fencing/client.ts';
+import { fencingFiles } from './fencing/files.ts';
 import { machineId, stateFile } from './state.ts';
 
 type VagrantProviderName = Exclude<ProviderName, 'qemu'>;
@@ -30,6 +32,7 @@ export async function destroyMachines(
   directory: string,
   { progress = silent, signal }: Unmaking = {},
 ): Promise<void> {
+  await stopFencing(directory);
   await rm(join(directory, 'snapshots'), { recursive: true, force: true });
   const nodes = await knownNodes(directory);
   if (nodes.length > 0) {
@@ -44,7 +47,8 @@ export async function destroyMachines(
   }
   // Not earlier: without this file, the next `up` would take provisioned machines for new ones.
   await rm(join(directory, stateFile), { force: true });
-  await rm(join(directory, 'nodes'), { recursive: true, force: true });
+  for (const folder of [join(directory, 'nodes'), fencingFiles(directory).folder])
+    await rm(folder, { recursive: true, force: true, maxRetries: 5 });
 }
 
 /** Nodes of which Vagrant keeps something here. A folder of another name is none of ours: it would become Ruby. */

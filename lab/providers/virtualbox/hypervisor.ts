@@ -21,6 +21,9 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
     state: (id) => stateOf(tools, id),
     powerOff: (id) => powerOff(tools, id),
     powerOn: (id) => powerOn(tools, id),
+    reset: async (id) => {
+      await whileRefused('locked', () => tools.manage(['controlvm', id, 'reset']));
+    },
     pause: (id) => pause(tools, id),
     resume: (id) => resume(tools, id),
     link: async (machine, nic, wanted) => {

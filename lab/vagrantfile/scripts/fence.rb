@@ -10,10 +10,11 @@ OFFER = "stty raw -echo; own=$(tty); sudo mkdir -p #{File.dirname(DEVICE)}; sudo
 PROVIDER = File.basename(__dir__)
 COMMANDS = if PROVIDER == "libvirt"
   { program: ["virsh", "-c", ENV.fetch("LIBVIRT_DEFAULT_URI", "qemu:///system")],
-    list: "list --uuid", reboot: "reset ID", off: "destroy ID", on: "start ID" }
+    list: "list --uuid", state: "domstate ID", reboot: "reset ID", off: "destroy ID", on: "start ID" }
 else
   { program: [File.join(*ENV["VBOX_MSI_INSTALL_PATH"], "VBoxManage")],
-    list: "list runningvms", reboot: "controlvm ID reset", off: "controlvm ID poweroff", on: "startvm ID --type headless" }
+    list: "list runningvms", state: "showvminfo ID --machinereadable",
+    reboot: "controlvm ID reset", off: "controlvm ID poweroff", on: "startvm ID --type headless" }
 end
 
 def settings
@@ -22,7 +23,7 @@ end
 
 def hypervisor(action, id = "")
   words = COMMANDS[:program] + COMMANDS[action].sub("ID", id).split
-  Open3.popen2e(*words) do |_, output, process|
+  Open3.popen2e({ "LC_ALL" => "C" }, *words) do |_, output, process|
     text = Thread.new { output.read }
     Process.kill("KILL", process.pid) unless process.join(25)
     process.value.success? ? text.value : raise("#{words.join(" ")} failed: #{text.value}")
@@ -40,11 +41,17 @@ def power_of(server)
   id && hypervisor(:list).include?(id) ? "on" : "off"
 end
 
+# VirtualBox refuses to reset a paused machine, and libvirt would leave it paused.
+def press(action, id)
+  is_paused = action == :reboot && hypervisor(:state, id).match?(/^(VMState=")?paused/)
+  (is_paused ? %i[off on] : [action]).each { |each| hypervisor(each, id) }
+end
+
 # A reboot leaves a server off that you have halted.
 def answer(action, server)
   return "ok #{settings["servers"].join(" ")}" if action == "list"
   raise "cannot #{action} #{server}" unless %w[status reboot off on].include?(action) && settings["servers"].include?(server)
-  hypervisor(action.to_sym, id_of(server)) if action != "status" && power_of(server) == (action == "on" ? "off" : "on")
+  press(action.to_sym, id_of(server)) if action != "status" && power_of(server) == (action == "on" ? "off" : "on")
   "ok #{power_of(server)}"
 rescue StandardError => e
   "error #{e.message.split.join(" ")}"

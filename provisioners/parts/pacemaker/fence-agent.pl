@@ -2,7 +2,7 @@
 # Has the host of a lab power a server off and on, over a port of its own. Not of the article.
 use strict;
 use warnings;
-use Fcntl qw(O_RDWR);
+use Fcntl qw(O_RDWR LOCK_EX);
 use Time::HiRes qw(sleep);
 
 my %option = (action => 'reboot', device => '__fenceDevice__', timeout => 30);
@@ -28,38 +28,62 @@ else {
 }
 fail("timeout=$option{timeout} is no number of seconds") unless $option{timeout} =~ /^[1-9][0-9]{0,3}$/;
 
-# Sends one request and returns what the host says to it. Answers with another id are those of an agent that did not wait.
-sub ask {
+my $silence;
+
+# Sends one request and returns what the host says to it, or nothing if it has to be sent again.
+# With Vagrant, the port is a link to the terminal of a login. It appears some time after a boot, and the next login replaces it.
+sub try_asking {
     my ($request) = @_;
-    $SIG{ALRM} = sub { fail("no answer from the host within $option{timeout} s") };
-    alarm $option{timeout};
     my $port;
-    until (sysopen $port, $option{device}, O_RDWR) {
-        fail("$option{device}: $!") unless $!{EBUSY};
-        sleep 0.1;
+    unless (sysopen $port, $option{device}, O_RDWR) {
+        fail("$option{device}: $!") unless $!{EBUSY} or $!{ENOENT} or $!{EIO};
+        $silence = "$option{device}: $!; no answer from the host";
+        return;
     }
+    $silence = 'no answer from the host';
+    my $isTerminal = -t $port;
+    flock $port, LOCK_EX if $isTerminal;
     my $id = join '', map { ('a' .. 'z', 0 .. 9)[rand 36] } 1 .. 16;
     # The empty line ends what an agent before this one may have left half written.
     my $line = "\n$id $request\n";
     while ($line ne '') {
         my $written = syswrite $port, $line;
+        return if $isTerminal and not defined $written;
         fail("$option{device}: $!") unless defined $written;
         substr($line, 0, $written) = '';
     }
     my $heard = '';
     while (1) {
         while ($heard =~ s/^(.*?)\r?\n//) {
+            # An answer with another id is for an agent that did not wait.
             my ($for, $verdict, $text) = split / /, $1, 3;
             next unless defined $text and $for eq $id;
             fail("the host says: $text") unless $verdict eq 'ok';
-            alarm 0;
             return $text;
         }
         fail('the host does not stop talking') if length $heard > 65536;
+        if ($isTerminal) {
+            vec(my $readable = '', fileno $port, 1) = 1;
+            if (select($readable, undef, undef, 0.5) < 1) {
+                return if ((stat $option{device})[6] // 0) != (stat $port)[6];
+                next;
+            }
+        }
         my $read = sysread $port, $heard, 4096, length $heard;
+        return if $isTerminal and not $read;
         fail("$option{device}: $!") unless defined $read;
         fail('nobody at the host is on the port') if $read == 0;
     }
+}
+
+sub ask {
+    my ($request) = @_;
+    $SIG{ALRM} = sub { fail("$silence within $option{timeout} s") };
+    alarm $option{timeout};
+    my $answer;
+    sleep 0.1 until defined($answer = try_asking($request));
+    alarm 0;
+    return $answer;
 }
 
 # Lines such as "ipmi1 actSeconds=5 fails=1" make it as slow or as broken as a real device. * stands for every device.
@@ -102,7 +126,7 @@ exit($action eq 'status' && $state eq 'off' ? 2 : 0);
 __DATA__
 <?xml version="1.0" ?>
 <resource-agent name="fence_lab" shortdesc="Fence agent for the servers of a lab">
-  <longdesc>Has the host that runs the lab power a server off and on. It asks over a virtio-serial port, so no network is needed.</longdesc>
+  <longdesc>Has the host that runs the lab power a server off and on. It asks over a port of its own, so it needs no network of the cluster.</longdesc>
   <vendor-url></vendor-url>
   <parameters>
     <parameter name="action" unique="0" required="1">

@@ -59,7 +59,7 @@ describe('lab list', () => {
       expect(rows[0]?.capabilities).to.include('fabric');
       expect(rows[2]?.capabilities).to.include('link').and.not.include('fabric');
       const table = (await runLab(folder, ['list', 'providers'])).stdout;
-      expect(table).to.match(/^virtualbox .*power, pause, link, snapshot, network-rules$/m);
+      expect(table).to.match(/^virtualbox .*power, pause, link, snapshot, network-rules, fence$/m);
       expect(table).to.match(/^qemu .*fence$/m);
     }));
 

@@ -22,9 +22,15 @@ describe('lab sweep', () => {
 
   it('refuses settings that its provider cannot serve before anything is started', () =>
     inFolder(async (folder) => {
-      const asked = ['--provider', 'libvirt', 'sweep', 'hard-halt', '--stack', 'pacemaker-centos7'];
-      const { code, stderr } = await runLab(folder, [...asked, '--set', 'fencing=none,host', '--dry-run']);
-      expect(stderr).to.contain('libvirt does not support fencing');
+      await writeFile(
+        join(folder, 'mine.ts'),
+        `import { heartbeatSarge } from 'failover-lab';
+         const needs = ({ deadtime }) => (deadtime === 7 ? [{ capability: 'fabric', setting: 'deadtime=7' }] : []);
+         export const stack = { ...heartbeatSarge, name: 'mine', needs };`,
+      );
+      const asked = ['--provider', 'libvirt', 'sweep', 'hard-halt', '--stack', './mine.ts'];
+      const { code, stderr } = await runLab(folder, [...asked, '--set', 'deadtime=5,7', '--dry-run']);
+      expect(stderr).to.contain('libvirt does not support frame capture');
       expect(code).to.equal(69);
     }));
 });

@@ -6,14 +6,12 @@ import { expect } from 'chai';
 import { hostClock } from '../../../lab/util/lab-clock.ts';
 import { RigError } from '../../../lab/util/errors.ts';
 import type { Sighting } from '../../../lab/fabric/sighting.ts';
-import { createFenceRoom, type FenceRoom } from '../../../lab/fabric/fence-channel.ts';
-import type { PressPower } from '../../../lab/fabric/power-switch.ts';
+import { createFenceRoom, type FenceRoom, type PressPower } from '../../../lab/fabric/fence-channel.ts';
 import { dial, eventually, temporaryFolder } from './rig.ts';
 
 const powerSwitch = ['nfs01', 'nfs02'].map((node) => ({
   node,
   channel: `${node}.fence`,
-  monitor: `${node}.switch`,
 }));
 
 describe('the fence channel', () => {
@@ -33,14 +31,14 @@ describe('the fence channel', () => {
     directory = await temporaryFolder();
     served = new Map();
     [log, pressed, told, servers, dialled] = [[], [], [], [], []];
-    press = (_monitor, _node, action) =>
+    press = (_node, action) =>
       Promise.resolve({ state: action === 'off' ? 'off' : 'on', atMs: hostClock.nowMs() });
     room = createFenceRoom(
-      { directory, powerSwitch },
+      powerSwitch.map(({ node }) => node),
       (line) => void log.push(line),
-      (monitor, node, action) => {
-        pressed.push(`${monitor.slice(directory.length + 1)} ${node} ${action}`);
-        return press(monitor, node, action);
+      (node, action) => {
+        pressed.push(`${node} ${action}`);
+        return press(node, action);
       },
     );
     room.watch((sighting) => void told.push(sighting));
@@ -89,7 +87,7 @@ describe('the fence channel', () => {
 
   it('powers the other server, tells it to who watches, and remembers it', async () => {
     expect(await answers('nfs02', 'a1 reboot nfs01\n')).to.deep.equal(['a1 ok on']);
-    expect(pressed).to.deep.equal(['nfs01.switch nfs01 reboot']);
+    expect(pressed).to.deep.equal(['nfs01 reboot']);
     expect(
       told.map((each) =>
         each.kind === 'fencing' ? [each.node, each.target, each.action, each.outcome] : [],
@@ -183,7 +181,7 @@ describe('the fence channel', () => {
     await eventually('the answers', () => one.lines().length === 2);
     expect(one.lines()).to.deep.equal(['a1 ok on', 'a2 ok nfs01 nfs02']);
     expect(other.lines()).to.deep.equal([]);
-    expect(pressed).to.deep.equal(['nfs02.switch nfs02 reboot']);
+    expect(pressed).to.deep.equal(['nfs02 reboot']);
     expect(log.join('\n')).to.include('nfs02 was powered off before its turn came');
   });
 
@@ -207,7 +205,7 @@ describe('the fence channel', () => {
     await eventually('the answers', () => one.lines().length === 2);
     one.say('a3 list\n');
     await eventually('the last answer', () => one.lines().length === 3);
-    expect(pressed).to.deep.equal(['nfs02.switch nfs02 status']);
+    expect(pressed).to.deep.equal(['nfs02 status']);
   });
 
   it('does not let requests pile up', async () => {

@@ -116,10 +116,9 @@ export async function startRig(random?: () => number): Promise<Rig> {
   const log: string[] = [];
   const fabric = createSwitch(config, (line) => void log.push(line), random);
   const fencing = createFenceRoom(
-    config,
+    config.powerSwitch.map(({ node }) => node),
     (line) => void log.push(line),
-    (_monitor, _node, action) =>
-      Promise.resolve({ state: action === 'off' ? 'off' : 'on', atMs: hostClock.nowMs() }),
+    (_node, action) => Promise.resolve({ state: action === 'off' ? 'off' : 'on', atMs: hostClock.nowMs() }),
   );
   const room = { fabric, fencing, config, captures: new Map(), lastCapture: 0 };
   const sockets = new Set<Socket>();

@@ -16,7 +16,7 @@ describe('healing a lab of which nobody remembers what was broken', () => {
     expect(done).to.deep.equal([]);
   });
 
-  it('lets frames pass before any node comes back', async () => {
+  it('lets frames pass before any node comes back, and again if that brings its rule back', async () => {
     const fake = fakeLab();
     powered(fake, { nfs01: 'off' });
     const rule = { network: 'lan', from: 'nfs01', effect: { kind: 'drop' as const }, ttlMs: 9000 };
@@ -29,7 +29,7 @@ describe('healing a lab of which nobody remembers what was broken', () => {
       'removed the drop rule for frames from nfs01 to any node on lan',
       'powered on nfs01',
     ]);
-    expect(fake.done).to.deep.equal(['remove r7', 'power nfs01 on', 'reachable nfs01']);
+    expect(fake.done).to.deep.equal(['remove r7', 'power nfs01 on', 'reachable nfs01', 'remove r7']);
   });
 
   it('gives power to what is off or halted, and lets go on what is frozen', async () => {

@@ -84,6 +84,12 @@ describe('the diagnosis of a host', () => {
       expect(rowOf(installed, 'VirtualBox')).to.include({ verdict: 'note', mend: 'turn it off' });
     });
 
+  it('does not offer qemu on Linux for ARM', () => {
+    const { ready, provider, rows } = diagnose(healthy, 'arm64');
+    expect([ready, provider.name]).to.deep.equal([false, 'libvirt']);
+    expect(rows.find(({ what }) => what === 'provider qemu')?.found).to.equal('needs Linux on x86-64');
+  });
+
   it('is ready with libvirt alone, and takes it', () => {
     const libvirt = {
       name: 'libvirt' as const,

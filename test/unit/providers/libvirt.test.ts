@@ -16,6 +16,7 @@ describe('the provider libvirt', () => {
     const provider = libvirtProvider({ home: '/nowhere', boxFor: () => undefined });
     expect(provider.name).to.equal('libvirt');
     expect([...provider.capabilities].sort()).to.deep.equal([
+      'fence',
       'link',
       'network-rules',
       'pause',

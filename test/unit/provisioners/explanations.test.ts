@@ -219,3 +219,10 @@ describe('advice of a stack', () => {
     expect(changesOf(heartbeatLennyVm, 'release', {}, planned)[0]).to.contain('autoFailback=off');
   });
 });
+
+describe('the risk of a shorter detection', () => {
+  it('does not tell the owner of a twin with fence devices that there is no fencing', () => {
+    const [detection] = shorterDetections({ token: 3000, 'fence.failing': 'none' });
+    expect(detection?.risk).to.include('it is then fenced, if your cluster fences');
+  });
+});

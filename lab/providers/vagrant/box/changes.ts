@@ -83,8 +83,9 @@ export const bootLinks = { linux: '/vmlinuz', initrd: '/initrd.img' } as const;
  * falls back to the first, where it would otherwise have none and its init could not start.
  */
 function grubMenu(): string {
-  // User-Mode Linux cannot run on a processor with AMX.
-  const words = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments, 'clearcpuid=amx_tile'];
+  // User-Mode Linux cannot run on a processor with AMX. An emulated one starts programs much faster at fixed addresses.
+  const own = ['clearcpuid=amx_tile', 'norandmaps'];
+  const words = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments, ...own];
   return `linux ${bootLinks.linux} ${words.join(' ')}\ninitrd ${bootLinks.initrd}\nboot\n`;
 }
 

@@ -7,6 +7,8 @@ export interface Guests {
   machine: (node: string) => Machine;
   /** The MAC address of a node's NIC, as `52:54:00:00:00:01`; empty where it is not known. */
   macOf: (node: string, nic: string) => string;
+  /** Whether `lab` has cut the power of a node. */
+  isOff?: (node: string) => boolean;
 }
 
 export function nicsOn(node: Node, network: string): Nic[] {

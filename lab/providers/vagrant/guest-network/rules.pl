@@ -2,6 +2,7 @@
 #
 #     add KEY=VALUE...   applies the receiver's part of a rule (keys: ruleWords in rules.ts)
 #     remove ID          ends a rule; prints `removed` or `none`
+#     boot               applies the rules of the boot before, for the time that they have left
 #     list               prints `ID MILLISECONDS-LEFT HITS RULE` for each; RULE is the text that `add` was given
 #
 # Rules act after the guest's own filters, and only on tables and devices made here:
@@ -16,7 +17,8 @@
 # (netem_enqueue in net/sched/sch_netem.c). So it gets a rate that is too high to matter.
 #
 # A background process ends each rule when its time is up. /run/lab/network-rules has a file for each rule; changing one
-# requires the lock there. Errors are printed to stderr as `lab-missing PROGRAM` or `lab-failed PART: TEXT`; nothing of the rule is
+# requires the lock there. /var/lib/lab/network-rules, if it exists, has copies for the next boot.
+# Errors are printed to stderr as `lab-missing PROGRAM` or `lab-failed PART: TEXT`; nothing of the rule is
 # left then.
 
 use strict; use warnings; no warnings 'exec';
@@ -24,7 +26,7 @@ use Fcntl qw(:flock); use POSIX ();
 use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
 $ENV{PATH} = '/usr/sbin:/usr/bin:/sbin:/bin'; $ENV{LC_ALL} = 'C';
 $SIG{HUP} = $SIG{PIPE} = 'IGNORE';
-my $directory = '/run/lab/network-rules';
+my ($directory, $lasting) = ('/run/lab/network-rules', '/var/lib/lab/network-rules');
 my %priority = (drop => 1000000, loss => 1000001, delay => 1000002, rate => 1000002, shape => 1000003);
 my ($drainSeconds, $lockSeconds) = (5, 20);
 
@@ -60,31 +62,38 @@ sub nft {
 }
 
 sub save {
-  my ($rule) = @_;
-  my $file = "$directory/$rule->{id}";
+  my ($rule, $folder) = @_;
+  my $file = ($folder // $directory) . "/$rule->{id}";
   open my $to, '>', "$file.new" or die "lab-failed $file: $!\n";
   print $to join(' ', map { "$_=$rule->{$_}" } sort keys %$rule), "\n";
   close $to or die "lab-failed $file: $!\n";
   rename "$file.new", $file or die "lab-failed $file: $!\n";
 }
 sub load {
-  my ($id) = @_;
-  open my $from, '<', "$directory/$id" or return undef;
+  my ($id, $folder) = @_;
+  open my $from, '<', ($folder // $directory) . "/$id" or return undef;
   my $line = <$from> // return undef;
   chomp $line;
   return { map { split /=/, $_, 2 } split / /, $line };
 }
 sub rules {
-  opendir my $all, $directory or return ();
-  return grep { $_ } map { load($_) } sort grep { /^r[0-9a-f]+$/ } readdir $all;
+  my ($folder) = @_;
+  opendir my $all, $folder // $directory or return ();
+  return grep { $_ } map { load($_, $folder) } sort grep { /^r[0-9a-f]+$/ } readdir $all;
 }
+
+# A NIC is given as `eth1:ens18`, with the provider's name and that of the guest. Rules of earlier releases have only the first.
+sub nics { return split /,/, $_[0]{nics} }
+sub label { return $_[0] =~ s/:.*//r }
+sub card { return $_[0] =~ s/.*://r }
 
 # The match on the sender's MAC addresses; empty for any sender.
 sub senders { my ($macs) = @_; return $macs eq '' ? '' : 'ether saddr { ' . join(', ', split /,/, $macs) . ' } ' }
 
 sub chain {
   my ($nic, $priority, @lines) = @_;
-  return "  chain $nic {\n    type filter hook ingress device \"$nic\" priority $priority; policy accept;\n"
+  my ($label, $card) = (label($nic), card($nic));
+  return "  chain $label {\n    type filter hook ingress device \"$card\" priority $priority; policy accept;\n"
     . join('', map { "    $_\n" } @lines) . "  }\n";
 }
 
@@ -95,7 +104,7 @@ sub table {
   my $isShare = $kind eq 'loss' && $rule->{a} < 1000000;
   my $statement = $isShare ? "numgen random mod 1000000 < $rule->{a} counter drop" : $kind =~ /^(drop|loss)$/ ? 'counter drop' : 'counter';
   my @lines = $kind eq 'loss' && $rule->{a} == 0 ? () : senders($rule->{macs}) . $statement;
-  my $chains = join '', map { chain($_, $priority{$kind}, @lines) } split /,/, $rule->{nics};
+  my $chains = join '', map { chain($_, $priority{$kind}, @lines) } nics($rule);
   nft($kind eq 'loss' ? 'nft_numgen' : 'nf_tables', "table netdev lab_$rule->{id} {\n$chains}\n");
 }
 
@@ -104,7 +113,7 @@ sub table {
 sub paths {
   my %of;
   for my $rule (grep { $_->{kind} eq 'delay' || $_->{kind} eq 'rate' } rules()) {
-    push @{ $of{$_} }, $rule for split /,/, $rule->{nics};
+    push @{ $of{$_} }, $rule for nics($rule);
   }
   my %paths;
   for my $nic (keys %of) {
@@ -124,7 +133,7 @@ sub paths {
 sub shape {
   my %paths = paths();
   for my $nic (sort keys %paths) {
-    my $device = "lab-$nic";
+    my $device = 'lab-' . label($nic);
     unless (-e "/sys/class/net/$device") {
       # Without it the module makes two devices of its own.
       tolerate('modprobe', 'ifb', 'numifbs=0');
@@ -132,19 +141,19 @@ sub shape {
       run('ifb', 'ip', 'link', 'set', $device, 'txqueuelen', '1000', 'up');
       run('sch_htb', 'tc', 'qdisc', 'add', 'dev', $device, 'root', 'handle', '1:', 'htb');
     }
-    lay($device, mtu($nic), $_) for @{ $paths{$nic} };
+    lay($device, mtu(card($nic)), $_) for @{ $paths{$nic} };
   }
   my $chains = join '', map {
     my $nic = $_;
     my ($any, @named) = sort { $a->{sender} <=> $b->{sender} } @{ $paths{$nic} };
     if ($any->{sender} != 0) { unshift @named, $any; $any = undef }
-    my @lines = map { sprintf '%smeta priority set 1:%x fwd to "lab-%s"', senders($_->{macs}), class($_), $nic } @named, $any // ();
+    my @lines = map { sprintf '%smeta priority set 1:%x fwd to "lab-%s"', senders($_->{macs}), class($_), label($nic) } @named, $any // ();
     chain($nic, $priority{shape}, @lines);
   } sort keys %paths;
   if ($chains ne '') { nft('nft_fwd_netdev', "table netdev lab_shape {}\ndelete table netdev lab_shape\ntable netdev lab_shape {\n$chains}\n") }
   else { tolerate('nft', 'delete', 'table', 'netdev', 'lab_shape') }
   for my $device (map { m{/(lab-eth\d+)$} ? $1 : () } glob '/sys/class/net/lab-eth*') {
-    next if $paths{ substr $device, 4 };
+    next if grep { $device eq 'lab-' . label($_) } keys %paths;
     drain($device);
     run('ifb', 'ip', 'link', 'del', $device);
   }
@@ -211,6 +220,7 @@ sub end {
   my $timer = timer_of($rule);
   kill 'TERM', $timer if defined $timer && $timer != $$;
   unlink "$directory/$rule->{id}";
+  tolerate('sync', $lasting) if unlink "$lasting/$rule->{id}";
   tolerate('nft', 'delete', 'table', 'netdev', "lab_$rule->{id}");
   shape() if $rule->{kind} eq 'delay' || $rule->{kind} eq 'rate';
 }
@@ -241,22 +251,38 @@ sub start_timer {
 }
 
 sub add {
-  my $rule = { map { split /=/, $_, 2 } @_ };
-  $rule->{ends} = now() + delete $rule->{ttl};
-  die "lab-failed NIC: there is no $_\n" for grep { !-e "/sys/class/net/$_" } split /,/, $rule->{nics};
+  my ($rule, $leftMs) = @_;
+  $rule->{ends} = now() + $leftMs;
+  die "lab-failed NIC: there is no $_\n" for grep { !-e "/sys/class/net/$_" } map { card($_) } nics($rule);
   save($rule);
   $rule->{timer} = start_timer($rule);
   save($rule);
-  eval { table($rule); shape() if $rule->{kind} eq 'delay' || $rule->{kind} eq 'rate'; 1 } and return;
+  eval {
+    table($rule);
+    shape() if $rule->{kind} eq 'delay' || $rule->{kind} eq 'rate';
+    if (-d $lasting) { save($rule, $lasting); run('sync', 'sync', "$lasting/$rule->{id}", $lasting) }
+    1;
+  } and return;
   my $why = $@;
   eval { end($rule) };
   die $why;
 }
 
+# `until` is a time of the host, from which the guest has just got its own.
+sub boot {
+  for my $rule (rules($lasting)) {
+    my $leftMs = $rule->{until} - time * 1000;
+    if ($leftMs <= 0) { unlink "$lasting/$rule->{id}"; next }
+    for (1 .. 300) { last unless grep { !-e '/sys/class/net/' . card($_) } nics($rule); select undef, undef, undef, 0.1 }
+    add($rule, $leftMs < $rule->{ttl} ? $leftMs : $rule->{ttl});
+  }
+}
+
 my ($verb, @words) = @ARGV;
 eval {
   lock_rules();
-  if ($verb eq 'add') { add(@words) }
+  if ($verb eq 'add') { my $rule = { map { split /=/, $_, 2 } @words }; add($rule, $rule->{ttl}) }
+  elsif ($verb eq 'boot') { boot() }
   elsif ($verb eq 'remove') {
     my $rule = load($words[0]);
     my $active = $rule && defined hits($rule);

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
+import pRetry from 'p-retry';
 import { CommandError, HostError, RigError, UsageError, messageOf } from '../../../util/errors.ts';
-import type { ExecResult } from '../../../machines/machine.ts';
+import type { ExecResult, Machine } from '../../../machines/machine.ts';
 import { guestProgram } from '../../../util/guest-program.ts';
 import { didYouMean } from '../../../util/did-you-mean.ts';
 import { ruleSchema, type ActiveRule, type LabNetwork, type NetworkRule } from '../../../fabric/network.ts';
@@ -19,19 +20,42 @@ const maxJitterMs = 2000;
 const minBytesPerSecond = 100;
 const maxBytesPerSecond = 1_250_000_000;
 
+const program = (): string => guestProgram(new URL('rules.pl', import.meta.url));
+
+/** Makes a new machine apply its rules again at every boot, after its cards have their names and before its cluster starts. */
+export async function keepRulesOverReboots(machine: Machine, signal: AbortSignal): Promise<void> {
+  const [file, unit] = ['/usr/local/lib/lab/network-rules.pl', 'lab-network-rules.service'];
+  const lines = [
+    ...['[Unit]', 'ConditionDirectoryNotEmpty=/var/lib/lab/network-rules'],
+    ...['After=networking.service lab-network.service', 'Before=network.target'],
+    ...['[Service]', 'Type=oneshot', 'RemainAfterExit=yes', `ExecStart=/usr/bin/perl ${file} boot`],
+  ];
+  const script = `set -e
+    mkdir -p /var/lib/lab/network-rules /usr/local/lib/lab /etc/systemd/system/multi-user.target.wants
+    cat >${file}
+    cd /etc/systemd/system
+    printf '%s\\n' ${lines.map(shellQuote).join(' ')} >${unit}
+    ln -sf ../${unit} multi-user.target.wants/`;
+  await machine.exec(script, { input: program(), signal });
+}
+
 /**
  * Rules that the receiving guests keep themselves (see rules.pl): nothing of the sender takes part, so a rule acts on
  * ARP, broadcasts and every other frame that carries a MAC address of the sender. A rule with several receivers is in force
  * on each of them. Frames of virtual machines inside a sender have other addresses: only a rule without `from` hits them.
- * Nodes that do not answer are left out of what is listed and removed: rules end with their kernel, or after their time.
+ * Nodes that do not answer are left out of the list. Rules outlast a reboot, so a node that misses the end of one is asked again
+ * until `closed` fires.
  */
-export function guestRules(guests: Guests): Pick<LabNetwork, 'rules' | 'addRule' | 'removeRule'> {
+export function guestRules(
+  guests: Guests,
+  closed?: AbortSignal,
+): Pick<LabNetwork, 'rules' | 'addRule' | 'removeRule'> {
   const { topology, machine } = guests;
   const ask = async (node: string, words: readonly string[], timeoutMs: number): Promise<ExecResult> => {
     const command = `exec perl - ${words.map(shellQuote).join(' ')}`;
     try {
       return await machine(node).exec(command, {
-        input: guestProgram(new URL('rules.pl', import.meta.url)),
+        input: program(),
         timeoutMs,
       });
     } catch (error) {
@@ -43,17 +67,27 @@ export function guestRules(guests: Guests): Pick<LabNetwork, 'rules' | 'addRule'
     nodes: readonly Node[],
     words: readonly string[],
     timeoutMs: number,
+    onSilent?: (node: string) => void,
   ): Promise<string[]> => {
     const answers = await Promise.allSettled(nodes.map(({ name }) => ask(name, words, timeoutMs)));
     const refused = failuresOf(answers).find((error) => error instanceof HostError);
     if (refused !== undefined) throw refused;
+    for (const [n, { name }] of nodes.entries()) if (answers[n]?.status === 'rejected') onSilent?.(name);
     return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value.stdout] : []));
   };
   /** Rules of this process; one that does not concern a node that hangs does not wait for it. */
   const holders = new Map<string, readonly Node[]>();
   const removeRule = async (id: string): Promise<boolean> => {
     if (!/^r[0-9a-f]{1,32}$/.test(id)) return false;
-    const answers = await askAll(holders.get(id) ?? topology.nodes, ['remove', id], changeTimeoutMs);
+    const answers = await askAll(
+      holders.get(id) ?? topology.nodes,
+      ['remove', id],
+      changeTimeoutMs,
+      (node) => {
+        const again = { retries: Infinity, factor: 1, minTimeout: 500, signal: closed, unref: true };
+        pRetry(() => ask(node, ['remove', id], lookTimeoutMs), again).catch(() => undefined);
+      },
+    );
     holders.delete(id);
     return answers.some((answer) => answer.trim() === 'removed');
   };
@@ -147,11 +181,12 @@ function ruleWords(
   const words = {
     id,
     ttl: Math.ceil(ttlMs),
+    until: Date.now() + Math.ceil(ttlMs),
     kind: effect.kind,
     a,
     b,
     nics: nicsOn(receiver, network)
-      .map((nic) => nic.name)
+      .map(({ name, guestName = name }) => `${name}:${guestName}`)
       .join(','),
     from: sender === undefined ? 0 : guests.topology.nodes.indexOf(sender) + 1,
     macs: sender === undefined ? '' : macsOn(guests, sender, network).join(','),

@@ -95,7 +95,7 @@ function requestsFor(
   report: (sighting: Sighting) => void,
   noteFrame: (node: string, network: string, atMs: number) => void,
 ): CaptureRequest[] {
-  const { topology, machine } = guests;
+  const { topology, machine, isOff = () => false } = guests;
   const expression = expressionFor(filter);
   return topology.networks.flatMap(({ name: network }) => {
     const senders = new Map(
@@ -105,10 +105,11 @@ function requestsFor(
     );
     const watch: FrameWatch = frameWatch(filter, report);
     const isDuplicate = duplicates();
-    return clientsOf(topology).flatMap((client) =>
+    const listeners = clientsOf(topology).filter((client) => nicsOn(client, network).length > 0);
+    return listeners.flatMap((client) =>
       nicsOn(client, network).map((nic, at) => ({
         machine: machine(client.name),
-        nic: nic.name,
+        nic: nic.guestName ?? nic.name,
         expression,
         peers: at === 0 ? peersOf(guests, client, network) : [],
         onFrame: (hex: string, atMs: number, arrivedMs: number) => {
@@ -119,8 +120,10 @@ function requestsFor(
           const bytes = Buffer.from(hex, 'hex');
           watch(node, network, bytes, 0, bytes.length, atMs);
         },
-        onMissed: (count: number) => {
-          report({ kind: 'missed', atMs: labClock.nowMs(), count });
+        onMissed: (count: number, reason: string) => {
+          // Nothing reaches a client without power, and another one still sees the broadcasts.
+          if (isOff(client.name) && listeners.some(({ name }) => !isOff(name))) return;
+          report({ kind: 'missed', atMs: labClock.nowMs(), count, reason });
         },
       })),
     );

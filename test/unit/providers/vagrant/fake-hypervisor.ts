@@ -41,6 +41,7 @@ export function fakeHypervisor(changes: Partial<Hypervisor> = {}): FakeHyperviso
       },
       powerOff: set('off', 'off'),
       powerOn: set('on', 'running'),
+      reset: set('reset', 'running'),
       pause: set('pause', 'paused'),
       resume: set('resume', 'running'),
       link: ({ node, id }, nic, state) => {

@@ -12,6 +12,8 @@ import {
   UsageError,
 } from '../../../../lab/util/errors.ts';
 import { debian12 } from '../../../../lab/platforms/debian-12.ts';
+import { fencingFiles } from '../../../../lab/providers/vagrant/fencing/files.ts';
+import { holdLock } from '../../../../lab/util/file-lock.ts';
 import { silent } from '../../../../lab/util/progress.ts';
 import type { Lab } from '../../../../lab/provider.ts';
 import { consoleFile, openVagrantLab, type VagrantPlace } from '../../../../lab/providers/vagrant/lab.ts';
@@ -246,6 +248,27 @@ describe('a lab on machines that Vagrant made', () => {
     await eventually('the other one was looked at', () => cut.looks.has('id-nfs01'));
     expect([told, cut.looks.has('id-nfs02')]).to.deep.equal([[], false]);
     expect((await failureOf(mute.broken)).message).to.equal('libvirt does not answer: the daemon is gone');
+  });
+
+  it('is not broken by a server that fencing has switched off, but by the end of the fence server', async () => {
+    const files = fencingFiles(directory);
+    await mkdir(files.folder);
+    const asked = {
+      kind: 'fencing',
+      atMs: 1,
+      node: 'nfs01',
+      target: 'nfs02',
+      action: 'off',
+      outcome: 'asked',
+    };
+    await appendFile(files.events, `${JSON.stringify({ sighting: asked })}\n`);
+    const fake = fakeHypervisor();
+    fake.states.set('id-nfs02', 'off');
+    const lock = await holdLock(files.lock, 'fencing');
+    const lab = open(fake, { checkEveryMs: 10 });
+    await eventually('several looks', () => (fake.looks.get('id-nfs02') ?? 0) > 3);
+    await lock.release();
+    expect((await failureOf(lab.broken)).message).to.equal('the fence server has ended');
   });
 
   it('reaches nothing after it is closed', async () => {

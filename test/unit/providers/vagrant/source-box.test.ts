@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { debian12 } from '../../../../lab/platforms/debian-12.ts';
 import { debianSarge } from '../../../../lab/platforms/debian-sarge.ts';
+import { newerTwinSystem, twinSystem } from '../../../../lab/platforms/twin-system.ts';
 import { vagrantInstallHint } from '../../../../lab/providers/vagrant/diagnose.ts';
 import { preparationScripts } from '../../../../lab/providers/vagrant/preparation.ts';
 import { sourceBox, type BoxHost } from '../../../../lab/providers/vagrant/source-box.ts';
@@ -39,6 +40,22 @@ describe('the box of a lab', () => {
       'as it is',
     ]);
     expect(sourceBox(debianSarge, 'libvirt', linux, { name: 'a/b' }).use).to.equal('as it is');
+  });
+
+  it('is prepared for a twin from the box of its Debian, with the packages of twins and of the user', () => {
+    const mac: BoxHost = { platform: 'darwin', arch: 'arm64', missing: [] };
+    expect(sourceBox(newerTwinSystem, 'virtualbox', mac)).to.deep.include({
+      use: 'prepared',
+      box: { name: 'lab-base-debian-13' },
+    });
+    expect(sourceBox(twinSystem, 'libvirt', linux, { name: 'lab/debian-12-0' }).use).to.equal('prepared');
+    const own = { debs: [{ file: 'a.deb', sha256: '0' }] };
+    const { prepare } = preparationScripts(
+      { ...twinSystem, image: { ...twinSystem.image, own } },
+      'arm64',
+      false,
+    );
+    expect(prepare).to.match(/ crmsh .*install .* \/own-packages\/0\.deb.*systemctl disable keepalived/s);
   });
 
   it('is refused for a system of which there is none', () => {

@@ -3,7 +3,7 @@ import { HostError, LabError, RigError, UsageError } from '../../../../../lab/ut
 import type { NetworkRule } from '../../../../../lab/fabric/network.ts';
 import { guestRules, parseList } from '../../../../../lab/providers/vagrant/guest-network/rules.ts';
 import type { Topology } from '../../../../../lab/machines/topology.ts';
-import { failureOf } from '../../../../fakes/failure.ts';
+import { eventually, failureOf } from '../../../../fakes/failure.ts';
 import { fakeLab, fakeTopology } from '../../../../fakes/lab.ts';
 import type { FakeLab, FakeShell } from '../../../../fakes/lab.ts';
 
@@ -50,16 +50,19 @@ function hintOf(error: Error): string | undefined {
 describe('rules in the guests', () => {
   it('are put in force by the receiver, which is told the sender’s address', async () => {
     const { fake, rules } = rulesOver();
+    const startMs = Date.now();
     const id = await rules.addRule(dropped);
     const [command, ...others] = asked(fake, 'sv01');
     expect(others).to.deep.equal([]);
-    expect(fields(command)).to.deep.equal({
+    const { until, ...words } = fields(command);
+    expect(Number(until) - 5001).to.be.within(startMs, Date.now());
+    expect(words).to.deep.equal({
       id,
       ttl: '5001',
       kind: 'drop',
       a: '0',
       b: '0',
-      nics: 'eth1',
+      nics: 'eth1:eth1',
       from: '3',
       macs: '52:54:00:00:00:0a',
       rule: Buffer.from(JSON.stringify(dropped)).toString('base64url'),
@@ -80,12 +83,22 @@ describe('rules in the guests', () => {
     expect(fields(asked(fake, 'nfs01')[0])).to.include({ from: '0', macs: '' });
   });
 
+  it('are removed from a node that was down when it answers again, because its boot brings them back', async () => {
+    let refusals = 0;
+    const { fake, rules } = rulesOver(() => (refusals-- > 0 ? { status: 255 } : {}));
+    const id = await rules.addRule(dropped);
+    refusals = 2;
+    await rules.removeRule(id);
+    await eventually('a third attempt', () => refusals < 0);
+    expect(asked(fake, 'sv01').slice(1)).to.deep.equal([`remove ${id}`, `remove ${id}`, `remove ${id}`]);
+  });
+
   it('mean all NICs of a bond, of the sender and of the receiver', async () => {
     const bonded: Topology = {
       ...fakeTopology,
       nodes: fakeTopology.nodes.map((node) => ({
         ...node,
-        nics: [...node.nics, { name: 'eth2', network: 'lan' }],
+        nics: [...node.nics, { name: 'eth2', guestName: 'ens19', network: 'lan' }],
       })),
     };
     const fake = fakeLab();
@@ -93,7 +106,7 @@ describe('rules in the guests', () => {
       (macs[node] ?? '').replace('00:00:00', `00:00:0${nic.slice(3)}`);
     await guestRules({ topology: bonded, machine: fake.machine, macOf }).addRule(dropped);
     expect(fields(asked(fake, 'sv01')[0])).to.include({
-      nics: 'eth1,eth2',
+      nics: 'eth1:eth1,eth2:ens19',
       macs: '52:54:00:00:01:0a,52:54:00:00:02:0a',
     });
   });

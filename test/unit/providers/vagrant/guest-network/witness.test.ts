@@ -160,11 +160,30 @@ describe('the witness in the guests', () => {
     );
   });
 
+  it('misses nothing while a client has no power and another one listens', async () => {
+    const off = new Set(['sv01']);
+    witness = guestWitness({
+      topology: fakeTopology,
+      machine: fake.machine,
+      macOf,
+      isOff: (node) => off.has(node),
+    });
+    await observe({ arp: true });
+    streams('sv01')[0]?.end(1);
+    await eventually('another capture', () => streams('sv01').length === 2);
+    off.add('sv02');
+    streams('sv02')[0]?.end(1);
+    await eventually('word of it', () => seen.length > 0);
+    expect(seen.map((each) => 'reason' in each && each.reason)).to.deep.equal([
+      'sv02 eth1: the capture ended',
+    ]);
+  });
+
   it('says that a capture ended, and begins it again', async () => {
     const observation = await observe({ arp: true });
     streams('sv01')[0]?.end(1);
     await eventually('word of it', () => seen.length === 1);
-    expect(seen[0]).to.include({ kind: 'missed', count: 1 });
+    expect(seen[0]).to.include({ kind: 'missed', reason: 'sv01 eth1: the capture ended' });
     await eventually('another capture', () => streams('sv01').length === 2);
     fake.machine('sv01').say('perl', 'ready');
     fake.machine('sv01').say('perl', line(arp(3, 1, address(20), address(20)), 1000));

@@ -1,4 +1,5 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -143,6 +144,27 @@ describe('fence_lab', () => {
     expect([status, stderr]).to.deep.equal([1, 'fence_lab: nfs01 is on']);
   });
 
+  it('asks again when a new login replaces the terminal, as after a restore', async () => {
+    const link = join(folder, 'port');
+    const stale = await openPty();
+    try {
+      symlinkSync(stale.path, link);
+      const asking = withOptions({ action: 'monitor', device: link });
+      await once(stale.heard, 'data');
+      rmSync(link);
+      symlinkSync((await host(reply('ok nfs01'))).device, link);
+      expect(await asking).to.include({ status: 0 });
+    } finally {
+      stale.close();
+    }
+  });
+
+  it('takes turns with other agents on a terminal', async () => {
+    const { device, heard } = await host(reply('ok nfs01'));
+    const all = await Promise.all([1, 2, 3, 4, 5, 6].map(() => withOptions({ action: 'monitor', device })));
+    expect([all.filter(({ status }) => status === 0).length, heard.length]).to.deep.equal([6, 6]);
+  });
+
   it('does not wait longer than it was told', async () => {
     const { device } = await host(() => '');
     const { status, stderr } = await withOptions({ action: 'monitor', device, timeout: '1' });
@@ -153,7 +175,10 @@ describe('fence_lab', () => {
     [{ action: 'reboot' }, 'reboot of which server?'],
     [{ action: 'off', port: 'nfs01 nfs02' }, 'off of which server?'],
     [{ action: 'explode', port: 'nfs01' }, 'there is no action explode'],
-    [{ action: 'monitor', device: '/nowhere/lab.fence' }, '/nowhere/lab.fence: No such file or directory'],
+    [
+      { action: 'monitor', device: '/nowhere/lab.fence', timeout: '1' },
+      '/nowhere/lab.fence: No such file or directory',
+    ],
     [{ action: 'monitor', timeout: 'soon' }, 'timeout=soon is no number of seconds'],
   ];
   for (const [options, said] of wrong)
@@ -166,12 +191,9 @@ describe('fence_lab', () => {
   it('understands the host as it is', async () => {
     const pressed: string[] = [];
     const room = createFenceRoom(
-      {
-        directory: folder,
-        powerSwitch: ['nfs01', 'nfs02'].map((node) => ({ node, channel: `${node}.fence`, monitor: node })),
-      },
+      ['nfs01', 'nfs02'],
       () => undefined,
-      (_monitor, node, action) => {
+      (node, action) => {
         pressed.push(`${action} ${node}`);
         return Promise.resolve({ state: action === 'off' ? 'off' : 'on', atMs: hostClock.nowMs() });
       },

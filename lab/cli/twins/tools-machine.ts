@@ -1,0 +1,153 @@
+import { createHash } from 'node:crypto';
+import { readdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { errorOfAll } from '../../host/candidates.ts';
+import { cacheFolder } from '../../host/folders.ts';
+import type { Machine } from '../../machines/machine.ts';
+import type { Topology } from '../../machines/topology.ts';
+import { inNamespaces, toolsThrough, type Tools } from '../../own-cluster/tools/sandbox.ts';
+import { twinSystem } from '../../platforms/twin-system.ts';
+import { removeScratchMachine, withScratchMachine } from '../../providers/vagrant/scratch-machine.ts';
+import { holdLock } from '../../util/file-lock.ts';
+import { readIfExists, replaceFile } from '../../util/files.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+import type { Progress } from '../../util/progress.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
+import type { CliContext } from '../context.ts';
+import { vagrantCandidates } from '../labs/candidates.ts';
+import { providerSettings, type LabConfig } from '../labs/config.ts';
+import { openProvider } from '../registry.ts';
+import { withProgress } from '../terminal/progress.ts';
+
+const name = 'lab-audit';
+const keptMs = 30 * 86_400_000;
+
+const topology: Topology = {
+  domain: 'lab.example',
+  networks: [{ name: 'unused', purpose: 'nothing', cidr: '192.168.33.0/24' }],
+  nodes: [
+    { name: 'tools', role: 'helper', memoryMib: 768, cpus: 1, nics: [{ name: 'eth1', network: 'unused' }] },
+  ],
+  serviceAddresses: [],
+};
+
+/** The sandbox of the machine is its whole system. As on a host, crmsh needs hacluster to be root there. */
+export const machineSetup = String.raw`mount --bind / /mnt &&
+  sed -i -E 's/^hacluster:x:[0-9]+:[0-9]+/hacluster:x:0:0/; s/^haclient:x:[0-9]+/haclient:x:0/' /etc/passwd /etc/group`;
+
+/** Returns why the tools of the audit run in a machine; undefined if they run on this host. */
+export function whyInMachine(
+  { platform, arch }: Pick<NodeJS.Process, 'platform' | 'arch'>,
+  env: CliContext['env'],
+): string | undefined {
+  if (platform !== 'linux' || arch !== 'x64') return 'they need Linux on x86-64';
+  return env['LAB_AUDIT_MACHINE'] === 'on' ? 'LAB_AUDIT_MACHINE is on' : undefined;
+}
+
+/** Gives the work a machine, and removes that afterwards. */
+export type WithMachine = (work: (machine: Machine) => Promise<void>) => Promise<void>;
+
+/**
+ * Gives the work tools that answer from the cache. The first question without an answer there starts a machine, which stays until
+ * the work is done. Most commands read the files of a twin again, and must not wait for a boot.
+ */
+export async function withMachineTools<T>(
+  { env, signal }: Pick<CliContext, 'env' | 'signal'>,
+  withMachine: WithMachine,
+  work: (tools: Tools) => Promise<T>,
+): Promise<T> {
+  const folder = join(cacheFolder(env), 'audit', 'answers');
+  let finish = (): void => undefined;
+  const finished = new Promise<void>((resolve) => (finish = resolve));
+  let life: Promise<void> | undefined;
+  let machine: Promise<Machine> | undefined;
+  /** Questions take turns, so that none is asked twice, and its time limit does not include the others. */
+  let turn = Promise.resolve('');
+  const start = (): Promise<Machine> =>
+    new Promise((resolve, reject) => {
+      life = withMachine(async (started) => {
+        await started.exec(machineSetup, { signal });
+        resolve(started);
+        await finished;
+      });
+      life.catch(reject);
+    });
+  const tools = toolsThrough(async (command, input) => {
+    const key = JSON.stringify([twinSystem.image.suite, command, input]);
+    const file = join(folder, `${createHash('sha256').update(key).digest('hex')}.json`);
+    const line = ['unshare', ...inNamespaces('/mnt', command)].map(shellQuote).join(' ');
+    return await (turn = turn.then(async () => {
+      const kept = await readIfExists(file);
+      if (kept !== undefined) return kept;
+      const { stdout } = await (
+        await (machine ??= start())
+      ).exec(line, { input, signal, timeoutMs: 600_000 });
+      // Answers quote the user's files.
+      await makeFolder(folder, { mode: 0o700 });
+      await replaceFile(file, stdout, { mode: 0o600 });
+      return stdout;
+    }));
+  });
+  try {
+    await forgetOldAnswers(folder);
+    return await work(tools);
+  } finally {
+    await turn.catch(() => undefined);
+    finish();
+    await life;
+  }
+}
+
+/** Debian's packages change, and so may an answer. */
+async function forgetOldAnswers(folder: string): Promise<void> {
+  for (const entry of await readdir(folder).catch(() => [])) {
+    const { mtimeMs = 0 } = await stat(join(folder, entry)).catch(() => ({ mtimeMs: undefined }));
+    if (Date.now() - mtimeMs > keptMs) await rm(join(folder, entry), { force: true });
+  }
+}
+
+/** A machine of Vagrant with the system of twins, which has all the tools. */
+export function vagrantMachine(context: CliContext, config: LabConfig, why: string): WithMachine {
+  const { env, signal } = context;
+  const home = join(cacheFolder(env), 'audit');
+  const folder = join(home, name);
+  const run = async (work: Parameters<WithMachine>[0], progress: Progress): Promise<void> => {
+    progress.note(
+      `drbdadm, Corosync and the tools of Pacemaker run in a small virtual machine, because ${why}`,
+    );
+    const provider = await openProvider(await vagrantProviderName(env, config), {
+      home,
+      ...providerSettings(config),
+    });
+    await makeFolder(home, { mode: 0o700 });
+    const lock = await holdLock(`${folder}.lock`, 'an audit', { waitMs: 3_600_000, signal });
+    try {
+      await removeScratchMachine(folder);
+      await withScratchMachine(folder, async () => {
+        const lab = await progress.step('start the machine of the audit', (inner) =>
+          provider.up({ name, topology, platform: twinSystem }, inner, signal),
+        );
+        await progress
+          .step('read the files in it', () => work(lab.machine('tools')))
+          .finally(() => {
+            lab.close();
+          });
+      });
+    } finally {
+      await lock.release();
+    }
+  };
+  return (work) => withProgress(context, { colour: true }, (progress) => run(work, progress));
+}
+
+/** @throws HostError with what Vagrant or the hypervisor lacks */
+async function vagrantProviderName(env: CliContext['env'], config: LabConfig): Promise<string> {
+  const asked = process.platform === 'linux' ? (env['LAB_PROVIDER'] ?? config.provider) : 'virtualbox';
+  const all = await vagrantCandidates(env, asked);
+  const found = all.find((each) => each.name === asked) ?? all.find(({ usable }) => usable) ?? all[0];
+  if (found?.usable === true) return found.name;
+  throw errorOfAll(
+    found === undefined ? [] : [found, ...(found.further ?? [])],
+    'the machine of the audit cannot start: ',
+  );
+}

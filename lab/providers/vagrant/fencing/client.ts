@@ -1,0 +1,115 @@
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { open, rm } from 'node:fs/promises';
+import { parse } from 'node:path';
+import { fenceAgentPath, fenceDevice, type Fencing } from '../../../fabric/fencing.ts';
+import type { Sighting } from '../../../fabric/sighting.ts';
+import type { Machine } from '../../../machines/machine.ts';
+import { RigError, TimeoutError } from '../../../util/errors.ts';
+import { lockPurpose } from '../../../util/file-lock.ts';
+import { replaceFile } from '../../../util/files.ts';
+import { nodeArguments } from '../../../util/node-arguments.ts';
+import { waitFor } from '../../../util/wait.ts';
+import { fencingFiles, readFenceEvents, type FenceOrder } from './files.ts';
+
+/** Returns false if the cluster fences, but no process does that for it. */
+export async function isFencingServed(directory: string): Promise<boolean> {
+  const { folder, lock } = fencingFiles(directory);
+  return !existsSync(folder) || (await lockPurpose(lock)) !== undefined;
+}
+
+/** Starts the fence server of a cluster, unless it runs or the cluster needs none. */
+export async function startFencing(directory: string, order: FenceOrder): Promise<void> {
+  if (await isFencingServed(directory)) return;
+  const files = fencingFiles(directory);
+  await replaceFile(files.order, JSON.stringify(order), { mode: 0o600 });
+  const log = await open(files.log, 'a', 0o600);
+  const { NODE_OPTIONS: _, ...env } = process.env;
+  spawn(
+    process.execPath,
+    [...nodeArguments(new URL('../../fence-server/main.ts', import.meta.url)), directory],
+    {
+      stdio: ['ignore', log.fd, log.fd],
+      detached: true,
+      windowsHide: true,
+      // Windows cannot remove the working folder of a process.
+      cwd: parse(directory).root,
+      env,
+    },
+  )
+    .on('error', () => undefined)
+    .unref();
+  await log.close();
+  await until(directory, 'start', () => isFencingServed(directory));
+}
+
+/** Ends the fence server of a cluster. Does nothing if there is none. */
+export async function stopFencing(directory: string): Promise<void> {
+  const { order, lock } = fencingFiles(directory);
+  await rm(order, { force: true });
+  await until(directory, 'end', async () => (await lockPurpose(lock)) === undefined);
+}
+
+/** Waits until a server can reach the fence server. Its agent proves that, once it is installed. */
+export async function untilFencingWorks(
+  directory: string,
+  server: Machine,
+  signal: AbortSignal,
+): Promise<void> {
+  if (!existsSync(fencingFiles(directory).folder)) return;
+  const command = `if [ -x ${fenceAgentPath} ]; then ${fenceAgentPath} -o list; else test -c ${fenceDevice}; fi`;
+  const works = async (): Promise<boolean> =>
+    (await server.exec(command, { signal, allowFailure: true })).status === 0;
+  await until(directory, `connect to ${server.name}`, works, signal);
+}
+
+async function until(
+  directory: string,
+  verb: string,
+  holds: () => Promise<boolean>,
+  signal?: AbortSignal,
+): Promise<void> {
+  await waitFor(
+    `the fence server to ${verb}`,
+    async () => ((await holds()) ? { done: true, value: true } : { done: false, state: 'it has not' }),
+    { timeoutMs: 120_000, everyMs: 200, signal },
+  ).catch((error: unknown) => {
+    if (!(error instanceof TimeoutError)) throw error;
+    throw new RigError(error.message, `see ${fencingFiles(directory).log}`, error);
+  });
+}
+
+/** Returns the last fencing of each server. */
+export async function lastFencings(directory: string): Promise<Fencing[]> {
+  const results = (await readFenceEvents(directory)).flatMap(({ result }) => result ?? []);
+  return [...new Map(results.map((each) => [each.node, each])).values()];
+}
+
+/** Tells whether fencing is switching a server off now, or has left it off. */
+export async function isFencedOff(directory: string, node: string): Promise<boolean> {
+  const events = await readFenceEvents(directory);
+  const last = events.findLast(({ sighting }) => sighting.kind === 'fencing' && sighting.target === node);
+  return last !== undefined && last.result?.state !== 'on';
+}
+
+/** Reports requests for fencing and their outcomes from now on. */
+export async function watchFencing(
+  directory: string,
+  report: (sighting: Sighting) => void,
+): Promise<{ stop(): Promise<void> }> {
+  let seen = (await readFenceEvents(directory)).length;
+  let reading = Promise.resolve();
+  const read = (): Promise<void> =>
+    (reading = reading.then(async () => {
+      const events = await readFenceEvents(directory);
+      for (const { sighting } of events.slice(seen)) report(sighting);
+      seen = events.length;
+    }));
+  const timer = setInterval(() => void read().catch(() => undefined), 100).unref();
+  return {
+    stop: async () => {
+      clearInterval(timer);
+      await read();
+    },
+  };
+}

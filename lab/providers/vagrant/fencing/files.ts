@@ -1,0 +1,50 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { fencingSchema } from '../../../fabric/fencing.ts';
+import { sightingSchema } from '../../../fabric/sighting.ts';
+
+/** Returns the files through which `lab` and the fence server of a cluster talk. The folder exists if the cluster fences. */
+export function fencingFiles(
+  directory: string,
+): Record<'folder' | 'order' | 'lock' | 'events' | 'log', string> {
+  const folder = join(directory, 'fencing');
+  return {
+    folder,
+    order: join(folder, 'order.json'),
+    lock: join(folder, 'lock'),
+    events: join(folder, 'events.jsonl'),
+    log: join(folder, 'fencing.log'),
+  };
+}
+
+/** What the fence server is to do. It ends when this file is gone. */
+export const FenceOrder = z.strictObject({
+  provider: z.enum(['virtualbox', 'libvirt']),
+  /** The ids of all machines of the cluster. */
+  machines: z.array(z.string()),
+  servers: z.array(
+    z.strictObject({
+      node: z.string(),
+      id: z.string(),
+      ssh: z.object({
+        ...{ host: z.string(), port: z.int(), user: z.string() },
+        ...{ privateKey: z.string(), hostKey: z.string() },
+      }),
+    }),
+  ),
+});
+export type FenceOrder = z.infer<typeof FenceOrder>;
+
+/** A line of the events. One that reports a change of power also has the result. */
+const FenceEvent = z.strictObject({ sighting: sightingSchema, result: fencingSchema.optional() });
+export type FenceEvent = z.infer<typeof FenceEvent>;
+
+/** Returns the events since the fence server started, without a line that it is still writing. */
+export async function readFenceEvents(directory: string): Promise<FenceEvent[]> {
+  const text = await readFile(fencingFiles(directory).events, 'utf8').catch(() => '');
+  return text
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => FenceEvent.parse(JSON.parse(line)));
+}

@@ -1,0 +1,116 @@
+import { posix } from 'node:path';
+import type { Duplex } from 'node:stream';
+import { createFenceRoom, type PressPower } from '../../../fabric/fence-channel.ts';
+import { fenceDevice } from '../../../fabric/fencing.ts';
+import { RigError, messageOf } from '../../../util/errors.ts';
+import { hostClock } from '../../../util/lab-clock.ts';
+import { pause } from '../../../util/wait.ts';
+import type { Hypervisor } from '../hypervisor.ts';
+import type { FenceEvent, FenceOrder } from './files.ts';
+
+type Server = FenceOrder['servers'][number];
+
+/**
+ * Puts the terminal of a login in the place of the serial port that the fence agent uses under qemu. An old login may end after
+ * the new one has begun, so each removes only its own link.
+ */
+export const offerTerminal = [
+  'stty raw -echo',
+  'own=$(tty)',
+  `trap '[ "$(readlink ${fenceDevice})" != "$own" ] || rm ${fenceDevice}' EXIT`,
+  "trap 'exit' HUP",
+  `mkdir -p ${posix.dirname(fenceDevice)}`,
+  `ln -sfn "$own" ${fenceDevice}`,
+  'sleep infinity',
+].join('; ');
+
+const silenceMs = 120_000;
+
+const hasPower = (state: string): boolean => state === 'running' || state === 'paused';
+
+export interface FenceServer {
+  order: FenceOrder;
+  hypervisor: Hypervisor;
+  /** Logs in to a server, and returns the terminal that it has offered to the fence agent. */
+  login: (server: Server) => Promise<Duplex>;
+  record: (event: FenceEvent) => void;
+  log: (line: string) => void;
+  retryMs?: number;
+}
+
+/**
+ * Serves the fence agents of a cluster until none of its machines runs. The host logs in to each server over the provider's own
+ * network, so it opens no port, and no fault of the cluster's networks stops a request.
+ */
+export async function serveFencing(server: FenceServer): Promise<void> {
+  const { order, hypervisor, login, record, log, retryMs = 1000 } = server;
+  let isOver = false;
+  const terminals = new Map<string, Duplex>();
+  const switchedOff = new Set<string>();
+
+  const press: PressPower = async (node, action) => {
+    const id = order.servers.find((each) => each.node === node)?.id ?? '';
+    const before = await hypervisor.state(id);
+    const wasOn = hasPower(before);
+    if (action === 'status') return { state: wasOn ? 'on' : 'off', atMs: hostClock.nowMs() };
+    // As under qemu, fencing does not give power to a machine that a fault or a person has switched off.
+    if (!wasOn && !switchedOff.has(node)) {
+      if (action === 'on') throw new RigError(`${node} was not switched off by fencing`);
+      return { state: 'off', atMs: hostClock.nowMs() };
+    }
+    // VirtualBox refuses to reset a paused machine, and it must not run again before its reset.
+    const isReset = action === 'reboot' && before === 'running';
+    if (action !== 'on') {
+      await (isReset ? hypervisor.reset(id) : hypervisor.powerOff(id));
+      terminals.get(node)?.destroy();
+      switchedOff.add(node);
+    }
+    const atMs = hostClock.nowMs();
+    if (action === 'off') return { state: 'off', atMs };
+    if (!isReset) await hypervisor.powerOn(id);
+    switchedOff.delete(node);
+    return { state: 'on', atMs };
+  };
+  const room = createFenceRoom(
+    order.servers.map(({ node }) => node),
+    log,
+    press,
+  );
+  room.watch((sighting) => {
+    const result = room.fencings().find(({ node }) => node === sighting.target);
+    record({ sighting, ...(sighting.outcome === 'done' && { result }) });
+  });
+
+  const serveOnce = async (each: Server): Promise<void> => {
+    const terminal = await login(each);
+    terminals.set(each.node, terminal);
+    switchedOff.delete(each.node);
+    room.serve(each.node, terminal);
+    log(`${each.node} is connected`);
+    await new Promise((resolve) => terminal.once('close', resolve));
+    terminals.delete(each.node);
+    log(`${each.node} is disconnected`);
+  };
+  /** A hypervisor that does not answer may be restarting, while its machines run on. */
+  let silentSinceMs: number | undefined;
+  const haveEnded = async (): Promise<boolean> => {
+    try {
+      const states = await Promise.all(order.machines.map((id) => hypervisor.state(id)));
+      silentSinceMs = undefined;
+      return !states.some(hasPower);
+    } catch (error) {
+      log(messageOf(error));
+      return hostClock.nowMs() - (silentSinceMs ??= hostClock.nowMs()) > silenceMs;
+    }
+  };
+  await Promise.all(
+    order.servers.map(async (each) => {
+      while (!isOver) {
+        // The login fails for as long as the server is down.
+        await serveOnce(each).catch(() => undefined);
+        if (terminals.size === 0 && (await haveEnded())) isOver = true;
+        else await pause(retryMs, undefined, hostClock);
+      }
+    }),
+  );
+}
