@@ -16,10 +16,10 @@ const npm = 'C:\\node\\node_modules\\npm\\bin\\npm-cli.js';
 
 /** No guest runs, so none can be asked for its health. The fence agent in the plan makes the host fence. */
 const ownStack = `import { heartbeatSarge } from 'failover-lab';
-const agent = { kind: 'file', title: 'Agent', nodes: ['nfs01'], path: '/usr/sbin/fence_lab', mode: 0o755, content: '' };
+const agent = { kind: 'file', title: 'Agent', path: '/usr/sbin/fence_lab', mode: 0o755, content: '' };
 const plan = (...given) => {
   const whole = heartbeatSarge.plan(...given);
-  return { ...whole, sections: [...whole.sections, { title: 'Fencing', steps: [agent] }] };
+  return { ...whole, sections: [...whole.sections, { title: 'Fencing', steps: [{ ...agent, nodes: [whole.nodes[0].name] }] }] };
 };
 export const stack = { ...heartbeatSarge, name: 'own', plan, health: async () => [{ what: 'all', ok: true, found: 'well' }] };
 `;
