@@ -82,6 +82,8 @@ export async function withMachineTools<T>(
       const { stdout } = await (
         await (machine ??= start())
       ).exec(line, { input, signal, timeoutMs: 600_000 });
+      // A time limit of Python says something about this host, not about the files.
+      if (stdout.includes(' timed out after ')) return stdout;
       // Answers quote the user's files.
       await makeFolder(folder, { mode: 0o700 });
       await replaceFile(file, stdout, { mode: 0o600 });

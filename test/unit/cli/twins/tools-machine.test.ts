@@ -56,6 +56,12 @@ describe('the machine of the audit', () => {
       expect(life).to.have.length(4);
     }));
 
+  it('is asked again if a tool ran out of time', () =>
+    inFolder(async (cache) => {
+      await rig(cache, () => ({ stdout: '{"error":"Command timed out after 120 seconds"}' })).ask('a');
+      expect(await rig(cache).ask('a')).to.deep.equal([{ said: 'yes' }]);
+    }));
+
   it('is removed after a failure, of which no answer is kept', () =>
     inFolder(async (cache) => {
       const failing = rig(cache, (_node, command) =>
