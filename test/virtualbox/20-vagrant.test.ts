@@ -76,9 +76,9 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     machinesBefore = await allMachines(room.tools);
   });
   after(async () => {
-    lab.close();
-    await provider.destroy(room.request.name, { purge: true });
-    await room.close();
+    // If the first test fails there is no lab, and its machines and servers would disturb the next files.
+    (lab as Lab | undefined)?.close();
+    await provider.destroy(room.request.name, { purge: true }).finally(() => room.close());
   });
 
   it('is not there after a vagrant up that was killed at its second machine, and the next up goes on', async () => {

@@ -73,6 +73,7 @@ async function answer(command: string, channel: ServerChannel, info: () => Promi
 /** What a guest of lab says to a command; undefined for one that is none of those. */
 function saidTo(command: string, machine: ReadonlyMap<string, string>): string | undefined {
   if (command.startsWith('if [ "$(id -u)" = 0 ]; then sh -c ')) return '';
+  if (command.includes('cat >/usr/local/lib/lab/network-rules.pl')) return '';
   if (shiftOf(command) !== undefined || command === ':' || command === 'true') return '';
   const nics = [...command.matchAll(/echo '?(eth(\d))'? "\$\(cat /g)];
   if (nics.length === 0) return undefined;
