@@ -24,7 +24,11 @@ export { stallWithinBudget } from './lab/checks/stall-within-budget.ts';
 export { activeServerSurvives } from './lab/checks/active-server-survives.ts';
 export { twoActiveSeen } from './lab/checks/two-active-seen.ts';
 
+export { guestFault, type GuestFault } from './lab/faults/parts/guest-fault.ts';
+export { busyDevice } from './lab/faults/busy-device.ts';
+export { busyMount } from './lab/faults/busy-mount.ts';
 export { clockJump } from './lab/faults/clock-jump.ts';
+export { cpuLimit } from './lab/faults/cpu-limit.ts';
 export { diskError } from './lab/faults/disk-error.ts';
 export { diskFull } from './lab/faults/disk-full.ts';
 export { diskStall } from './lab/faults/disk-stall.ts';
@@ -34,6 +38,7 @@ export { freeze } from './lab/faults/freeze.ts';
 export { halt } from './lab/faults/halt.ts';
 export { interfaceDown } from './lab/faults/interface-down.ts';
 export { killDaemon } from './lab/faults/kill-daemon.ts';
+export { largeFrames } from './lab/faults/large-frames.ts';
 export { linkCut } from './lab/faults/link-cut.ts';
 export { memoryPressure } from './lab/faults/memory-pressure.ts';
 export { partition } from './lab/faults/partition.ts';
@@ -41,6 +46,7 @@ export { portCut } from './lab/faults/port-cut.ts';
 export { powerOff } from './lab/faults/power-off.ts';
 export { reboot } from './lab/faults/reboot.ts';
 export { reset } from './lab/faults/reset.ts';
+export { slowDisk } from './lab/faults/slow-disk.ts';
 export { delayed, lossy, throttled } from './lab/faults/slow-link.ts';
 export { stopService } from './lab/faults/stop-service.ts';
 

@@ -1,3 +1,5 @@
+import { posix } from 'node:path';
+import { crc32 } from 'node:zlib';
 import type { Fault } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import type { FaultBounds } from './parts/bounds.ts';
@@ -7,18 +9,18 @@ const fileName = '.lab-disk-full';
 
 /** One file takes every free block of a file system, including those reserved for root. */
 export function diskFull(mountPoint: string, bounds?: FaultBounds): Fault {
-  const file = shellQuote(`${mountPoint}/${fileName}`);
-  const tried = shellQuote(`${mountPoint}/${fileName}.tried`);
+  const file = shellQuote(posix.join(mountPoint, fileName));
+  const tried = shellQuote(posix.join(mountPoint, `${fileName}.tried`));
   const write = `dd if=/dev/zero of=${tried} bs=64k count=1 conv=fsync 2>&1; rm -f ${tried}`;
   return guestFault(
     {
       name: 'disk-full',
       title: `full file system ${mountPoint}`,
-      id: 'disk-full',
+      id: `disk-full-${crc32(mountPoint).toString(16)}`,
       outlastsBoot: true,
       // Allocates ever smaller pieces, until not even one block of 4 KiB is free.
       inject: [
-        `grep -q ${shellQuote(` ${mountPoint} `)} /proc/mounts`,
+        `mountpoint ${shellQuote(mountPoint)} >&2`,
         'at=0; piece=67108864',
         'while [ $piece -ge 4096 ]; do',
         `  if fallocate -o $at -l $piece ${file} 2>/dev/null; then at=$((at + piece)); else piece=$((piece / 2)); fi`,

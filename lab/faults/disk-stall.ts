@@ -1,6 +1,7 @@
 import type { Fault } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import type { FaultBounds } from './parts/bounds.ts';
+import { directRead } from './parts/disk-table.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
@@ -15,7 +16,7 @@ export function diskStall(disk: string, bounds?: FaultBounds): Fault {
   const name = shellQuote(disk);
   const id = `disk-stall-${disk}`;
   const state = `"$(dmsetup info -c --noheadings -o suspended ${name})"`;
-  const read = `dd if=${shellQuote(`/dev/mapper/${disk}`)} of=/dev/null bs=4096 count=1 iflag=direct`;
+  const read = directRead(disk);
   const answered = `${faultFolder}/${id}.read`;
   return guestFault(
     {

@@ -9,16 +9,24 @@ import { defaultTtlMs } from '../faults/parts/bounds.ts';
 import { powerOff } from '../faults/power-off.ts';
 import { reset } from '../faults/reset.ts';
 import type { EventKind } from '../results/event-kinds.ts';
-import { stepInWords, type Role, type Step } from '../results/hunt-steps.ts';
+import { stepInWords, type OwnStep as Step, type Role } from '../results/hunt-steps.ts';
 import type { Scenario, Stage } from '../scenario.ts';
-import { withoutFaultTargets, type Order } from '../stack/fault-targets.ts';
+import { withoutFaultTargets, type Anatomy, type Order } from '../stack/fault-targets.ts';
 import { lacksDisk, serversThat, type ClusterState } from '../state/cluster-state.ts';
-import { CommandError, NotRecoveredError, RigError, TimeoutError, messageOf } from '../util/errors.ts';
+import { named } from '../util/did-you-mean.ts';
+import {
+  CommandError,
+  NotRecoveredError,
+  RigError,
+  TimeoutError,
+  UsageError,
+  messageOf,
+} from '../util/errors.ts';
 import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 
 /** The actions that are no fault. */
-const ofOperator = ['heal', 'move', 'reattach'];
+const ofOperator = ['heal', 'move', 'reattach', 'run'];
 /** All that a step can do. */
 export const actionNames = [...ofOperator, 'slow-start', ...namedFaults.map(({ name }) => name)];
 
@@ -51,8 +59,11 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
       );
       const servers = { active, standby };
       try {
-        for (const step of steps.filter((each) => !ofOperator.includes(each.do)))
-          for (const node of targetsOf(step, servers)) faultOf(step, servers, { node, topology, anatomy });
+        for (const step of steps)
+          for (const node of targetsOf(step, servers)) {
+            ensureFits(step.do, named('machine', node, topology.nodes), anatomy);
+            if (!ofOperator.includes(step.do)) faultOf(step, servers, { node, topology, anatomy });
+          }
       } catch (error) {
         return messageOf(error);
       }
@@ -72,7 +83,20 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
 }
 
 const targetsOf = ({ on }: Step, servers: Servers): string[] =>
-  on === 'both' ? Object.values(servers) : [servers[on]];
+  on === 'both' ? Object.values(servers) : [on === 'active' || on === 'standby' ? servers[on] : on];
+
+/** Only servers are watched and repaired, so other machines take commands, and that of a shared disk also its faults. */
+function ensureFits(
+  action: string,
+  { name, role }: { name: string; role: string },
+  { sharedDisk }: Anatomy,
+): void {
+  const ofDisk = name === sharedDisk ? ['disk-error', 'disk-stall', 'slow-disk', 'heal'] : [];
+  if (role !== 'server' && !['run', ...ofDisk].includes(action))
+    throw new UsageError(
+      `${name} is no server, so a step on it can only do ${['run', ...ofDisk].join(', ')}`,
+    );
+}
 
 function faultOf(step: Step, servers: Servers, site: FaultSite): Fault {
   if (step.do === 'slow-start') return slowStart(site.anatomy.clusterService);
@@ -112,7 +136,14 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     await stage.heal(fault, node);
   };
   const act = async (step: Step, node: string): Promise<void> => {
-    if (step.do === 'reattach') await stage.order(anatomy.replication.reattach(node));
+    if (step.command !== undefined)
+      await stage.order({
+        node,
+        title: `the scenario runs a command on ${node}`,
+        command: step.command,
+        mayFail: step.mayFail,
+      });
+    else if (step.do === 'reattach') await stage.order(anatomy.replication.reattach(node));
     else if (step.do === 'move') {
       moved.add(node);
       await stage.order(anatomy.moves.standby(node));
@@ -172,6 +203,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
       .catch(unlessBroken);
   });
   await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
+    await heal(stage.topology.nodes.flatMap(({ name, role }) => (role === 'helper' ? name : [])));
     await heal(stage.servers);
     for (const node of serversThat(stage.state(), lacksDisk))
       await stage.order(anatomy.replication.reattach(node)).catch(asFinding);

@@ -22,7 +22,22 @@ export const Step = strictShape({
 });
 export type Step = z.infer<typeof Step>;
 
-const targets = { active: 'the first server', standby: 'the second server', both: 'both servers' };
+/** A step of a user's file. It may also name a machine, and run a command. */
+export const OwnStep = strictShape({
+  ...Step.shape,
+  on: z.string(),
+  /** For `run`: text for the shell of the machine. */
+  command: z.string().trim().min(1).max(10_000).optional(),
+  /** The run goes on if the command fails. */
+  mayFail: z.boolean().optional(),
+});
+export type OwnStep = z.infer<typeof OwnStep>;
+
+const targets: Record<string, string> = {
+  active: 'the first server',
+  standby: 'the second server',
+  both: 'both servers',
+};
 
 const actions: Record<string, (target: string, one: boolean) => string> = {
   'power-off': (target, one) => `${target} ${one ? 'loses' : 'lose'} power`,
@@ -31,6 +46,12 @@ const actions: Record<string, (target: string, one: boolean) => string> = {
   'link-cut': (target) => `the cable of ${target} is pulled`,
   'disk-error': (target) => `the disk of ${target} fails`,
   'disk-stall': (target) => `the disk of ${target} hangs`,
+  'slow-disk': (target) => `the disk of ${target} becomes slow`,
+  'busy-mount': (target) => `a program keeps the file system of ${target} busy`,
+  'busy-device': (target) => `a program keeps the device of ${target} open`,
+  'large-frames': (target) => `${target} loses large frames`,
+  'cpu-limit': (target) => `${target} gets too little CPU time`,
+  run: (target) => `a command runs on ${target}`,
   freeze: (target) => `${target} freezes`,
   reset: (target) => `${target} is reset`,
   reboot: (target) => `an operator reboots ${target}`,
@@ -47,13 +68,14 @@ const actions: Record<string, (target: string, one: boolean) => string> = {
   reattach: (target) => `an operator attaches the disk of ${target} again`,
 };
 
-export function stepInWords({ after, wait = 0, do: action, on, with: options = {} }: Step): string {
+export function stepInWords({ after, wait = 0, do: action, on, with: options = {} }: OwnStep): string {
   const time = wait < 1 ? `${Math.round(1000 * wait)} ms` : `${wait} s`;
   const moment =
     after === undefined ? (wait === 0 ? '' : `${time} later, `) : `${time} after the event ${after}, `;
+  const target = (Object.hasOwn(targets, on) ? targets[on] : undefined) ?? on;
   const given = Object.entries(options).map(([name, value]) => `${name}=${value}`);
   const isUsual = given.every((each) => action === 'partition' && /^peer=(?:active|standby)$/.test(each));
   const words =
-    isUsual && Object.hasOwn(actions, action) ? actions[action]?.(targets[on], on !== 'both') : undefined;
-  return moment + (words ?? [action, ...given, 'on', targets[on]].join(' '));
+    isUsual && Object.hasOwn(actions, action) ? actions[action]?.(target, on !== 'both') : undefined;
+  return moment + (words ?? [action, ...given, 'on', target].join(' '));
 }

@@ -59,10 +59,17 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     );
   };
 
-  const order: Stage['order'] = async ({ node, title, command, timeoutMs = orderTimeoutMs, before }) => {
+  const order: Stage['order'] = async ({
+    node,
+    title,
+    command,
+    timeoutMs = orderTimeoutMs,
+    before,
+    mayFail = false,
+  }) => {
     if (before !== undefined) await order(before);
     await log.step(`${title}: ${command}`, async () => {
-      await lab.machine(node).exec(command, { timeoutMs, signal });
+      await lab.machine(node).exec(command, { timeoutMs, signal, allowFailure: mayFail });
       log.note(`${title}: ${command}`, 'order', node, undefined, { title, command });
     });
   };

@@ -89,6 +89,8 @@ export interface Order {
   title: string;
   command: string;
   timeoutMs?: number;
+  /** A status other than 0 is no error. */
+  mayFail?: boolean | undefined;
   /** An order that runs first, on another node. */
   before?: Order;
 }

@@ -30,7 +30,6 @@ import {
   choiceOf,
   countOf,
   jobsOption,
-  maxStallOption,
   oneStack,
   outOption,
   sameStackOption,
@@ -70,7 +69,7 @@ export function defineHunt(program: Program, context: CliContext): void {
     .option('--resume [folder]', 'continue a hunt (default: the latest)')
     .option('--merge <folders...>', 'make one report of the shards of a hunt')
     .addOption(jobsOption)
-    .addOption(maxStallOption)
+    .option('--max-stall <seconds>', 'also report longer stalls (default: no limit)')
     .addOption(outOption)
     .addHelpText(
       'after',

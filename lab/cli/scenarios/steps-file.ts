@@ -2,7 +2,7 @@ import { basename, dirname } from 'node:path';
 import { Document, isSeq, type YAMLMap } from 'yaml';
 import { z } from 'zod';
 import { actionNames, scenarioOf } from '../../hunt/scenario.ts';
-import { Step, stepInWords } from '../../results/hunt-steps.ts';
+import { OwnStep, stepInWords, type Step } from '../../results/hunt-steps.ts';
 import type { Scenario } from '../../scenario.ts';
 import { readConfigFile } from '../../util/config-file.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
@@ -11,7 +11,10 @@ import { strictShape } from '../../util/strict-schema.ts';
 import { readYaml, yamlComplaint } from '../../util/yaml.ts';
 import { scenarios } from '../registry.ts';
 
-const StepsFile = strictShape({ title: z.string().min(1).optional(), steps: z.array(Step).min(1).max(50) });
+const StepsFile = strictShape({
+  title: z.string().min(1).optional(),
+  steps: z.array(OwnStep).min(1).max(50),
+});
 
 /** Reads a scenario that is written as steps in YAML. @throws UsageError with the line of a mistake */
 export async function readStepsFile(file: string): Promise<Scenario> {
@@ -19,14 +22,20 @@ export async function readStepsFile(file: string): Promise<Scenario> {
   const parsed = StepsFile.safeParse(value);
   if (!parsed.success)
     throw yamlComplaint(parsed.error.issues[0], lineOf, (path) =>
-      Object.keys((path.length === 0 ? StepsFile : Step).shape),
+      Object.keys((path.length === 0 ? StepsFile : OwnStep).shape),
     );
-  for (const [n, { do: action }] of parsed.data.steps.entries())
+  for (const [n, { do: action, command, mayFail, with: options }] of parsed.data.steps.entries()) {
+    const line = lineOf(['steps', n, 'do']);
     if (!actionNames.includes(action))
+      throw new UsageError(`${line}: unknown action ${inQuotes(action)}`, didYouMean(action, actionNames));
+    if (
+      action === 'run' ? command === undefined || options !== undefined : (command ?? mayFail) !== undefined
+    )
       throw new UsageError(
-        `${lineOf(['steps', n, 'do'])}: unknown action ${inQuotes(action)}`,
-        didYouMean(action, actionNames),
+        `${line}: ${action === 'run' ? 'run takes a command, and no options' : 'only run takes command and mayFail'}`,
+        'write for example { do: run, on: active, command: exportfs -ra }',
       );
+  }
   return scenarioOf({ name: nameOf(file), ...parsed.data });
 }
 

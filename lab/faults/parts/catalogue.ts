@@ -1,9 +1,10 @@
 import { z } from 'zod';
-import type { Fault } from '../../fault.ts';
 import { named } from '../../util/did-you-mean.ts';
-import { UsageError } from '../../util/errors.ts';
-import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
+import { oneOf } from '../../util/strict-schema.ts';
+import { busyDevice } from '../busy-device.ts';
+import { busyMount } from '../busy-mount.ts';
 import { clockJump } from '../clock-jump.ts';
+import { cpuLimit } from '../cpu-limit.ts';
 import { diskError } from '../disk-error.ts';
 import { diskFull } from '../disk-full.ts';
 import { diskStall } from '../disk-stall.ts';
@@ -13,6 +14,7 @@ import { freeze } from '../freeze.ts';
 import { halt } from '../halt.ts';
 import { interfaceDown } from '../interface-down.ts';
 import { killDaemon } from '../kill-daemon.ts';
+import { largeFrames } from '../large-frames.ts';
 import { linkCut } from '../link-cut.ts';
 import { memoryPressure } from '../memory-pressure.ts';
 import { partition } from '../partition.ts';
@@ -20,63 +22,14 @@ import { portCut } from '../port-cut.ts';
 import { powerOff } from '../power-off.ts';
 import { reboot } from '../reboot.ts';
 import { reset } from '../reset.ts';
+import { slowDisk } from '../slow-disk.ts';
 import { delayed, lossy, throttled } from '../slow-link.ts';
 import { stopService } from '../stop-service.ts';
 import { betweenOf, nicOf, type FaultSite } from './fault-site.ts';
+import { amount, faultOf, type NamedFault } from './named-fault.ts';
 
-/** How long a fault lasts if nobody heals it; only some faults end like this. */
-export interface Standing {
-  ttlMs: number;
-}
+export type { NamedFault, Standing } from './named-fault.ts';
 
-/** A fault for `lab inject`: a name, and options of the form name=value. */
-export interface NamedFault {
-  readonly name: string;
-  /** What happens, in one line. */
-  readonly summary: string;
-  /** What shows that it has taken effect. */
-  readonly proof: string;
-  /** Names of the options, with a description. */
-  readonly options: Readonly<Record<string, string>>;
-  /** Needs a process that keeps switching it on and off, so it ends with the command. */
-  readonly needsCompany?: true;
-  /** @throws UsageError for an unknown option or a wrong value */
-  readonly make: (given: Readonly<Record<string, string>>, place: FaultSite, standing: Standing) => Fault;
-}
-
-function faultOf<Shape extends z.ZodRawShape>(
-  name: string,
-  summary: string,
-  proof: string,
-  shape: Shape,
-  make: (values: z.output<z.ZodObject<Shape>>, place: FaultSite, standing: Standing) => Fault,
-): NamedFault {
-  const schema = strictShape(shape);
-  return {
-    name,
-    summary,
-    proof,
-    options: Object.fromEntries(
-      Object.entries(schema.shape).map(([option, type]) => [
-        option,
-        z.globalRegistry.get(type)?.description ?? '',
-      ]),
-    ),
-    make: (given, place, standing) => {
-      const parsed = schema.safeParse(given);
-      if (!parsed.success)
-        throw new UsageError(`${name}: ${complaints(parsed.error).join('; ')}`, 'lab list faults');
-      return make(parsed.data, place, standing);
-    },
-  };
-}
-
-const amount = (least: number, most: number) =>
-  z
-    .string()
-    .regex(/^-?\d+(?:\.\d+)?$/, 'must be a number')
-    .transform(Number)
-    .pipe(z.number().min(least).max(most));
 const between = {
   peer: z.string().optional().describe('only traffic with this node (default: all nodes)'),
   network: z.string().optional().describe('only on this network (default: all networks they share)'),
@@ -87,6 +40,16 @@ const between = {
 const nic = {
   nic: z.string().optional().describe('network interface, e.g. eth1 (default: the one to the clients)'),
 };
+
+const mount = {
+  path: z
+    .string()
+    .regex(/^\/[^\n]*$/, 'must begin with /')
+    .optional()
+    .describe('mount point, e.g. / (default: that of the data)'),
+};
+const mountOf = ({ path }: { path?: string | undefined }, { anatomy }: FaultSite): string =>
+  path ?? anatomy.replication.mountPoint;
 
 const unitName = z
   .string()
@@ -179,6 +142,24 @@ export const namedFaults: readonly NamedFault[] = [
     ({ port }, { anatomy }, standing) => portCut(port ?? anatomy.replication.tcpPort, standing),
   ),
   faultOf(
+    'large-frames',
+    'drop the large frames that the node receives; small ones pass',
+    'active rule; number of dropped frames',
+    {
+      bytes: amount(100, 9000)
+        .transform(Math.floor)
+        .default(1000)
+        .describe('largest packet that passes (default: 1000)'),
+      network: z.string().optional().describe('network (default: that of the replication)'),
+    },
+    ({ bytes, network }, { anatomy, topology }, standing) =>
+      largeFrames(
+        named('network', network ?? anatomy.networks.replication, topology.networks).cidr,
+        bytes,
+        standing,
+      ),
+  ),
+  faultOf(
     'interface-down',
     'take a network interface down inside the node, like ifdown',
     'the state of the interface',
@@ -230,12 +211,29 @@ export const namedFaults: readonly NamedFault[] = [
     {},
     (_values, { anatomy }, standing) => diskStall(anatomy.replication.backingDisk, standing),
   ),
+  faultOf('disk-full', 'fill a file system', 'a write fails with ENOSPC', mount, (values, place, standing) =>
+    diskFull(mountOf(values, place), standing),
+  ),
   faultOf(
-    'disk-full',
-    'fill the replicated file system',
-    'a write fails with ENOSPC',
-    {},
-    (_values, { anatomy }, standing) => diskFull(anatomy.replication.mountPoint, standing),
+    'slow-disk',
+    'make every request to the replicated disk take longer',
+    'the time of a direct read',
+    { ms: amount(5, 15_000).default(200).describe('milliseconds for each request (default: 200)') },
+    ({ ms }, { anatomy }, standing) => slowDisk(anatomy.replication.backingDisk, ms, standing),
+  ),
+  faultOf(
+    'busy-mount',
+    'keep a file system in use, by processes that come back when they are killed',
+    'a process has it open',
+    mount,
+    (values, place, standing) => busyMount(mountOf(values, place), standing),
+  ),
+  faultOf(
+    'busy-device',
+    'keep the device of a file system open',
+    'a process has it open',
+    mount,
+    (values, place, standing) => busyDevice(mountOf(values, place), standing),
   ),
   faultOf(
     'fence-device',
@@ -266,6 +264,15 @@ export const namedFaults: readonly NamedFault[] = [
     'available memory',
     { leave: amount(1, 1e6).default(16).describe('MiB to leave free (default: 16)') },
     ({ leave }, _place, standing) => memoryPressure(leave, standing),
+  ),
+  faultOf(
+    'cpu-limit',
+    'give the services too little CPU time; the kernel and real-time processes keep theirs',
+    'the share that a busy service gets',
+    {
+      percent: amount(1, 80).transform(Math.floor).default(5).describe('share of one processor (default: 5)'),
+    },
+    ({ percent }, _place, standing) => cpuLimit(percent, standing),
   ),
 ];
 

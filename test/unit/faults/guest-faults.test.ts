@@ -68,7 +68,7 @@ const cases: Case[] = [
   },
   {
     fault: diskError('lab-data', quick),
-    inject: 'dmsetup load lab-data --table "0 $(cut',
+    inject: 'dmsetup load lab-data --table "0 $sectors error"',
     heal: 'dmsetup load lab-data /run/lab-faults/disk-error-lab-data.table',
     output: "dd: error reading '/dev/mapper/lab-data': Input/output error",
     proof: 'a direct read of lab-data fails with EIO on nfs01',

@@ -59,6 +59,28 @@ describe('a scenario in YAML', () => {
       expect((await ownExports(join(cwd, 'steps.YAML')))['scenario']).to.include({ name: 'steps' });
     }));
 
+  it('gives a command as it is to the machine that it names', async () => {
+    const orders: unknown[] = [];
+    const { stage } = fakeStage({ order: (order) => Promise.resolve(void orders.push(order)) });
+    const command = `echo "$(hostname)" 'a b'`;
+    await scenarioOf({ name: 'a', steps: [{ do: 'run', on: 'sv01', command, mayFail: true }] }).run(stage);
+    expect(orders[0]).to.include({ node: 'sv01', command, mayFail: true });
+  });
+
+  for (const [step, said] of [
+    ['{ do: run, on: active }', 'line 1: run takes a command'],
+    ['{ do: halt, on: active, command: ls }', 'line 1: only run takes command'],
+    ['{ do: run, on: nfs03, command: ls }', "unknown machine 'nfs03'"],
+    ['{ do: halt, on: sv01 }', 'sv01 is no server'],
+    ['{ do: disk-full, on: nfs01, with: { path: var } }', 'must begin with /'],
+  ] as const)
+    it(`refuses ${step} before a machine starts`, () =>
+      inFolder(async (cwd) => {
+        writeFileSync(join(cwd, 'a.yaml'), `steps: [${step}]`);
+        const { code, stderr } = await runLab(cwd, ['scenario', './a.yaml', '--stack', 'heartbeat-sarge']);
+        expect([code, stderr.includes(said)], stderr).to.deep.equal([64, true]);
+      }));
+
   it('holds the manager back through the reset of a slow start', async () => {
     const { stage, calls } = fakeStage();
     await scenarioOf({ name: 'a', steps: [{ do: 'slow-start', on: 'standby' }] }).run(stage);

@@ -1,0 +1,47 @@
+import type { Fault } from '../fault.ts';
+import { perlCommand } from '../util/guest-program.ts';
+import type { FaultBounds } from './parts/bounds.ts';
+import { guestFault } from './parts/guest-fault.ts';
+
+const slice = '/sys/fs/cgroup/system.slice';
+
+/** Joins the services, computes for a second, and prints the percentage of that time in which it ran. */
+const probe = `use Time::HiRes qw(time clock); mkdir "${slice}/lab-probe";
+open my $group, ">", "${slice}/lab-probe/cgroup.procs" or die $!; syswrite $group, $$ or die $!;
+my ($start, $used) = (time, clock); 1 while time < $start + 1; printf "%.0f", 100 * (clock - $used) / (time - $start)`;
+
+/**
+ * All services together get only a share of one processor (systemd.resource-control(5), `CPUQuota`). The limit does not apply to
+ * the kernel, nor to real-time processes, such as those that send heartbeats.
+ */
+export function cpuLimit(percent: number, bounds?: FaultBounds): Fault {
+  const limit = (value: string): string => `systemctl set-property --runtime system.slice CPUQuota=${value}`;
+  const isLimited = `grep -qs '^[0-9]' ${slice}/cpu.max`;
+  return guestFault(
+    {
+      name: 'cpu-limit',
+      title: `limit of ${percent} % CPU time`,
+      id: 'cpu-limit',
+      inject: [
+        // The monitors of lab are in a service too, and have to stay on time.
+        'for pid in $(cat "/sys/fs/cgroup$(cut -d: -f3 /proc/self/cgroup)/cgroup.procs"); do',
+        '  echo "$pid" 2>/dev/null >/sys/fs/cgroup/init.scope/cgroup.procs || :',
+        'done',
+        limit(`${percent}%`),
+      ].join('\n'),
+      heal: limit(''),
+      proven: {
+        until: 'services to get less CPU time',
+        command: `${isLimited} && ${perlCommand(probe)}`,
+        accepts: (output) => output !== '' && Number(output) <= 1.2 * percent + 2,
+      },
+      proof: (output) => `a busy service gets ${output} % of a processor`,
+      healed: {
+        until: 'the end of the limit of CPU time',
+        command: `${isLimited} || echo gone`,
+        accepts: (output) => output === 'gone',
+      },
+    },
+    bounds,
+  );
+}

@@ -1,0 +1,34 @@
+import type { Fault } from '../../fault.ts';
+import { guestProgram, perlCommand } from '../../util/guest-program.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
+import type { FaultBounds } from './bounds.ts';
+import { guestFault } from './guest-fault.ts';
+import { faultFolder } from './reversible-command.ts';
+
+/**
+ * A program outside the cluster keeps something of a mounted file system open, and comes back when it is killed.
+ * @param column of findmnt(8) with the path to keep open: the mount point, or the device
+ */
+export function keepOpen(
+  { name, title }: Pick<Fault, 'name' | 'title'>,
+  mountPoint: string,
+  column: 'TARGET' | 'SOURCE',
+  bounds?: FaultBounds,
+): Fault {
+  const pid = `${faultFolder}/${name}.pid`;
+  const find = `findmnt -fno ${column} -M ${shellQuote(mountPoint)}`;
+  const program = perlCommand(guestProgram(new URL('keep-open.pl', import.meta.url)));
+  const held = `[ ! -s ${pid} ] || for child in $(pgrep -P "$(cat ${pid})"); do readlink /proc/$child/fd/3; done`;
+  return guestFault(
+    {
+      ...{ name, title, id: name },
+      mustRun: { what: `the file system ${mountPoint}`, command: find },
+      inject: `setsid ${program} "$(${find})" </dev/null >/dev/null 2>&1 &\necho $! >${pid}`,
+      heal: `[ ! -s ${pid} ] || { kill -s KILL -- -"$(cat ${pid})" 2>/dev/null; rm -f ${pid}; }`,
+      proven: { until: `the ${title} to show`, command: held, accepts: (output) => output.startsWith('/') },
+      proof: (output) => `a process has ${output} open`,
+      healed: { until: `the end of the ${title}`, command: held, accepts: (output) => output === '' },
+    },
+    bounds,
+  );
+}
