@@ -26,7 +26,7 @@ export const mayImport = {
   'lab/plans': 'lab/util',
   'lab/host': 'lab/providers/qemu/versions.ts lab/util',
   'lab/fabric': 'lab/machines lab/util',
-  'lab/stack': 'lab/plans lab/provider.ts lab/results lab/stack.ts lab/util',
+  'lab/stack': 'lab/plans lab/platforms lab/provider.ts lab/results lab/stack.ts lab/util',
   'lab/vagrantfile':
     'lab/fabric lab/machines lab/plans lab/platforms lab/providers/qemu/versions.ts lab/stack lab/stack.ts lab/util',
   'Vagrantfile.ts': 'lab/machines lab/vagrantfile',
@@ -47,7 +47,7 @@ export const mayImport = {
   scenarios: 'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/state lab/util',
   'lab/faults': 'lab/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
   'lab/checks': 'lab/check.ts lab/results lab/state lab/util',
-  'lab/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack.ts lab/util',
+  'lab/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   'lab/providers':
     'lab/fabric lab/host lab/machines lab/platforms lab/provider.ts lab/util ' +
     'lab/providers/libvirt lab/providers/qemu lab/providers/vagrant lab/providers/virtualbox ' +
@@ -70,7 +70,7 @@ export const mayImport = {
   'lab/workers':
     'lab/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts lab/util',
   'lab/hunt':
-    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/state lab/util',
+    'lab/audit lab/check.ts lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/state lab/util',
   'lab/store': 'lab/results lab/util',
   'lab/judgement': 'lab/results lab/store lab/util',
   'lab/nightly':

@@ -1,62 +1,80 @@
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { Hunt, type Finding } from '../lab/results/hunt.ts';
+import { stepsFileText } from '../lab/cli/scenarios/steps-file.ts';
+import { actionsFor } from '../lab/hunt/actions.ts';
+import { findingsIn } from '../lab/hunt/findings.ts';
+import { suspectsOf } from '../lab/hunt/openings.ts';
+import { outcomeOf } from '../lab/hunt/outcome.ts';
+import { search } from '../lab/hunt/search.ts';
+import { stepInWords, type Step } from '../lab/results/hunt-steps.ts';
+import { tryName, type Outcome, type Try } from '../lab/results/hunt.ts';
+import { recordOf } from '../lab/results/record.ts';
+import { faultTargetsOf } from '../lab/stack/fault-targets.ts';
+import { resolveSettings } from '../lab/stack/settings.ts';
+import { heartbeatSarge } from '../provisioners/heartbeat-sarge.ts';
+import { headlineOf } from '../reports/hunt/words.ts';
 import { lab, withWorkFolder } from './labs.ts';
 import type { BenchRow } from './row.ts';
 
-/** Clusters with known failures. The hunt gets no hints. */
-const cases = [
-  {
-    stack: 'heartbeat-sarge',
-    tries: 12,
-    causes: [
-      'both servers were active',
-      'a standby with old data took over',
-      'a server booted alone and served its old data',
-    ],
-  },
-  // ClusterLabs/pacemaker pull request 3082.
-  { stack: join(import.meta.dirname, 'fence-delay-eats-timeout'), tries: 2, causes: ['fencing failed'] },
-];
+const cluster = ['heartbeat-sarge', '--set', 'recommended=on'];
+const [triesEach, seeds] = [25, [1, 2]];
 
-const Printed = Hunt.omit({ runs: true });
-
-/** The search beside a random one with as many tries. Their reports stay in lab-results/. */
+/** Counts the distinct findings of the search, and of a random one with as many tries. The runs stay in lab-results/. */
 export async function benchHunt(): Promise<BenchRow[]> {
-  return await withWorkFolder(async (folder) => {
-    const rows: BenchRow[] = [];
-    for (const { stack, tries, causes } of cases)
-      for (const [search, ...more] of [['guided'], ['random', '--random', '--no-remedy']] as const) {
-        const flags = `--seed 7 --tries ${tries} --no-shrink --json`.split(' ');
-        const { stdout } = await lab(folder, [
-          'hunt',
-          stack,
-          '--out',
-          resolve('lab-results'),
-          ...flags,
-          ...more,
-        ]);
-        const hunt = Printed.parse(JSON.parse(stdout));
-        const unjudged = hunt.tries.filter(({ outcome }) => outcome.doubt !== undefined).length;
-        rows.push({
-          what: `${hunt.name}, ${search}`,
-          measured: `${hunt.tries.length} tries in ${hunt.seconds} s, ${((3600 * hunt.tries.length) / hunt.seconds).toFixed(0)} an hour; ${unjudged} not judged`,
-          goal: '',
-          ratio: '',
-        });
-        for (const cause of new Set([...causes, ...hunt.findings.map(({ harm }) => harm.cause)])) {
-          const found = hunt.findings.find(({ harm }) => harm.cause === cause);
-          const goal = search === 'guided' && causes.includes(cause) ? 'found' : '';
-          rows.push({ what: `  ${cause}`, measured: found ? inWords(found) : 'not found', goal, ratio: '' });
-        }
-      }
-    return rows;
-  });
+  return await withWorkFolder((one) => withWorkFolder((other) => hunts([one, other])));
 }
 
-function inWords({ firstTry, replay, remedy }: Finding): string {
-  return [
-    `try ${firstTry}`,
-    replay?.isIdentical === true ? 'replayed' : 'NOT replayed',
-    ...(remedy ? [`${remedy.setting}: ${remedy.harm?.kind ?? remedy.doubt ?? 'no harm'}`] : []),
-  ].join('; ');
+async function hunts(folders: string[]): Promise<BenchRow[]> {
+  const audit = await lab(folders[0] ?? '', ['audit', ...cluster, '--json']);
+  const settings = resolveSettings(heartbeatSarge, 'current', { recommended: true });
+  const setup = {
+    actions: actionsFor(faultTargetsOf(heartbeatSarge, 'current', settings)),
+    suspects: suspectsOf(JSON.parse(audit.stdout) as { id: string }[]),
+    lag: 4,
+    shard: { index: 1, of: 1 },
+  };
+  const run = runnerIn(folders);
+  const rows = await Promise.all(
+    seeds.flatMap((seed) =>
+      [false, true].map(async (isRandom) => {
+        const tries: Try[] = [];
+        const goesOn = (_: Step[], number: number): Promise<boolean> => Promise.resolve(number <= triesEach);
+        await search({ ...setup, seed, isRandom }, { run, goesOn }, tries);
+        const findings = findingsIn(tries);
+        const unjudged = tries.filter(({ outcome }) => outcome.doubt !== undefined).length;
+        return [
+          [
+            `${isRandom ? 'random' : 'guided'}, seed ${seed}`,
+            `${findings.length} findings in ${tries.length} tries; ${unjudged} not judged`,
+          ],
+          ...findings.map(({ harm, firstTry }) => [`  ${headlineOf(harm)}`, `try ${firstTry}`]),
+        ];
+      }),
+    ),
+  );
+  return rows.flat().map(([what = '', measured = '']) => ({ what, measured, goal: '', ratio: '' }));
+}
+
+/** Runs one try at a time in each folder. In virtual time the same steps give the same run, so the searches share their runs. */
+function runnerIn(free: string[]): (steps: Step[]) => Promise<Outcome> {
+  const known = new Map<string, Promise<Outcome>>();
+  const waiting: ((folder: string) => void)[] = [];
+  const measure = async (steps: Step[]): Promise<Outcome> => {
+    const folder = free.pop() ?? (await new Promise<string>((resume) => waiting.push(resume)));
+    await mkdir(join(folder, 'steps'), { recursive: true });
+    const file = join(folder, 'steps', `${tryName}.yaml`);
+    await writeFile(file, stepsFileText(steps));
+    const flags = ['--time', 'virtual', '--json', '--quiet', '--out', resolve('lab-results')];
+    const { stdout, seconds } = await lab(folder, ['scenario', file, '--stack', ...cluster, ...flags]);
+    (waiting.shift() ?? ((each: string) => free.push(each)))(folder);
+    const outcome = outcomeOf(recordOf((JSON.parse(stdout) as unknown[])[0], 'a try'), steps);
+    const result = outcome.harm === undefined ? (outcome.doubt ?? 'no harm') : headlineOf(outcome.harm);
+    process.stderr.write(`${steps.map(stepInWords).join('; ')}: ${result} (${seconds.toFixed(0)} s)\n`);
+    return outcome;
+  };
+  return (steps) => {
+    const outcome = known.get(JSON.stringify(steps)) ?? measure(steps);
+    known.set(JSON.stringify(steps), outcome);
+    return outcome;
+  };
 }

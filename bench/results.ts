@@ -25,7 +25,7 @@ const folder = join(root, 'lab-results/manual');
 const heading = '## Every scenario on every stack';
 const seed = 7;
 const builtIn = stacks.map(({ name }) => name);
-const examples = readdirSync(join(root, 'examples'));
+const examples = readdirSync(join(root, 'examples')).filter((name) => !name.endsWith('-client'));
 
 /**
  * Measures for an hour, and writes the last section of docs/results.md. The page shows which cells are left, so any checkout can

@@ -1,6 +1,7 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { isActive, serversThat } from '../lab/state/cluster-state.ts';
+import { withoutAnatomy } from './parts/anatomy-needed.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,14 +13,10 @@ export const degradedBoot: Scenario = {
   title: 'The standby is down when the active server loses power and boots alone; later the standby returns',
   question: 'Does a server that boots alone start the service, and how long does it wait for its peer?',
   needs: ['power'],
-  unsuited: unsuitedWhere(({ fences }) =>
-    fences
-      ? 'with fencing, a server that boots alone waits for its peer forever: it cannot know whether the peer is active'
-      : undefined,
-  ),
+  unsuited: withoutAnatomy,
 
   async run(stage) {
-    const { bootAlone } = stage.anatomy();
+    const { bootAlone, fences } = stage.anatomy();
     const server = await stage.active();
     await stage.baseline(3000);
     const peer = stage.peerOf(server);
@@ -27,20 +24,25 @@ export const degradedBoot: Scenario = {
     await loseReplica(stage, peersPlug, peer, { name: 'loss', title: `${peer} has no power` });
 
     const aloneMs = bootMs + bootAlone.waitMs;
+    let isPeerOff = true;
     await stage.window(
       {
         name: 'alone',
         title: `${server} loses power, too, and boots alone`,
         from: server,
         cause: 'none',
-        outageMs: aloneMs,
+        outageMs: fences ? aloneMs + bootMs : aloneMs,
         outageEnds: 'service-started',
         waitsFor: bootAlone.from,
       },
       async () => {
         await stage.inject(plug, server);
         await stage.heal(plug, server);
-        await stage.serviceOn(server, { timeoutMs: aloneMs + stage.patience.failbackMs });
+        if (fences) await stage.rest();
+        // A fenced cluster may rightly wait for ever: it cannot know whether the peer is active. Then the peer gets power now.
+        isPeerOff = !fences || serversThat(stage.state(), isActive).length > 0;
+        if (isPeerOff) await stage.serviceOn(server, { timeoutMs: aloneMs + stage.patience.failbackMs });
+        else await stage.heal(peersPlug, peer);
         await stage.clientsWrite({ timeoutMs: aloneMs });
         await stage.caughtUp();
       },
@@ -48,7 +50,7 @@ export const degradedBoot: Scenario = {
     await stage.window(
       { name: 'return', title: `${peer} has power again`, from: server, cause: 'none' },
       async () => {
-        await stage.heal(peersPlug, peer);
+        if (isPeerOff) await stage.heal(peersPlug, peer);
         await stage.redundant();
         await stage.serviceOn(await stage.settled());
         await writersRecover(stage);

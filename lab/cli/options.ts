@@ -38,6 +38,20 @@ export const setOption = new Option(
   'change a setting; repeatable (see: lab list settings)',
 ).argParser(collect);
 
+export const clientOption = new Option('--client <command>', 'also repeat this command on the clients');
+
+export const loadOption = new Option('--load <kind>', 'also write on the clients: files or stream');
+
+export interface ApplicationOptions {
+  client?: string | undefined;
+  load?: string | undefined;
+}
+
+/** Returns the settings that --client and --load stand for. */
+export function applicationsOf({ client, load }: ApplicationOptions): Record<string, string> {
+  return { ...(client !== undefined && { 'client.command': client }), ...(load !== undefined && { load }) };
+}
+
 export const repeatOption = new Option('--repeat <n>', 'run each scenario n times');
 
 export const jobsOption = new Option(

@@ -38,6 +38,11 @@ export const actions: readonly Step[] = [
   { do: 'rate', on: 'active', with: { peer: 'standby', kbit: 1000 } },
   { do: 'clock-jump', on: 'active', with: { seconds: -3600 } },
   { do: 'memory-pressure', on: 'active' },
+  { do: 'busy-mount', on: 'active' },
+  { do: 'busy-device', on: 'active' },
+  { do: 'slow-disk', on: 'standby', with: { ms: 2000 } },
+  { do: 'large-frames', on: 'standby' },
+  { do: 'cpu-limit', on: 'active' },
   { do: 'reattach', on: 'active' },
   { do: 'reattach', on: 'standby' },
   { do: 'heal', on: 'active' },
@@ -47,7 +52,7 @@ export const actions: readonly Step[] = [
 /** Returns the names of the actions that make sense on a cluster. */
 export function actionsFor({ sharedDisk, fences, sbd }: Anatomy): string[] {
   const without = [
-    ...(sharedDisk === undefined ? [] : ['port-cut', 'disk-error', 'disk-stall', 'reattach']),
+    ...(sharedDisk === undefined ? [] : ['port-cut', 'disk-error', 'disk-stall', 'slow-disk', 'reattach']),
     ...(fences && sbd === undefined ? [] : ['fence-device']),
   ];
   return [...new Set(actions.map((each) => each.do))].filter((name) => !without.includes(name));
@@ -70,6 +75,7 @@ export function fits(action: Step, before: readonly Step[], { down, servers }: M
   const ofManager = ['stop-service', 'kill-daemon', 'slow-start'];
   if ([...ofManager, 'move'].includes(action.do) && open.some((each) => ofManager.includes(each.do)))
     return false;
-  if (action.do === 'move' && !servers.situations.includes('whole')) return false;
+  // Only a server that has the file system can keep it busy.
+  if (/^(?:move|busy-)/.test(action.do) && !servers.situations.includes('whole')) return false;
   return targets.every((role) => !down.includes(role)) && !open.some((each) => each.do === action.do);
 }

@@ -207,8 +207,8 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     await heal(stage.servers);
     for (const node of serversThat(stage.state(), lacksDisk))
       await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
-    // Whoever repairs a disk also tells the manager. Failures on other servers stay, and are a finding.
-    const repaired = steps.flatMap((step) => (step.do.startsWith('disk-') ? targetsOf(step, servers) : []));
+    // Whoever repairs a disk, or frees it, also tells the manager. Failures on other servers stay, and are a finding.
+    const repaired = steps.flatMap((step) => (/disk|^busy-/.test(step.do) ? targetsOf(step, servers) : []));
     for (const node of serversThat(stage.state(), ({ failed }) => failed))
       if (anatomy.clearFailures !== undefined && repaired.includes(node))
         await tellManager(stage, anatomy.clearFailures(node)).catch(asFinding);

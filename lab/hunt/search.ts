@@ -2,6 +2,7 @@ import type { Step } from '../results/hunt-steps.ts';
 import type { Hunt, Moment, Outcome, Try } from '../results/hunt.ts';
 import { drawn } from '../util/seeded-random.ts';
 import { actions, fits } from './actions.ts';
+import { openingsFor } from './openings.ts';
 
 const mostSteps = 4;
 /** One try in so many is chosen at random. */
@@ -16,7 +17,7 @@ const healthy: Moment = {
 };
 
 type Planned = Omit<Try, 'outcome'>;
-export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom'>;
+export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom' | 'suspects'>;
 
 interface SearchWork {
   run: (steps: Step[]) => Promise<Outcome>;
@@ -57,17 +58,27 @@ export async function search(
 }
 
 function nextTry(
-  { seed, actions: allowed, shard, isRandom }: Setup,
+  { seed, actions: allowed, shard, isRandom, suspects = [] }: Setup,
   known: readonly (Try | undefined)[],
   planned: readonly Planned[],
 ): Planned | undefined {
+  const isOwn = (n: number): boolean => n % shard.of === shard.index - 1;
+  const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
+  const opening = openings.filter((_, n) => isOwn(n))[planned.length];
+  if (opening !== undefined) {
+    const { steps, meets = 'whole' } = opening;
+    return { steps, state: healthy.state, servers: { ...healthy.servers, situations: [meets] } };
+  }
   // A cluster that looks healthy may have a hidden fault, such as a broken fence device. The step before then counts, too.
   const pairOf = (state: string, steps: readonly Step[]): string =>
     JSON.stringify([
       state,
       steps.slice(state === healthy.state ? -2 : -1).map((step) => [step.do, step.on, step.with]),
     ]);
-  const tried = new Set(planned.map(({ state, steps }) => pairOf(state, steps)));
+  const tried = new Set([
+    ...planned.map(({ state, steps }) => pairOf(state, steps)),
+    ...openings.map(({ steps }) => pairOf(healthy.state, steps)),
+  ]);
   const own = actions.filter((each) => allowed.includes(each.do));
   const starts = [
     { steps: [], moments: [healthy] },
@@ -80,7 +91,7 @@ function nextTry(
   const candidates = starts.flatMap(({ steps, moments }) =>
     moments.flatMap((moment) =>
       own.flatMap((action, n) => {
-        const isOthers = steps.length === 0 && n % shard.of !== shard.index - 1;
+        const isOthers = steps.length === 0 && !isOwn(n);
         const all = [...steps, { ...moment.when, ...action }];
         if (isOthers || !fits(action, steps, moment) || tried.has(pairOf(moment.state, all))) return [];
         // The single faults that are left gain with every try, so that long sequences do not crowd them out.

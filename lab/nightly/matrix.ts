@@ -1,3 +1,4 @@
+import { allSettingsOf, whyNoLoad } from '../stack/application-settings.ts';
 import { ensureRunsOn } from '../stack/arm-support.ts';
 import { ensureAble, unsupported } from '../stack/provider-support.ts';
 import { HostError, LabError, UsageError, inQuotes } from '../util/errors.ts';
@@ -89,7 +90,7 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
       if (scenario === undefined) continue;
       const key = cellKey({ stack: stack.name, edition, label, scenario: name });
       const lack = unsupported(known.provider, scenario.needs);
-      const why = lack ?? scenario.unsuited?.({ stack, edition, settings });
+      const why = lack ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
       if (why !== undefined && own !== undefined)
         throw new UsageError(
           `${lineOf([...at, 'scenarios', own.indexOf(name)])}: ${name} does not apply to ${variantOf({ stack: stack.name, edition, label })}: ${why}`,
@@ -170,7 +171,7 @@ function refuseUnusedSettings(
   choice: NightChoice,
   variants: readonly Variant[],
 ): void {
-  const known = [...new Set(variants.flatMap(({ stack }) => stack.settings.map(({ name }) => name)))];
+  const known = [...new Set(variants.flatMap(({ stack }) => allSettingsOf(stack).map(({ name }) => name)))];
   const given = [
     ...leavesOf(config.settings ?? {}).map(({ path }) => ({
       name: path.join('.'),
@@ -192,7 +193,7 @@ function settingsOf(
   choice: NightChoice,
   { entry, stack, edition, at }: Variant,
 ): { asked: NightCell['settings']; settings: Settings } {
-  const has = (name: string): boolean => stack.settings.some((each) => each.name === name);
+  const has = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
   const typed = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => has(name)));
   const overrides = {
     ...checkedSettings(stack, partOf(config.settings ?? {}, has), lineOf, ['settings']),

@@ -14,6 +14,7 @@ export function digestOf(record: RunRecord): string {
     clients.map(({ name, lost, samples }) => [name, lost, samples.startMs, samples.endMs, samples.error]),
     windows.map(({ name, stallSeconds }) => [name, stallSeconds]),
     locks?.tries.map(({ startMs, endMs, result }) => [startMs, endMs, result]),
+    ...(record.applications ?? []).map(({ samples }) => [samples.startMs, samples.endMs, samples.error]),
   ];
   return createHash('sha256').update(JSON.stringify(happened)).digest('hex').slice(0, 16);
 }

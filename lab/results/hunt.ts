@@ -100,6 +100,8 @@ export const Hunt = z.object({
   actions: z.array(z.string()),
   /** A try is chosen without the results of so many before it, less one, because they may still run. */
   lag: z.number(),
+  /** The scenarios in which the audit expects harm. Absent in older hunts. */
+  suspects: z.array(z.string()).optional(),
   /** Every try is chosen at random. */
   isRandom: z.boolean().optional(),
   shard: z.object({ index: z.number(), of: z.number() }),

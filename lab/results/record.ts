@@ -1,13 +1,17 @@
 import { z } from 'zod';
 import { reasonOf } from '../util/strict-schema.ts';
 import { RigError } from '../util/errors.ts';
+import { Application } from './applications.ts';
 import { withNewerDetails } from './older-details.ts';
 import { withNewerFields } from './record-migrations.ts';
+import { Samples } from './stall.ts';
 import { TimelineEvent } from './timeline.ts';
 import { TwinFacts } from './twin-facts.ts';
 
+export { Samples };
+
 /** Version of the record's schema. A reader refuses newer ones and reads older ones. */
-export const recordSchema = 11;
+export const recordSchema = 12;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
@@ -119,19 +123,6 @@ export const Window = z.strictObject({
   prediction: Prediction.nullable(),
 });
 export type Window = z.infer<typeof Window>;
-
-/** Every write of a client, in the order in which they were due. The latency of a write is `endMs[i] - dueMs[i]`. */
-export const Samples = z.strictObject({
-  /** Time between two writes. */
-  intervalMs: z.number().positive(),
-  dueMs: z.array(z.number()),
-  startMs: z.array(z.number()),
-  /** When each was acknowledged or failed. */
-  endMs: z.array(z.number()),
-  /** An errno name or HTTP status; null if the write was acknowledged. */
-  error: z.array(z.string().nullable()),
-});
-export type Samples = z.infer<typeof Samples>;
 
 /** What one reader found of the acknowledged writes. */
 export const ReadBack = z.strictObject({
@@ -358,6 +349,8 @@ export const RunRecord = z.strictObject({
   /** The longest stall after the first fault. */
   stallSeconds: z.number().nonnegative().nullable(),
   clients: z.array(ClientResult),
+  /** The user's own client and the load, if there was one. */
+  applications: z.array(Application).optional(),
   /** Added to records of NFS before version 8, whose writer could hide the loss of this many writes of each client. */
   unseenLoss: z.int().positive().optional(),
   /** In the order of their injection. */

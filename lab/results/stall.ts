@@ -1,3 +1,18 @@
+import { z } from 'zod';
+
+/** Every write of a client, in the order in which they were due. The latency of a write is `endMs[i] - dueMs[i]`. */
+export const Samples = z.strictObject({
+  /** Time between two writes. */
+  intervalMs: z.number().positive(),
+  dueMs: z.array(z.number()),
+  startMs: z.array(z.number()),
+  /** When each was acknowledged or failed. */
+  endMs: z.array(z.number()),
+  /** An errno name or HTTP status; null if the write was acknowledged. */
+  error: z.array(z.string().nullable()),
+});
+export type Samples = z.infer<typeof Samples>;
+
 /**
  * One operation of a writer. Times are milliseconds on the clock of the run. A writer is open-loop: `dueMs` lies on a fixed
  * schedule, whatever happened to the operations before.

@@ -38,6 +38,7 @@ export interface RunMaterial {
   blow: RunRecord['blow'];
   load: RunRecord['load'];
   locks: RunRecord['locks'];
+  applications?: RunRecord['applications'];
   earlier: readonly RunRecord[];
   hostFacts: Record<string, string>;
   stage: StageResult;
@@ -91,6 +92,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
         workload: (service?.workload ?? spec.stack.workload(spec.settings)).kind,
       };
     }),
+    ...(material.applications && { applications: material.applications }),
     faults: stage.faults,
     phases: first?.phases ?? [],
     windows,

@@ -1,4 +1,6 @@
 import { judge, overall, type Check } from '../check.ts';
+import { loadWorks } from '../checks/load-works.ts';
+import { ownClientWorks } from '../checks/own-client-works.ts';
 import { locksKept } from '../checks/locks-kept.ts';
 import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
@@ -10,7 +12,7 @@ import { replicasIdentical } from '../checks/replicas-identical.ts';
 import { cameToRest } from '../checks/came-to-rest.ts';
 
 /** What no cluster may do to its clients, whatever the scenario. */
-const always = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
+const ofEveryRun = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
  * Returns the record with its checks and verdict.
@@ -22,6 +24,7 @@ export function judgeRun(
   checks: Scenario['checks'] | undefined,
   further: readonly CheckResult[] = [],
 ): RunRecord {
+  const always = [...ofEveryRun, ...('client.command' in record.settings ? [ownClientWorks] : []), ...('load' in record.settings ? [loadWorks] : [])];
   const isNamedIn = (those: readonly { name: string }[], { name }: { name: string }): boolean =>
     those.some((each) => each.name === name);
   const own =

@@ -134,8 +134,18 @@ async function measure(
 
   const run = async (inner: AbortSignal): Promise<void> => {
     const witnesses = await session.start(inner);
-    const { writers } = session;
-    opened = openStage({ spec, lab, journal, witnesses, writers, noteCrashes, progress, signal: inner });
+    const { writers, applications } = session;
+    opened = openStage({
+      spec,
+      lab,
+      journal,
+      witnesses,
+      writers,
+      applications,
+      noteCrashes,
+      progress,
+      signal: inner,
+    });
     if (delay !== null) opened.stage = delayFirstFault(opened.stage, delay, journal, inner);
     const recovered = await perform(scenario, opened, journal, progress);
     const { waiting, stage, finishMove } = opened;
@@ -143,6 +153,10 @@ async function measure(
     const wasMoving = isMoving(waiting);
     let isAtRest = !wasMoving || (await finishMove());
     if (wasMoving && isAtRest) await clientsReturn(stage, progress);
+    if (applications.writers.length > 0)
+      await progress.step('wait for the last calls of the applications', () =>
+        applications.conclude(recovered && isAtRest, inner),
+      );
     const data = await session.stopWriters();
     let held = holdings(waiting.watch.state);
     const hasMoved = (): boolean => isMoving(waiting) || holdings(waiting.watch.state) !== held;

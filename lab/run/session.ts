@@ -3,6 +3,7 @@ import type { Lab } from '../provider.ts';
 import type { RunRecord } from '../results/record.ts';
 import { clientsOf } from '../machines/topology.ts';
 import { together } from '../util/concurrent.ts';
+import { applicationsOf, type Applications } from '../writers/applications.ts';
 import type { LockWatch, StartLockWatch } from '../writers/nfs-lock.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
@@ -24,6 +25,7 @@ export interface SessionParts {
 /** What runs in the background of a scenario: monitors, packet captures, a client with a file lock, and the writers. */
 export interface Session {
   readonly writers: readonly RunningWriter[];
+  readonly applications: Applications;
   /** Starts everything, and returns the monitors. */
   start(signal: AbortSignal): Promise<Witnesses>;
   /** Waits until the clients have found out whether the file lock survived. */
@@ -33,7 +35,7 @@ export interface Session {
   close(options: { hurry: boolean }): Promise<SessionResult>;
 }
 
-export interface SessionResult extends Pick<RunRecord, 'load' | 'locks'> {
+export interface SessionResult extends Pick<RunRecord, 'load' | 'locks' | 'applications'> {
   data: readonly WriterData[];
   /** Names of the packet captures. */
   pcaps: string[];
@@ -48,8 +50,10 @@ export function newSession(parts: SessionParts): Session {
   let lock: LockWatch | undefined;
   let captures: Captures | undefined;
   let data: readonly WriterData[] | undefined;
+  const applications = applicationsOf(lab, stack, settings, journal.zeroMs);
   return {
     writers,
+    applications,
 
     start: async (signal) => {
       const workload = stack.workload(settings);
@@ -63,6 +67,7 @@ export function newSession(parts: SessionParts): Session {
         const service = stack.services?.(settings).find(({ clients }) => clients.includes(name));
         writers.push(await startWriter(lab, name, service?.workload ?? workload, zeroMs));
       }
+      await applications.start(signal);
       return bothOf(witnesses, watchdogs);
     },
 
@@ -76,12 +81,13 @@ export function newSession(parts: SessionParts): Session {
     },
 
     close: async ({ hurry }) => {
+      const called = await applications.stop();
       data ??= await salvage(writers);
       const locks = (await lock?.stop()) ?? null;
       const load = (await watchdogs?.stop()) ?? null;
       await witnesses?.stop({ hurry });
       const pcaps = (await captures?.stop().catch(() => [])) ?? [];
-      return { data, locks, load, pcaps };
+      return { data, locks, load, pcaps, ...(called.length > 0 && { applications: called }) };
     },
   };
 }

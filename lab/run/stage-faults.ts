@@ -6,6 +6,7 @@ import type { FaultResult } from '../results/record.ts';
 import type { Stage } from '../scenario.ts';
 import { LabError, UsageError, messageOf } from '../util/errors.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
+import type { Applications } from '../writers/applications.ts';
 import { round, type Journal } from './journal.ts';
 import type { StageLog } from './stage-log.ts';
 import type { Witnesses } from './witnesses.ts';
@@ -33,13 +34,14 @@ export interface FaultParts {
   journal: Journal;
   witnesses: Witnesses;
   writers: readonly RunningWriter[];
+  applications?: Pick<Applications, 'writers' | 'intoWrites'>;
   /** Records the servers that have halted themselves or crashed, which no monitor reports. */
   noteCrashes?: () => Promise<void>;
   signal: AbortSignal;
 }
 
 export function stageFaults(
-  { lab, journal, witnesses, writers, noteCrashes, signal }: FaultParts,
+  { lab, journal, witnesses, writers, applications, noteCrashes, signal }: FaultParts,
   watch: ClusterWatch,
   log: StageLog,
 ): StageFaults {
@@ -112,7 +114,7 @@ export function stageFaults(
     results.push(result);
     active.push(entry);
     witnesses.leave(node);
-    writers.find(({ client }) => client === node)?.leave();
+    for (const each of [...writers, ...(applications?.writers ?? [])]) if (each.client === node) each.leave();
     log.note(
       `${fault.title} on ${node}`,
       'fault-injected',

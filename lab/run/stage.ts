@@ -47,7 +47,7 @@ export interface StageParts extends FaultParts {
 
 /** Makes the stage on which a scenario runs. */
 export function openStage(parts: StageParts): OpenStage {
-  const { spec, lab, journal, writers, progress, signal } = parts;
+  const { spec, lab, journal, writers, applications, progress, signal } = parts;
   const { stack, settings } = spec;
   const patience = stack.patience(settings);
   const log = stageLog(journal, progress, signal);
@@ -68,6 +68,10 @@ export function openStage(parts: StageParts): OpenStage {
       forget();
       return act(...args);
     };
+  const underLoad = <A extends unknown[], R>(act: (...args: A) => Promise<R>): typeof act =>
+    'load' in settings && applications
+      ? (...args) => applications.intoWrites(signal).then(() => act(...args))
+      : act;
   const { results, inject, heal, healAll, noteEnded } = stageFaults(parts, watch, log);
   const result: StageResult = {
     windows: [],
@@ -143,9 +147,13 @@ export function openStage(parts: StageParts): OpenStage {
     detectionMs: stack.detectionMs(settings),
     servers,
     peerOf,
-    inject: acting(inject),
+    inject: underLoad(acting(inject)),
     heal: acting(heal),
-    order: acting(ofCluster.order),
+    order: underLoad(acting(ofCluster.order)),
+    writerReturns: async (client) => {
+      await ofWriters.writerReturns(client);
+      for (const each of applications?.writers ?? []) if (each.client === client) await each.restart();
+    },
     until,
     state: () => structuredClone(watch.state),
     rest: () =>

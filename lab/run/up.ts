@@ -1,3 +1,4 @@
+import { ofCluster, platformOf } from '../stack/application-settings.ts';
 import { ensureAble } from '../stack/provider-support.ts';
 import { fenceAgentPath } from '../fabric/fencing.ts';
 import type { Plan } from '../plans/plan.ts';
@@ -40,7 +41,7 @@ export function requestOf(spec: LabSpec): LabRequest {
   return {
     name: spec.name,
     topology: spec.stack.topology(spec.edition, spec.settings),
-    platform: spec.stack.platform(spec.edition, spec.settings),
+    platform: platformOf(spec.stack, spec.edition, spec.settings),
     isTemporary: spec.isTemporary,
   };
 }
@@ -155,7 +156,7 @@ async function provision(
       ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
       edition: spec.edition,
       provider: spec.provider.name,
-      settings: spec.settings,
+      settings: ofCluster(spec.settings),
       createdAt: new Date().toISOString(),
       snapshot: hasSnapshots ? healthySnapshot : null,
     });
@@ -246,7 +247,7 @@ function sameLab(known: LabDescription, spec: LabSpec): boolean {
     known.ownStack?.plan === spec.ownStack?.plan &&
     known.edition === spec.edition &&
     known.provider === spec.provider.name &&
-    asText(known.settings) === asText(spec.settings)
+    asText(known.settings) === asText(ofCluster(spec.settings))
   );
 }
 

@@ -1,5 +1,6 @@
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { SettingValue, Edition } from '../plans/plan.ts';
+import { allSettingsOf } from './application-settings.ts';
 import { resolveSettings, seeSettings } from './settings.ts';
 import type { Settings, Stack } from '../stack.ts';
 
@@ -34,7 +35,7 @@ export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[])
         'e.g. --set deadtime=5,10,30',
       );
     const name = text.slice(0, at);
-    const setting = stack.settings.find((each) => each.name === name);
+    const setting = allSettingsOf(stack).find((each) => each.name === name);
     const values = setting?.schema.safeParse(value).success === true ? [value] : value.split(',');
     axes.set(name, [...new Set([...(axes.get(name) ?? []), ...values])]);
   }
@@ -77,7 +78,7 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       const isKnown = Object.keys(combination).every((name) =>
-        stack.settings.some((each) => each.name === name),
+        allSettingsOf(stack).some((each) => each.name === name),
       );
       const told = error.hint === undefined || isKnown ? '' : `; ${error.hint}`;
       refused.push(`${cellName(combination)}: ${error.message}${told}`);

@@ -5,6 +5,7 @@ import type { Setting, Settings, Stack } from '../stack.ts';
 import { didYouMean } from '../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { LineOf, YamlPath } from '../util/yaml.ts';
+import { allSettingsOf, unusedOf } from './application-settings.ts';
 import { settingsCommand } from './settings-command.ts';
 
 /**
@@ -26,13 +27,13 @@ export function resolveSettings(
   const choice = stack.settings.find(({ name }) => name === 'recommended');
   const isAdvised = edition === 'current' && choice !== undefined && valueOf(choice) === true;
   const all: Settings = Object.fromEntries(
-    stack.settings.flatMap((setting) => {
+    allSettingsOf(stack).flatMap((setting) => {
       const value = valueOf(setting, isAdvised ? stack.recommended : undefined);
       return setting.isOptional === true && value === '' ? [] : [[setting.name, value]];
     }),
   );
   const settings = withoutImplied(all, isAdvised ? stack.recommended : undefined);
-  const broken = stack.validate(settings);
+  const broken = [...stack.validate(settings), ...unusedOf(settings)];
   if (broken.length > 0) throw new UsageError(broken.join('\n'), seeSettings(stack));
   return settings;
 }
@@ -90,9 +91,9 @@ export function flagSetting(settings: Settings, name: string): boolean {
 
 /** @param line where the name was given, for the message */
 function settingNamed(stack: Pick<Stack, 'name' | 'settings'>, name: string, line = ''): Setting {
-  const setting = stack.settings.find((each) => each.name === name);
+  const setting = allSettingsOf(stack).find((each) => each.name === name);
   if (setting !== undefined) return setting;
-  const names = stack.settings.map((each) => each.name);
+  const names = allSettingsOf(stack).map((each) => each.name);
   throw new UsageError(`${line}${stack.name} has no setting ${inQuotes(name)}`, didYouMean(name, names));
 }
 

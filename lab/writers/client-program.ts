@@ -6,6 +6,7 @@ export const clientPrograms = {
   'http-writer': ['common.pl', 'http-writer.pl'],
   'sql-writer': ['common.pl', 'sql-writer.pl', 'one-after-another.pl'],
   'connection-probe': ['common.pl', 'connection-probe.pl', 'one-after-another.pl'],
+  application: ['common.pl', 'application.pl'],
   'lock-holder': ['common.pl', 'lock-common.pl', 'lock-holder.pl'],
   'lock-contender': ['common.pl', 'lock-common.pl', 'lock-contender.pl'],
 } as const;

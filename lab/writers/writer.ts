@@ -38,6 +38,8 @@ export interface WriterProgram {
   further?: readonly (string | number)[];
   /** Time limit of an operation, where the program has one. */
   operationMs?: number;
+  /** Also gets each line of its output. */
+  onLine?: (line: string, hostMs: number) => void;
 }
 
 /**
@@ -48,9 +50,9 @@ export interface WriterProgram {
 export async function startWriterProgram(
   lab: Lab,
   client: string,
-  { program, path, intervalMs, further = [], operationMs = 0 }: WriterProgram,
+  { program, path, intervalMs, further = [], operationMs = 0, onLine }: WriterProgram,
   zeroMs: number,
-): Promise<RunningWriter> {
+): Promise<RunningWriter & { tell(text: string): void }> {
   const machine = lab.machine(client);
   const lives: Life[] = [];
   /** Writes that the server has acknowledged, even if their operation failed afterwards. */
@@ -68,6 +70,7 @@ export async function startWriterProgram(
     const life: Life = { samples: [], clock: machine.monotonicClock, startedMs: labClock.nowMs(), first };
     const command = perlCommand(program, client, path, intervalMs, lifetimeSeconds, first, ...further);
     const started = await machine.stream(`exec ${command}`, (line, hostMs) => {
+      onLine?.(line, hostMs);
       if (/^A \d+$/.test(line)) owed.add(Number(line.slice(2)));
       const sample = parseSample(line);
       if (sample === undefined) return;
@@ -115,6 +118,9 @@ export async function startWriterProgram(
     },
     get away() {
       return ended && mayEnd;
+    },
+    tell: (text) => {
+      if (!ended) running?.write(text);
     },
     leave: () => {
       mayEnd = true;

@@ -48,7 +48,12 @@ export function verdictSentences(record: RunRecord): string[] {
   const isStallFirst = (harms.length === 0 || isLesser) && check === undefined;
   const unchecked = uncheckedSentence(record);
   const isFailed = record.verdict === 'fail';
+  const applications = record.checks.filter(isOfApplication);
+  const leading = applications.filter(
+    ({ verdict }) => verdict !== 'pass' && harms.length === 0 && check === undefined && !isTooLong(record),
+  );
   return [
+    ...leading.map(({ message }) => sentence(message)),
     isFailed ? '' : unchecked,
     ...(isStallFirst
       ? [...stalls, ...harms, ...incidents]
@@ -59,19 +64,24 @@ export function verdictSentences(record: RunRecord): string[] {
       : failureSentence(record.clients),
     unchecked === '' ? noLossSentence(record) : isFailed ? unchecked : '',
     limitSentence(record),
+    ...applications.filter((each) => !leading.includes(each)).map(({ message }) => sentence(message)),
   ].filter((each) => each !== '');
 }
 
 const lostLock = 'a file lock was lost';
 
+/** The summary always has the whole message of these checks. */
+const isOfApplication = ({ name }: CheckResult): boolean =>
+  name === 'own-client-works' || name === 'load-works';
+
 /** The names of machines and programs keep their case. */
 const sentence = (clause: string): string =>
-  `${clause.replace(/^(?:the|an?|both|fencing|writes|no) /, capitalised)}.`;
+  `${clause.replace(/^(?:the|an?|both|fencing|writes|no|your) /, capitalised)}.`;
 
 /** Returns the failed check that a summary begins with, if neither a stall nor a loss explains the verdict. */
 function leadingCheck(record: RunRecord): CheckResult | undefined {
   if (record.broken !== null || isTooLong(record) || harmSentences(record).length > 0) return undefined;
-  const failed = record.checks.filter(({ verdict }) => verdict === 'fail');
+  const failed = record.checks.filter((each) => each.verdict === 'fail' && !isOfApplication(each));
   return failed.find(({ name }) => name === 'no-failed-operation') ?? failed[0];
 }
 
@@ -84,8 +94,10 @@ export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean 
     ['locks-kept', record.locks?.outcome === 'lost'],
     [leadingCheck(record)?.name, true],
   ]);
-  const isTold = ({ name, verdict }: CheckResult): boolean =>
-    record.broken === null ? told.get(name) === true : verdict === 'unknown';
+  const isTold = (check: CheckResult): boolean =>
+    record.broken === null
+      ? told.get(check.name) === true || isOfApplication(check)
+      : check.verdict === 'unknown';
   return record.checks
     .filter(({ verdict }) => verdict !== 'pass')
     .map((check) => ({ ...check, isTold: isTold(check) }))
@@ -218,9 +230,10 @@ function uncheckedSentence(record: RunRecord): string {
   return why === undefined ? '' : `The data was not fully checked: ${why.split(': ')[0] ?? ''}.`;
 }
 
-function noLossSentence({ clients, unseenLoss }: RunRecord): string {
+function noLossSentence({ clients, unseenLoss, applications }: RunRecord): string {
   const isHarmed = clients.some(({ lost, damaged }) => (lost ?? 0) + (damaged ?? 0) > 0);
   if (isHarmed || clients.every(({ acknowledged }) => acknowledged === 0)) return '';
+  if (applications !== undefined) return 'The built-in writers lost no data.';
   return unseenLoss === undefined
     ? 'No data was lost.'
     : `No loss was found, but the NFS writer of this older run could not see small losses (up to ${unseenLoss} writes of each client).`;

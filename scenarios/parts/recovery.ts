@@ -152,6 +152,36 @@ export async function whileBroken(
   await stage.serviceOn(server);
 }
 
+/** Keeps a standby that still answers from taking writes for a while. Clients should wait no longer than for a dead one. */
+export async function whileStandbyHangs(
+  stage: Stage,
+  fault: Fault,
+  forMs: number,
+  what: string,
+): Promise<void> {
+  const server = await stage.active();
+  const standby = stage.peerOf(server);
+  const outageMs = withoutStandbyMs(stage, standby);
+  await stage.baseline(3000);
+  await stage.window(
+    {
+      name: 'hang',
+      title: `${standby} ${what}`,
+      from: server,
+      cause: 'none',
+      outageMs,
+      outageEnds: 'replication-lost',
+    },
+    async () => {
+      await stage.observe(Math.max(0, forMs - (await stage.inject(fault, standby)).elapsedMs));
+      await stage.heal(fault, standby);
+      await stage.redundant();
+      await writersRecover(stage);
+    },
+  );
+  await stage.serviceOn(server);
+}
+
 /** Breaks each card of the active server that leads to its clients, until the other server has taken over. */
 export async function loseClients(stage: Stage, fault: (nic: string) => Fault, what: string): Promise<void> {
   const victim = await stage.active();

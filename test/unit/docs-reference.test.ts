@@ -7,6 +7,7 @@ import { verbs } from '../../lab/cli/verbs.ts';
 import { namedFaults } from '../../lab/faults/parts/catalogue.ts';
 import { phases } from '../../lab/results/phases.ts';
 import { inFolder, runLab } from './cli/run-lab.ts';
+import { applicationSettings } from '../../lab/stack/application-settings.ts';
 import { expectGeneratedPage } from './generated-page.ts';
 
 interface Setting {
@@ -93,9 +94,15 @@ async function reference(cwd: string): Promise<string[]> {
   );
   for (const { name } of JSON.parse(await printed('list', 'stacks', '--json')) as { name: string }[]) {
     const settings = JSON.parse(await printed('list', 'settings', '--stack', name, '--json')) as Setting[];
-    parts.push(`### ${name}`, settings.map(settingLine).join('\n'));
+    const own = settings.filter((each) => applicationSettings.every((common) => common.name !== each.name));
+    parts.push(`### ${name}`, own.map(settingLine).join('\n'));
   }
-  return parts;
+  return [
+    ...parts,
+    '### Own client and load',
+    'Every stack has these; see [Your own client, and load](own-client.md).',
+    applicationSettings.map(({ name, description }) => `- \`${name}\`: ${escaped(description)}`).join('\n'),
+  ];
 }
 
 describe('docs/reference.md', () => {

@@ -3,6 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { huntText } from '../../../reports/hunt/formats.ts';
 import { actionsFor } from '../../hunt/actions.ts';
 import { remediesFor } from '../../hunt/findings.ts';
+import { suspectsOf } from '../../hunt/openings.ts';
 import { parseShard } from '../../nightly/shard.ts';
 import { huntVerdict, type Harm, type Hunt } from '../../results/hunt.ts';
 import { down } from '../../run/run.ts';
@@ -39,6 +40,7 @@ import {
 import { print, printJson, tell } from '../output.ts';
 import type { GlobalOptions, Program } from '../program.ts';
 import { progressOf } from '../terminal/progress.ts';
+import { findingsOn } from '../twins/built-in-files.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
@@ -167,6 +169,7 @@ export function defineHunt(program: Program, context: CliContext): void {
         );
       const progress = progressOf(context, options);
       await readyHost(context, spec, progress);
+      if (known === undefined) hunt.suspects = suspectsOf(await findingsOn(spec, context));
       const lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
       await saveHunt(folder, hunt);
       const isTemporary = !(await isRunning(spec));

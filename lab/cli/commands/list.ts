@@ -5,6 +5,7 @@ import { labsHome } from '../../run/lab-folder.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { providerCapabilities } from '../../providers/capabilities.ts';
 import type { Stack } from '../../stack.ts';
+import { applicationSettings } from '../../stack/application-settings.ts';
 import { openStore } from '../../store/open-store.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
@@ -142,7 +143,7 @@ function faultRows({ name, summary, options }: NamedFault): Row[] {
 
 function settingRows(stack: Stack): Row[] {
   const listed = stack.settings.filter(({ isOptional, defaults }) => !isOptional || defaults.current !== '');
-  return listed.map(({ name, unit, defaults, description }) => ({
+  return [...listed, ...applicationSettings].map(({ name, unit, defaults, description }) => ({
     name,
     unit: unit ?? '',
     current: defaults.current,

@@ -21,7 +21,9 @@ import { nightProvider, nightRequest, withOwnParts, type NightRequest } from '..
 import { nightView } from '../nights/night-view.ts';
 import {
   configuredOutOption,
+  clientOption,
   jobsOption,
+  loadOption,
   maxStallOption,
   notifyOption,
   repeatOption,
@@ -48,6 +50,8 @@ function nightlyCommand(program: Program) {
     )
     .option('--scenarios <a,b>', 'only these scenarios or files')
     .addOption(setOption)
+    .addOption(clientOption)
+    .addOption(loadOption)
     .addOption(repeatOption)
     .addOption(jobsOption)
     .option(
@@ -164,7 +168,18 @@ async function prepareNight(
 
 /** @throws UsageError for an option that would change what a resumed or repeated night runs */
 function refuseOthers(options: NightOptions): void {
-  const settled = ['stacks', 'scenarios', 'set', 'repeat', 'seed', 'maxStall', 'shard', 'shards'] as const;
+  const settled = [
+    'stacks',
+    'scenarios',
+    'set',
+    'client',
+    'load',
+    'repeat',
+    'seed',
+    'maxStall',
+    'shard',
+    'shards',
+  ] as const;
   const given = settled.find((name) => options[name] !== undefined)?.replace('maxStall', 'max-stall');
   if (options.resume !== undefined && options.failed === true)
     throw new UsageError('--resume and --failed cannot be combined', 'resume the night first, then repeat');

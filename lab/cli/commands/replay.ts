@@ -23,6 +23,7 @@ import { keptHardware, VirtualHardware } from '../../providers/qemu/virtual-time
 import type { Repeat } from '../../run/fault-delay.ts';
 import { labDirectory, labsHome, readDescription } from '../../run/lab-folder.ts';
 import type { Scenario } from '../../scenario.ts';
+import { platformOf } from '../../stack/application-settings.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { providerSettings, readConfig } from '../labs/config.ts';
 import type { RequestedLab } from '../labs/request.ts';
@@ -145,7 +146,7 @@ async function replayOf(
     (record.lab === null ? known.createdAt < record.startedAt : known.createdAt === record.lab.createdAt);
   const today = {
     qemu: (await spec.provider.expectedHost?.())?.host['qemu'],
-    image: isSameLab ? undefined : imageId(spec.stack.platform(edition, spec.settings)),
+    image: isSameLab ? undefined : imageId(platformOf(spec.stack, edition, spec.settings)),
   };
   for (const [what, title] of [
     ['qemu', 'QEMU'],

@@ -5,7 +5,9 @@ import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import {
   editionOption,
+  clientOption,
   jobsOption,
+  loadOption,
   keepFailedOption,
   maxStallOption,
   oneStack,
@@ -39,6 +41,8 @@ export function defineScenario(program: Program, context: CliContext): void {
     .addOption(stackOption)
     .addOption(editionOption)
     .addOption(setOption)
+    .addOption(clientOption)
+    .addOption(loadOption)
     .addOption(repeatOption)
     .addOption(jobsOption)
     .addOption(seedOption)
@@ -57,6 +61,7 @@ export function defineScenario(program: Program, context: CliContext): void {
         ['lab scenario hard-halt --stack ./my-cluster', 'on a twin of your own cluster'],
         ['lab scenario hard-halt --set deadtime=5 --repeat 5', 'median and worst of five runs'],
         ['lab scenario hard-halt --max-stall 30', 'fail if a client waits for more than 30 s'],
+        ['lab scenario hard-halt --load stream', 'while the clients write large files'],
         ["lab scenario 'kill-*'", 'all that apply to the cluster'],
         ['lab scenario hard-halt --repeat 20 --keep-failed', 'run until it fails, then look at the cluster'],
         ['lab scenario --failed', 'repeat what failed last time'],
@@ -72,7 +77,7 @@ export function defineScenario(program: Program, context: CliContext): void {
         return;
       }
       const repeat = repeatOf(options.repeat);
-      const settled = (['edition', 'set', 'seed'] as const).find(
+      const settled = (['edition', 'set', 'seed', 'client', 'load'] as const).find(
         (name) => command.getOptionValueSource(name) === 'cli',
       );
       if (options.failed === true && settled !== undefined)

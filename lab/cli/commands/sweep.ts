@@ -19,7 +19,9 @@ import { listLabs } from '../labs/known-labs.ts';
 import {
   collect,
   editionOption,
+  clientOption,
   jobsOption,
+  loadOption,
   keepFailedOption,
   maxStallOption,
   oneStack,
@@ -58,6 +60,8 @@ export function defineSweep(program: Program, context: CliContext): void {
     .addOption(stackOption)
     .addOption(editionOption)
     .option('--set <name=a,b,c>', 'a setting and the values to try; repeatable', collect)
+    .addOption(clientOption)
+    .addOption(loadOption)
     .addOption(repeatOption)
     .addOption(jobsOption)
     .addOption(seedOption)
@@ -182,14 +186,14 @@ async function sweepSpec(
   options: GlobalOptions & { maxStall?: string | undefined },
   asked: Asked,
 ): Promise<LabSpec> {
-  const { edition } = asked;
+  const { edition, client, load } = asked;
   const known =
     asked.stack === undefined
       ? (await labRequest(context, options, { edition })).spec
       : await stackFrom(asked.stack, context);
   const stack = known.ownStack?.file ?? known.stack.name;
   const name = options.name ?? `sweep-${known.stack.name}`.slice(0, 31);
-  return (await labRequest(context, { ...options, name }, { stack, edition })).spec;
+  return (await labRequest(context, { ...options, name }, { stack, edition, client, load })).spec;
 }
 
 /** @throws HostError if there is a lab with this name, which the sweep would remove */

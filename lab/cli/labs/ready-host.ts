@@ -16,6 +16,7 @@ import type { LabSpec } from '../../run/spec.ts';
 import type { CliContext } from '../context.ts';
 import { ensureRunsOn } from '../../stack/arm-support.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
+import { readClientFiles } from '../../writers/client-files.ts';
 import { standInText } from '../../results/twin-facts.ts';
 
 /**
@@ -24,6 +25,7 @@ import { standInText } from '../../results/twin-facts.ts';
  */
 export async function readyHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
   ensurePossible(spec);
+  await readClientFiles(spec.settings, context.cwd);
   await rememberHome(context, spec.home);
   await spec.stack.audit?.();
   for (const each of spec.stack.twin?.(spec.settings).standIns ?? [])

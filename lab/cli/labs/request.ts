@@ -7,11 +7,12 @@ import { labsHome, type KnownLab, type LabDescription } from '../../run/lab-fold
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Edition } from '../../plans/plan.ts';
 import type { LabSpec } from '../../run/spec.ts';
+import { allSettingsOf, isOfRun } from '../../stack/application-settings.ts';
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import { configFile, providerSettings, readConfig, type LabConfig } from './config.ts';
 import type { CliContext } from '../context.ts';
-import { assignments, choiceOf, maxStallOf } from '../options.ts';
+import { applicationsOf, assignments, choiceOf, maxStallOf, type ApplicationOptions } from '../options.ts';
 import type { GlobalOptions } from '../program.ts';
 import { askedProvider } from './provider-choice.ts';
 import { openProvider, stackNamed } from '../registry.ts';
@@ -19,7 +20,7 @@ import { stackAt, stackFrom, type ChosenStack } from '../scenarios/own-stack.ts'
 import { ensureTrusted } from '../scenarios/trusted-file.ts';
 
 /** Options that choose the stack and its settings. */
-export interface Asked {
+export interface Asked extends ApplicationOptions {
   /** Values of a run that is repeated. Those that the stack has overrule lab.yaml and `recommended=on`. */
   recorded?: LabDescription['settings'];
   stack?: string | undefined;
@@ -80,7 +81,9 @@ export async function labRequest(
     existing.description.stack === stack.name &&
     existing.description.ownStack?.plan === chosen.ownStack?.plan &&
     asksNothing(asked, config, chosen);
-  const { edition, settings } = keepsSettings ? existing.description : resolved;
+  const { edition, settings: kept } = keepsSettings ? existing.description : resolved;
+  const ofRun = Object.entries(resolved.settings).filter(([setting]) => isOfRun(setting));
+  const settings = { ...kept, ...Object.fromEntries(ofRun) };
   return { spec: { home, name, provider, maxStallSeconds, ...chosen, edition, settings }, provider: choice };
 }
 
@@ -165,7 +168,9 @@ async function stackOfLab({ description, directory }: KnownLab, context: CliCont
 
 function asksNothing(asked: Asked, config: LabConfig, chosen: ChosenStack): boolean {
   const configured = appliesTo(config, chosen) && (config.settings ?? config.edition) !== undefined;
-  return asked.edition === undefined && (asked.set ?? []).length === 0 && !configured;
+  return (
+    asked.edition === undefined && Object.keys(assignments(asked.set ?? [])).every(isOfRun) && !configured
+  );
 }
 
 /** Settings and edition of lab.yaml belong to its stack; without one, to every stack. */
@@ -180,7 +185,7 @@ function resolve(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequ
   const configured =
     own === undefined ? {} : checkedSettings(stack, own.settings ?? {}, own.lineOf, ['settings']);
   const recorded = Object.entries(asked.recorded ?? {}).filter(([name]) =>
-    stack.settings.some((each) => each.name === name),
+    allSettingsOf(stack).some((each) => each.name === name),
   );
   return {
     ...chosen,
@@ -189,6 +194,7 @@ function resolve(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequ
       ...configured,
       ...Object.fromEntries(recorded),
       ...assignments(asked.set ?? []),
+      ...applicationsOf(asked),
     }),
   };
 }

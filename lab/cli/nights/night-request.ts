@@ -9,7 +9,7 @@ import type { Provider } from '../../provider.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, readConfig } from '../labs/config.ts';
 import type { CliContext } from '../context.ts';
-import { assignments, defaultOut, maxStallOf, repeatOf, seedOf } from '../options.ts';
+import { applicationsOf, assignments, defaultOut, maxStallOf, repeatOf, seedOf } from '../options.ts';
 import type { GlobalOptions } from '../program.ts';
 import { askedProvider } from '../labs/provider-choice.ts';
 import { openProvider, scenarios, stacks } from '../registry.ts';
@@ -41,12 +41,13 @@ export async function nightRequest(
   const budgetAt = options.budget === undefined ? `${lineOf(['budget'])}: budget` : '--budget';
   const stacks = listOf(options.stacks, '--stacks');
   const scenarios = listOf(options.scenarios, '--scenarios');
+  const set = { ...assignments(options.set ?? []), ...applicationsOf(options) };
   return {
     read,
     choice: {
       ...(stacks === undefined ? {} : { stacks }),
       ...(scenarios === undefined ? {} : { scenarios }),
-      ...(options.set === undefined ? {} : { set: assignments(options.set) }),
+      ...(Object.keys(set).length === 0 ? {} : { set }),
       ...(options.repeat === undefined ? {} : { repeats: repeatOf(options.repeat) }),
     },
     out: resolve(context.cwd, options.out ?? config.out ?? defaultOut),

@@ -1,6 +1,7 @@
 import { UsageError } from '../../util/errors.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { Scenario } from '../../scenario.ts';
+import { whyNoLoad } from '../../stack/application-settings.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { stacks } from '../registry.ts';
 
@@ -13,6 +14,9 @@ export function whyUnsuited(scenario: Scenario, { stack, edition, settings }: Cl
 
 /** @throws UsageError if the scenario does not apply to the cluster; the hint names stacks to which it does */
 export function ensureSuited(scenario: Scenario, cluster: Cluster): void {
+  const noLoad = whyNoLoad(cluster.stack, cluster.settings);
+  if (noLoad !== undefined)
+    throw new UsageError(`--load does not apply to ${cluster.stack.name}: ${noLoad}`, 'use --client instead');
   const reason = whyUnsuited(scenario, cluster);
   if (reason === undefined) return;
   const suited = stacks.filter((stack) => {

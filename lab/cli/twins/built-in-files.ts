@@ -1,7 +1,28 @@
+import { answersOn } from '../../audit/ask/answers.ts';
+import { audit } from '../../audit/audit.ts';
 import type { Collected } from '../../own-cluster/input/collect.ts';
 import { kindOf } from '../../own-cluster/input/file-kinds.ts';
 import type { Source } from '../../own-cluster/source.ts';
+import { LabError } from '../../util/errors.ts';
+import type { CliContext } from '../context.ts';
 import type { PlanRequest } from '../labs/request.ts';
+import { tell } from '../output.ts';
+import { openCluster } from './open-cluster.ts';
+
+/** Returns what the audit finds in the files of any stack; nothing, with a note, if it cannot read them. */
+export async function findingsOn(request: PlanRequest, context: CliContext): Promise<{ id: string }[]> {
+  const { stack, settings } = request;
+  await stack.audit?.();
+  if (stack.twin !== undefined) return stack.twin(settings).findings ?? [];
+  try {
+    const { cluster, tools } = await openCluster(filesOfStack(request), context);
+    return audit(cluster, await Promise.all(cluster.configurations.map((each) => answersOn(each, tools))));
+  } catch (error) {
+    if (!(error instanceof LabError) || context.signal.aborted) throw error;
+    tell(context, `note: going on without an audit: ${error.message}`);
+    return [];
+  }
+}
 
 /** Returns the files that a stack writes to its first server, as if a user had collected them there. */
 export function filesOfStack({ stack, edition, settings }: PlanRequest): Collected {

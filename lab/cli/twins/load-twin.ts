@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { twinOf } from '../../../provisioners/twin/stack.ts';
 import { withDefault } from '../../../provisioners/twin/tunables.ts';
 import type { Stack } from '../../stack.ts';
+import { applicationSettings } from '../../stack/application-settings.ts';
 import { rememberFile } from '../../stack/settings-command.ts';
 import { checkedSettings } from '../../stack/settings.ts';
 import { UsageError } from '../../util/errors.ts';
@@ -38,6 +39,12 @@ export async function twinFrom(
     packages: await ownPackages(config, cwd),
   });
   const given = own === undefined ? {} : checkedSettings(twin, own.settings ?? {}, own.lineOf, ['settings']);
+  const ofClient = applicationSettings.find((each) => each.name in given);
+  if (own !== undefined && ofClient !== undefined && path !== cwd)
+    throw new UsageError(
+      `${own.lineOf(['settings'])} of ${path} sets ${ofClient.name}, which is no part of a cluster`,
+      'move it to the lab.yaml of the working folder',
+    );
   return {
     ...twin,
     settings: twin.settings.map((each) =>

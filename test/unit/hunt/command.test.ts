@@ -199,7 +199,7 @@ describe('a scenario in YAML', () => {
 
   for (const [step, message] of [
     ['{ do: power-of, on: active }', /line 2: unknown action 'power-of'[^]*power-off/],
-    ['{ do: halt, on: nfs01 }', /line 2: .*active/],
+    ['{ do: halt, on: actve }', /unknown machine 'actve'/],
     ['{ do: halt, on: active, wiat: 1 }', /line 2: unknown key[^]*wait/],
     ['{ do: delay, on: active, with: { ms: soon } }', /delay: .*must be a number/],
   ] as const)

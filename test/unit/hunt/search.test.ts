@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { findingsIn, shrunk } from '../../../lab/hunt/findings.ts';
 import { actions, actionsFor, fits } from '../../../lab/hunt/actions.ts';
 import { namedFaults } from '../../../lab/faults/parts/catalogue.ts';
+import { suspectsOf } from '../../../lab/hunt/openings.ts';
 import { search, type Setup } from '../../../lab/hunt/search.ts';
 import type { Step } from '../../../lab/results/hunt-steps.ts';
 import type { Try } from '../../../lab/results/hunt.ts';
@@ -74,6 +75,17 @@ describe('the search of a hunt, on a simulated cluster', () => {
     ]);
   });
 
+  it('begins with what the audit suspects, then keeps the mount busy, and repeats neither', async () => {
+    const suspects = suspectsOf([{ id: 'stale-takeover' }, { id: 'unwatched' }, { id: 'no-fencing' }]);
+    const tries = await hunt(60, { suspects });
+    const words = tries.map(({ steps }) => steps.map((step) => step.do).join(', '));
+    expect(words.slice(0, 3)).to.deep.equal(['port-cut, power-off', 'partition', 'busy-mount, move']);
+    expect(findingsIn(tries).find(({ harm }) => harm.cause === causes.stale)?.firstTry).to.equal(1);
+    expect(new Set(stepsOf(tries)).size).to.equal(60);
+    const chosen = await hunt(1, { suspects, actions: ['partition', 'power-off'] });
+    expect(chosen[0]?.steps[0]?.do).to.equal('partition');
+  });
+
   it('goes on from a fault that shows in no state', async () => {
     const tries = await hunt(30, { actions: ['fence-device', 'power-off'] });
     expect(tries.map(({ steps }) => steps.map((step) => `${step.do} ${step.on}`).join(', '))).to.include(
@@ -114,7 +126,7 @@ describe('the search of a hunt, on a simulated cluster', () => {
     expect(
       await failureOf(search(setup, { run, goesOn: () => Promise.resolve(true) }, tries)),
     ).to.have.property('message', 'stop');
-    expect(tries.slice(0, 2).map(({ steps }) => steps[0]?.do)).to.deep.equal(['partition', 'power-off']);
+    expect(tries.slice(0, 2).map(({ steps }) => steps[0]?.do)).to.deep.equal(['busy-mount', 'slow-disk']);
   });
 });
 

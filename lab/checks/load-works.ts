@@ -1,0 +1,34 @@
+import type { Check } from '../check.ts';
+import { isInCall, throughputOf } from '../results/applications.ts';
+import { count } from '../util/counted.ts';
+import { judgeCalls } from './parts/judge-calls.ts';
+
+/** No call of the load failed, unless the scenario filled the disk. Its message has the throughput. */
+export const loadWorks: Check = {
+  name: 'load-works',
+  judge(record) {
+    const { applications = [], windows, faults } = record;
+    const loads = applications.filter(({ kind }) => kind !== 'own');
+    const faultMs = faults[0]?.injectedMs ?? undefined;
+    const rate = (startMs: number, endMs: number, isSteady: boolean, when: string): string[] => {
+      const each = loads.map((load) => throughputOf(load, { startMs, endMs }, isSteady));
+      const kib = each.reduce<number>((sum, bytes) => sum + (bytes ?? NaN), 0) / 1024;
+      return Number.isNaN(kib) ? [] : [`${count(Math.round(kib))} KiB/s ${when}`];
+    };
+    const rates = [
+      ...rate(0, Math.min(faultMs ?? Infinity, windows[0]?.startMs ?? Infinity), true, 'before'),
+      ...windows.flatMap(({ name, startMs, endMs }) => rate(startMs, endMs, false, `during ${name}`)),
+      ...rate(windows.at(-1)?.endMs ?? Infinity, Infinity, true, 'afterwards'),
+    ];
+    const writing = loads.filter((load) => isInCall(load, faultMs ?? -1)).map(({ client }) => client);
+    const more = [
+      ...(rates.length === 0 ? [] : [`together the clients wrote ${rates.join(', ')}`]),
+      ...(faultMs === undefined
+        ? []
+        : [`in a write at the first fault: ${writing.join(', ') || 'no client'}`]),
+    ];
+    const mayFail = faults.some(({ name }) => name === 'disk-full');
+    return judgeCalls('the load', loads, record, { mayFail, wrong: [], more });
+  },
+};
+

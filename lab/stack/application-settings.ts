@@ -1,0 +1,107 @@
+import { z } from 'zod';
+import type { Edition } from '../plans/plan.ts';
+import type { Platform } from '../platforms/platform.ts';
+import type { Setting, Settings, Stack, Workload } from '../stack.ts';
+
+const command = z.string('must be text for a shell').trim().min(1).max(10_000);
+const wholeNumber = (least: number, most: number): z.ZodType<number> => {
+  const rule = `must be a whole number from ${least} to ${most}`;
+  return z.coerce.number(rule).int(rule).min(least, rule).max(most, rule);
+};
+/** A list in YAML, or a text with separators. It is kept as a text with commas. */
+const listOf = (separator: RegExp, entry: z.ZodType<string, string>): z.ZodType<string> =>
+  z
+    .union([z.array(z.string()), z.string().transform((text) => text.trim().split(separator))])
+    .pipe(z.array(entry).min(1))
+    .transform((entries) => entries.join(','));
+
+export const applicationDefaults = { intervalMs: 500, timeoutSeconds: 120 };
+
+const described: [name: string, description: string, schema: Setting['schema']][] = [
+  ['client.command', 'Your own client: a command that lab repeats on each client.', command],
+  [
+    'client.files',
+    'Files or folders that it needs, relative to the working folder.',
+    listOf(/\s*,\s*/, z.string().regex(/^[^,]+$/, 'must be paths without a comma')),
+  ],
+  [
+    'client.packages',
+    'Debian packages that it needs.',
+    listOf(/[\s,]+/, z.string().regex(/^[a-z0-9][a-z0-9+.-]*[a-z0-9+]$/, 'must be names of Debian packages')),
+  ],
+  ['client.verify', 'A command that checks its data at the end.', command],
+  [
+    'client.intervalMs',
+    `Shortest time between the starts of two calls; by default ${applicationDefaults.intervalMs}.`,
+    wholeNumber(10, 60_000),
+  ],
+  [
+    'client.wait',
+    `Seconds to wait for its first success, its last one, and the check; by default ${applicationDefaults.timeoutSeconds}.`,
+    wholeNumber(1, 3000),
+  ],
+  [
+    'client.mayFail',
+    'With on, failed calls only count towards its stall.',
+    z.union([z.boolean(), z.stringbool()], 'must be on or off'),
+  ],
+  [
+    'load',
+    'Load on each client: files writes small files, stream writes large ones.',
+    z.enum(['files', 'stream'], 'must be files or stream'),
+  ],
+  [
+    'load.rate',
+    'KiB per second on each client; by default little on emulated machines.',
+    wholeNumber(1, 1_000_000),
+  ],
+];
+
+/** Every stack takes these. They choose the applications that run beside the built-in writers. */
+export const applicationSettings: readonly Setting[] = described.map(([name, description, schema]) => ({
+  ...{ name, description, schema },
+  defaults: { period: '', current: '' },
+  isOptional: true,
+}));
+
+export function allSettingsOf({ settings }: Pick<Stack, 'settings'>): Setting[] {
+  const others = applicationSettings.filter(({ name }) => settings.every((own) => own.name !== name));
+  return [...settings, ...others];
+}
+
+/** Returns true for a setting that can change without building the cluster again. */
+export function isOfRun(name: string): boolean {
+  return name !== 'client.packages' && applicationSettings.some((each) => each.name === name);
+}
+
+export function ofCluster(settings: Settings): Settings {
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => !isOfRun(name)));
+}
+
+/** Returns a message for each setting that would have no effect. */
+export function unusedOf(settings: Settings): string[] {
+  return applicationSettings.flatMap(({ name }) => {
+    const needed = name.startsWith('load') ? 'load' : 'client.command';
+    return name in settings && isOfRun(name) && !(needed in settings) ? `${name} needs ${needed}` : [];
+  });
+}
+
+/** Returns the guest system of a cluster, with the packages of the user's client. */
+export function platformOf(stack: Stack, edition: Edition, settings: Settings): Platform {
+  const platform = stack.platform(edition, settings);
+  const { image, addsTo = platform } = platform;
+  const asked = String(settings['client.packages'] ?? '').split(',');
+  const added = asked.filter((name) => name !== '' && image?.packages.includes(name) !== true).sort();
+  return image === undefined || added.length === 0
+    ? platform
+    : { ...platform, addsTo, image: { ...image, packages: [...image.packages, ...added] } };
+}
+
+export const isMounted = ({ kind }: Workload): boolean => kind.endsWith('-append');
+
+/** Returns why the load that was asked for cannot run on a cluster. */
+export function whyNoLoad(stack: Stack, settings: Settings): string | undefined {
+  if (!('load' in settings)) return undefined;
+  const workloads = stack.services?.(settings).map(({ workload }) => workload) ?? [stack.workload(settings)];
+  return workloads.some(isMounted) ? undefined : 'the load writes files, and its clients mount nothing';
+}

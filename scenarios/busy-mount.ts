@@ -1,0 +1,52 @@
+import { busyMount } from '../lab/faults/busy-mount.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { writersRecover } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+export const busyMountScenario: Scenario = {
+  name: 'busy-mount',
+  title: 'An operator moves the service while a program outside the cluster keeps using its file system',
+  question: 'What happens to a planned move if the file system cannot be unmounted?',
+  needs: ['power'],
+  unsuited: unsuitedWhere(({ replication }) =>
+    replication.mountPoint.startsWith('/') ? undefined : 'its servers mount no file system',
+  ),
+
+  async run(stage) {
+    const { moves, replication, clearFailures } = stage.anatomy();
+    const server = await stage.active();
+    const busy = busyMount(replication.mountPoint);
+    await stage.baseline(3000);
+    await stage.inject(busy, server);
+    await stage.window(
+      { name: 'move', title: `${server} hands the service over`, from: server, cause: 'planned' },
+      async () => {
+        await stage.order(moves.standby(server));
+        await stage.rest();
+        await stage.heal(busy, server);
+        // Without fencing, Pacemaker does nothing more after a failed stop.
+        if (stage.state().servers[server]?.failed === true && clearFailures !== undefined)
+          await stage.order(clearFailures(server));
+        await writersRecover(stage);
+      },
+    );
+    await stage.window(
+      {
+        name: 'repair',
+        title: `${server} may have the service again`,
+        from: stage.peerOf(server),
+        cause: 'none',
+        mayMove: true,
+      },
+      async () => {
+        await stage.redundant();
+        if (moves.forget !== undefined) await stage.order(moves.forget(server));
+        await stage.settled();
+        await writersRecover(stage);
+      },
+    );
+  },
+
+  checks: usualChecks,
+};

@@ -1,0 +1,22 @@
+import { largeFrames } from '../lab/faults/large-frames.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { named } from '../lab/util/did-you-mean.ts';
+import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { whileStandbyHangs } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+export const largeFramesScenario: Scenario = {
+  name: 'large-frames',
+  title:
+    'For 90 s, the standby loses the large frames of the replication, as behind a switch with too small an MTU',
+  question: 'How long do clients wait if pings and heartbeats pass, but data does not?',
+  needs: [],
+  unsuited: withoutReplicatedWrites,
+
+  async run(stage) {
+    const { cidr } = named('network', stage.anatomy().networks.replication, stage.topology.networks);
+    await whileStandbyHangs(stage, largeFrames(cidr, 1000), 90_000, 'loses large frames');
+  },
+
+  checks: usualChecks,
+};

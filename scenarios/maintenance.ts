@@ -1,0 +1,56 @@
+import type { Scenario } from '../lab/scenario.ts';
+import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { othersThan, writersRecover } from './parts/recovery.ts';
+import { withoutFault } from './parts/usual-checks.ts';
+
+const mode = 'crm_attribute --name maintenance-mode';
+
+export const maintenance: Scenario = {
+  name: 'maintenance',
+  title: 'In maintenance mode, Corosync and Pacemaker are restarted on one server after the other',
+  question:
+    'Can the cluster software be updated while the service runs, and does it leave the service alone afterwards?',
+  needs: [],
+  unsuited: unsuitedWhere(({ clusterService }) =>
+    clusterService === 'pacemaker' ? undefined : 'only Pacemaker has a maintenance mode',
+  ),
+
+  async run(stage) {
+    const server = await stage.active();
+    await stage.baseline(3000);
+    await stage.window(
+      { name: 'maintenance', title: 'the cluster software restarts', from: server, cause: 'none' },
+      async () => {
+        await stage.order({
+          node: server,
+          title: 'the operator begins the maintenance',
+          command: `${mode} --update true && crm_resource --wait`,
+        });
+        for (const node of [...othersThan(stage, server), server]) {
+          await stage.order({
+            node,
+            title: `the operator restarts the cluster software on ${node}`,
+            command: 'systemctl stop pacemaker corosync && systemctl start corosync pacemaker',
+          });
+          await stage.see({
+            node,
+            what: `${node} to be a member again`,
+            command: 'crmadmin --status "$(crm_node --name)" 2>&1',
+            prints: /S_IDLE|S_NOT_DC/,
+          });
+        }
+        await stage.order({
+          node: server,
+          title: 'the operator ends the maintenance',
+          command: `crm_resource --wait && ${mode} --delete && crm_resource --wait`,
+        });
+        await stage.settled();
+        await writersRecover(stage);
+      },
+    );
+    await stage.redundant();
+    await stage.serviceOn(server);
+  },
+
+  checks: withoutFault,
+};

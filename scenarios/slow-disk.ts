@@ -1,0 +1,32 @@
+import { slowDisk } from '../lab/faults/slow-disk.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { whileBroken } from './parts/recovery.ts';
+import { usualChecks } from './parts/usual-checks.ts';
+
+const [latencyMs, forMs] = [1000, 40_000];
+
+export const slowDiskScenario: Scenario = {
+  name: 'slow-disk',
+  title: `For ${forMs / 1000} s, each request to the disk of the active server takes ${latencyMs / 1000} s`,
+  question: 'Does a slow disk only delay writes, or do monitors time out and move the service?',
+  needs: [],
+  unsuited: withoutReplicatedWrites,
+
+  async run(stage) {
+    const server = await stage.active();
+    await whileBroken(stage, server, {
+      fault: slowDisk(stage.anatomy().replication.backingDisk, latencyMs),
+      forMs,
+      // One write needs several requests: data, journal, the metadata of DRBD, and flushes.
+      window: {
+        name: 'slow',
+        title: `the disk of ${server} is slow`,
+        outageMs: 15 * latencyMs,
+        eachOutageMs: 0,
+      },
+    });
+  },
+
+  checks: usualChecks,
+};
