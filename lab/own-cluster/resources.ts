@@ -6,7 +6,7 @@ import { isOn, optionOf, secondsOf, valueOf, type Option } from './source.ts';
 
 /** What a resource does, by the name of its agent, script or unit. */
 const kinds = {
-  address: /^(?:IPaddr2?|azure-lb)$/,
+  address: /^(?:IPaddr2?|azure-lb|aws-vpc-move-ip)$/,
   drbd: /^(?:drbd|drbddisk)$/,
   volumes: /^LVM(?:-activate)?$/,
   filesystem: /^Filesystem$/,

@@ -44,6 +44,7 @@ export function designOf(given: Cluster, options: TwinOptions, standIn: Input['s
     file: cib?.source.file ?? haresources?.[0]?.at.file ?? keepalived?.source.file ?? sources[0]?.file ?? '',
     line: 1,
   };
+  ensureSupported(cluster);
   const kind = managerOf(configuration);
   if (kind === undefined)
     throw new NoTwinError(
@@ -55,7 +56,6 @@ export function designOf(given: Cluster, options: TwinOptions, standIn: Input['s
   const system = systems[options.system ?? (isNewer ? 'debian-13' : 'debian-12')];
   const input = { configuration, options, system, start, standIn };
   reportSystem(input);
-  ensureSupported(configuration);
   const layout = layoutOf(cluster, input);
   const used = usedServices(layout);
   const clients = used.flatMap(({ usage }) => usage.clients);

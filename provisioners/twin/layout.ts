@@ -40,7 +40,7 @@ export function layoutOf(cluster: Cluster, input: Input): Layout {
   const networks = networksOf(input, servers, address);
   const services = [first];
   for (const other of resourcesOf(configuration, 'address').filter(
-    (each) => ipOf(each) !== '' && each !== address,
+    (each) => ipOf(each) !== '' && ipOf(each) !== ipOf(address),
   )) {
     const own = movingWith(configuration, other);
     const isUsable = hasData(own) && !services.some((each) => each.group.includes(other));
@@ -76,7 +76,9 @@ function hasData(group: readonly Resource[]): boolean {
 }
 
 function serviceAddress({ configuration, options, start }: Input): Resource {
-  const all = resourcesOf(configuration, 'address');
+  // The agent of a cloud often only routes an address that IPaddr2 sets.
+  const isSet = ({ type }: Resource): number => Number(type.startsWith('IPaddr'));
+  const all = resourcesOf(configuration, 'address').toSorted((a, b) => isSet(b) - isSet(a));
   const chosen =
     options.address === undefined
       ? (all.find((each) => ipOf(each) !== '' && hasData(movingWith(configuration, each))) ?? all[0])

@@ -1,8 +1,9 @@
 import { selfReplicating } from '../../lab/audit/needs.ts';
 import { clusterFileSystems } from '../../lab/audit/storage.ts';
-import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Cluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
-import { isBelow, isPromotable, minorOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { reactorManages } from '../../lab/own-cluster/input/collect.ts';
+import { isBelow, isPromotable, managerOf, minorOf, movingWith, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { hasSharedData } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
@@ -64,9 +65,27 @@ export function replicatedFor(
 }
 
 /** Names the limits that no further file would lift, before anything is missed. */
-export function ensureSupported(configuration: Configuration): void {
+export function ensureSupported({ configurations: [configuration], unchecked }: Cluster): void {
+  const reactor = unchecked.find(({ text }) => text === reactorManages);
+  if (reactor !== undefined && managerOf(configuration) === undefined)
+    throw new NoTwinError(reactor.at, 'twins have no drbd-reactor', 'they run Pacemaker, heartbeat or keepalived');
+  const guest = resourcesOf(configuration).find(({ type }) => /^(?:VirtualDomain|Xen|xendomains)$/.test(type));
+  const has = (...kinds: ResourceKind[]): boolean => resourcesOf(configuration, ...kinds).length > 0;
+  if (guest !== undefined && !has('filesystem', 'lun'))
+    throw new NoTwinError(
+      guest.at,
+      `${guest.id} is a virtual machine on a raw device, and twins keep their data on a file system or a LUN`,
+      'the stack heartbeat-lenny-vm shows the failover of a virtual machine',
+    );
+  const { needs9 } = configuration.drbd ?? {};
+  if (needs9 !== undefined)
+    throw new NoTwinError(
+      needs9.at,
+      'only DRBD 9 can do what this line asks for, and twins have DRBD 8.4',
+      'remove it in a copy of the files, if you want to see the cluster without it',
+    );
   const [own] = selfReplicating(configuration).filter(isPromotable);
-  if (own !== undefined && resourcesOf(configuration, 'drbd', 'filesystem', 'lun').length === 0)
+  if (own !== undefined && !has('drbd', 'filesystem', 'lun'))
     throw new NoTwinError(
       own.at,
       `${own.id} replicates itself`,
@@ -87,13 +106,7 @@ export function storageOf(
   group: readonly Resource[],
 ): Storage {
   const { configuration, start } = input;
-  const { onlyIn9, needs9 } = configuration.drbd ?? {};
-  if (needs9 !== undefined)
-    throw new NoTwinError(
-      needs9.at,
-      'only DRBD 9 can do what this line asks for, and twins have DRBD 8.4',
-      'remove it in a copy of the files, if you want to see the cluster without it',
-    );
+  const onlyIn9 = configuration.drbd?.onlyIn9;
   if (onlyIn9 !== undefined)
     input.standIn(
       onlyIn9.at,

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { serversOf, Topology } from '../../machines/topology.ts';
@@ -86,7 +87,8 @@ const StackShape = strictShape({
  */
 export async function stackFrom(text: string, context: CliContext, namedIn?: string): Promise<ChosenStack> {
   const { cwd } = context;
-  if (!isPath(text)) return { stack: stackNamed(text) };
+  const isFolder = !stacks.some(({ name }) => name === text) && text !== '' && existsSync(resolve(cwd, text));
+  if (!isPath(text) && !isFolder) return { stack: stackNamed(text) };
   if (namedIn !== undefined)
     ensureTrusted(resolve(cwd, namedIn), text, `if you trust it, name it on the command line: ${text}`);
   const file = resolve(cwd, text);

@@ -36,6 +36,8 @@ const mib = 1024 * 1024;
 
 const targetOf = (file: string, link: string): string => posix.join(posix.dirname(file), link);
 
+export const reactorManages = 'drbd-reactor manages a service, and lab does not check its files';
+
 export const collectHint = "'lab collect <host>...' copies the files from the servers";
 
 /**
@@ -86,7 +88,7 @@ export async function collect(path: string): Promise<Collected> {
       collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
     else if (content === ofReactor)
       collected.unchecked.push({
-        text: 'drbd-reactor manages a service, and lab does not check its files',
+        text: reactorManages,
         at,
       });
     else if (sources.length === 0) collected.others.push({ file, content });

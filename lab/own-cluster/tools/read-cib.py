@@ -1,5 +1,6 @@
 # Turns a configuration of Pacemaker (XML of any age, text of crmsh, or commands of pcs) into today's XML. Also asks crm_verify for
 # errors, and the agents and daemons for the options that they know.
+import copy
 import re
 from concurrent.futures import ThreadPoolExecutor
 
@@ -109,6 +110,21 @@ def from_pcs():
         numbers = [each['number'] for each in refused]
 
 
+# Puts a copy with ids of its own in the place of each reference, as Pacemaker reads it. A pair keeps its own name.
+def resolve(configuration):
+    known = {(each.tag, each.get('id')): each for each in configuration.iter()}
+    references = [each for each in configuration.iter() if (each.tag, each.get('id-ref', '')) in known]
+    # The list grows by the references in the copies. The limit ends a circle of them.
+    for number, each in zip(range(10000), references):
+        other = copy.deepcopy(known[each.tag, each.attrib.pop('id-ref')])
+        for part in other.iter():
+            if 'id' in part.attrib:
+                part.set('id', f"{part.get('id')}-ref{number}")
+        each.attrib = {**other.attrib, **each.attrib}
+        each[:] = other
+        references.extend(part for part in each.iter() if (part.tag, part.get('id-ref', '')) in known)
+
+
 def parameters(program, action):
     if not os.access(program, os.X_OK):
         return None
@@ -132,6 +148,7 @@ if 'validate-with' not in request['text'] and 'schema validation' in run('crm_ve
     if run('cibadmin', '--upgrade', '--force', CIB_file='/tmp/old.xml').returncode == 0:
         os.replace('/tmp/old.xml', cib)
 configuration = ElementTree.parse(cib).find('configuration')
+resolve(configuration)
 agents = {f"ocf:{each.get('provider')}:{each.get('type')}" for each in configuration.iter() if each.get('class') == 'ocf'}
 with ThreadPoolExecutor(4) as pool:
     verified = pool.submit(run, 'crm_verify', '-V', '--xml-file', cib)

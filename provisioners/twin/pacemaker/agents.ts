@@ -26,6 +26,7 @@ const foreign: Partial<Record<ResourceKind, RegExp>> = {
 export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
   const { id, agent, type, at, params } = resource;
   const kind = kindOf(resource);
+  const isOfCloud = kind === 'address' && !type.startsWith('IPaddr');
   const tell = (text: string): void => {
     layout.standIn(at, `${id}: ${text}`);
   };
@@ -55,16 +56,18 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
         ? `the lab's power switch replaces ${type}, with your delays. It needs no network, and switches at once unless you set fence.actSeconds.`
         : 'no server of the twin writes a crash dump, so this device fails after its timeout.',
     );
-  } else if (type === 'azure-lb' && resource === layout.address) {
+  } else if (isOfCloud && resource === layout.address) {
     removePairs(primitive, () => true);
     setPairs(setAgent(primitive, 'ocf:heartbeat:IPaddr2'), { ip: layout.networks.service });
     tell(
-      `the address ${layout.networks.service} replaces the load balancer, whose probes add to a real stall.`,
+      type === 'azure-lb'
+        ? `the address ${layout.networks.service} replaces the load balancer, whose probes add to a real stall.`
+        : 'an ordinary address stands in. The calls to the cloud add to a real stall.',
     );
   } else if (kind === 'other' && unit !== undefined) {
     removePairs(primitive, () => true);
     setAgent(primitive, `systemd:${unit}`);
-  } else if (kind === 'other' || type === 'azure-lb') {
+  } else if (kind === 'other' || isOfCloud) {
     removePairs(primitive, () => true);
     setAgent(
       primitive,

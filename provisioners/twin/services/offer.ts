@@ -1,5 +1,5 @@
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
-import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import { exportsOf, kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import type { TwinOptions } from '../../../lab/own-cluster/twin-options.ts';
 import { NoTwinError, type Input } from '../input.ts';
 import { doesNothing } from '../own-scripts.ts';
@@ -36,6 +36,8 @@ export function offerOf(
       .slice(0, 1)
       .map((resource) => ({ use, resource })),
   );
+  // An NFS server without an export is of no use to clients.
+  if (offered[0]?.use === 'nfs' && exportsOf(input.configuration).length === 0) offered.push(...offered.splice(0, 1));
   const use = clients ?? (port === undefined ? (offered[0]?.use ?? 'records') : 'connect');
   if (use === 'records') return { use, resource: group.findLast((each) => doesNothing(input, each)), number };
   const resource = offered.find((each) => each.use === use)?.resource;
