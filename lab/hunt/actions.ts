@@ -1,6 +1,6 @@
 import type { Role, Step } from '../results/hunt-steps.ts';
 import type { Moment } from '../results/hunt.ts';
-import type { Anatomy } from '../stack/fault-targets.ts';
+import { hasReplicas, type Anatomy } from '../stack/fault-targets.ts';
 
 /** What a step can do. Those that tell most about a cluster come first. Only `disk-full` is left out: every cluster fails writes then. */
 export const actions: readonly Step[] = [
@@ -50,9 +50,11 @@ export const actions: readonly Step[] = [
 ];
 
 /** Returns the names of the actions that make sense on a cluster. */
-export function actionsFor({ sharedDisk, fences, sbd }: Anatomy): string[] {
+export function actionsFor(anatomy: Anatomy): string[] {
+  const { fences, sbd, replication } = anatomy;
   const without = [
-    ...(sharedDisk === undefined ? [] : ['port-cut', 'disk-error', 'disk-stall', 'slow-disk', 'reattach']),
+    ...(replication.mountPoint === '' ? ['busy-mount', 'busy-device'] : []),
+    ...(hasReplicas(anatomy) ? [] : ['port-cut', 'disk-error', 'disk-stall', 'slow-disk', 'reattach']),
     ...(fences && sbd === undefined ? [] : ['fence-device']),
   ];
   return [...new Set(actions.map((each) => each.do))].filter((name) => !without.includes(name));

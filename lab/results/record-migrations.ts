@@ -29,7 +29,7 @@ const hiddenByCache = 31;
  * 8 to 9: `service` of clients, `budget` of stalls and `twin.sharedDisk` are optional.
  * 9 to 10: `logs` and `twin.findings` are optional; events get their further fields in older-details.ts.
  * 10 to 11: `twin.statements` and `value` of events are optional.
- * 11 to 12: `applications` is optional.
+ * 11 to 12: `applications` and `twin.noDisk` are optional.
  */
 export function withNewerFields(json: unknown): unknown {
   const migrations = [

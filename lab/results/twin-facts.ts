@@ -31,6 +31,8 @@ export const TwinFacts = z.strictObject({
   writes: z.boolean(),
   /** Its data is on a shared disk, so there are no replicas to compare. */
   sharedDisk: z.literal(true).optional(),
+  /** It keeps no data at all. */
+  noDisk: z.literal(true).optional(),
   standIns: z.array(StandIn),
   /** The line of each setting, by its name. */
   lines: z.record(z.string(), SettingLine),
@@ -44,6 +46,10 @@ export const TwinFacts = z.strictObject({
   scenarioFile: z.string().optional(),
 });
 export type TwinFacts = z.infer<typeof TwinFacts>;
+
+export function lacksReplicas(twin: TwinFacts | undefined): boolean {
+  return (twin?.sharedDisk ?? twin?.noDisk) === true;
+}
 
 export function standInText({ file, line, text }: StandIn): string {
   return `${file}:${line}: ${text}`;

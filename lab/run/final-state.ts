@@ -1,5 +1,6 @@
 import { NotRecoveredError, messageOf } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
+import { lacksReplicas } from '../results/twin-facts.ts';
 import { problemsOf } from '../results/health.ts';
 import type { FinalState, RunRecord } from '../results/record.ts';
 import { shellQuote } from '../util/shell-quote.ts';
@@ -54,7 +55,7 @@ export async function gatherFinalState(
       : { done: false, state: problems.join('; ') };
   };
   const awaited = { what: 'a healthy cluster', timeoutMs: wholeWithinMs, look, isLikely: isRedundant };
-  if (replicas !== null || stack.twin?.(settings).sharedDisk === true)
+  if (replicas !== null || lacksReplicas(stack.twin?.(settings)))
     await recovery(waitForCluster(awaited, waiting)).catch((error: unknown) => {
       if (!(error instanceof NotRecoveredError)) throw error;
     });

@@ -6,7 +6,7 @@ import type { Lab } from '../provider.ts';
  * Raise it when `lab` runs other commands in the guests during a scenario, or changes all plans. In virtual time that moves the moment of
  * each fault, and nights must not blame the cluster for it.
  */
-export const observerVersion = 4;
+export const observerVersion = 5;
 
 /**
  * Returns a function to call at the end of the run. It returns facts about this host, and how busy it was. `steal` is the share of

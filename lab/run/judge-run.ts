@@ -7,6 +7,7 @@ import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 import type { CheckResult, RunRecord } from '../results/record.ts';
+import { lacksReplicas } from '../results/twin-facts.ts';
 import type { Scenario } from '../scenario.ts';
 import { replicasIdentical } from '../checks/replicas-identical.ts';
 import { cameToRest } from '../checks/came-to-rest.ts';
@@ -24,7 +25,11 @@ export function judgeRun(
   checks: Scenario['checks'] | undefined,
   further: readonly CheckResult[] = [],
 ): RunRecord {
-  const always = [...ofEveryRun, ...('client.command' in record.settings ? [ownClientWorks] : []), ...('load' in record.settings ? [loadWorks] : [])];
+  const always = [
+    ...ofEveryRun,
+    ...('client.command' in record.settings ? [ownClientWorks] : []),
+    ...('load' in record.settings ? [loadWorks] : []),
+  ];
   const isNamedIn = (those: readonly { name: string }[], { name }: { name: string }): boolean =>
     those.some((each) => each.name === name);
   const own =
@@ -48,7 +53,7 @@ export function judgeRun(
   );
   const inapplicable = [
     ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
-    ...(record.twin?.sharedDisk === true ? [replicasIdentical] : []),
+    ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
   ];
   const ofRun = [...crash, ...own, ...others, ...unrest, ...further].filter(
     (each) => !isNamedIn(inapplicable, each),

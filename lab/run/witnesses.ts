@@ -6,7 +6,7 @@ import type { Lab } from '../provider.ts';
 import type { Monitor, Service } from '../stack.ts';
 import { together } from '../util/concurrent.ts';
 import { clientsOf, serversOf } from '../machines/topology.ts';
-import { addressWatch } from './address-watch.ts';
+import { addressWatch } from '../stack/address-watch.ts';
 import type { Journal } from './journal.ts';
 import { sightingNotes } from './sightings.ts';
 import type { LabSpec } from './spec.ts';

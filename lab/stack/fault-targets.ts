@@ -45,7 +45,7 @@ export interface Anatomy {
     stateCommand: string;
     /** How long it waits for a silent peer before it continues alone. */
     silenceMs: number;
-    /** Device-mapper device beneath the replica of each server, one linear target. */
+    /** Device-mapper device beneath the replica of each server, one linear target. Empty if the service keeps no data. */
     backingDisk: string;
     /** Where the active server mounts it. */
     mountPoint: string;
@@ -93,6 +93,10 @@ export interface Order {
   mayFail?: boolean | undefined;
   /** An order that runs first, on another node. */
   before?: Order;
+}
+
+export function hasReplicas({ sharedDisk, replication }: Anatomy): boolean {
+  return sharedDisk === undefined && replication.backingDisk !== '';
 }
 
 /** Returns what faults can act on in a cluster. @throws UsageError if its stack does not define that */

@@ -7,13 +7,13 @@ const own = '"$LAB_DIRECTORY/load-$LAB_CLIENT"';
 /** Each call replaces what the call before it wrote, so the disk never fills up. The tools are those of coreutils. */
 const loads = {
   stream: {
-    rates: { emulated: 256, native: 8192 },
+    rates: { emulated: 1024, native: 8192 },
     mostKib: 4096,
     command: (kib: number) =>
       `exec dd if=/dev/zero of=${own}.stream bs=${kib}K count=1 conv=fsync status=none`,
   },
   files: {
-    rates: { emulated: 8, native: 200 },
+    rates: { emulated: 20, native: 200 },
     mostKib: 400,
     command: (kib: number) =>
       `set -e; rm -rf ${own}; mkdir ${own}; cd ${own}; head -c ${kib}K /dev/zero | split -b ${fileKib}K; exec sync -- *`,

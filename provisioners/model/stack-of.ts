@@ -1,6 +1,7 @@
 import { clientsOf, type Topology } from '../../lab/machines/topology.ts';
 import type { Platform } from '../../lab/platforms/platform.ts';
 import type { MeasuredService, Monitor, Secrets, Settings, Stack } from '../../lab/stack.ts';
+import { addressAsReplica } from '../../lab/stack/address-watch.ts';
 import { drbdEvents } from '../parts/cluster/drbd-events.ts';
 import { common } from '../parts/cluster/machines.ts';
 import { mountEvents } from '../parts/cluster/mount-events.ts';
@@ -112,6 +113,9 @@ function monitorsOf(
     ...servers.flatMap((name) => [
       ...(volumes.some((volume) => serverNames(lab, volume).includes(name)) ? [drbdEvents(name)] : []),
       ...(sharedDisk === undefined ? [] : [mountEvents(name, sharedDisk.mountPoints)]),
+      ...(volumes.length === 0 && sharedDisk === undefined
+        ? [addressAsReplica(name, services[0].addresses[0])]
+        : []),
       followLogs(name, [...manager.logs, common.kernelLog], parse),
     ]),
     ...services.flatMap((service) =>

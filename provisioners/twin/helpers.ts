@@ -1,8 +1,9 @@
 import { isIPv4 } from 'node:net';
+import { isUnknownStorage, selfReplicating } from '../../lab/audit/needs.ts';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { quorumDeviceOf, sbdOf } from '../../lab/own-cluster/fencing.ts';
-import { resourcesOf } from '../../lab/own-cluster/resources.ts';
-import { valueOf } from '../../lab/own-cluster/source.ts';
+import { kindOf, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import { optionOf, valueOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { isWithin } from './ipv4.ts';
 import { resolved } from './network-hints.ts';
@@ -33,6 +34,30 @@ export function hasSharedData(configuration: Configuration): boolean {
     !devices.some((device) => device.includes('drbd'))
   );
 }
+
+/** Tells whether the cluster only moves addresses and services that need no disk. A script that is missing might mount one. */
+export function keepsNoData(configuration: Configuration): boolean {
+  const { drbd, keepalived } = configuration;
+  const checks = keepalived?.checks.map(({ options }) => optionOf(options, 'script')?.at) ?? [];
+  return (
+    drbd === undefined &&
+    resourcesOf(configuration).every(
+      (each) => withoutData.includes(kindOf(each)) && !isUnknownStorage(each),
+    ) &&
+    selfReplicating(configuration).length === 0 &&
+    (keepalived?.scripts ?? []).every(({ at, source }) => source !== undefined || checks.includes(at))
+  );
+}
+
+const withoutData: readonly ResourceKind[] = [
+  'address',
+  'apache',
+  'nginx',
+  'ping',
+  'portblock',
+  'fence',
+  'other',
+];
 
 export function hasStorageHelper(configuration: Configuration): boolean {
   return hasSharedData(configuration) || (sbdOf(configuration)?.disks.length ?? 0) > 0;

@@ -23,7 +23,8 @@ import { storedRecords } from './stored-records.ts';
 export function modelOf(design: Design, settings: Settings): ClusterModel {
   const { manager, storage } = design;
   const [first, ...further] = design.used;
-  const helper = storage.resources.length === 0 ? storageHelper(design) : undefined;
+  const helper =
+    storage.resources.length === 0 && storage.devices.length > 0 ? storageHelper(design) : undefined;
   return {
     manager: managerOf(design, settings),
     volumes: volumesOf(design, settings),

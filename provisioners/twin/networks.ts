@@ -5,7 +5,7 @@ import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
 import { wordsOf } from '../../lab/own-cluster/formats/heartbeat.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { optionOf, type Option } from '../../lab/own-cluster/source.ts';
-import { hasSharedData, hasStorageHelper, helpersOf, type Helper } from './helpers.ts';
+import { hasSharedData, hasStorageHelper, helpersOf, keepsNoData, type Helper } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { commonPrefix, takeAddress } from './ipv4.ts';
 import { networkHints, resolved, type Hint } from './network-hints.ts';
@@ -209,7 +209,9 @@ function grouped(
       );
   }
   const lacking = (['service', 'replication', 'heartbeat'] as const).filter(
-    (use) => !has(hints, use) && !(use === 'replication' && hasSharedData(configuration)),
+    (use) =>
+      !has(hints, use) &&
+      !(use === 'replication' && (hasSharedData(configuration) || keepsNoData(configuration))),
   );
   return [[...(known[0] ?? []), ...lacking.map((use) => ({ use, at: start }))], ...known.slice(1)];
 }

@@ -53,8 +53,9 @@ export function twinOf(cluster: Cluster, { name, path, options, packages, tools 
   const { manager, topology, storage } = design;
   const { platform } = design.system;
   const usages = design.used.map(({ usage }) => usage);
-  const isShared = storage.resources.length === 0;
-  const title = `Twin of ${name}: ${usages.map((usage) => usage.title).join(' and ')} with ${isShared ? 'a shared disk' : 'DRBD'} and ${manager.title}`;
+  const disk =
+    storage.resources.length > 0 ? 'DRBD' : storage.devices.length > 0 ? 'a shared disk' : 'no disk';
+  const title = `Twin of ${name}: ${usages.map((usage) => usage.title).join(' and ')} with ${disk} and ${manager.title}`;
   /** Each part reports its stand-ins where it makes them, so they are collected by making a plan. */
   const standIns = (values: Settings): StandIn[] => {
     const found = new Map<string, StandIn>();
@@ -73,7 +74,8 @@ export function twinOf(cluster: Cluster, { name, path, options, packages, tools 
     twin: (values) => ({
       path,
       writes: usages.some(({ records }) => records !== undefined),
-      ...(isShared && { sharedDisk: true }),
+      ...(disk === 'a shared disk' && { sharedDisk: true }),
+      ...(disk === 'no disk' && { noDisk: true }),
       standIns: standIns(values),
       lines,
       statements: citableLines(design.configuration),

@@ -46,6 +46,15 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
     ] as const;
   });
   const onDrbd = (...commands: string[]): string[] => (isShared ? [] : commands);
+  // SBD may still have a disk.
+  if (isShared && storage.devices.length === 0)
+    return {
+      title: 'Shared disks',
+      steps:
+        shared.steps.length === 0
+          ? []
+          : [...shared.steps, ...bootScriptSteps('disks', new Map(disks), managerUnits)],
+    };
   return {
     title: isShared ? 'Shared disks' : 'DRBD',
     text: `Your disks are links to files behind loop devices.${isShared ? '' : ' Both replicas start as zeroes, so they need no initial sync.'}`,

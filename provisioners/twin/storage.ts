@@ -1,11 +1,19 @@
-import { selfReplicating } from '../../lab/audit/needs.ts';
+import { isUnknownStorage, selfReplicating } from '../../lab/audit/needs.ts';
 import { clusterFileSystems } from '../../lab/audit/storage.ts';
 import type { Cluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
 import { reactorManages } from '../../lab/own-cluster/input/collect.ts';
-import { isBelow, isPromotable, managerOf, minorOf, movingWith, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import {
+  isBelow,
+  isPromotable,
+  managerOf,
+  minorOf,
+  movingWith,
+  resourcesOf,
+  type ResourceKind,
+} from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
-import { hasSharedData } from './helpers.ts';
+import { hasSharedData, keepsNoData } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import type { Networks } from './networks.ts';
 import type { Server, Servers } from './servers.ts';
@@ -14,7 +22,7 @@ import { lunsOf } from './services/iscsi-targets.ts';
 export interface Storage {
   /** The servers that can have the data. */
   holders: readonly Server[];
-  /** The one under the first service comes first. There are none if the disks are shared. */
+  /** The one under the first service comes first. There are none if the disks are shared, or if there is no disk. */
   resources: DrbdResource[];
   /** Those that the files lack. */
   added: DrbdResource[];
@@ -68,14 +76,27 @@ export function replicatedFor(
 export function ensureSupported({ configurations: [configuration], unchecked }: Cluster): void {
   const reactor = unchecked.find(({ text }) => text === reactorManages);
   if (reactor !== undefined && managerOf(configuration) === undefined)
-    throw new NoTwinError(reactor.at, 'twins have no drbd-reactor', 'they run Pacemaker, heartbeat or keepalived');
-  const guest = resourcesOf(configuration).find(({ type }) => /^(?:VirtualDomain|Xen|xendomains)$/.test(type));
+    throw new NoTwinError(
+      reactor.at,
+      'twins have no drbd-reactor',
+      'they run Pacemaker, heartbeat or keepalived',
+    );
+  const guest = resourcesOf(configuration).find(({ type }) =>
+    /^(?:VirtualDomain|Xen|xendomains)$/.test(type),
+  );
   const has = (...kinds: ResourceKind[]): boolean => resourcesOf(configuration, ...kinds).length > 0;
   if (guest !== undefined && !has('filesystem', 'lun'))
     throw new NoTwinError(
       guest.at,
       `${guest.id} is a virtual machine on a raw device, and twins keep their data on a file system or a LUN`,
       'the stack heartbeat-lenny-vm shows the failover of a virtual machine',
+    );
+  const unknown = resourcesOf(configuration).find(isUnknownStorage);
+  if (unknown !== undefined && !has('filesystem', 'lun'))
+    throw new NoTwinError(
+      unknown.at,
+      `twins have no ${unknown.type}`,
+      'they keep data on ext4, XFS or a LUN',
     );
   const { needs9 } = configuration.drbd ?? {};
   if (needs9 !== undefined)
@@ -117,7 +138,7 @@ export function storageOf(
     ...mounts.map(({ device, resource }) => ({ path: device, user: resource })),
     ...lunsOf(input),
   ].filter(({ path }) => !mounts.some(({ directory }) => isBelow(path, directory)));
-  if (hasSharedData(configuration))
+  if (hasSharedData(configuration) || keepsNoData(configuration))
     return { holders: servers, resources: [], added: [], devices: sharedDevicesOf(input, used), mounts };
   const holders = servers.slice(0, 2);
   const devices = devicesOf(input, used);

@@ -1,4 +1,4 @@
-import { withoutFaultTargets, type Anatomy } from '../../lab/stack/fault-targets.ts';
+import { hasReplicas, withoutFaultTargets, type Anatomy } from '../../lab/stack/fault-targets.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 
 type Cluster = Parameters<NonNullable<Scenario['unsuited']>>[0];
@@ -25,9 +25,13 @@ function withoutWrites(cluster: Cluster): string | undefined {
     : withoutAnatomy(cluster);
 }
 
-/** Rejects clusters with a shared disk, where the question is about replicas. */
-export const withoutReplicas = unsuitedWhere(({ sharedDisk }) =>
-  sharedDisk === undefined ? undefined : 'it has a shared disk instead of replicas',
+/** Rejects clusters with a shared disk or none, where the question is about replicas. */
+export const withoutReplicas = unsuitedWhere((anatomy) =>
+  hasReplicas(anatomy)
+    ? undefined
+    : anatomy.sharedDisk === undefined
+      ? 'it has no disk'
+      : 'it has a shared disk instead of replicas',
 );
 
 /** Rejects both kinds of cluster. */

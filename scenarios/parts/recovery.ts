@@ -1,5 +1,6 @@
 import type { Fault } from '../../lab/fault.ts';
 import type { ServiceStays, Stage } from '../../lab/scenario.ts';
+import { hasReplicas } from '../../lab/stack/fault-targets.ts';
 import { lacksDisk } from '../../lab/state/cluster-state.ts';
 
 export function othersThan({ servers }: Stage, server: string): string[] {
@@ -89,9 +90,9 @@ export async function loseReplica(
   standby: string,
   titled: Titled,
 ): Promise<void> {
-  const { replication, fenceLevels, sharedDisk } = stage.anatomy();
+  const { replication, fenceLevels } = stage.anatomy();
   const waitsForFencing =
-    fault.needs.includes('power') && fenceLevels !== undefined && sharedDisk === undefined;
+    fault.needs.includes('power') && fenceLevels !== undefined && hasReplicas(stage.anatomy());
   const outageMs = waitsForFencing ? withoutStandbyMs(stage, standby) : replication.silenceMs;
   const from = stage.peerOf(standby);
   await stage.window(

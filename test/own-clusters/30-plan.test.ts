@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { expect } from 'chai';
 import type { Plan } from '../../lab/plans/plan.ts';
 import {
@@ -210,7 +211,48 @@ describe('the plan of a twin', () => {
     expect((await typed('plan', folderWith(files))).stdout).to.include('/dev/drbd0 /srv/web xfs noauto');
   });
 
+  const cluster = (...resources: string[]): Files => ({
+    'corosync.conf': pacemaker['corosync.conf'] ?? '',
+    'crm.txt': `${resources.map((each) => `primitive ${each}`).join('\n')}\ngroup all ${resources.map((each) => each.replace(/ .*/, '')).join(' ')}\nproperty stonith-enabled=false\n`,
+  });
+  const address = 'addr IPaddr2 params ip=192.0.2.100';
+  const disk = 'files Filesystem params device=/dev/sdb directory=/srv fstype=ext4';
+
+  it('has an ordinary address for that of a cloud', async () => {
+    const file = await planOf(
+      cluster(disk, 'addr aws-vpc-move-ip params ip=192.0.2.100 routing_table=rtb-1'),
+    );
+    expect(file('db1', '.xml')).to.include('type="IPaddr2"').and.not.include('rtb-1');
+  });
+
+  it('uses Samba if the NFS server beside it exports nothing', async () => {
+    const file = await planOf(cluster(disk, 'nfs nfsserver', 'smb systemd:smbd', address));
+    expect(file('db1', 'samba/lab0.conf')).to.include('path = /srv/lab');
+  });
+
+  it('needs no disk for an address and a check, nor advert_int', async () => {
+    const check = 'vrrp_script alive {\n script "killall -0 haproxy"\n}\n';
+    const instance = 'interface eth0\n virtual_router_id 7\n virtual_ipaddress {\n 192.0.2.100/24\n }\n track_script {\n alive\n }';
+    const files = { 'keepalived.conf': `${check}vrrp_instance front {\n ${instance}\n}\n` };
+    const { stdout } = await typed('plan', folderWith(files), '--set', 'advert_int=2');
+    expect(stdout).to.include('advert_int 2').and.include('pgrep').and.include('no run can show lost data');
+    expect(stdout).to.not.match(/killall|drbdadm|iscsi/);
+  });
+
+  it('is found by the bare name of its folder', async () => {
+    expect((await typed('plan', basename(folderWith(nfs)))).code).to.equal(0);
+  });
+
   const refused: [Files, RegExp][] = [
+    [
+      cluster('guest VirtualDomain params config=/etc/g.xml', address),
+      /guest is a virtual machine on a raw device/,
+    ],
+    [cluster('pool ZFS params pool=tank', address), /twins have no ZFS/],
+    [
+      { 'home.res': nfs['drbd.d/home.res'] ?? '', 'home.toml': '[[promoter]]\n' },
+      /twins have no drbd-reactor/,
+    ],
     [edited(nfs, 'haresources', /ext\d.*/, 'gfs2'), /twins have no gfs2/],
     [{ 'ha.cf': 'node a b' }, /the resources are missing.*found ha.cf/],
     [edited(nfs, 'ha.cf', 'south', 'south west'), /has 3 nodes/],

@@ -10,7 +10,9 @@ import { expectOneSeverity } from './severity.ts';
 export type Files = Record<string, string>;
 
 /** The folders in examples/. */
-export const published = readdirSync(new URL('../../examples', import.meta.url));
+export const published = readdirSync(new URL('../../examples', import.meta.url)).filter(
+  (name) => !name.endsWith('-client'),
+);
 
 export const example = (name: string) =>
   fileURLToPath(

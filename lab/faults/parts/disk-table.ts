@@ -13,8 +13,9 @@ export function otherTarget(
 ): Pick<GuestFault, 'id' | 'inject' | 'heal'> {
   const name = shellQuote(disk);
   const table = `${faultFolder}/${id}.table`;
+  // udev would first read the disk, which takes minutes if that is slow.
   const load = (newTable: string): string =>
-    `dmsetup suspend --noflush --nolockfs ${name} && dmsetup load ${name} ${newTable} && dmsetup resume ${name}`;
+    `dmsetup suspend --noflush --nolockfs ${name} && dmsetup load ${name} ${newTable} && dmsetup resume --noudevsync ${name}`;
   return {
     id,
     inject: [

@@ -28,7 +28,9 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
     ([name, { power, addresses }]) => name !== node && (power !== 'up' || addresses.length > 0),
   );
   const isPreempting = nextMs(run, atMs - 100, { shows: 'outranked' }) < atMs + 100;
-  const toMs = nextMs(run, atMs, { kind: 'service-holder' }, { kind: 'became-backup', node });
+  // Clients that only connect get no data from the server.
+  const served = run.twin?.writes === false ? 'connection-accepted' : 'service-holder';
+  const toMs = nextMs(run, atMs, { kind: served }, { kind: 'became-backup', node });
   const setting = isSilent && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
   const later = stateAt(run, Math.min(toMs, atMs + longMs));
   const rival = serversThat(later, ({ addresses }) => addresses.length > 0).find((name) => name !== node);
@@ -41,7 +43,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
   // Clients that do not reach the server show nothing about its service.
   const isUnready =
-    nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs || later.servers[node]?.mounted === false;
+    nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs || (run.twin?.noDisk !== true && later.servers[node]?.mounted === false);
   if (toMs - atMs < longMs || !isUnready) return [master];
   const holder = serversThat(later, isPrimary).find((name) => name !== node);
   const text =

@@ -111,12 +111,21 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   ];
 };
 
-const promoted: Teller = ({ node, subject, atMs, drbd }, run) => {
+/** Without DRBD, the subject is the mount point of a shared disk, or the address of a service without data. */
+const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
   const change = run.history.find((each) => each.event.atMs === atMs && each.event.kind === 'promoted');
   if (change === undefined || drbd?.['change'] === 'exists') return [];
   const [other] = Object.entries(change.before.servers).filter(
     ([name, server]) => name !== node && server.replicas[subject]?.primary === true,
   );
+  if (source === 'kernel') {
+    const what = subject.startsWith('/') ? `mounts ${subject}` : `takes ${subject}`;
+    if (other !== undefined)
+      return [{ text: `${node} ${what} while ${other[0]} still has it`, weight: 'trouble', risksData: true }];
+    return subject.startsWith('/') && atMs > (run.windows[0]?.startMs ?? 0)
+      ? [{ text: `${node} ${what}`, weight: 'step' }]
+      : [];
+  }
   const text = `DRBD on ${node} becomes primary`;
   const behindMs = change.before.servers[node]?.replicas[subject]?.behindSinceMs ?? Infinity;
   const isOld =
@@ -169,13 +178,13 @@ export const ofReplicas: Record<string, Teller> = {
   'resync-started': resync,
   promoted,
   // Only the end of a takeover that was undone is worth a line.
-  demoted: ({ node, subject, atMs }, run) => {
+  demoted: ({ node, subject, atMs, source }, run) => {
     const promotedMs = lastMs(
       run,
       atMs,
       (each) => matches(each, { kind: 'promoted', node, subject }) && each.drbd?.['change'] !== 'exists',
     );
-    return atMs - promotedMs < longMs
+    return source !== 'kernel' && atMs - promotedMs < longMs
       ? [{ text: `DRBD on ${node} becomes secondary again`, weight: 'step' }]
       : [];
   },

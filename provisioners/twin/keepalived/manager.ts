@@ -1,5 +1,12 @@
 import { kindOf, resourcesOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
-import { isOn, optionOf, valueOf, type Source } from '../../../lab/own-cluster/source.ts';
+import {
+  isOn,
+  optionOf,
+  placeText,
+  valueOf,
+  type Option,
+  type Source,
+} from '../../../lab/own-cluster/source.ts';
 import type { Hopeless, PlanStep } from '../../../lab/plans/plan.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
@@ -14,6 +21,7 @@ import { drbdSilenceMs } from '../../parts/cluster/drbd.ts';
 import { condition } from '../../parts/guest/conditions.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
+import { keepsNoData } from '../helpers.ts';
 import { NoTwinError, plainWord } from '../input.ts';
 import { foldersOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
@@ -67,11 +75,13 @@ function hasOneFile([one, other]: Layout['servers']): boolean {
 
 function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
   const { servers, nodes, start, standIn } = layout;
-  standIn(start, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
+  const hasDrbd = layout.storage.resources.length > 0;
+  if (hasDrbd) standIn(start, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
   return [
     ...servers.flatMap((server) => [
       file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings)),
-      ...(server.configuration.keepalived?.scripts ?? []).map(({ text: path, at, source }) => {
+      ...(server.configuration.keepalived?.scripts ?? []).flatMap(({ text: path, at, source }) => {
+        if (replacedChecks(layout, server).some((each) => each.at === at)) return [];
         if (source === undefined)
           throw new NoTwinError(at, `the script ${path} is missing`, 'add it to the files');
         return file([server.node], plainWord(path, 'the script', at), source.text, {
@@ -81,14 +91,22 @@ function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
       }),
     ]),
     ...unitSteps(layout),
-    run(nodes, 'Start DRBD and keepalived at every boot', [
-      "echo 'drbdadm up all' >>/usr/local/lib/lab/disks.sh",
+    run(nodes, `Start ${hasDrbd ? 'DRBD and ' : ''}keepalived at every boot`, [
+      ...(hasDrbd ? ["echo 'drbdadm up all' >>/usr/local/lib/lab/disks.sh"] : []),
       ...(layout.configuration.sources.some(({ kind }) => kind === 'fstab') ? layout.storage.mounts : []).map(
         ({ device, directory, type }) => `echo '${device} ${directory} ${type} noauto 0 0' >>/etc/fstab`,
       ),
       'systemctl enable keepalived.service',
     ]),
   ];
+}
+
+/** The checks of a service that the twin does not run would always fail. They ask for the lab's server instead. */
+function replacedChecks({ configuration, offer }: Layout, server: Server): Option[] {
+  if (offer.use !== 'records' || !keepsNoData(configuration)) return [];
+  return (server.configuration.keepalived?.checks ?? []).flatMap(
+    ({ options }) => optionOf(options, 'script') ?? [],
+  );
 }
 
 function confOf(layout: Layout, server: Server, settings: Settings): string {
@@ -100,7 +118,14 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
     text: tunedText({ ...each, kind: 'keepalived' }, configuration, settings),
   });
   const copied = configuration.sources.filter(({ kind }) => kind === 'copied');
-  const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) => line.text);
+  const checks = replacedChecks(layout, server);
+  for (const { at } of checks)
+    layout.standIn(at, `This check asks for the lab's server instead (${placeText(at)}).`);
+  const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) =>
+    checks.some(({ at }) => placeText(at) === placeText(line.at))
+      ? line.text.replace(/\bscript\s+(?:"[^"]*"|[^{}\n]*)/, `script "/usr/bin/pgrep -f [r]ecord-server" `)
+      : line.text,
+  );
   const text = `${lines.join('\n').trimEnd()}\n`;
   if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
   layout.standIn(
@@ -175,6 +200,12 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     mostSeconds: most,
     from: `advert_int=${interval}: the standby takes over after three missing advertisements, and a skew by its priority`,
   };
+  const replication = {
+    name: 'replication',
+    seconds: drbdSilenceMs / 1000,
+    from: 'DRBD refuses the promotion until it has given up its peer',
+    phases: ['promote'],
+  };
   const preemptSeconds = Number(settings['preempt_delay'] ?? valueOf(options, 'preempt_delay') ?? 0);
   const [start, stop] = ['systemctl start keepalived', 'systemctl stop keepalived'];
   const peerOf = (node: string): string => layout.nodes.find((each) => each !== node) ?? node;
@@ -231,12 +262,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     delays: ({ cause, emulated }, starts) => [
       // A planned takeover has no timers, but the same budget.
       ...(cause === 'planned' ? termsOf([{ ...advertisements, phase: 'release' }]) : [advertisements]),
-      {
-        name: 'replication',
-        seconds: drbdSilenceMs / 1000,
-        from: 'DRBD refuses the promotion until it has given up its peer',
-        phases: ['promote'],
-      },
+      ...(layout.storage.resources.length === 0 ? [] : [replication]),
       {
         name: 'takeover',
         seconds: emulated ? 20 : 10,

@@ -1,9 +1,10 @@
+import { keepsNoData } from '../helpers.ts';
 import { NoTwinError } from '../input.ts';
 import { foldersOf, layoutFor, type Layout } from '../layout.ts';
 import { clientsOf, type Client } from '../machines.ts';
 import { iscsiUsage } from './iscsi-clients.ts';
 import { nfsUsage } from './nfs-clients.ts';
-import { recordUsage } from './record-server.ts';
+import { recordUsage, standInUsage } from './record-server.ts';
 import { connectionUsage, databaseUsage } from './request-clients.ts';
 import { sambaUsage } from './samba.ts';
 import type { Usage } from './service.ts';
@@ -40,6 +41,7 @@ function usageOf(layout: Layout, clients: Client[]): Usage {
   const [folder] = foldersOf(layout);
   if (use === 'connect' || (use === 'http' && (folder === undefined || layout.options.port !== undefined)))
     return connectionUsage(layout, clients, use === 'http');
+  if (use === 'records' && keepsNoData(layout.configuration)) return standInUsage(layout, clients);
   if (folder === undefined)
     throw new NoTwinError(
       layout.address.at,

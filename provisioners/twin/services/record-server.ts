@@ -7,16 +7,17 @@ import { webClients } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { recordUnit } from '../own-scripts.ts';
-import { timeoutSetting } from './request-clients.ts';
+import { connectionUsage, timeoutSetting } from './request-clients.ts';
 import { recordsFolder, recordsIn, type Usage } from './service.ts';
 
+const firstPort = 7070;
 const program = '/usr/local/lib/lab/record-server.pl';
 
 /** The lab's own server stores the records on the file system at `mountPoint`: in the place of an unknown service, or behind a web server. */
 export function recordUsage(layout: Layout, clients: Client[], mountPoint: string): Usage {
-  const { offer, nodes, networks, address, standIn } = layout;
+  const { offer, networks, address, standIn } = layout;
   const { use, resource, number } = offer;
-  const [port, uploads, unit] = [7070 + number, `/lab${number}`, `${recordUnit(number)}.service`];
+  const [port, uploads] = [firstPort + number, `/lab${number}`];
   const folder = posix.join(mountPoint, recordsFolder);
   const isManaged = use === 'records' && resource !== undefined;
   standIn(
@@ -33,15 +34,7 @@ export function recordUsage(layout: Layout, clients: Client[], mountPoint: strin
     settings: [timeoutSetting],
     preparation: {
       steps: [
-        file(nodes, program, guestProgram(new URL('record-server.pl', import.meta.url))),
-        file(
-          nodes,
-          `/etc/systemd/system/${unit}`,
-          `[Service]\nExecStart=/usr/bin/perl ${program} 0.0.0.0:${port} ${folder}\n${isManaged ? '' : 'Restart=always\n[Install]\nWantedBy=multi-user.target\n'}`,
-        ),
-        ...(isManaged
-          ? []
-          : [run(nodes, 'Start it, now and at every boot', [`systemctl enable --now ${unit}`])]),
+        ...serverSteps(layout, port, folder),
         ...(use === 'http' ? proxySteps(layout, `${uploads}/`, `http://127.0.0.1:${port}/`) : []),
       ],
       fill: [`mkdir -p ${folder}`],
@@ -50,6 +43,37 @@ export function recordUsage(layout: Layout, clients: Client[], mountPoint: strin
     model: (settings) => webClients(service, settings, timeoutSetting.name),
     records: recordsIn(folder),
   };
+}
+
+/** The same server only takes connections, in the place of a service that keeps no data. */
+export function standInUsage(layout: Layout, clients: Client[]): Usage {
+  const { resource } = layout.offer;
+  layout.standIn(
+    (resource ?? layout.address).at,
+    `A small server of the lab ${resource === undefined ? 'runs on all servers' : `takes the place of ${resource.id}`}. Your service may take longer to start.`,
+  );
+  return {
+    ...connectionUsage({ ...layout, options: { port: firstPort } }, clients, false),
+    preparation: { steps: serverSteps(layout, firstPort, '/nowhere'), fill: [] },
+  };
+}
+
+/** The cluster starts the server if it replaces a resource. Otherwise it always runs. */
+function serverSteps(
+  { nodes, offer: { use, resource, number } }: Layout,
+  port: number,
+  folder: string,
+): PlanStep[] {
+  const [isManaged, unit] = [use === 'records' && resource !== undefined, `${recordUnit(number)}.service`];
+  return [
+    file(nodes, program, guestProgram(new URL('record-server.pl', import.meta.url))),
+    file(
+      nodes,
+      `/etc/systemd/system/${unit}`,
+      `[Service]\nExecStart=/usr/bin/perl ${program} 0.0.0.0:${port} ${folder}\n${isManaged ? '' : 'Restart=always\n[Install]\nWantedBy=multi-user.target\n'}`,
+    ),
+    ...(isManaged ? [] : [run(nodes, 'Start it, now and at every boot', [`systemctl enable --now ${unit}`])]),
+  ];
 }
 
 function proxySteps(

@@ -1,3 +1,4 @@
+import { lacksReplicas } from '../../../lab/results/twin-facts.ts';
 import { missingNumbers } from '../../../lab/results/missing-writes.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
@@ -162,7 +163,9 @@ export function finalSection(record: RunRecord): Html {
                 each.problem ?? each.found,
               ]),
               final.replicas === null
-                ? ['replicas compared', verdictBadge('unknown'), 'the replicas were not compared']
+                ? lacksReplicas(record.twin)
+                  ? ['replicas compared', '', 'there are no replicas']
+                  : ['replicas compared', verdictBadge('unknown'), 'the replicas were not compared']
                 : [
                     `replicas identical (${final.replicas.method})`,
                     verdictBadge(final.replicas.identical ? 'pass' : 'fail'),

@@ -22,6 +22,18 @@ export function addressWatch(node: string, addresses: readonly string[]): Monito
   };
 }
 
+/** For a service without data: its address counts as a replica, which is primary on the server that has it. */
+export function addressAsReplica(node: string, address: string): Monitor {
+  return {
+    ...addressWatch(node, [address]),
+    parse: (line) => {
+      const event = parseAddressLine(line, [address]);
+      const [kind, has] = event?.kind === 'address-added' ? ['promoted', 'has'] : ['demoted', 'lacks'];
+      return event && { ...event, kind, text: `${node} ${has} the service` };
+    },
+  };
+}
+
 /** Reads a line of `ip -o address` or `ip -o -ts monitor address`. Returns undefined if it is about another address. */
 export function parseAddressLine(
   line: string,

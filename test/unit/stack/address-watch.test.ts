@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { parseAddressLine } from '../../../lab/run/address-watch.ts';
+import { parseAddressLine } from '../../../lab/stack/address-watch.ts';
 
 describe('the addresses of a server', () => {
   const parse = (line: string): unknown => parseAddressLine(line, ['192.168.33.20']);
