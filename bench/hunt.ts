@@ -11,6 +11,7 @@ import { tryName, type Outcome, type Try } from '../lab/results/hunt.ts';
 import { recordOf } from '../lab/results/record.ts';
 import { faultTargetsOf } from '../lab/stack/fault-targets.ts';
 import { resolveSettings } from '../lab/stack/settings.ts';
+import { openStore } from '../lab/store/open-store.ts';
 import { heartbeatSarge } from '../provisioners/heartbeat-sarge.ts';
 import { headlineOf } from '../reports/hunt/words.ts';
 import { lab, withWorkFolder } from './labs.ts';
@@ -18,8 +19,10 @@ import type { BenchRow } from './row.ts';
 
 const cluster = ['heartbeat-sarge', '--set', 'recommended=on'];
 const [triesEach, seeds] = [25, [1, 2]];
+/** A measurement takes hours, so a later call continues with the runs in here. */
+const results = resolve('lab-results', 'hunt-bench');
 
-/** Counts the distinct findings of the search, and of a random one with as many tries. The runs stay in lab-results/. */
+/** Counts the distinct findings of the search, and of a random one with as many tries. */
 export async function benchHunt(): Promise<BenchRow[]> {
   return await withWorkFolder((one) => withWorkFolder((other) => hunts([one, other])));
 }
@@ -34,24 +37,27 @@ async function hunts(folders: string[]): Promise<BenchRow[]> {
     shard: { index: 1, of: 1 },
   };
   const run = runnerIn(folders);
-  const rows = await Promise.all(
-    seeds.flatMap((seed) =>
-      [false, true].map(async (isRandom) => {
-        const tries: Try[] = [];
-        const goesOn = (_: Step[], number: number): Promise<boolean> => Promise.resolve(number <= triesEach);
-        await search({ ...setup, seed, isRandom }, { run, goesOn }, tries);
-        const findings = findingsIn(tries);
-        const unjudged = tries.filter(({ outcome }) => outcome.doubt !== undefined).length;
-        return [
-          [
-            `${isRandom ? 'random' : 'guided'}, seed ${seed}`,
-            `${findings.length} findings in ${tries.length} tries; ${unjudged} not judged`,
-          ],
-          ...findings.map(({ harm, firstTry }) => [`  ${headlineOf(harm)}`, `try ${firstTry}`]),
-        ];
-      }),
-    ),
-  );
+  const rows: string[][][] = [];
+  for (const seed of seeds)
+    rows.push(
+      ...(await Promise.all(
+        [false, true].map(async (isRandom) => {
+          const tries: Try[] = [];
+          const goesOn = (_: Step[], number: number): Promise<boolean> =>
+            Promise.resolve(number <= triesEach);
+          await search({ ...setup, seed, isRandom }, { run, goesOn }, tries);
+          const findings = findingsIn(tries);
+          const unjudged = tries.filter(({ outcome }) => outcome.doubt !== undefined).length;
+          return [
+            [
+              `${isRandom ? 'random' : 'guided'}, seed ${seed}`,
+              `${findings.length} findings in ${tries.length} tries; ${unjudged} not judged`,
+            ],
+            ...findings.map(({ harm, firstTry }) => [`  ${headlineOf(harm)}`, `try ${firstTry}`]),
+          ];
+        }),
+      )),
+    );
   return rows.flat().map(([what = '', measured = '']) => ({ what, measured, goal: '', ratio: '' }));
 }
 
@@ -59,17 +65,22 @@ async function hunts(folders: string[]): Promise<BenchRow[]> {
 function runnerIn(free: string[]): (steps: Step[]) => Promise<Outcome> {
   const known = new Map<string, Promise<Outcome>>();
   const waiting: ((folder: string) => void)[] = [];
+  const store = openStore(results);
+  const earlier = store.summaries().then((all) => Promise.all(all.map(({ id }) => store.readRecord(id))));
   const measure = async (steps: Step[]): Promise<Outcome> => {
+    const title = steps.map(stepInWords).join('; ');
+    const kept = (await earlier).find((each) => each.title === title);
+    if (kept !== undefined) return outcomeOf(kept, steps);
     const folder = free.pop() ?? (await new Promise<string>((resume) => waiting.push(resume)));
     await mkdir(join(folder, 'steps'), { recursive: true });
     const file = join(folder, 'steps', `${tryName}.yaml`);
     await writeFile(file, stepsFileText(steps));
-    const flags = ['--time', 'virtual', '--json', '--quiet', '--out', resolve('lab-results')];
+    const flags = ['--time', 'virtual', '--json', '--quiet', '--out', results];
     const { stdout, seconds } = await lab(folder, ['scenario', file, '--stack', ...cluster, ...flags]);
     (waiting.shift() ?? ((each: string) => free.push(each)))(folder);
     const outcome = outcomeOf(recordOf((JSON.parse(stdout) as unknown[])[0], 'a try'), steps);
     const result = outcome.harm === undefined ? (outcome.doubt ?? 'no harm') : headlineOf(outcome.harm);
-    process.stderr.write(`${steps.map(stepInWords).join('; ')}: ${result} (${seconds.toFixed(0)} s)\n`);
+    process.stderr.write(`${title}: ${result} (${seconds.toFixed(0)} s)\n`);
     return outcome;
   };
   return (steps) => {

@@ -17,7 +17,7 @@ export const loadWorks: Check = {
     };
     const rates = [
       ...rate(0, Math.min(faultMs ?? Infinity, windows[0]?.startMs ?? Infinity), true, 'before'),
-      ...windows.flatMap(({ name, startMs, endMs }) => rate(startMs, endMs, false, `during ${name}`)),
+      ...windows.flatMap(({ name, startMs, endMs }) => rate(startMs, endMs, false, `during “${name}”`)),
       ...rate(windows.at(-1)?.endMs ?? Infinity, Infinity, true, 'afterwards'),
     ];
     const writing = loads.filter((load) => isInCall(load, faultMs ?? -1)).map(({ client }) => client);
@@ -31,4 +31,3 @@ export const loadWorks: Check = {
     return judgeCalls('the load', loads, record, { mayFail, wrong: [], more });
   },
 };
-

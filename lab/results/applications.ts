@@ -68,17 +68,14 @@ export function throughputOf(
   period: { startMs: number; endMs: number },
   isSteady: boolean,
 ): number | undefined {
-  const ends = endMs.filter(
-    (ms, n) =>
-      ms > period.startMs &&
-      ms <= period.endMs &&
-      error[n] === null &&
-      (startMs[n] ?? 0) > (dueMs[n] ?? 0) - 1,
-  );
-  if (!isSteady) return (1000 * bytes * ends.length) / Math.max(1, period.endMs - period.startMs);
-  return ends.length < 2
-    ? undefined
-    : (1000 * bytes * (ends.length - 1)) / ((ends.at(-1) ?? 0) - (ends[0] ?? 0));
+  const starts = startMs.filter((ms, n) => {
+    const doneMs = endMs[n] ?? 0;
+    return doneMs > period.startMs && doneMs <= period.endMs && error[n] === null && ms > (dueMs[n] ?? 0) - 1;
+  });
+  const [calls, ms] = isSteady
+    ? [starts.length - 1, (starts.at(-1) ?? 0) - (starts[0] ?? 0)]
+    : [starts.length, period.endMs - period.startMs];
+  return ms > 0 ? (1000 * bytes * calls) / ms : undefined;
 }
 
 export function isInCall({ samples, unfinished }: Application, atMs: number): boolean {

@@ -53,12 +53,14 @@ async function noteEnd(
   );
 }
 
-/** The last words of a kernel that its watchdog resets, or that SBD or a handler of DRBD resets through sysrq. */
-const lastWords = /softdog: Initiating system reboot|sysrq: Resetting/;
+/** The last words of a kernel that is reset by its watchdog, through sysrq, or by `reboot -f`, as after a failed stop of heartbeat. */
+const lastWords = /softdog: Initiating system reboot|sysrq: Resetting|reboot: Restarting system/;
 
 export interface SelfResets {
   /** Returns the last words of a node if it has reset itself since the previous call. */
   seen(node: string): Promise<string | undefined>;
+  /** Takes what its console shows now for known. */
+  forget(node: string): Promise<void>;
   /** Records the reset, once the node takes commands again. */
   note(node: string, words: string): Promise<void>;
 }
@@ -66,12 +68,21 @@ export interface SelfResets {
 /** Finds nodes that reset themselves from now on. */
 export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfResets> {
   const fromBytes = new Map<string, number>();
-  for (const { name } of lab.machines) fromBytes.set(name, await lab.consoleBytes(name));
+  const forget = async (node: string): Promise<void> => {
+    fromBytes.set(node, await lab.consoleBytes(node));
+  };
+  for (const { name } of lab.machines) await forget(name);
+  const isTold = (node: string): boolean =>
+    journal.events.findLast(
+      (each) =>
+        each.node === node && each.subject === 'reboot' && /^fault-(?:injected|healed)$/.test(each.kind),
+    )?.kind === 'fault-injected';
   return {
+    forget,
     seen: async (node) => {
       const words = lastWords.exec(await lab.console(node, 2000, fromBytes.get(node)))?.[0];
-      if (words !== undefined) fromBytes.set(node, await lab.consoleBytes(node));
-      return words;
+      if (words !== undefined) await forget(node);
+      return words?.startsWith('reboot') === true && isTold(node) ? undefined : words;
     },
     // A console has no times of the run. The start of the new kernel is a little later than the reset, so no overlap is missed.
     note: async (node, words) => {

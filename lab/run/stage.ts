@@ -68,9 +68,16 @@ export function openStage(parts: StageParts): OpenStage {
       forget();
       return act(...args);
     };
-  const underLoad = <A extends unknown[], R>(act: (...args: A) => Promise<R>): typeof act =>
+  /** A command outside of the windows only tidies up, so the load need not meet it. */
+  const underLoad = <A extends unknown[], R>(
+    act: (...args: A) => Promise<R>,
+    isFault: boolean,
+  ): typeof act =>
     'load' in settings && applications
-      ? (...args) => applications.intoWrites(signal).then(() => act(...args))
+      ? async (...args) => {
+          if (isFault || result.windows.at(-1)?.endMs === 0) await applications.intoWrites(signal);
+          return await act(...args);
+        }
       : act;
   const { results, inject, heal, healAll, noteEnded } = stageFaults(parts, watch, log);
   const result: StageResult = {
@@ -147,9 +154,9 @@ export function openStage(parts: StageParts): OpenStage {
     detectionMs: stack.detectionMs(settings),
     servers,
     peerOf,
-    inject: underLoad(acting(inject)),
+    inject: underLoad(acting(inject), true),
     heal: acting(heal),
-    order: underLoad(acting(ofCluster.order)),
+    order: underLoad(acting(ofCluster.order), false),
     writerReturns: async (client) => {
       await ofWriters.writerReturns(client);
       for (const each of applications?.writers ?? []) if (each.client === client) await each.restart();

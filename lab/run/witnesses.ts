@@ -75,6 +75,8 @@ export async function startWitnesses(
       ...serversOf(lab.topology).map(({ name }) => addressWatch(name, addresses)),
     ];
     const lacking = monitors.filter((each) => each.node === node && running.get(each)?.ended !== false);
+    // Whatever ended its monitors is over.
+    if (lacking.some((each) => running.has(each))) await resets.forget(node);
     await Promise.all(
       lacking.map(async (monitor) => {
         const machine = lab.machine(node);

@@ -49,6 +49,8 @@ export interface Anatomy {
     backingDisk: string;
     /** Where the active server mounts it. */
     mountPoint: string;
+    /** The devices of further services, by mount point. */
+    otherDisks?: Readonly<Record<string, string>>;
     /** After an I/O error made a server drop its disk: takes it back. */
     reattach: (node: string) => Order;
     /** The documented way out of a split brain: what the victim alone has is thrown away. */

@@ -8,11 +8,19 @@ export function order(node: string, title: string, command: string): Order {
 }
 
 /** Returns what faults and operators act on. */
-export function targetsOf({ manager, volumes: [volume], sharedDisk, services }: ClusterModel): Anatomy {
+export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterModel): Anatomy {
+  const [volume] = volumes;
   const { resource = '', drbdPort = iscsiPort, dataDisk = sharedDisk?.dataDisk ?? '' } = volume ?? {};
   const silenceMs = volume === undefined ? 0 : (volume.silenceMs ?? drbdSilenceMs);
   const [{ network, mountPoint, clients }] = services;
   const { attach } = clients;
+  const others = services
+    .slice(1)
+    .flatMap((each) =>
+      volumes
+        .filter(({ minor }) => minor === each.minors[0])
+        .map((own) => [each.mountPoint, own.dataDisk] as const),
+    );
   return {
     ...manager.targets,
     ...(sharedDisk && { sharedDisk: sharedDisk.node }),
@@ -22,6 +30,7 @@ export function targetsOf({ manager, volumes: [volume], sharedDisk, services }: 
       tcpPort: drbdPort,
       mountPoint,
       backingDisk: dataDisk,
+      ...(others.length > 0 && { otherDisks: Object.fromEntries(others) }),
       stateCommand: 'cat /proc/drbd',
       silenceMs,
       reattach: (node) => order(node, `${node} reattaches its disk`, `drbdadm attach ${resource}`),

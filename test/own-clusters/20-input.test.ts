@@ -1,6 +1,11 @@
 import { existsSync, mkdirSync, symlinkSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
+import { collect } from '../../lab/own-cluster/input/collect.ts';
+import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
+import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
+import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
+import { silent } from '../../lab/util/progress.ts';
 import { execa } from 'execa';
 import { workFolder } from '../e2e/rig.ts';
 import { below, edited, filesOf, findingsOf, folderWith, problemsOf, typed } from './files.ts';
@@ -131,4 +136,38 @@ describe('the files of a cluster', () => {
       expect(stderr).to.match(message).and.include('hint:');
       expect(code).to.equal(64);
     });
+});
+
+describe('a CIB with references', () => {
+  it('has the values of the pairs and sets that they name', async () => {
+    const primitive = (id: string, type: string, inner: string) =>
+      `<primitive id="${id}" class="ocf" provider="heartbeat" type="${type}">${inner}</primitive>`;
+    const pair = (name: string, value: string) => `<nvpair id="${name}" name="${name}" value="${value}"/>`;
+    const resources = [
+      primitive(
+        'a',
+        'exportfs',
+        `<instance_attributes id="usual">${pair('options', 'rw,async')}${pair('directory', '/srv')}${pair('clientspec', '*')}</instance_attributes>`,
+      ),
+      primitive('b', 'exportfs', '<instance_attributes id-ref="usual"/>'),
+      primitive(
+        'c',
+        'Filesystem',
+        '<instance_attributes id="own"><nvpair id-ref="directory"/><nvpair id-ref="clientspec" name="device"/></instance_attributes>',
+      ),
+    ];
+    const text = `<cib validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/><nodes/><resources>${resources.join('')}</resources><constraints/></configuration></cib>`;
+    const { signal } = new AbortController();
+    const tools = toolsIn(await ensureTools(silent, signal), signal);
+    const { configurations } = await readCluster(await collect(folderWith({ 'cib.xml': text })), tools);
+    expect(
+      configurations[0].cib?.resources.map(({ params }) =>
+        params.map(({ name, value }) => `${name}=${value}`).join(' '),
+      ),
+    ).to.deep.equal([
+      'options=rw,async directory=/srv clientspec=*',
+      'options=rw,async directory=/srv clientspec=*',
+      'directory=/srv device=*',
+    ]);
+  });
 });

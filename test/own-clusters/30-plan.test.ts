@@ -222,21 +222,34 @@ describe('the plan of a twin', () => {
     const file = await planOf(
       cluster(disk, 'addr aws-vpc-move-ip params ip=192.0.2.100 routing_table=rtb-1'),
     );
-    expect(file('db1', '.xml')).to.include('type="IPaddr2"').and.not.include('rtb-1');
+    expect(file('db-1', '.xml')).to.include('type="IPaddr2"').and.not.include('rtb-1');
   });
 
   it('uses Samba if the NFS server beside it exports nothing', async () => {
     const file = await planOf(cluster(disk, 'nfs nfsserver', 'smb systemd:smbd', address));
-    expect(file('db1', 'samba/lab0.conf')).to.include('path = /srv/lab');
+    expect(file('db-1', 'samba/lab0.conf')).to.include('path = /srv/lab');
   });
 
   it('needs no disk for an address and a check, nor advert_int', async () => {
     const check = 'vrrp_script alive {\n script "killall -0 haproxy"\n}\n';
-    const instance = 'interface eth0\n virtual_router_id 7\n virtual_ipaddress {\n 192.0.2.100/24\n }\n track_script {\n alive\n }';
+    const instance =
+      'interface eth0\n virtual_router_id 7\n virtual_ipaddress {\n 192.0.2.100/24\n }\n track_script {\n alive\n }';
     const files = { 'keepalived.conf': `${check}vrrp_instance front {\n ${instance}\n}\n` };
     const { stdout } = await typed('plan', folderWith(files), '--set', 'advert_int=2');
     expect(stdout).to.include('advert_int 2').and.include('pgrep').and.include('no run can show lost data');
     expect(stdout).to.not.match(/killall|drbdadm|iscsi/);
+  });
+
+  it('lets a disk fault choose the disk of a further service', async () => {
+    const steps = folderWith({ 'a.yaml': 'steps: [{ do: disk-stall, on: active, with: { path: /srv } }]' });
+    const { stderr } = await typed(
+      'scenario',
+      `${steps}/a.yaml`,
+      '--check',
+      '--stack',
+      folderWith(filesOf('two-services')),
+    );
+    expect(stderr).to.match(/cannot act on '\/srv', only on the disks of \/\S+, \/\S+/);
   });
 
   it('is found by the bare name of its folder', async () => {

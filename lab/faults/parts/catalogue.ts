@@ -25,7 +25,7 @@ import { reset } from '../reset.ts';
 import { slowDisk } from '../slow-disk.ts';
 import { delayed, lossy, throttled } from '../slow-link.ts';
 import { stopService } from '../stop-service.ts';
-import { betweenOf, nicOf, type FaultSite } from './fault-site.ts';
+import { betweenOf, diskOf, mountOf, nicOf, type FaultSite } from './fault-site.ts';
 import { amount, faultOf, type NamedFault } from './named-fault.ts';
 
 export type { NamedFault, Standing } from './named-fault.ts';
@@ -48,8 +48,9 @@ const mount = {
     .optional()
     .describe('mount point, e.g. / (default: that of the data)'),
 };
-const mountOf = ({ path }: { path?: string | undefined }, { anatomy }: FaultSite): string =>
-  path ?? anatomy.replication.mountPoint;
+const disk = {
+  path: z.string().optional().describe('mount point of a service (default: that of the first one)'),
+};
 
 const unitName = z
   .string()
@@ -201,15 +202,15 @@ export const namedFaults: readonly NamedFault[] = [
     'disk-error',
     'return I/O errors from the replicated disk',
     'a direct read fails with EIO',
-    {},
-    (_values, { anatomy }, standing) => diskError(anatomy.replication.backingDisk, standing),
+    disk,
+    (values, place, standing) => diskError(diskOf(values, place), standing),
   ),
   faultOf(
     'disk-stall',
     'make the replicated disk hang',
     'a direct read gets no answer for 2 s',
-    {},
-    (_values, { anatomy }, standing) => diskStall(anatomy.replication.backingDisk, standing),
+    disk,
+    (values, place, standing) => diskStall(diskOf(values, place), standing),
   ),
   faultOf('disk-full', 'fill a file system', 'a write fails with ENOSPC', mount, (values, place, standing) =>
     diskFull(mountOf(values, place), standing),
@@ -218,8 +219,8 @@ export const namedFaults: readonly NamedFault[] = [
     'slow-disk',
     'make every request to the replicated disk take longer',
     'the time of a direct read',
-    { ms: amount(5, 15_000).default(200).describe('milliseconds for each request (default: 200)') },
-    ({ ms }, { anatomy }, standing) => slowDisk(anatomy.replication.backingDisk, ms, standing),
+    { ...disk, ms: amount(5, 15_000).default(200).describe('milliseconds for each request (default: 200)') },
+    (values, place, standing) => slowDisk(diskOf(values, place), values.ms, standing),
   ),
   faultOf(
     'busy-mount',

@@ -1,7 +1,7 @@
 import type { Topology } from '../../machines/topology.ts';
 import type { Anatomy } from '../../stack/fault-targets.ts';
 import { named } from '../../util/did-you-mean.ts';
-import { UsageError } from '../../util/errors.ts';
+import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Between } from '../partition.ts';
 
 /** Where a fault is injected. */
@@ -43,4 +43,27 @@ export function betweenOf(
   const known = shared.map((name) => ({ name }));
   const networks = network === undefined ? shared : [named(`network of ${node}`, network, known).name];
   return { networks, direction, ...(peer === undefined ? {} : { peer }) };
+}
+
+interface AtPath {
+  path?: string | undefined;
+}
+
+export function mountOf({ path }: AtPath, { anatomy }: FaultSite): string {
+  const found = path ?? anatomy.replication.mountPoint;
+  if (found === '') throw new UsageError('this cluster mounts nothing', 'name a file system, e.g. path=/');
+  return found;
+}
+
+/** Returns the device-mapper device beneath a mount point. The root file system has none, and lab needs it to work. */
+export function diskOf({ path }: AtPath, { anatomy: { replication } }: FaultSite): string {
+  const { mountPoint, backingDisk, otherDisks } = replication;
+  if (backingDisk === '') throw new UsageError('this cluster has no disk for data');
+  const disks = new Map([...Object.entries(otherDisks ?? {}), [mountPoint, backingDisk]]);
+  const found = disks.get(path?.replace(/(?<=.)\/$/, '') ?? mountPoint);
+  if (found !== undefined) return found;
+  throw new UsageError(
+    `this fault cannot act on ${inQuotes(path ?? '')}, only on the disks of ${[...disks.keys()].join(', ')}`,
+    'disk-full takes any file system',
+  );
 }

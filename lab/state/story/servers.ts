@@ -172,7 +172,8 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
     Object.keys(stateAt(run, atMs).servers).length === 2 && namesLike(run, 'qdevice.', '').length === 0;
   const implied = settingOf(run, ['two_node']);
   const setting = waitsForAll
-    ? (settingOf(run, ['wait_for_all']) ?? (implied && `${implied} implies wait_for_all`))
+    ? (settingOf(run, ['wait_for_all']) ??
+      (implied === undefined ? 'wait_for_all of Corosync' : `${implied} implies wait_for_all`))
     : together(
         isPair ? settingOf(run, ['two_node'], '0') : undefined,
         settingOf(run, ['property.no-quorum-policy'], 'stop'),

@@ -72,6 +72,7 @@ describe('a scenario in YAML', () => {
     ['{ do: halt, on: active, command: ls }', 'line 1: only run takes command'],
     ['{ do: run, on: nfs03, command: ls }', "unknown machine 'nfs03'"],
     ['{ do: halt, on: sv01 }', 'sv01 is no server'],
+    ['{ do: slow-disk, on: nfs01, with: { path: / } }', 'only on the disks of /data'],
     ['{ do: disk-full, on: nfs01, with: { path: var } }', 'must begin with /'],
   ] as const)
     it(`refuses ${step} before a machine starts`, () =>

@@ -144,6 +144,24 @@ describe('the witnesses of a run', () => {
     expect(journal.events[0]?.atMs).to.be.within(beforeMs - 4001, journal.nowMs() - 3999);
   });
 
+  for (const [isOrdered, expected] of [
+    [false, ['reset-itself']],
+    [true, ['fault-injected', 'monitor-ended']],
+  ] as const)
+    it(`take a reboot that the scenario has ${isOrdered ? 'ordered for no' : 'not ordered for a'} reset`, async () => {
+      const { lab, machine, journal, kinds } = await rig();
+      const printed = ['[ 283.4] reboot: Restarting system'];
+      Object.assign(lab, { console: () => Promise.resolve(printed.pop() ?? '') });
+      Object.assign(machine('nfs01'), {
+        exec: () => Promise.resolve({ stdout: '4.00 1.00', stderr: '', status: 0 }),
+      });
+      if (isOrdered)
+        journal.note({ source: 'lab', node: 'nfs01', kind: 'fault-injected', subject: 'reboot', text: '' });
+      followed(machine('nfs01'))[0]?.end(null);
+      await eventually('it is noted', () => kinds().length === expected.length);
+      expect(kinds()).to.deep.equal(expected);
+    });
+
   it('start no monitor twice on a node that a fault left running', async () => {
     const { machine, witnesses, journal } = await rig();
     witnesses.leave('nfs01');
