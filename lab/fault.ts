@@ -42,6 +42,8 @@ export interface Fault {
   readonly healsInside?: true;
   /** It only slows something down, and breaks nothing. */
   readonly onlySlows?: boolean;
+  /** How much longer each request to a disk takes. */
+  readonly latencyMs?: number;
   /** Injects the fault, and returns without waiting for its effect. */
   inject(context: FaultContext): Promise<void>;
   /** Waits for evidence from outside the node that the fault took effect. @throws TimeoutError if there is none */

@@ -8,7 +8,7 @@ export const busyMountScenario: Scenario = {
   name: 'busy-mount',
   title: 'An operator moves the service while a program outside the cluster keeps using its file system',
   question: 'What happens to a planned move if the file system cannot be unmounted?',
-  needs: ['power'],
+  needs: [],
   unsuited: unsuitedWhere(({ replication }) =>
     replication.mountPoint.startsWith('/') ? undefined : 'its servers mount no file system',
   ),
@@ -18,10 +18,10 @@ export const busyMountScenario: Scenario = {
     const server = await stage.active();
     const busy = busyMount(replication.mountPoint);
     await stage.baseline(3000);
-    await stage.inject(busy, server);
     await stage.window(
       { name: 'move', title: `${server} hands the service over`, from: server, cause: 'planned' },
       async () => {
+        await stage.inject(busy, server);
         await stage.order(moves.standby(server));
         await stage.rest();
         await stage.heal(busy, server);

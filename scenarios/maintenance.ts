@@ -16,6 +16,7 @@ export const maintenance: Scenario = {
   ),
 
   async run(stage) {
+    const { clusterService } = stage.anatomy();
     const server = await stage.active();
     await stage.baseline(3000);
     await stage.window(
@@ -30,7 +31,7 @@ export const maintenance: Scenario = {
           await stage.order({
             node,
             title: `the operator restarts the cluster software on ${node}`,
-            command: 'systemctl stop pacemaker corosync && systemctl start corosync pacemaker',
+            command: `systemctl stop ${clusterService} corosync && systemctl start corosync ${clusterService}`,
           });
           await stage.see({
             node,

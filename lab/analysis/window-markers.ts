@@ -79,11 +79,14 @@ function stayingMarkers(
   const isLifted = during.some(({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000);
   const announced = window.cause === 'none' ? outagePhases(window) : [];
   const isSeen = during.some((event) => announced[0]?.matches(event));
+  const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
+  // A slow disk causes no outage, only slow writes.
+  const isOnlySlow = faults.length > 0 && faults.every((name) => name === 'slow-disk');
   // A fault that outlasts the stall is not what ended it.
   const [markers = []] = [
     isSeen ? announced : [],
     replicationOutage(events, episode),
-    announced,
+    isOnlySlow ? [] : announced,
     isLifted ? outagePhases({ outageMs: 0 }) : [],
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);

@@ -21,4 +21,3 @@ export const ownClientWorks: Check = {
     return judgeCalls('your client', own, record, { mayFail, wrong, more: wrong.length === 0 ? [data] : [] });
   },
 };
-

@@ -11,7 +11,7 @@ import { guestFault } from './parts/guest-fault.ts';
 export function slowDisk(disk: string, latencyMs: number, bounds?: FaultBounds): Fault {
   const table = `dmsetup table ${shellQuote(disk)}`;
   const msOf = (output: string): number => 1000 * Number(/ copied, (\S+) s/.exec(output)?.[1]);
-  return guestFault(
+  const fault = guestFault(
     {
       name: 'slow-disk',
       title: `latency of ${latencyMs} ms on ${disk}`,
@@ -31,4 +31,5 @@ export function slowDisk(disk: string, latencyMs: number, bounds?: FaultBounds):
     },
     bounds,
   );
+  return { ...fault, latencyMs };
 }

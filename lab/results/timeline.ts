@@ -25,7 +25,7 @@ export const TimelineEvent = z.strictObject({
   resource: z.string().optional(),
   /** The server that a line names. */
   server: z.string().optional(),
-  /** The new value of a node attribute, or the resource that a restarted one requires. */
+  /** The new value of a node attribute, the resource that a restarted one requires, or the latency of a slow disk in ms. */
   value: z.string().optional(),
   /** Of a resource, e.g. `start` or `promote`. Of fencing: `reboot` or `off`. */
   action: z.string().optional(),

@@ -115,13 +115,10 @@ export function stageFaults(
     active.push(entry);
     witnesses.leave(node);
     for (const each of [...writers, ...(applications?.writers ?? [])]) if (each.client === node) each.leave();
-    log.note(
-      `${fault.title} on ${node}`,
-      'fault-injected',
-      node,
-      fault.name,
-      fault.onlySlows === true ? { shows: 'only-slow' } : {},
-    );
+    log.note(`${fault.title} on ${node}`, 'fault-injected', node, fault.name, {
+      ...(fault.onlySlows === true && { shows: 'only-slow' }),
+      ...(fault.latencyMs !== undefined && { value: String(fault.latencyMs) }),
+    });
     return entry;
   };
 

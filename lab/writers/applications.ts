@@ -68,7 +68,7 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
         await machine.exec(`mkdir -p ${[folder, ...folders].map(shellQuote).join(' ')}`, { signal });
         for (const { path, content } of own) await machine.upload(`${folder}/${path}`, content, 0o755);
         // A client may lose its power.
-        if (own.length > 0) await machine.exec(`sync -f ${folder}`, { signal });
+        await machine.exec(`sync -f ${folder}`, { signal });
         running.push(await startCaller(lab, wanted, zeroMs));
       }
       for (const caller of running) {

@@ -62,4 +62,3 @@ export async function startCaller(lab: Lab, wanted: Wanted, zeroMs: number) {
     stop: () => (stopped ??= stop()),
   });
 }
-

@@ -75,7 +75,10 @@ function lackingIn(configuration: Configuration): Setting[] {
   for (const { setting } of tunablesOf(configuration)) names.delete(setting.name);
   // Reports read advert_int from the settings, so it is always among them.
   return [...names].map((name) => ({
-    ...withDefault({ name, description: 'Your files do not set it.', schema: schemaOf(name) }, name === 'advert_int' ? 1 : ''),
+    ...withDefault(
+      { name, description: 'Your files do not set it.', schema: schemaOf(name) },
+      name === 'advert_int' ? 1 : '',
+    ),
     isOptional: true,
   }));
 }

@@ -76,7 +76,13 @@ function plain(name: string, description: string, ...written: Option[]): Tunable
   const value = word.safeParse(written.at(-1)?.value);
   // A path would have to exist in the twin.
   if (String(value.data).startsWith('/')) return [];
-  if (written.length === 0 || !value.success || value.data === secretStandIn || structural.test(written[0]?.name ?? '')) return [];
+  if (
+    written.length === 0 ||
+    !value.success ||
+    value.data === secretStandIn ||
+    structural.test(written[0]?.name ?? '')
+  )
+    return [];
   return [{ setting: withDefault({ name, description, schema: word }, value.data), written }];
 }
 

@@ -94,7 +94,7 @@ interface Column {
 }
 
 /** The table of clients: a new column is a new entry. */
-function columnsOf({ clients, windows }: RunRecord): Column[] {
+function columnsOf({ clients, windows, twin }: RunRecord): Column[] {
   const missing = (writes: number | null): string => (writes === null ? 'unread' : count(writes));
   return [
     { title: 'client', cell: ({ name }) => name },
@@ -104,7 +104,7 @@ function columnsOf({ clients, windows }: RunRecord): Column[] {
     })),
     { title: 'writes', cell: ({ operations }) => count(operations) },
     { title: 'errors', cell: ({ errors }) => count(sum(Object.values(errors))) },
-    { title: 'lost', cell: ({ lost }) => missing(lost) },
+    ...(twin?.writes === false ? [] : [{ title: 'lost', cell: ({ lost }: ClientResult) => missing(lost) }]),
     ...(clients.some(({ damaged }) => (damaged ?? 0) > 0)
       ? [{ title: 'damaged', cell: ({ damaged }: ClientResult) => missing(damaged) }]
       : []),

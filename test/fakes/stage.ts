@@ -49,7 +49,12 @@ export function fakeStage(changes: Partial<Stage> = {}): { stage: Stage; calls: 
     failsBack: true,
     clients: ['sv01', 'sv02'],
     until: () => Promise.resolve({ servers: {} }),
-    topology: { domain: 'lab', networks: [], nodes: [], serviceAddresses: [] },
+    topology: {
+      domain: 'lab',
+      networks: [{ name: 'lan', purpose: 'all of it', cidr: '192.168.33.0/24' }],
+      nodes: [],
+      serviceAddresses: [],
+    },
     state: () => ({ servers: {} }),
     rest: call('rest'),
     baseline: call('baseline'),

@@ -1,28 +1,45 @@
 import { expect } from 'chai';
 import { digestOf } from '../../lab/results/digest.ts';
+import type { RunRecord } from '../../lab/results/record.ts';
 import { lab } from '../e2e/rig.ts';
-import { onShared, recordsIn, shortCut, undisturbedRuns } from './shared-cluster.ts';
+import { onShared, shortCut, undisturbedRuns } from './shared-cluster.ts';
 
 describe("a client of one's own, under load", () => {
   it('has its planted faults reported exactly, and the same run for the same seed', async () => {
     await undisturbedRuns();
-    const client = '[ $LAB_CLIENT$LAB_CALL != sv022 ] || { echo planted >&2; exit 7; }; echo $LAB_CALL >>"$LAB_DIRECTORY/$LAB_CLIENT"';
-    const verify = 'cmp "$LAB_MOUNT/lab/$LAB_CLIENT" "$LAB_SUCCEEDED" && [ $LAB_CLIENT = sv02 ] || { echo wrong sum; exit 1; }';
-    const flags = ['--client', client, '--set', `client.verify=${verify}`, '--load', 'stream', '--seed', '7', '--json'];
+    const client =
+      '[ $LAB_CLIENT$LAB_CALL != sv022 ] || { echo planted >&2; exit 7; }; echo $LAB_CALL >>"$LAB_DIRECTORY/$LAB_CLIENT"';
+    const verify =
+      'cmp "$LAB_MOUNT/lab/$LAB_CLIENT" "$LAB_SUCCEEDED" && [ $LAB_CLIENT = sv02 ] || { echo wrong sum; exit 1; }';
+    const flags = [
+      '--client',
+      client,
+      '--set',
+      `client.verify=${verify}`,
+      '--load',
+      'stream',
+      '--seed',
+      '7',
+      '--json',
+    ];
     const run = async () => {
       const { status, stdout, stderr } = await lab('scenario', shortCut, ...onShared, ...flags);
       expect(status, stderr).to.equal(1);
       // The settings of a client do not build the cluster again.
       expect(stderr).to.not.include('provision');
-      return (JSON.parse(stdout) as ReturnType<typeof recordsIn>)[0] ?? expect.fail('no record');
+      return (JSON.parse(stdout) as RunRecord[])[0] ?? expect.fail('no record');
     };
     const record = await run();
-    const [own, load] = ['own-client-works', 'load-works'].map((name) => record.checks.find((each) => each.name === name));
+    const [own, load] = ['own-client-works', 'load-works'].map((name) =>
+      record.checks.find((each) => each.name === name),
+    );
     expect(record.checks.filter(({ verdict }) => verdict !== 'pass')).to.deep.equal([own]);
     expect(own?.message).to.match(
       /^client\.verify on sv01 ended with status 1: "wrong sum"; your client failed in 1 of \d+ calls; call 2 on sv02 ended with status 7: "planted"; /,
     );
-    expect(load?.message).to.match(/\d KiB\/s before, .* afterwards; in a write at the first fault: sv01, sv02$/);
+    expect(load?.message).to.match(
+      /\d KiB\/s before, .* afterwards; in a write at the first fault: sv01, sv02$/,
+    );
     expect(digestOf(await run())).to.equal(digestOf(record));
   });
 });

@@ -17,7 +17,7 @@ import type { GlobalOptions } from '../program.ts';
 import { askedProvider } from './provider-choice.ts';
 import { openProvider, stackNamed } from '../registry.ts';
 import { stackAt, stackFrom, type ChosenStack } from '../scenarios/own-stack.ts';
-import { ensureTrusted } from '../scenarios/trusted-file.ts';
+import { ensureFilesTrusted, ensureTrusted } from '../scenarios/trusted-file.ts';
 
 /** Options that choose the stack and its settings. */
 export interface Asked extends ApplicationOptions {
@@ -58,6 +58,7 @@ export async function labRequest(
   asked: Asked,
 ): Promise<RequestedLab> {
   const config = await readConfig(context.cwd);
+  ensureFilesTrusted(join(context.cwd, configFile), config.settings);
   const maxStallSeconds = maxStallOf(options.maxStall) ?? config.maxStall;
   const home = labsHome(context.cwd);
   const labs = await listLabs(home);

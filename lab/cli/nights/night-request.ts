@@ -19,7 +19,7 @@ import type { Scenario } from '../../scenario.ts';
 import { isPath } from '../scenarios/own-file.ts';
 import { loadScenario } from '../scenarios/own-scenario.ts';
 import { stackFrom, type ChosenStack } from '../scenarios/own-stack.ts';
-import { ensureTrusted } from '../scenarios/trusted-file.ts';
+import { ensureFilesTrusted, ensureTrusted } from '../scenarios/trusted-file.ts';
 import type { NightHost } from '../../nightly/plan-night.ts';
 
 /** What options, environment and nightly.yaml ask for. */
@@ -114,6 +114,8 @@ export async function withOwnParts(
   const { cwd } = context;
   const { read, choice } = request;
   const { config } = read;
+  for (const each of [config, ...(config.stacks ?? [])])
+    if (typeof each !== 'string') ensureFilesTrusted(resolve(cwd, file), each.settings);
   const own = { stacks: new Map<string, ChosenStack>(), scenarios: new Map<string, Scenario>() };
 
   const stackName = async (text: string, namedIn?: string): Promise<string> => {

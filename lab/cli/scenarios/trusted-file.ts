@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { leavesOf } from '../../stack/settings.ts';
 import { UsageError } from '../../util/errors.ts';
 
 /**
@@ -14,4 +15,10 @@ export function ensureTrusted(namedIn: string, path: string, hint: string): void
   if (!isWritable && (uid === 0 || uid === process.geteuid?.())) return;
   const why = isWritable ? 'can be changed by every user' : `belongs to user ${uid}`;
   throw new UsageError(`${path} is not loaded, because ${namedIn}, which names it, ${why}`, hint);
+}
+
+/** The same for the files of a client, which a run would read and might quote. @param settings as a YAML file has them */
+export function ensureFilesTrusted(namedIn: string, settings: unknown): void {
+  if (leavesOf(settings).some(({ path }) => path.join('.') === 'client.files'))
+    ensureTrusted(namedIn, 'client.files', 'if you trust it, make the file your own');
 }

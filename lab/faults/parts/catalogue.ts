@@ -25,10 +25,10 @@ import { reset } from '../reset.ts';
 import { slowDisk } from '../slow-disk.ts';
 import { delayed, lossy, throttled } from '../slow-link.ts';
 import { stopService } from '../stop-service.ts';
-import { betweenOf, diskOf, mountOf, nicOf, type FaultSite } from './fault-site.ts';
-import { amount, faultOf, type NamedFault } from './named-fault.ts';
+import { betweenOf, diskOf, mountOf, nicOf } from './fault-site.ts';
+import { amount, faultOf, type NamedFault, type Standing } from './named-fault.ts';
 
-export type { NamedFault, Standing } from './named-fault.ts';
+export type { NamedFault, Standing };
 
 const between = {
   peer: z.string().optional().describe('only traffic with this node (default: all nodes)'),

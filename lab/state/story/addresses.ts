@@ -43,7 +43,8 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
   // Clients that do not reach the server show nothing about its service.
   const isUnready =
-    nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs || (run.twin?.noDisk !== true && later.servers[node]?.mounted === false);
+    nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs ||
+    (run.twin?.noDisk !== true && later.servers[node]?.mounted === false);
   if (toMs - atMs < longMs || !isUnready) return [master];
   const holder = serversThat(later, isPrimary).find((name) => name !== node);
   const text =

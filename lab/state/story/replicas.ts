@@ -122,7 +122,7 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
     const what = subject.startsWith('/') ? `mounts ${subject}` : `takes ${subject}`;
     if (other !== undefined)
       return [{ text: `${node} ${what} while ${other[0]} still has it`, weight: 'trouble', risksData: true }];
-    return subject.startsWith('/') && atMs > (run.windows[0]?.startMs ?? 0)
+    return subject.startsWith('/') && change.before.servers[node]?.replicas[subject] !== undefined
       ? [{ text: `${node} ${what}`, weight: 'step' }]
       : [];
   }

@@ -1,6 +1,6 @@
 import type { Stall } from '../../results/stall.ts';
-import { isActive, serversThat } from '../cluster-state.ts';
-import { lastMs, nextMs, quotesOf, stateAt, triggers, work, after } from './find-events.ts';
+import { isActive, isInSync, serversThat } from '../cluster-state.ts';
+import { before, lastMs, nextMs, quotesOf, stateAt, triggers, work, after } from './find-events.ts';
 import { longMs, type Happening, type Run } from './happening.ts';
 import { timersAsLongAs, settingOf } from './name-settings.ts';
 
@@ -24,6 +24,21 @@ function answersOf(run: Run, server: string, client: string, { startMs, endMs }:
   const isRefused =
     nextMs(run, startMs, refused) < startMs + longMs && lastMs(run, endMs, refused) > endMs - longMs;
   return isRefused ? refuses : undefined;
+}
+
+/** A write needs at most about so many requests in a row: data, journal, the metadata of DRBD, and their flushes, for two clients. */
+const mostRequests = 15;
+
+/** Returns the machine whose slow disk takes the writes for the whole of a time, if its latency can add up to that. */
+function slowDiskIn(run: Run, { startMs, endMs }: Time): string | undefined {
+  const fault = before(run, startMs + 1000, { kind: 'fault-injected', subject: 'slow-disk' });
+  if (fault?.node === undefined || !(endMs - startMs <= mostRequests * Number(fault.value))) return undefined;
+  const { node, atMs, subject } = fault;
+  const server = stateAt(run, endMs - 1000).servers[node];
+  const isUsed = server === undefined || isActive(server) || Object.values(server.replicas).some(isInSync);
+  return isUsed && nextMs(run, atMs, { kind: 'fault-lifted', node, subject }) > endMs - 1500
+    ? node
+    : undefined;
 }
 
 /**
@@ -68,6 +83,11 @@ export function silentWait(run: Run, client: string, time: Time, restMs: number)
     return { ...line, text, setting, isUnnoticed: true, isRefusing: answers === refuses, waits };
   }
   const lengthMs = endMs - startMs;
+  const slow = isIdle ? slowDiskIn(run, time) : undefined;
+  if (slow !== undefined) {
+    const text = `each write needs several requests to the slow disk of ${slow}`;
+    return { ...line, text, isUnnoticed: true, waits: [{ fromMs: startMs, toMs: endMs, because: text }] };
+  }
   const part = restMs === lengthMs ? '' : `about ${Math.round(restMs / 1000)} s of `;
   const state = isIdle ? `, in which ${server} keeps the service` : '';
   const text = `nothing that lab saw explains ${part}the next ${(lengthMs / 1000).toFixed(1)} s${state}`;

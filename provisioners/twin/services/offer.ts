@@ -37,7 +37,8 @@ export function offerOf(
       .map((resource) => ({ use, resource })),
   );
   // An NFS server without an export is of no use to clients.
-  if (offered[0]?.use === 'nfs' && exportsOf(input.configuration).length === 0) offered.push(...offered.splice(0, 1));
+  if (offered[0]?.use === 'nfs' && exportsOf(input.configuration).length === 0)
+    offered.push(...offered.splice(0, 1));
   const use = clients ?? (port === undefined ? (offered[0]?.use ?? 'records') : 'connect');
   if (use === 'records') return { use, resource: group.findLast((each) => doesNothing(input, each)), number };
   const resource = offered.find((each) => each.use === use)?.resource;

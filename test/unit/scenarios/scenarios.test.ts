@@ -112,7 +112,7 @@ describe('scenarios that make no sense', () => {
   };
   const elsewhere = [
     ...['kill-corosync', 'hang-corosync', 'kill-pacemakerd', 'kill-apache', 'kill-tgtd'],
-    ...['minority-cut', 'quorum-device-loss', 'one-link-cut', 'fence-device-fails'],
+    ...['minority-cut', 'quorum-device-loss', 'one-link-cut', 'fence-device-fails', 'maintenance'],
   ];
 
   it('are those that need what the stack does not have', () => {
@@ -120,11 +120,10 @@ describe('scenarios that make no sense', () => {
     expect(refused({})['kill-tgtd']).to.equal('fake-stack does not run tgtd');
   });
 
-  it('are a split brain and a lonely boot where a lost server is fenced', () => {
+  it('are a split brain where a lost server is fenced', () => {
     const reasons = refused({ fences: true });
-    expect(reasons).to.have.all.keys(...elsewhere, 'split-brain', 'degraded-boot');
+    expect(reasons).to.have.all.keys(...elsewhere, 'split-brain');
     expect(reasons['split-brain']).to.include('powered off before the other one takes over');
-    expect(reasons['degraded-boot']).to.include('waits for its peer forever');
   });
 
   it('are a split brain where a serial line joins the servers', () => {
@@ -137,7 +136,13 @@ describe('scenarios that make no sense', () => {
     expect(Object.keys(reasons).filter((name) => reasons[name]?.includes('shared disk'))).to.have.members([
       ...['replication-cut', 'slow-replication', 'lossy-replication', 'resync-under-load', 'split-brain'],
       ...['disk-error', 'disk-stall', 'stale-standby', 'both-disks-fail'],
+      ...['standby-disk-stall', 'slow-disk', 'large-frames'],
     ]);
+  });
+
+  it('are the same, and a busy mount, where there is no disk', () => {
+    const reasons = refused({ replication: { ...fakeAnatomy.replication, backingDisk: '', mountPoint: '' } });
+    expect(reasons).to.have.all.keys(...Object.keys(refused({ sharedDisk: 'storage' })), 'busy-mount');
   });
 
   it('are not those about quorum where there is a quorum device', () => {
@@ -152,8 +157,8 @@ describe('scenarios that make no sense', () => {
         .map(({ name }) => name);
       const fenced = stack.anatomy('current', settings)?.fences === true;
       const expected = fenced
-        ? /^(?:(?:kill|hang|minority|quorum|sbd|one-link)-|split-brain$|degraded-boot$)/
-        : /^(?:(?:kill|hang|minority|quorum|sbd|one-link|fence)-|fencing-race$)/;
+        ? /^(?:(?:kill|hang|minority|quorum|sbd|one-link)-|split-brain$)/
+        : /^(?:(?:kill|hang|minority|quorum|sbd|one-link|fence)-|fencing-race$|maintenance$)/;
       for (const name of names) expect(name, stack.name).to.match(expected);
     }
   });
@@ -171,6 +176,16 @@ describe('the steps of every scenario', () => {
     const file = new URL('../../golden/scenarios.txt', import.meta.url);
     if (process.env['LAB_UPDATE_GOLDEN'] === '1') writeFileSync(file, steps.join('\n'));
     expect(steps.join('\n')).to.equal(readFileSync(file, 'utf8'));
+  });
+
+  it('give the peer power in degraded-boot as soon as a fenced cluster rests without the service', async () => {
+    const { stage, calls } = fakeStage({
+      anatomy: () => ({ ...fakeAnatomy, fences: true }),
+      state: () => ({ servers: {} }),
+    });
+    await scenarios.find(({ name }) => name === 'degraded-boot')?.run(stage);
+    expect(calls[calls.indexOf('rest') + 1]).to.match(/^heal power-off/);
+    expect(calls.filter((each) => each.startsWith('heal'))).to.have.length(2);
   });
 
   it('include a wait of split-brain for replicas that refuse each other, not for replicas that reconnect', async () => {

@@ -65,7 +65,13 @@ const known: Record<
     stalls: [53.766, 3.229],
     loss: 0,
   },
-  'schema-11-libvirt-hard-halt': { schema: 11, verdict: 'pass', judgedNow: 'pass', stalls: [21.046, 15.92], loss: 0 },
+  'schema-11-libvirt-hard-halt': {
+    schema: 11,
+    verdict: 'pass',
+    judgedNow: 'pass',
+    stalls: [21.046, 15.92],
+    loss: 0,
+  },
 };
 
 describe('records of older releases', () => {

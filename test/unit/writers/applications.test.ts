@@ -1,5 +1,15 @@
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -29,26 +39,43 @@ function applications(given: Settings) {
   );
   const client = machine('sv01');
   const nowMs = hostClock.nowMs();
-  client.monotonicClock.add({ sentMs: nowMs, receivedMs: nowMs, guestMs: Number(process.hrtime.bigint()) / 1e6 });
-  client.upload = (path, content, mode) => Promise.resolve(writeFileSync(local(path), content, { mode }));
+  client.monotonicClock.add({
+    sentMs: nowMs,
+    receivedMs: nowMs,
+    guestMs: Number(process.hrtime.bigint()) / 1e6,
+  });
+  client.upload = (path, content, mode) => writeFile(local(path), content, { mode });
   client.stream = (command, onLine) => {
     const child = spawn('sh', ['-c', local(command)], { stdio: ['pipe', 'pipe', 'inherit'] });
     child.stdin.on('error', () => undefined);
-    createInterface(child.stdout).on('line', (line) => onLine(line, hostClock.nowMs()));
+    createInterface(child.stdout).on('line', (line) => {
+      onLine(line, hostClock.nowMs());
+    });
     const ended = new Promise<number | null>((resolve) => child.on('close', resolve));
-    return Promise.resolve({ ended, write: (text) => child.stdin.write(text), stop: () => (child.stdin.end(), ended) });
+    return Promise.resolve({
+      ended,
+      write: (text) => child.stdin.write(text),
+      stop: () => (child.stdin.end(), ended),
+    });
   };
   const settings = resolveSettings(heartbeatSarge, 'current', given);
   const workload = () => ({ kind: 'nfs-append' as const, directory: root, intervalMs: 100 });
   const topology = { ...fakeTopology, nodes: fakeTopology.nodes.slice(0, 1) };
-  return { settings, running: applicationsOf({ ...lab, topology }, { ...heartbeatSarge, workload }, settings, nowMs) };
+  return {
+    settings,
+    running: applicationsOf({ ...lab, topology }, { ...heartbeatSarge, workload }, settings, nowMs),
+  };
 }
 
 const until = (holds: () => boolean) =>
-  waitFor('the calls', () => Promise.resolve(holds() ? { done: true, value: 0 } : { done: false, state: '' }), {
-    timeoutMs: 30_000,
-    everyMs: 10,
-  });
+  waitFor(
+    'the calls',
+    () => Promise.resolve(holds() ? { done: true, value: 0 } : { done: false, state: '' }),
+    {
+      timeoutMs: 30_000,
+      everyMs: 10,
+    },
+  );
 
 /** Runs a client until it has ended, or begun a call after five successes, and judges it. */
 async function judged(command: string, more: Settings = {}) {
@@ -56,7 +83,9 @@ async function judged(command: string, more: Settings = {}) {
   const { settings, running } = applications(all);
   await running.start(signal);
   const hasBegun = () => existsSync(join(root, 'client', 'began-5'));
-  await until(() => running.writers.some(({ ended, acknowledged }) => ended || (acknowledged >= 5 && hasBegun())));
+  await until(() =>
+    running.writers.some(({ ended, acknowledged }) => ended || (acknowledged >= 5 && hasBegun())),
+  );
   await running.conclude(true, signal);
   const [result] = judge(exampleRecord({ settings, applications: await running.stop() }), [ownClientWorks]);
   return `${result?.verdict}: ${result?.message.replace(/\d+ calls|\d+\.\d s/g, 'N')}`;
@@ -64,16 +93,24 @@ async function judged(command: string, more: Settings = {}) {
 
 describe('an application on the clients', function () {
   this.timeout(60_000);
-  beforeEach(() => (root = mkdtempSync(join(tmpdir(), "lab-application-"))));
-  afterEach(() => rmSync(root, { recursive: true }));
+  beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'lab-application-'))));
+  afterEach(() => {
+    rmSync(root, { recursive: true });
+  });
 
   it('gets its files and its environment, and is verified with the numbers of its successes', async () => {
-    writeFileSync(join(root, 'my call'), '\uFEFF#!/bin/sh\r\n[ $LAB_CALL != 2 ] && echo $LAB_CALL >>done\r\n');
-    const told = await judged('echo "$LAB_CLIENT $LAB_ADDRESS $LAB_PORT $LAB_DIRECTORY" >seen; [ -d "$LAB_MOUNT" ] && "./my call"', {
-      'client.files': join(root, 'my call'),
-      'client.verify': 'cmp done "$LAB_SUCCEEDED"',
-      'client.mayFail': true,
-    });
+    writeFileSync(
+      join(root, 'my call'),
+      '\uFEFF#!/bin/sh\r\n[ $LAB_CALL != 2 ] && echo $LAB_CALL >>done\r\n',
+    );
+    const told = await judged(
+      'echo "$LAB_CLIENT $LAB_ADDRESS $LAB_PORT $LAB_DIRECTORY" >seen; [ -d "$LAB_MOUNT" ] && "./my call"',
+      {
+        'client.files': join(root, 'my call'),
+        'client.verify': 'cmp done "$LAB_SUCCEEDED"',
+        'client.mayFail': true,
+      },
+    );
     expect(told).to.equal(
       'pass: your client failed in 1 of N; call 2 on sv01 ended with status 1; it went up to N without a success (sv01); its data is correct',
     );
@@ -138,7 +175,9 @@ describe('an application on the clients', function () {
         return false;
       }
     };
-    const started = readFileSync(join(root, 'client', 'started'), 'utf8').trim().split('\n');
+    const started = readFileSync(join(root, 'client', 'started'), 'utf8')
+      .trim()
+      .split('\n');
     expect(started).to.have.length.above(4);
     await until(() => !started.some(isAlive));
   });

@@ -17,7 +17,11 @@ export const cases: CheckCases = {
     { what: 'a load that waits', record: exampleRecord({ windows, faults, applications: [load] }) },
     {
       what: 'a failure on a disk that the scenario filled',
-      record: exampleRecord({ windows, faults: faults.map((each) => ({ ...each, name: 'disk-full' })), applications: [failed] }),
+      record: exampleRecord({
+        windows,
+        faults: faults.map((each) => ({ ...each, name: 'disk-full' })),
+        applications: [failed],
+      }),
     },
   ],
   condemns: [{ what: 'a failed call', record: exampleRecord({ windows, faults, applications: [failed] }) }],
