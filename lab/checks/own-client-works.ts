@@ -8,9 +8,9 @@ export const ownClientWorks: Check = {
   judge(record) {
     const own = record.applications?.filter(({ kind }) => kind === 'own') ?? [];
     const isChecked = 'client.verify' in record.settings;
-    const wrong = own.flatMap(({ client, verified, isBack }): Judgement | Judgement[] => {
-      if (!isChecked || verified === true || isBack === undefined) return [];
-      const how = typeof verified === 'object' ? callInWords(verified) : 'did not start';
+    const wrong = own.flatMap(({ client, verified }): Judgement | Judgement[] => {
+      if (!isChecked || verified === true) return [];
+      const how = typeof verified === 'object' ? callInWords(verified) : 'did not run';
       const hasJudged = typeof verified === 'object' && verified.error?.startsWith('EXIT') === true;
       // With 126 and 127, a shell says that it could not run a program.
       const verdict = hasJudged && !/^EXIT12[67]$/.test(verified.error ?? '') ? 'fail' : 'unknown';

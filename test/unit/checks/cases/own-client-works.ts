@@ -17,5 +17,17 @@ export const cases: CheckCases = {
     { what: 'a stall over the limit', record: run([1, 2, 47, 48]) },
     { what: 'a client that never comes back', record: run([1, 2, 90], { isBack: false }) },
   ],
-  leavesUnknown: [{ what: 'a run without it', record: exampleRecord() }],
+  leavesUnknown: [
+    { what: 'a run without it', record: exampleRecord() },
+    {
+      what: 'a client that was down when its data was to be verified',
+      record: exampleRecord({
+        settings: { 'client.verify': 'true' },
+        applications: [
+          application([1, 2], { verified: true }),
+          application([1, 2], { client: 'sv02', isBack: undefined }),
+        ],
+      }),
+    },
+  ],
 };
