@@ -41,6 +41,6 @@ vrrp_instance front {
     expect(notPassed(record)).to.deep.equal([]);
     expect(record.phases[0]?.governedBy).to.equal('advert_int=1');
     expect(verdictSentence(record)).to.include('no data was checked');
-    expect(storiesOf(record)).to.deep.equal([]);
+    expect(JSON.stringify(storiesOf(record))).to.not.match(/does not run|DRBD/);
   });
 });

@@ -136,7 +136,11 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
   const [own, peer] = ['unicast_src_ip', 'unicast_peer'].map((name) => valueOf(options, name));
   const master = layout.servers.indexOf(masterOf(layout));
   const mastersAddress = own ?? layout.networks.heartbeat[0]?.addresses[master];
-  return text
+  const withPriority =
+    valueOf(options, 'priority') === undefined
+      ? text.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/m, '$&\n    priority 100')
+      : text;
+  return withPriority
     .replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP')
     .replace(/(?<=\bpriority[ \t]+)\d+/g, (priority) => String(Math.max(1, Number(priority) - 10)))
     .replace(
