@@ -11,7 +11,7 @@ import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
 import { addressElsewhere, notTiedToData, unknownNeeds } from './placement.ts';
 import { clientsUnwatched, ignoresQuorum, oneLink, votes } from './quorum.ts';
-import { rejectedByCorosync, rejectedByPacemaker } from './rejected.ts';
+import { rejectedByAgent, rejectedByCorosync, rejectedByPacemaker } from './rejected.ts';
 import {
   handlerOfOtherVersion,
   needsDrbd9,
@@ -34,7 +34,7 @@ const rules: readonly Rule[] = [
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, unwatched],
   ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
-  ...[unknownOption, rejectedByPacemaker, rejectedByCorosync, missingParts, unknownNeeds],
+  ...[unknownOption, rejectedByPacemaker, rejectedByAgent, rejectedByCorosync, missingParts, unknownNeeds],
 ];
 
 /**

@@ -207,7 +207,7 @@ const entries = {
     source: 'the metadata of the agents and daemons, and their manuals',
   },
   rejected: {
-    finds: 'an error that crm_verify or Corosync reports',
+    finds: 'an error that crm_verify, Corosync or a resource agent reports',
     source: 'crm_verify(8); corosync(8)',
   },
   'servers-differ': { finds: 'a line that only one server has' },

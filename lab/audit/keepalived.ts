@@ -1,3 +1,4 @@
+import { weightedChecks } from '../own-cluster/formats/keepalived.ts';
 import { managerOf, resourcesOf } from '../own-cluster/resources.ts';
 import { optionOf, valueOf } from '../own-cluster/source.ts';
 import { finding, type Rule } from './finding.ts';
@@ -17,23 +18,16 @@ export const forcedPromotion: Rule = (configuration) =>
 export const weightWithoutPreemption: Rule = ({ keepalived }) =>
   (keepalived?.instances ?? [])
     .filter(({ options }) => optionOf(options, 'nopreempt') && valueOf(options, 'state') !== 'MASTER')
-    .flatMap(({ options }) => options.filter(({ name }) => name.startsWith('track_')))
-    .flatMap(({ value, at }) => {
-      const [name = '', , own] = value.split(' ');
-      const check = keepalived?.checks.find((each) => each.name === name)?.options;
-      const command = optionOf(check, 'script');
-      const script = keepalived?.scripts.find((each) => each.at === command?.at);
-      const stops = /(?:stop|kill).*keepalived|keepalived +stop/.test(
-        `${command?.value ?? ''}\n${script?.source?.text ?? ''}`,
-      );
-      if (Number(own ?? valueOf(check, 'weight') ?? 0) === 0 || stops) return [];
-      return finding('no-takeover', script && script.source === undefined ? 'warning' : 'serious', at, {
+    .flatMap(({ options }) => weightedChecks(keepalived, options))
+    .filter(({ text }) => !/(?:stop|kill).*keepalived|keepalived +stop/.test(text))
+    .map(({ name, isMissing, at }) =>
+      finding('no-takeover', isMissing ? 'warning' : 'serious', at, {
         message: `The check ${name} has a weight, so it only changes the priority, and nopreempt ignores that.`,
         consequence: 'When the check fails, nothing takes over.',
         remedy: 'Remove the weight, so that the server gives up the address.',
         isLostInTwin: true,
-      });
-    });
+      }),
+    );
 
 export const stopKeepsDisk: Rule = (configuration) => {
   const { keepalived } = configuration;

@@ -1,7 +1,10 @@
 import { sectionsOf } from '../own-cluster/formats/corosync.ts';
-import { linesOf, valueOf, type Place } from '../own-cluster/source.ts';
+import { isMadeUp } from '../own-cluster/input/placeholders.ts';
+import { membersOf, metaOf } from '../own-cluster/resources.ts';
+import { linesOf, placeText, valueOf, type Place } from '../own-cluster/source.ts';
 import { isOlderThan, versionsOf } from '../own-cluster/versions.ts';
-import { finding, type Finding, type Rule } from './finding.ts';
+import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+import { neverPromoted, runsTwice } from './storage.ts';
 
 /** Other releases accept other things, so then an error only leaves the question open. */
 export const rejectedByPacemaker: Rule = (configuration) => {
@@ -21,6 +24,41 @@ export const rejectedByPacemaker: Rule = (configuration) => {
         remedy: "Correct it; 'crm_verify --live-check -V' shows what your version says.",
       }),
     );
+};
+
+export const rejectedByAgent: Rule = (configuration, answers) => {
+  const { cib } = configuration;
+  const versions = versionsOf(configuration);
+  const own = valueOf(versions, 'resource-agents');
+  // These rules say it better.
+  const told = [runsTwice, neverPromoted].flatMap((rule) => rule(configuration, answers).map(placeText));
+  return (cib?.refusals ?? []).flatMap(({ id, said, since }) => {
+    const [resource] = membersOf(configuration, id);
+    if (resource === undefined || told.includes(placeText((resource.parents.at(-1) ?? resource).at)))
+      return [];
+    const { type, params, at } = resource;
+    const isOld = isOlderThan(configuration, 'resource-agents', since ?? '4');
+    if (params.some(({ value }) => isMadeUp(value)) || (since !== undefined && own !== undefined && !isOld))
+      return [];
+    const message = `${type} refuses ${id}: ${said.replace(/[.!]$/, '')}.`;
+    // Red Hat and SUSE add changes of later releases to their agents.
+    const isOfDebian = own === '4.12.0' || (isOld && /Debian|Ubuntu/.test(valueOf(versions, 'system') ?? ''));
+    if (since !== undefined && !isOfDebian)
+      return finding('rejected', 'warning', at, {
+        message,
+        consequence: `It does not start unless your agent is that of resource-agents ${since} or later.`,
+        remedy: 'Add the parameter; every version accepts it.',
+      });
+    const isSure =
+      cib?.isPartial === false &&
+      (since !== undefined || !(isOld || isOlderThan(configuration, 'Pacemaker', '2'))) &&
+      !/^stopped$/i.test(metaOf(configuration, resource, 'target-role')?.value ?? '');
+    return finding(isSure ? 'rejected' : 'not-checked', seriousIf(isSure), at, {
+      message,
+      consequence: isSure ? 'It does not start.' : 'It may not start.',
+      remedy: `Correct it; 'crm_resource --validate --resource ${id}' asks your own agent.`,
+    });
+  });
 };
 
 /** The sandbox has neither the key nor the addresses of the servers. */

@@ -30,6 +30,8 @@ export const protection: Rule = (configuration) =>
     const settable = (setting: string): string[] =>
       configuration.cib === undefined ? [] : [`drbd.${setting}`];
     const set = settable('fencing=resource-only');
+    // A file that was not given may have what these lack.
+    const isWhole = configuration.drbd?.missing.length === 0;
     if (quorum !== undefined && quorum.value !== '1' && resource?.hosts.length === 2)
       return finding('quorum-of-two', 'serious', quorum.at, {
         message: `${resource.name} needs quorum, and has only two replicas.`,
@@ -37,7 +39,7 @@ export const protection: Rule = (configuration) =>
         remedy: 'Add a third node without a disk, or use a fencing policy instead.',
       });
     if (policy !== undefined && handler === undefined)
-      return finding('policy-without-handler', 'serious', policy.at, {
+      return finding('policy-without-handler', seriousIf(isWhole), policy.at, {
         message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler.`,
         consequence:
           'It cannot make sure that a lost peer is out of date, so it refuses the promotion or holds all writes.',
@@ -48,7 +50,7 @@ export const protection: Rule = (configuration) =>
         ),
       });
     if (policy === undefined && handler !== undefined)
-      return finding('handler-never-called', quorum === undefined ? 'serious' : 'note', handler.at, {
+      return finding('handler-never-called', quorum === undefined ? seriousIf(isWhole) : 'note', handler.at, {
         message: 'DRBD has a fence-peer handler, but no fencing policy, so it never calls it.',
         consequence: quorum === undefined ? consequence : 'Its quorum protects the data without it.',
         remedy: quorum === undefined ? `Add ${addPolicy}.` : 'Remove the handler.',
@@ -61,12 +63,17 @@ export const protection: Rule = (configuration) =>
       managerOf(configuration) === 'keepalived'
     )
       return [];
-    return finding('stale-takeover', seriousIf(managerOf(configuration) !== undefined), resource.at, {
-      message: `${resource.name} has neither a fencing policy nor quorum.`,
-      consequence: `If replication fails first, ${consequence.toLowerCase()}`,
-      remedy: `Add ${addPolicy}. Use the handler ${script}.`,
-      set,
-    });
+    return finding(
+      'stale-takeover',
+      seriousIf(isWhole && managerOf(configuration) !== undefined),
+      resource.at,
+      {
+        message: `${resource.name} has neither a fencing policy nor quorum.`,
+        consequence: `If replication fails first, ${consequence.toLowerCase()}`,
+        remedy: `Add ${addPolicy}. Use the handler ${script}.`,
+        set,
+      },
+    );
   });
 
 const discarding = /^(?:discard-(?!zero)|violently|call-pri-lost)/;

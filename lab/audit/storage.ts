@@ -134,7 +134,7 @@ export const runsTwice: Rule = (configuration, { rehearsals }) =>
         consequence:
           kindOf(each) === 'address'
             ? 'Clients reach whichever server answers first, also one without the service.'
-            : 'Two mounts of one disk destroy its file system.',
+            : 'Two mounts of one disk destroy its file system, so the agent refuses to start without force_clones.',
         remedy: 'Put it into the group of the service instead.',
       }),
     );

@@ -12,7 +12,8 @@ import type { Collected } from './input/collect.ts';
 import { ofPacemaker, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
 import { ensureOneCluster } from './one-cluster.ts';
-import { UnreadableError, nameOf, startOf, type Line, type Source } from './source.ts';
+import { asSentence } from '../util/sentence.ts';
+import { UnreadableError, nameOf, startOf, unreadable, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
 import { isOlderThan } from './versions.ts';
 import { readKeepalived } from './formats/keepalived.ts';
@@ -136,7 +137,14 @@ async function readConfiguration(
     const sources = all('drbd').toSorted((a, b) => Number(hasOddName(a)) - Number(hasOddName(b)));
     if (sources.length === 0) return undefined;
     try {
-      return await readDrbd(sources, tools, unread);
+      const drbd = await readDrbd(sources, tools);
+      for (const { text, at } of drbd.missing) {
+        const reason = `the included file ${text} is missing`;
+        // Mostly it is global_common.conf as the package has it, so a twin can do without it.
+        if (drbd.resources.length > 0) report.unchecked.push({ text: asSentence(reason).slice(0, -1), at });
+        else unread.push(unreadable(at, reason, 'copy it from the server'));
+      }
+      return drbd;
     } catch (error) {
       if (!(error instanceof UnreadableError)) throw error;
       const bad = sources.findLast(({ file }) => file === error.at.file) ?? sources[0];

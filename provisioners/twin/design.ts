@@ -1,10 +1,10 @@
 import { audit } from '../../lab/audit/audit.ts';
 import { keepsFromStarting } from '../../lab/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
-import type { Cluster } from '../../lab/own-cluster/cluster.ts';
+import type { Cluster, Configuration } from '../../lab/own-cluster/cluster.ts';
 import { collectHint } from '../../lab/own-cluster/input/collect.ts';
 import { secretStandIn } from '../../lab/util/secrets.ts';
-import { managerOf } from '../../lab/own-cluster/resources.ts';
+import { managerOf, membersOf } from '../../lab/own-cluster/resources.ts';
 import { linesOf, valueOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { versionsOf } from '../../lab/own-cluster/versions.ts';
@@ -18,7 +18,7 @@ import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
 import { usedServices, type UsedService } from './services/choose.ts';
 import { ensureSupported } from './storage.ts';
-import { systems } from './system.ts';
+import { systems, type System } from './system.ts';
 
 /** All that is decided about a twin before its settings are known. */
 export interface Design extends Layout {
@@ -52,8 +52,7 @@ export function designOf(given: Cluster, options: TwinOptions, standIn: Input['s
       `the resources are missing (haresources, keepalived.conf, or the configuration of Pacemaker); found ${sources.map(({ file }) => file).join(', ')}`,
       collectHint,
     );
-  const isNewer = parseInt(valueOf(versionsOf(configuration), 'Pacemaker') ?? '') >= 3;
-  const system = systems[options.system ?? (isNewer ? 'debian-13' : 'debian-12')];
+  const system = systemFor(configuration, options, standIn);
   const input = { configuration, options, system, start, standIn };
   reportSystem(input);
   const layout = layoutOf(cluster, input);
@@ -64,6 +63,24 @@ export function designOf(given: Cluster, options: TwinOptions, standIn: Input['s
       ? pacemakerManager(layout, cib)
       : (kind === 'heartbeat' ? heartbeatManager : keepalivedManager)(layout);
   return { ...layout, used, topology: topologyOf(layout, clients), manager };
+}
+
+/** Debian 12, unless the files need or show newer software. */
+function systemFor(configuration: Configuration, options: TwinOptions, standIn: Input['standIn']): System {
+  const newer = configuration.cib?.refusals.find(({ since }) => since !== undefined);
+  const [resource] = membersOf(configuration, newer?.id ?? '');
+  if (newer !== undefined && resource !== undefined) {
+    const need = `${newer.id} needs ${resource.type} of resource-agents ${newer.since ?? ''} or later`;
+    if (options.system === 'debian-12')
+      throw new NoTwinError(
+        resource.at,
+        `${need}, and that of Debian 12 says '${newer.said}'`,
+        'add the parameter, or remove twin.system from lab.yaml',
+      );
+    standIn(resource.at, `${need}, so the twin runs Debian 13.`);
+  }
+  const isNewer = newer !== undefined || parseInt(valueOf(versionsOf(configuration), 'Pacemaker') ?? '') >= 3;
+  return systems[options.system ?? (isNewer ? 'debian-13' : 'debian-12')];
 }
 
 const softwareOf = {

@@ -7,6 +7,7 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { file, run } from '../parts/guest/steps.ts';
 import type { Input } from './input.ts';
 import type { Layout } from './layout.ts';
+import { missingProgramOf } from './missing-programs.ts';
 
 /** The unit of each service in the twin. Other systems have other names for them. */
 const units: Partial<Record<ResourceKind, string>> = {
@@ -54,12 +55,20 @@ function isScriptOf({ type }: Resource, source: Source): boolean {
   return source.kind === 'copied' && [type, `${type}.service`].includes(basename(source.file));
 }
 
-/** Tells whether the user provides its script, agent or unit. */
-function isProvided({ configuration, options }: Input, resource: Resource): boolean {
+/** Tells whether the user provides its script, agent or unit, with the program that it starts. */
+function isProvided(input: Input, resource: Resource): boolean {
+  const script = input.configuration.sources.find((each) => isScriptOf(resource, each));
   return (
-    options.keep?.includes(resource.id) === true ||
-    (kindOf(resource) === 'other' && configuration.sources.some((each) => isScriptOf(resource, each)))
+    input.options.keep?.includes(resource.id) === true ||
+    (kindOf(resource) === 'other' && script !== undefined && lackOf(input, script) === undefined)
   );
+}
+
+/** The user's own packages may have any program. */
+function lackOf({ configuration, options }: Input, script: Source): string | undefined {
+  return (options.debs ?? options.apt) === undefined
+    ? missingProgramOf(script, configuration.sources)
+    : undefined;
 }
 
 /** Copies the user's own scripts to the servers. Those of another system's packages would not work there. */
@@ -80,11 +89,12 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
             }),
           ];
         const user = resourcesOf(configuration).find((each) => isScriptOf(each, source));
-        if (user !== undefined)
-          layout.standIn(
-            user.at,
-            `Debian's ${user.type} runs instead of your copy; twin.keep in lab.yaml changes that.`,
-          );
+        if (user === undefined) return [];
+        const change =
+          kindOf(user) === 'other'
+            ? `The twin does not have ${lackOf(layout, source) ?? ''}, so your ${user.type} gets a stand-in`
+            : `Debian's ${user.type} runs instead of your copy`;
+        layout.standIn(user.at, `${change}; twin.keep in lab.yaml changes that.`);
         return [];
       }),
   );

@@ -172,8 +172,13 @@ function drbdFileSteps(
   added: readonly DrbdResource[],
   settings: Settings,
 ): PlanStep[] {
+  const given = (text: string): string =>
+    text.replace(/\binclude\s*"?([^";\s]+)"?\s*;/g, (statement, name) =>
+      configuration.drbd?.missing.some((each) => each.text === name) === true ? '' : statement,
+    );
   const tuned = [...(configuration.drbd?.files ?? [])].map(
-    ([path, source]) => [path, { ...source, text: tunedText(source, configuration, settings) }] as const,
+    ([path, source]) =>
+      [path, { ...source, text: given(tunedText(source, configuration, settings)) }] as const,
   );
   const translated = (): string =>
     spelledFor84(joinDrbdFiles(tuned.map(([, source]) => source)).lines)

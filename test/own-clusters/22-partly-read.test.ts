@@ -92,6 +92,21 @@ const cases: Record<string, [Files, ...string[]]> = {
     },
     'not-checked pcs.txt:1',
   ],
+  'the order of options that older releases of crmsh took': [
+    edited(pacemaker, 'crm.txt', 'op monitor interval=20', 'op monitor depth=0 timeout=30 interval=20'),
+  ],
+  'a drbd.conf whose other file may have the fencing policy': [
+    {
+      ...edited(pacemaker, 'orders.res', /fencing resource-and-stonith;/, ''),
+      'drbd.conf': 'include "drbd.d/global_common.conf";\ninclude "drbd.d/*.res";\n',
+    },
+    'not-checked drbd.conf:1',
+    'handler-never-called orders.res:8',
+  ],
+  'an unreadable statement, and a primitive after its group': [
+    edited(pacemaker, 'crm.txt', /(primitive address.*\n)([^]*)/, '$2$1frobnicate all\n'),
+    'not-checked crm.txt:18',
+  ],
   'the last line of a pager': [{ ...pacemaker, 'crm.txt': `${crm}(END)\n` }, 'not-checked crm.txt:18'],
   'pcs in a list of packages': [
     { 'corosync.conf': corosync, 'a.sh': `apt-get install pcs resource-agents\n${address}` },

@@ -1,6 +1,10 @@
 import { basename } from 'node:path';
 import { expect } from 'chai';
+import { collect } from '../../lab/own-cluster/input/collect.ts';
+import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
 import type { Plan } from '../../lab/plans/plan.ts';
+import { resolveSettings } from '../../lab/stack/settings.ts';
+import { twinOf } from '../../provisioners/twin/stack.ts';
 import {
   edited,
   filesOf,
@@ -8,6 +12,7 @@ import {
   heartbeatWithTgt,
   inNewerSpelling,
   onDevice,
+  tools,
   typed,
   type Files,
 } from './files.ts';
@@ -209,6 +214,39 @@ describe('the plan of a twin', () => {
       /priority 100[^]*advert_int 3/,
     );
     expect((await typed('plan', folderWith(files))).stdout).to.include('/dev/drbd0 /srv/web xfs noauto');
+  });
+
+  it('expects no failback from keepalived if a check for the master costs the lead', async () => {
+    const failsBack = async (check: string) => {
+      const files = edited(
+        filesOf('keepalived'),
+        'keepalived.conf',
+        /vrrp_instance[^{]*\{/,
+        `vrrp_script health {\n ${check}\n}\n$&\n track_script {\n health\n }`,
+      );
+      const cluster = await readCluster(
+        await collect(
+          folderWith({
+            ...files,
+            'keepalived.conf': (files['keepalived.conf'] ?? '').replace('nopreempt', ''),
+          }),
+        ),
+        await tools(),
+      );
+      const twin = twinOf(cluster, { name: 'web', path: '', options: {} });
+      return twin.failsBack(resolveSettings(twin, 'current', {}));
+    };
+    expect(await failsBack('script "mountpoint /srv/web"\n weight -30')).to.equal(false);
+    expect(await failsBack('script "mountpoint /srv/web"\n weight -5')).to.equal(true);
+    expect(await failsBack('script "ping -c1 192.0.2.1"\n weight -30')).to.equal(true);
+  });
+
+  it('does without an included file of DRBD that is missing', async () => {
+    const file = await planOf({
+      ...pacemaker,
+      'drbd.conf': 'include "drbd.d/global_common.conf";\ninclude "drbd.d/*.res";\n',
+    });
+    expect(file('db-1', '/drbd.conf').trim()).to.equal('include "drbd.d/*.res";');
   });
 
   const cluster = (...resources: string[]): Files => ({

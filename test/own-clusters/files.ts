@@ -3,6 +3,9 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import type { Finding } from '../../lab/audit/finding.ts';
+import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
+import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
+import { silent } from '../../lab/util/progress.ts';
 import { workFolder } from '../e2e/rig.ts';
 import { runLab } from '../unit/cli/run-lab.ts';
 import { expectOneSeverity } from './severity.ts';
@@ -107,6 +110,10 @@ export function folderWith(files: Record<string, string | Buffer>): string {
   }
   return folder;
 }
+
+const signal = new AbortController().signal;
+export const sandbox = () => ensureTools(silent, signal);
+export const tools = async () => toolsIn(await sandbox(), signal);
 
 /** In this process, with the real tools. */
 export const typed = (...words: string[]) => runLab(workFolder, words, process.env);

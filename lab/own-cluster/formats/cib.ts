@@ -12,6 +12,7 @@ import {
 } from '../source.ts';
 import { Element, attribute, childrenOf, descendantsOf } from '../tools/element.ts';
 import type { Tools } from '../tools/sandbox.ts';
+import { askAgents, type AgentAnswers } from './cib-agents.ts';
 import { pairsOf } from './cib-pairs.ts';
 import { cibPlaces, type CibPlaces } from './cib-places.ts';
 import { readPcsScript } from './pcs.ts';
@@ -21,7 +22,7 @@ import { crmshCommands } from './crmsh.ts';
 import { readPcsConfig } from './pcs-config.ts';
 
 /** The configuration of Pacemaker. */
-export interface Cib {
+export interface Cib extends AgentAnswers {
   /** The first of its files. */
   source: Source;
   /** A part of it was not read, or is not certain. Then nothing follows from what it lacks. */
@@ -35,8 +36,6 @@ export interface Cib {
   constraints: Constraint[];
   /** What crm_verify calls errors. */
   errors: Line[];
-  /** The parameters of each OCF agent; null if the image does not have it. */
-  knownParams: Record<string, string[] | null>;
   knownProperties: string[];
 }
 
@@ -64,7 +63,6 @@ const Answer = z.union([
     configuration: Element,
     refused: z.array(z.object({ error: z.string(), number: z.number() })),
     verified: z.string(),
-    agents: z.record(z.string(), z.array(z.string()).nullable()),
     properties: z.array(z.string()),
   }),
 ]);
@@ -128,6 +126,12 @@ export async function readCib(
   const nodes = childrenOf(section('nodes'), 'node')
     .filter((node) => !['ping', 'remote'].includes(attribute(node, 'type')))
     .map(({ attributes: { uname = '' } }) => ({ name: uname, addresses: [], at: places.ofId(uname) }));
+  const resources = resourcesIn(
+    section('resources'),
+    [],
+    childrenOf(section('resources'), 'template'),
+    places,
+  );
   return {
     source,
     isPartial: refused.length + skipped.length > 0,
@@ -136,7 +140,7 @@ export async function readCib(
     properties: pairsOf(section('crm_config'), 'cluster_property_set', places),
     defaults: pairsOf(section('rsc_defaults'), 'meta_attributes', places),
     operationDefaults: pairsOf(section('op_defaults'), 'meta_attributes', places),
-    resources: resourcesIn(section('resources'), [], childrenOf(section('resources'), 'template'), places),
+    resources,
     constraints: childrenOf(section('constraints'), 'rsc_colocation', 'rsc_order').flatMap((each) =>
       constraintsOf(each, childrenOf(section('tags'), 'tag'), places),
     ),
@@ -146,7 +150,7 @@ export async function readCib(
       // The first violation of the schema causes the others.
       .slice(0, answer.verified.includes('schema validation') ? 1 : undefined)
       .map((cause) => ({ text: cause, at: places.ofMessage(cause) })),
-    knownParams: answer.agents,
+    ...(await askAgents(resources, nodes.length, tools)),
     knownProperties: answer.properties,
   };
 }

@@ -55,7 +55,16 @@ export function crmshCommands(sources: readonly Source[]): { words: string[]; at
       last.text += ` ${statement.text}`;
     else statements.push(statement);
   }
-  return statements.map(({ text, at }) => ({ words: [text], at }));
+  return statements.map(({ text, at }) => ({ words: [text.replace(operation, withOwnFirst)], at }));
+}
+
+const operation = /(\sop\s+\w+)((?:\s+[\w-]+=(?:"[^"]*"|\S+))+)/g;
+
+/** Older releases took the options of an operation in any order. Today its own must come before those for the agent, such as depth. */
+function withOwnFirst(_: string, head: string, options: string): string {
+  const isForAgent = (option: string): number => Number(/^(?:depth|OCF_\w+)=/.test(option));
+  const all = options.match(/[\w-]+=(?:"[^"]*"|\S+)/g) ?? [];
+  return [head, ...all.toSorted((a, b) => isForAgent(a) - isForAgent(b))].join(' ');
 }
 
 /** Returns a line of a script as crmsh receives it. `opener` is the line that began its here-document, if it is in one. */

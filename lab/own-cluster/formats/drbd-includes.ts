@@ -1,13 +1,5 @@
 import { basename, dirname, resolve } from 'node:path/posix';
-import {
-  linesOf,
-  nameOf,
-  uncommented,
-  unreadable,
-  type Line,
-  type Source,
-  type UnreadableError,
-} from '../source.ts';
+import { linesOf, nameOf, uncommented, unreadable, type Line, type Source } from '../source.ts';
 
 export const drbdConf = '/etc/drbd.conf';
 
@@ -16,14 +8,16 @@ export interface DrbdFiles {
   lines: Line[];
   /** By their path on a server. */
   files: Map<string, Source>;
+  /** The names that are included and were not given. */
+  missing: Line[];
 }
 
 /**
  * Follows the includes of drbd.conf. Without that file, all others count as included.
- * @param unread gets the includes whose file is missing
  * @throws UsageError for a loop
  */
-export function joinDrbdFiles(sources: readonly Source[], unread: UnreadableError[] = []): DrbdFiles {
+export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
+  const missing: Line[] = [];
   const files = new Map<string, Source>();
   const follow = (source: Source, path: string, chain: readonly Source[]): Line[] => {
     if ([...files.values()].includes(source)) return [];
@@ -36,8 +30,7 @@ export function joinDrbdFiles(sources: readonly Source[], unread: UnreadableErro
         .flatMap((part, n) => {
           if (n % 2 === 0) return [{ text: part, at }];
           const included = matching(part, sources);
-          if (included.length === 0 && !/[*?]/.test(part))
-            unread.push(unreadable(at, `the included file ${part} is missing`, 'copy it from the server'));
+          if (included.length === 0 && !/[*?]/.test(part)) missing.push({ text: part, at });
           return included.flatMap((next) => {
             if (through.includes(next))
               throw unreadable(
@@ -59,7 +52,7 @@ export function joinDrbdFiles(sources: readonly Source[], unread: UnreadableErro
           .toSorted((a, b) => rank(a) - rank(b))
           .flatMap((each) => follow(each, `/etc/drbd.d/${nameOf(each)}`, []))
       : follow(root, drbdConf, []);
-  return { lines, files };
+  return { lines, files, missing };
 }
 
 /** People copy the files into one folder, so a file elsewhere counts if the folder of the pattern is not there. */

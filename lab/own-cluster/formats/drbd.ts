@@ -7,7 +7,6 @@ import {
   type Option,
   type Place,
   type Source,
-  type UnreadableError,
 } from '../source.ts';
 import { Element, attribute, childrenOf, descendantsOf } from '../tools/element.ts';
 import type { Tools } from '../tools/sandbox.ts';
@@ -54,12 +53,8 @@ const olderNames = new Map([
 ]);
 
 /** Reads the configuration of DRBD with drbdadm. Its output has no line numbers, so each value is looked up in the text. */
-export async function readDrbd(
-  sources: readonly Source[],
-  tools: Tools,
-  unread: UnreadableError[],
-): Promise<Drbd> {
-  const { lines, files } = joinDrbdFiles(sources, unread);
+export async function readDrbd(sources: readonly Source[], tools: Tools): Promise<Drbd> {
+  const { lines, files, missing } = joinDrbdFiles(sources);
   const start = { file: sources[0]?.file ?? '', line: 1 };
   const answer = await askDrbdadm(lines, tools);
   const is84 = answer['8.4'].config !== undefined;
@@ -115,6 +110,7 @@ export async function readDrbd(
   return {
     lines,
     files,
+    missing,
     common,
     resources: resources.filter(({ name }) => name !== filler),
     versions: (['8.4', '9'] as const).filter((version) => answer[version].config !== undefined),

@@ -1,7 +1,15 @@
 import { isIPv4 } from 'node:net';
 import { basename } from 'node:path/posix';
 import type { Resource } from '../cluster.ts';
-import { statementsOf, unreadable, valueOf, type Line, type Option, type Source } from '../source.ts';
+import {
+  optionOf,
+  statementsOf,
+  unreadable,
+  valueOf,
+  type Line,
+  type Option,
+  type Source,
+} from '../source.ts';
 import type { ResourceLine } from './heartbeat.ts';
 import { joinKeepalived } from './keepalived-includes.ts';
 import { expandInCommand } from './shell-variables.ts';
@@ -67,6 +75,26 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
     .filter(({ name }) => name === 'vrrp_script')
     .map(({ value: name, children }) => ({ name, options: optionsOf(children) }));
   return { source, lines, instances, checks, scripts: scripts.flatMap(scriptOf) };
+}
+
+/** Returns the checks of an instance that only change its priority. `text` is the command with its script, if that was given. */
+export function weightedChecks(
+  keepalived: Keepalived | undefined,
+  ofInstance: readonly Option[] = [],
+): (Line & { name: string; weight: number; isMissing: boolean })[] {
+  return ofInstance
+    .filter(({ name }) => name.startsWith('track_'))
+    .flatMap(({ value, at }) => {
+      const [name = '', , own] = value.split(' ');
+      const check = keepalived?.checks.find((each) => each.name === name)?.options;
+      const command = optionOf(check, 'script');
+      const script = keepalived?.scripts.find((each) => each.at === command?.at);
+      const weight = Number(own ?? valueOf(check, 'weight') ?? 0);
+      const text = `${command?.value ?? ''}\n${script?.source?.text ?? ''}`;
+      return weight === 0
+        ? []
+        : { name, weight, text, at, isMissing: script !== undefined && script.source === undefined };
+    });
 }
 
 function blocksOf(lines: Line[]): Block[] {

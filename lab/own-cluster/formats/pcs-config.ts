@@ -1,26 +1,19 @@
 import { linesOf, startOf, type Line, type Source } from '../source.ts';
 import { element, xmlOf, type Element } from '../tools/element.ts';
+import { constraintsIn, flat, type Entry, type Reading } from './pcs-constraints.ts';
 
-/** A line of the output with the lines that are indented below it. */
-interface Entry extends Line {
-  below: Entry[];
-}
-
-const ofOperation = /^(?:interval|timeout|role|enabled|on-fail|start-delay)$/;
+const ofOperation = /^(?:interval|timeout|role|enabled|on-fail|start-delay|interval-origin|record-pending)$/;
 
 /**
  * Turns the output of `pcs config` (0.9 to 0.12) into a configuration of Pacemaker.
- * @returns also the lines that it does not understand, such as sets and rules
+ * @returns also the lines that it does not understand, or that do not show everything
  */
 export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } {
   const top = entriesOf(source);
   const skipped: Line[] = [];
   let ids = 0;
-  const made = (
-    tag: string,
-    attributes: Record<string, string | undefined>,
-    ...children: Element[]
-  ): Element => {
+  const skip: Reading['skip'] = (text, { at }) => void skipped.push({ text, at });
+  const made: Reading['made'] = (tag, attributes, ...children) => {
     const given = Object.entries(attributes).flatMap(([name, value]) =>
       value === undefined ? [] : [[name, value] as const],
     );
@@ -29,6 +22,8 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
   const section = (title: RegExp): Entry[] =>
     top.filter(({ text }) => title.test(text)).flatMap(({ below }) => below);
   const set = (tag: string, entries: readonly Entry[]): Element[] => {
+    const rule = entries.flatMap(flat).find(({ text }) => text.startsWith('Rule:'));
+    if (rule !== undefined) skip('lab does not read options with a rule in the output of pcs', rule);
     const pairs = Object.entries(pairsIn(entries.flatMap(flat)));
     return pairs.length === 0
       ? []
@@ -54,7 +49,10 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
       .flatMap((each) => {
         const pairs = Object.entries(pairsIn([{ text: each.replace(/^[\w-]+:/, '') }]));
         const own = Object.fromEntries(pairs.filter(([name]) => ofOperation.test(name)));
-        return 'interval' in own ? made('op', { name: /[\w-]+/.exec(each)?.[0], ...own }) : [];
+        const depth = pairs.flatMap(([name, value]) =>
+          name === 'OCF_CHECK_LEVEL' ? made('instance_attributes', {}, made('nvpair', { name, value })) : [],
+        );
+        return 'interval' in own ? made('op', { name: /[\w-]+/.exec(each)?.[0], ...own }, ...depth) : [];
       });
     return [
       made(
@@ -65,36 +63,25 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
       ),
     ];
   };
-  const constraints = (
-    title: RegExp,
-    read: (text: string, owner: string) => Element | undefined,
-  ): Element[] =>
-    section(title)
-      .flatMap((entry) =>
-        /^Resource: /.test(entry.text)
-          ? entry.below.map((each) => ({ each, owner: entry.text.slice(10) }))
-          : { each: entry, owner: '' },
-      )
-      .flatMap(({ each, owner }) =>
-        /^(?:En|Dis)abled on:$/.test(each.text)
-          ? each.below.map((node) => ({ each: { ...node, text: node.text.replace('Node', 'on') }, owner }))
-          : { each, owner },
-      )
-      .flatMap(({ each, owner }) => {
-        const found = read(
-          flat(each)
-            .map(({ text }) => text)
-            .join(' ')
-            .replaceAll(/resource '([^']*)'/g, '$1')
-            .replaceAll("'", ''),
-          owner,
-        );
-        if (found === undefined)
-          skipped.push({ text: 'lab does not read this constraint in the output of pcs', at: each.at });
-        return found ?? [];
-      });
-  const option = (text: string, name: string): string | undefined =>
-    new RegExp(`(?<![\\w-])${name}[:=]([\\w+-]+)`).exec(text)?.[1];
+  const levels = section(/^Fencing Levels:/).flatMap(({ text, below }) => {
+    const [, kind, target = ''] = /^\w+(?: \((\w+)\))?: (.*)/.exec(text) ?? [];
+    const [name, value] = target.split('=');
+    const aim =
+      kind === 'regexp'
+        ? { 'target-pattern': target }
+        : value === undefined
+          ? { target }
+          : { 'target-attribute': name, 'target-value': value };
+    return below.map((level) => {
+      const [, index, devices] = /^Level (\d+)(?: -|:) (.*?)(?: \(id.*)?$/.exec(level.text) ?? [];
+      return made('fencing-level', { ...aim, index, devices: devices?.replaceAll(' ', ',') });
+    });
+  });
+  const tags = section(/^Tags:/)
+    .filter(({ below }) => below.length > 0)
+    .map(({ text, below }) =>
+      element('tag', { id: text }, ...below.map((each) => element('obj_ref', { id: each.text }))),
+    );
   const nodes = section(/^Pacemaker Nodes:/).flatMap(({ text }) => text.split(/\s+/));
   const configuration = element(
     'configuration',
@@ -102,56 +89,15 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
     element('crm_config', {}, ...set('cluster_property_set', section(/^Cluster Properties:/))),
     element('nodes', {}, ...nodes.map((uname) => made('node', { uname }))),
     element('resources', {}, ...[...top, ...section(/^(?:Resources|Stonith Devices):/)].flatMap(resource)),
-    element(
-      'constraints',
-      {},
-      ...constraints(/^Location Constraints:/, (text, owner) => {
-        const [, rsc = owner, how, node, score = option(text, 'score')] =
-          /^(?:(\S+) (prefers|avoids) node|(?:\w+ )?on:) (\S+)(?: with score (\S+))?/.exec(text) ?? [];
-        const role = option(text.replace(': ', ':'), 'role');
-        return node === undefined
-          ? undefined
-          : made('rsc_location', { rsc, node, role, score: `${how === 'avoids' ? '-' : ''}${score ?? ''}` });
-      }),
-      ...constraints(/^Order(?:ing)?(?: Set)? Constraints:/, (text) => {
-        const [, firstAction, first, thenAction, then] = /^(\w+) (\S+) then (\w+) (\S+)/.exec(text) ?? [];
-        const options = {
-          kind: option(text, 'kind'),
-          ...(/non-symmetrical|symmetrical=(?:0|false)/.test(text) && { symmetrical: 'false' }),
-        };
-        return then === undefined
-          ? undefined
-          : made('rsc_order', {
-              first,
-              'first-action': firstAction,
-              then,
-              'then-action': thenAction,
-              ...options,
-            });
-      }),
-      ...constraints(/^Colocation(?: Set)? Constraints:/, (text) => {
-        const role = '(?:(Started|Master|Slave|Promoted|Unpromoted) )?';
-        const [, own = option(text, 'rsc-role'), rsc, other = option(text, 'with-rsc-role'), leader] =
-          new RegExp(`^${role}(\\S+) with ${role}(\\S+)`).exec(text) ?? [];
-        const score = option(text, 'score') ?? 'INFINITY';
-        return leader === undefined
-          ? undefined
-          : made('rsc_colocation', {
-              rsc,
-              'rsc-role': own,
-              'with-rsc': leader,
-              'with-rsc-role': other,
-              score,
-            });
-      }),
-    ),
+    element('constraints', {}, ...constraintsIn({ section, made, skip })),
+    ...(levels.length > 0 ? [element('fencing-topology', {}, ...levels)] : []),
+    ...(tags.length > 0 ? [element('tags', {}, ...tags)] : []),
     element('rsc_defaults', {}, ...set('meta_attributes', section(/^Resources? Defaults:/))),
     element('op_defaults', {}, ...set('meta_attributes', section(/^Operations? Defaults:/))),
   );
-  for (const { at } of section(/^(?:Fencing Levels|Tags):/)
-    .filter(({ text }) => !/^No /.test(text))
-    .slice(0, 1))
-    skipped.push({ text: 'lab does not read fencing levels and tags in the output of pcs', at });
+  for (const each of section(/^Cluster Properties:/))
+    if (/^placement-strategy\W+(?!default)\w/.test(each.text))
+      skip('The output of pcs does not show the capacities of the nodes', each);
   if (!top.some(({ text }) => /^(?:Cluster Name|Stonith Devices|Cluster Properties):/.test(text)))
     skipped.push({ text: "A part of 'pcs config' does not show the fencing", at: startOf(source.file) });
   return { xml: xmlOf(configuration), skipped };
@@ -168,10 +114,6 @@ function entriesOf(source: Source): Entry[] {
     open.push({ depth, entry });
   }
   return top;
-}
-
-function flat(entry: Entry): Entry[] {
-  return [entry, ...entry.below.flatMap(flat)];
 }
 
 /** pcs 0.9 and 0.10 print properties and defaults as `name: value`. */

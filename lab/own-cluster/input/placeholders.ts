@@ -63,6 +63,8 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
   const lines = linesOf(source).map(({ text: written, at }) => {
     // In a script, only the commands of pcs count.
     if (kind === 'pcs' && !/\bpcs\b|^\s*\w+=|^\s/.test(written)) return written;
+    // crmsh shows as XML what it has no words for.
+    if (kind === 'crmsh' && /^\s*(?:xml\s+)?<\/?[a-z][\w-]*(?:>|\s+[\w-]+=")/.test(written)) return written;
     let text = written;
     for (let found = find(text), n = 0; found !== undefined && n < mostInLine; found = find(text), n++) {
       const before = text.slice(0, text.indexOf(found));

@@ -1,5 +1,5 @@
 # Turns a configuration of Pacemaker (XML of any age, text of crmsh, or commands of pcs) into today's XML. Also asks crm_verify for
-# errors, and the agents and daemons for the options that they know.
+# errors, and the daemons for the options that they know.
 import copy
 import re
 from concurrent.futures import ThreadPoolExecutor
@@ -59,8 +59,15 @@ def from_crmsh():
     succeeded, said = configure(['load update /tmp/configuration' if loaded else 'show', *(statements[each] for each in later)])
     if not succeeded:
         # One by one, crmsh goes on after an error. It names no line, so a command that does not exist follows each.
-        _, said = configure(line for statement in statements for line in (statement, 'lab-next'))
-        for number, part in enumerate(re.split(r'ERROR: \S*lab-next.*', said)[:len(statements)]):
+        # Primitives come first, because other files may refer to them.
+        numbers = sorted(range(len(statements)), key=lambda number: not re.match(r'(primitive|rsc_template)\s', statements[number]))
+        for number in numbers:
+            # As a command, XML would lose its quotes.
+            if statements[number].startswith('xml '):
+                write(f'/tmp/xml{number}', statements[number])
+                statements[number] = f'load update /tmp/xml{number}'
+        _, said = configure(line for number in numbers for line in (statements[number], 'lab-next'))
+        for number, part in zip(numbers, re.split(r'ERROR: \S*lab-next.*', said)):
             refused.extend({'number': number, 'error': error} for error in re.findall(r'ERROR: (.*)', part)[:1])
     if not os.path.exists('/tmp/saved.xml'):
         answer({'error': re.sub(r'.*lab-next.*\n', '', said)})
@@ -125,18 +132,6 @@ def resolve(configuration):
         references.extend(part for part in each.iter() if (part.tag, part.get('id-ref', '')) in known)
 
 
-def parameters(program, action):
-    if not os.access(program, os.X_OK):
-        return None
-    return re.findall(r'<parameter\s+name="([^"]+)"', run(program, action).stdout)
-
-
-def agent_parameters(agent):
-    if not re.fullmatch(r'ocf:[\w-]+:\w[\w.-]*', agent):
-        return None
-    return parameters(os.path.join('/usr/lib/ocf/resource.d', *agent.split(':')[1:]), 'meta-data')
-
-
 empty = run('cibadmin', '--empty').stdout
 write(cib, empty)
 {'cib': from_xml, 'crmsh': from_crmsh, 'pcs': from_pcs}[request['kind']]()
@@ -149,11 +144,8 @@ if 'validate-with' not in request['text'] and 'schema validation' in run('crm_ve
         os.replace('/tmp/old.xml', cib)
 configuration = ElementTree.parse(cib).find('configuration')
 resolve(configuration)
-agents = {f"ocf:{each.get('provider')}:{each.get('type')}" for each in configuration.iter() if each.get('class') == 'ocf'}
-with ThreadPoolExecutor(4) as pool:
+with ThreadPoolExecutor(1) as pool:
     verified = pool.submit(run, 'crm_verify', '-V', '--xml-file', cib)
-    known = dict(zip(agents, pool.map(agent_parameters, agents)))
-    properties = [name for daemon in ('schedulerd', 'controld', 'based')
-                  for name in parameters(f'/usr/lib/pacemaker/pacemaker-{daemon}', 'metadata')]
-answer({'configuration': tree(configuration), 'refused': refused,
-        'verified': verified.result().stderr, 'agents': known, 'properties': properties})
+    metadata = ''.join(run(f'/usr/lib/pacemaker/pacemaker-{each}', 'metadata').stdout for each in ('schedulerd', 'controld', 'based'))
+answer({'configuration': tree(configuration), 'refused': refused, 'verified': verified.result().stderr,
+        'properties': re.findall(r'<parameter\s+name="([^"]+)"', metadata)})

@@ -4,7 +4,7 @@ import { diesWithParent, lastLines, runProgram } from '../../util/run-program.ts
 
 /** Gives a request to one of the programs in this folder, and returns its answer. Both are JSON. */
 export type Tools = (
-  program: 'read-drbd.py' | 'read-cib.py' | 'ask-scheduler.py' | 'ask-corosync.py',
+  program: 'read-drbd.py' | 'read-cib.py' | 'ask-agents.py' | 'ask-scheduler.py' | 'ask-corosync.py',
   request: unknown,
 ) => Promise<unknown>;
 

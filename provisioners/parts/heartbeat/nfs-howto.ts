@@ -7,6 +7,7 @@ import type { LoopDisk } from '../cluster/loop-disk.ts';
 import { common, first, second, servers } from '../cluster/machines.ts';
 import { file, packages, run, wait } from '../guest/steps.ts';
 import type { ClientState } from '../nfs/nfs-client.ts';
+import { systemOf } from '../guest/system.ts';
 import { nfsResourceScript, nfsScopeStep, nfsUnits, unusedNfsUnits } from '../nfs/nfs-server.ts';
 import { authKeysStep, haCfOf, haResourcesStep, seeEachOther, startClusterSteps } from './heartbeat-steps.ts';
 import { dopdFencing, dopdSteps, haltWithoutData } from './safeguards.ts';
@@ -176,10 +177,15 @@ export function heartbeatSteps(
     ),
     ...dopdSteps(servers, settings),
     authKeysStep(servers, secrets),
-    file(servers, '/etc/ha.d/resource.d/nfs-kernel-server', nfsResourceScript(), {
-      mode: 0o755,
-      why: 'heartbeat uses this script instead of the one in /etc/init.d, which never reports "running" and leaves statd and nfsdcld running, so that the device cannot be unmounted.',
-    }),
+    file(
+      servers,
+      '/etc/ha.d/resource.d/nfs-kernel-server',
+      nfsResourceScript(systemOf(settings).name !== 'debian-12'),
+      {
+        mode: 0o755,
+        why: 'heartbeat uses this script instead of the one in /etc/init.d, which never reports "running" and leaves statd and nfsdcld running, so that the device cannot be unmounted.',
+      },
+    ),
     ...startClusterSteps(servers),
   ];
 }

@@ -10,7 +10,7 @@ start)
 	say serving
 	;;
 stop)
-	systemctl stop __units__ || exit 1
+	__stop__ || exit 1
 	say stopped
 	;;
 status)

@@ -42,9 +42,14 @@ export function unusedNfsUnits(settings: Settings): string[] {
  * /etc/ha.d/resource.d/nfs-kernel-server, which heartbeat finds before the init script of that name. The init script of
  * Debian 12 calls systemctl, whose `status` never prints "running", and whose `stop` leaves statd and nfsdcld running with
  * files open on the replicated file system, so that it cannot be unmounted.
+ * @param statdFirst since Linux 6.4, a lockd that stops tells statd to forget its clients, so the next server would not ask them to
+ * reclaim their locks
  */
-export function nfsResourceScript(): string {
-  return guestProgram(new URL('nfs-resource.sh', import.meta.url), { units: nfsUnits.join(' ') });
+export function nfsResourceScript(statdFirst = false): string {
+  const stop = [...(statdFirst ? ['rpc-statd.service'] : []), nfsUnits.join(' ')];
+  return guestProgram(new URL('nfs-resource.sh', import.meta.url), {
+    stop: stop.map((units) => `systemctl stop ${units}`).join(' && '),
+  });
 }
 
 /**

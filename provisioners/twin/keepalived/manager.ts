@@ -29,6 +29,7 @@ import { vrrpOwner } from '../network-hints.ts';
 import { staysAsItIs, unitOf } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { tunedText } from '../tuned-files.ts';
+import { weightedChecks } from '../../../lab/own-cluster/formats/keepalived.ts';
 import { joinKeepalived } from '../../../lab/own-cluster/formats/keepalived-includes.ts';
 
 /** keepalived does not log what its scripts do, so the kernel and the network show it. */
@@ -37,6 +38,9 @@ const endings: Partial<Record<ResourceKind, Ending[]>> = {
   drbd: [['promoted']],
   filesystem: [['mounted']],
 };
+
+/** By how much the priority of the second server is lower, if the files have only that of the first. */
+const backupGap = 10;
 
 export function keepalivedManager(layout: Layout): ManagerDesign {
   const preferred = masterOf(layout);
@@ -63,10 +67,30 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
 
 /** Returns the server with the higher priority. If only one file was given, that is the server to which it belongs. */
 function masterOf({ servers, configuration }: Layout): Server {
-  const priority = ({ configuration: { keepalived } }: Server): number =>
-    Number(valueOf(keepalived?.instances[0]?.options, 'priority') ?? 100);
   if (hasOneFile(servers)) return servers[vrrpOwner(configuration)] ?? servers[0];
-  return servers[priority(servers[1]) > priority(servers[0]) ? 1 : 0];
+  return servers[priorityOf(servers[1]) > priorityOf(servers[0]) ? 1 : 0];
+}
+
+function priorityOf({ configuration: { keepalived } }: Server): number {
+  return Number(valueOf(keepalived?.instances[0]?.options, 'priority') ?? 100);
+}
+
+/** A check for what only the master has fails on a server that returns. Its weight can cost that server its lead. */
+function returnsWithLead(layout: Layout): boolean {
+  const master = masterOf(layout);
+  const { keepalived } = master.configuration;
+  const started = resourcesOf(layout.configuration).filter((each) => kindOf(each) !== 'address');
+  const ofMaster = [
+    ...foldersOf(layout),
+    ...started.map((each) => (kindOf(each) === 'drbd' ? 'Primary' : each.type)),
+  ];
+  const lost = weightedChecks(keepalived, keepalived?.instances[0]?.options)
+    .filter(({ text }) => ofMaster.some((word) => text.includes(word)))
+    .map(({ weight }) => Math.abs(weight));
+  const lead = hasOneFile(layout.servers)
+    ? backupGap
+    : Math.abs(priorityOf(layout.servers[0]) - priorityOf(layout.servers[1]));
+  return lost.length === 0 || lead > lost.reduce((a, b) => a + b);
 }
 
 function hasOneFile([one, other]: Layout['servers']): boolean {
@@ -142,7 +166,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
       : text;
   return withPriority
     .replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP')
-    .replace(/(?<=\bpriority[ \t]+)\d+/g, (priority) => String(Math.max(1, Number(priority) - 10)))
+    .replace(/(?<=\bpriority[ \t]+)\d+/g, (priority) => String(Math.max(1, Number(priority) - backupGap)))
     .replace(
       /\b\d+(?:\.\d+){3}\b/g,
       (address) => (address === own ? peer : address === peer ? mastersAddress : undefined) ?? address,
@@ -249,9 +273,10 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     detectionMs: 1000 * most,
     heartbeatIntervalMs: 1000 * interval,
     failsBack:
-      optionOf(options, 'nopreempt') === undefined
+      returnsWithLead(layout) &&
+      (optionOf(options, 'nopreempt') === undefined
         ? !isOn(String(settings['nopreempt']))
-        : valueOf(options, 'state') === 'MASTER',
+        : valueOf(options, 'state') === 'MASTER'),
     joinSeconds: most + preemptSeconds,
     waits: {
       quietMs: 1000 * most + drbdSilenceMs,

@@ -17,7 +17,7 @@ const foreign: Partial<Record<ResourceKind, RegExp>> = {
   mariadb: /^(?:binary|client_binary|config|log|pid|socket|user|group|test_\w+)$/,
   postgresql: /^(?:pgctl|psql|pglibs|config|logfile|socketdir|pgdba|pgdb|monitor_\w+)$/,
   nfs: /^nfs_init_script$/,
-  drbd: /^drbdconf$/,
+  drbd: /^(?:drbdconf|require_drbd_module_version\w*)$/,
   target: /^(?:allowed_initiators|incoming_\w+)$/,
   lun: /^allowed_initiators$/,
 };

@@ -1,0 +1,164 @@
+import type { Line } from '../source.ts';
+import { element, type Element } from '../tools/element.ts';
+
+/** A line of the output of pcs, with the lines that are indented below it. */
+export interface Entry extends Line {
+  below: Entry[];
+}
+
+export function flat(entry: Entry): Entry[] {
+  return [entry, ...entry.below.flatMap(flat)];
+}
+
+/** What the readers of one output share. */
+export interface Reading {
+  /** Returns the entries below all titles that match. */
+  section: (title: RegExp) => Entry[];
+  /** Makes an element with an id, and with the attributes that have a value. */
+  made: (tag: string, attributes: Record<string, string | undefined>, ...children: Element[]) => Element;
+  /** Reports what the output leaves open. */
+  skip: (text: string, entry: Entry) => void;
+}
+
+const optionNames =
+  `id score kind symmetrical require-all sequential action role rsc-role with-rsc-role node-attribute
+  resource-discovery boolean-op score-attribute influence`.split(/\s+/);
+
+/** Depending on its release, pcs writes `(name:value)`, `(name: value)` or `name=value`, and 0 or 1 for a truth value. */
+function optionsIn(text: string): Record<string, string> {
+  const pairs = [
+    ...text.replace('non-symmetrical', 'symmetrical=0').matchAll(/([\w-]+)(?:(?<=\([\w-]+): ?|=)([^\s)]+)/g),
+  ];
+  return Object.fromEntries(
+    pairs
+      .filter(([, name = '']) => optionNames.includes(name))
+      .map(([, name = '', value = '']) => [
+        name,
+        /symmetrical|require-all|sequential|influence/.test(name)
+          ? String(/^(?:1|true)$/.test(value))
+          : value,
+      ]),
+  );
+}
+
+/** Returns an entry with its options, in the words of releases before 0.11.6. */
+function wordsOf({ text, below }: Entry): string {
+  return [text, ...below.filter((each) => each.below.length === 0).map((each) => each.text)]
+    .join(' ')
+    .replaceAll(/(?:resource )?'([^']*)'/g, '$1');
+}
+
+/** Returns the constraints in the output of `pcs config`, in the layouts of 0.9 to 0.12. */
+export function constraintsIn(reading: Reading): Element[] {
+  const read = (title: RegExp, one: (entry: Entry) => Element[]): Element[] =>
+    reading.section(title).flatMap((entry) => {
+      const found = one(entry);
+      if (found.length === 0) reading.skip('lab does not read this constraint in the output of pcs', entry);
+      return found;
+    });
+  const simple = (tag: string, pattern: RegExp, names: readonly string[]) => (entry: Entry) => {
+    if (/^(?:Resource Sets|Set Constraint):/.test(entry.text)) return withSets(tag, entry, reading);
+    const text = wordsOf(entry);
+    const found = pattern.exec(text);
+    if (found === null) return [];
+    const parts = Object.fromEntries(names.map((name, n) => [name, found[n + 1]]));
+    return [reading.made(tag, { ...parts, ...optionsIn(text) })];
+  };
+  const role = '(?:(Started|Master|Slave|Promoted|Unpromoted) )?';
+  return [
+    ...read(/^Location Constraints:/, (entry) => locations(entry, reading)),
+    ...read(
+      /^Order(?:ing)?(?: Set)? Constraints:/,
+      simple('rsc_order', /^(\w+) (\S+) then (\w+) (\S+)/, ['first-action', 'first', 'then-action', 'then']),
+    ),
+    ...read(
+      /^Colocation(?: Set)? Constraints:/,
+      simple('rsc_colocation', new RegExp(`^${role}(\\S+) with ${role}(\\S+)`), [
+        ...['rsc-role', 'rsc'],
+        ...['with-rsc-role', 'with-rsc'],
+      ]),
+    ),
+    ...read(/^Ticket(?: Set)? Constraints:/, () => []),
+  ];
+}
+
+function locations(entry: Entry, reading: Reading): Element[] {
+  const [, role, isPattern, name] = /^(?:(\w+) )?resource( pattern)?:? '?([^\s']+)/i.exec(entry.text) ?? [];
+  if (name === undefined) return [];
+  const location = (text: string, more: Record<string, string | undefined>, ...rules: Element[]): Element =>
+    reading.made(
+      'rsc_location',
+      { [isPattern === undefined ? 'rsc' : 'rsc-pattern']: name, role, ...optionsIn(text), ...more },
+      ...rules,
+    );
+  const [, how, node, score = ''] =
+    / (prefers|avoids) node (\S+) with score (\S+)/.exec(wordsOf(entry)) ?? [];
+  if (how !== undefined)
+    return [location(wordsOf(entry), { node, score: how === 'avoids' ? `-${score}` : score })];
+  return flat(entry).flatMap((each) => {
+    const [, on] = /^(?:Node|(?:En|Dis)abled on): (\S+)/.exec(each.text) ?? [];
+    if (on !== undefined) return location(each.text, { node: on });
+    const [title, id] = /^Rules:|^Constraint: (\S+)/.exec(each.text) ?? [];
+    if (title === undefined) return [];
+    const rules = each.below.map((rule) => ruleOf(rule, reading));
+    return location(id === undefined ? wordsOf(entry) : `${each.text} id=${id}`, {}, ...rules);
+  });
+}
+
+function ruleOf(entry: Entry, reading: Reading): Element {
+  const { made, skip } = reading;
+  const parts = entry.below.flatMap((each) => {
+    if (each.text.startsWith('Rule:')) return ruleOf(each, reading);
+    const text = each.text.replace(/^Expression: |\s+\(id: ?\S+\)$/g, '');
+    const [, limit, date] = /^date (gt|lt) (\S+)$/.exec(text) ?? [];
+    if (limit !== undefined)
+      return made('date_expression', { operation: limit, [limit === 'gt' ? 'start' : 'end']: date });
+    const { attribute, operation, type, value } =
+      (
+        /^(?<operation>(?:not_)?defined) (?<attribute>\S+)$/.exec(text) ??
+        /^(?<attribute>\S+) (?<operation>eq|ne|[lg]te?) (?:(?<type>string|integer|number|version) )?"?(?<value>.*?)"?$/.exec(
+          text,
+        )
+      )?.groups ?? {};
+    if (attribute === undefined) {
+      skip('lab does not read this rule in the output of pcs', each);
+      return [];
+    }
+    if (!/^#|ping/.test(attribute))
+      skip(`The output of pcs does not show the nodes' attribute ${attribute}`, each);
+    return made('expression', { attribute, operation, type, value });
+  });
+  return made('rule', optionsIn(entry.text), ...parts);
+}
+
+function withSets(tag: string, entry: Entry, { made, skip }: Reading): Element[] {
+  const set = (ids: readonly string[], options: string): Element =>
+    made('resource_set', optionsIn(options), ...ids.map((id) => element('resource_ref', { id })));
+  if (entry.text.startsWith('Resource Sets:'))
+    return entry.below.map(({ text }) => {
+      const [sets = '', options = ''] = text.split(' setoptions');
+      const [, ...each] = sets.split(/(?:^| )set /);
+      return made(
+        tag,
+        optionsIn(options),
+        ...each.map((one) =>
+          set(
+            one.split(' ').filter((word) => !/[=:]/.test(word)),
+            one,
+          ),
+        ),
+      );
+    });
+  const sets = entry.below
+    .filter(({ text }) => text.startsWith('Resource Set:'))
+    .map((each) => {
+      const ids = [...(each.below[0]?.text ?? '').matchAll(/'([^']+)'/g)].map(([, id = '']) => id);
+      if (ids.length > 1 && optionsIn(wordsOf(each))['sequential'] !== 'false')
+        skip(
+          'pcs prints the members of this set in alphabetical order, so their real order is unknown',
+          each,
+        );
+      return set(ids, wordsOf(each));
+    });
+  return [made(tag, optionsIn(wordsOf(entry)), ...sets)];
+}
