@@ -9,74 +9,75 @@ const root = import.meta.dirname;
  */
 export const mayImport = {
   // the contracts: what a stack, a scenario, a fault, a check, a writer and a provider are
-  'lab/stack.ts': 'lab/machines lab/plans lab/platforms lab/probe.ts lab/provider.ts lab/results lab/stack',
+  'lab/stack.ts':
+    'lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack',
   'lab/scenario.ts':
-    'lab/check.ts lab/fault.ts lab/plans lab/provider.ts lab/results lab/stack lab/stack.ts lab/state',
+    'lab/check.ts lab/fault.ts lab/stack/plans lab/provider.ts lab/results lab/stack lab/stack.ts lab/results/state',
   'lab/fault.ts': 'lab/provider.ts',
   'lab/check.ts': 'lab/results lab/util',
   'lab/probe.ts': 'lab/provider.ts lab/results lab/stack.ts',
-  'lab/provider.ts': 'lab/fabric lab/machines lab/platforms lab/util',
+  'lab/provider.ts': 'lab/machines/fabric lab/machines lab/machines/platforms lab/util',
 
   // what they are made of
   'lab/util': '',
   'lab/results': 'lab/util',
-  'lab/state': 'lab/results lab/util',
+  'lab/results/state': 'lab/results lab/util',
   'lab/machines': 'lab/util',
-  'lab/platforms': 'lab/util',
-  'lab/plans': 'lab/util',
-  'lab/host': 'lab/providers/qemu/versions.ts lab/util',
-  'lab/fabric': 'lab/machines lab/util',
-  'lab/stack': 'lab/plans lab/platforms lab/provider.ts lab/results lab/stack.ts lab/util',
-  'lab/vagrantfile':
-    'lab/fabric lab/machines lab/plans lab/platforms lab/providers/qemu/versions.ts lab/stack lab/stack.ts lab/util',
-  'Vagrantfile.ts': 'lab/machines lab/vagrantfile',
+  'lab/machines/platforms': 'lab/util',
+  'lab/stack/plans': 'lab/util',
+  'lab/machines/host': 'lab/util',
+  'lab/machines/fabric': 'lab/machines lab/util',
+  'lab/stack': 'lab/stack/plans lab/machines/platforms lab/provider.ts lab/results lab/stack.ts lab/util',
+  'lab/providers/vagrantfile':
+    'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/machines/host lab/stack lab/stack.ts lab/util',
+  'Vagrantfile.ts': 'lab/machines lab/providers/vagrantfile',
 
   // a user's own cluster: reading its files, and finding problems in them
-  'lab/own-cluster': 'lab/platforms lab/providers/qemu lab/util',
-  'lab/audit': 'lab/own-cluster lab/util',
+  'lab/own-cluster': 'lab/machines/platforms lab/providers/qemu lab/util',
+  'lab/own-cluster/audit': 'lab/own-cluster lab/util',
 
   // what the package exports
   'index.ts':
-    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/plans lab/provider.ts lab/results lab/scenario.ts lab/stack ' +
-    'lab/stack.ts lab/state provisioners',
+    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/stack/plans lab/provider.ts lab/results lab/scenario.ts lab/stack ' +
+    'lab/stack.ts lab/results/state provisioners',
 
   // implementations of the contracts
   provisioners:
-    'lab/audit lab/own-cluster ' +
-    'lab/fabric lab/machines lab/plans lab/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
-  scenarios: 'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/state lab/util',
-  'lab/faults': 'lab/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
-  'lab/checks': 'lab/check.ts lab/results lab/state lab/util',
-  'lab/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
+    'lab/own-cluster/audit lab/own-cluster ' +
+    'lab/machines/fabric lab/machines lab/stack/plans lab/machines/platforms lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
+  scenarios:
+    'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/results/state lab/util',
+  'lab/faults': 'lab/machines/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
+  'lab/checks': 'lab/check.ts lab/results lab/results/state lab/util',
+  'lab/run/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   'lab/providers':
-    'lab/fabric lab/host lab/machines lab/platforms lab/provider.ts lab/util ' +
+    'lab/machines/fabric lab/machines/host lab/machines lab/machines/platforms lab/provider.ts lab/util ' +
     'lab/providers/libvirt lab/providers/qemu lab/providers/vagrant lab/providers/virtualbox ' +
-    'lab/providers/qemu/versions.ts lab/providers/vagrant/hypervisor.ts',
+    'lab/providers/vagrant/hypervisor.ts',
   'lab/providers/qemu':
-    'lab/fabric lab/host lab/machines lab/platforms lab/provider.ts lab/providers/qemu/versions.ts lab/util',
-  'lab/providers/qemu/versions.ts': 'lab/util',
+    'lab/machines/fabric lab/machines/host lab/machines lab/machines/platforms lab/provider.ts lab/util',
   'lab/providers/vagrant':
-    'Vagrantfile.ts lab/fabric lab/host lab/machines lab/platforms lab/provider.ts lab/util ' +
+    'Vagrantfile.ts lab/machines/fabric lab/machines/host lab/machines lab/machines/platforms lab/provider.ts lab/util ' +
     'lab/providers/qemu lab/providers/vagrant/hypervisor.ts',
   'lab/providers/vagrant/hypervisor.ts': 'lab/machines',
-  'lab/providers/libvirt': 'lab/host lab/machines lab/providers/vagrant/hypervisor.ts lab/util',
-  'lab/providers/virtualbox': 'lab/host lab/machines lab/providers/vagrant/hypervisor.ts lab/util',
+  'lab/providers/libvirt': 'lab/machines/host lab/machines lab/providers/vagrant/hypervisor.ts lab/util',
+  'lab/providers/virtualbox': 'lab/machines/host lab/machines lab/providers/vagrant/hypervisor.ts lab/util',
 
   // running, keeping, judging and showing
-  'lab/analysis': 'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/state',
+  'lab/run/analysis': 'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/results/state',
   'lab/run':
-    'lab/analysis lab/check.ts lab/checks lab/fabric lab/fault.ts lab/machines lab/plans lab/probe.ts lab/provider.ts ' +
-    'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/state lab/store lab/util lab/writers',
-  'lab/workers':
-    'lab/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts lab/util',
-  'lab/hunt':
-    'lab/audit lab/check.ts lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/state lab/util',
-  'lab/store': 'lab/results lab/util',
-  'lab/judgement': 'lab/results lab/store lab/util',
-  'lab/nightly':
-    'lab/host lab/judgement lab/machines lab/plans lab/provider.ts lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts ' +
-    'lab/store lab/util lab/workers',
-  reports: 'lab/audit lab/results lab/state lab/util',
+    'lab/run/analysis lab/check.ts lab/checks lab/machines/fabric lab/fault.ts lab/machines lab/stack/plans lab/probe.ts lab/provider.ts ' +
+    'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/results/state lab/results/store lab/util lab/run/writers',
+  'lab/campaigns/workers':
+    'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts lab/util',
+  'lab/campaigns/hunt':
+    'lab/own-cluster/audit lab/check.ts lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
+  'lab/results/store': 'lab/results lab/util',
+  'lab/campaigns/nightly/regressions': 'lab/results lab/results/store lab/util',
+  'lab/campaigns/nightly':
+    'lab/machines/host lab/campaigns/nightly/regressions lab/machines lab/stack/plans lab/provider.ts lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts ' +
+    'lab/results/store lab/util lab/campaigns/workers',
+  reports: 'lab/own-cluster/audit lab/results lab/results/state lab/util',
 };
 const importers = ['lab/cli', 'test', 'bench'];
 const places = [...Object.keys(mayImport), ...importers].sort((a, b) => b.length - a.length);

@@ -2,11 +2,11 @@
 
 export type { Check, Judgement } from './lab/check.ts';
 export type { Fault, FaultContext, Proof } from './lab/fault.ts';
-export type { Edition, Plan, PlanSection, PlanStep, SettingValue } from './lab/plans/plan.ts';
+export type { Edition, Plan, PlanSection, PlanStep, SettingValue } from './lab/stack/plans/plan.ts';
 export type { Capability, Lab } from './lab/provider.ts';
 export type { RunRecord } from './lab/results/record.ts';
 export type { AwaitedEvent, AwaitedState, Look, Scenario, Stage, WindowRequest } from './lab/scenario.ts';
-export type { ClusterState, ServerState } from './lab/state/cluster-state.ts';
+export type { ClusterState, ServerState } from './lab/results/state/cluster-state.ts';
 export type { Secrets, Setting, Settings, Stack } from './lab/stack.ts';
 export type { ClusterModel } from './provisioners/model/cluster-model.ts';
 

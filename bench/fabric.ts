@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createHistogram } from 'node:perf_hooks';
-import { startFabric, stopFabric } from '../lab/fabric/start.ts';
+import { startFabric, stopFabric } from '../lab/machines/fabric/start.ts';
 import { waitFor, within } from '../lab/util/wait.ts';
 import type { BenchRow } from './row.ts';
 

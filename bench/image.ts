@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { $ } from 'zx';
 import { hostClock } from '../lab/util/lab-clock.ts';
-import { debian12 } from '../lab/platforms/debian-12.ts';
+import { debian12 } from '../lab/machines/platforms/debian-12.ts';
 import { silent } from '../lab/util/progress.ts';
 import { ensureImage } from '../lab/providers/qemu/image.ts';
 import type { BenchRow } from './row.ts';

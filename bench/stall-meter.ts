@@ -1,7 +1,7 @@
 import { labClock } from '../lab/util/lab-clock.ts';
-import { RigError } from '../lab/util/errors.ts';
+import { InfrastructureError } from '../lab/util/errors.ts';
 import type { RunningWriter } from '../lab/probe.ts';
-import { startWriter } from '../lab/writers/start-writer.ts';
+import { startWriter } from '../lab/run/writers/start-writer.ts';
 import type { Lab } from '../lab/provider.ts';
 import type { Settings, Stack } from '../lab/stack.ts';
 import { longestStall } from '../lab/results/stall.ts';
@@ -60,7 +60,7 @@ export async function measureFreezes(
   const { samples } = await writer.stop();
   return windows.map(({ fromMs, resumedMs, toMs }) => {
     const stall = longestStall(samples, intervalMs, { fromMs, toMs });
-    if (stall === undefined) throw new RigError('the client acknowledged nothing');
+    if (stall === undefined) throw new InfrastructureError('the client acknowledged nothing');
     const frozenMs = resumedMs - fromMs;
     const measuredMs = stall.seconds * 1000;
     return { frozenMs, measuredMs, errorMs: measuredMs - frozenMs };
@@ -69,7 +69,7 @@ export async function measureFreezes(
 
 function nextDueMs(writer: RunningWriter, afterMs: number, intervalMs: number): number {
   const first = writer.firstDueMs;
-  if (first === undefined) throw new RigError('the writer has not begun');
+  if (first === undefined) throw new InfrastructureError('the writer has not begun');
   return first + Math.ceil((afterMs - first) / intervalMs) * intervalMs;
 }
 

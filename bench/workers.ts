@@ -82,7 +82,7 @@ export async function benchJobs(): Promise<BenchRow[]> {
   });
 }
 
-/** Looks at memory, disk and the fabrics, which conduct virtual time. @returns a function that ends it, and tells the result */
+/** Looks at memory, disk and the fabrics, which schedule virtual time. @returns a function that ends it, and tells the result */
 function watchHost(folder: string): () => Promise<string> {
   const freeMib = (): number => Number(/MemAvailable:\s+(\d+)/.exec(textOf('/proc/meminfo'))?.[1]) / 1024;
   const diskMib = async (): Promise<number> =>

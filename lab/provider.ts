@@ -1,7 +1,7 @@
-import type { Fabric } from './fabric/fabric.ts';
+import type { Fabric } from './machines/fabric/fabric.ts';
 import type { Machine } from './machines/machine.ts';
-import type { LabNetwork } from './fabric/network.ts';
-import type { Platform } from './platforms/platform.ts';
+import type { LabNetwork } from './machines/fabric/network.ts';
+import type { Platform } from './machines/platforms/platform.ts';
 import type { Progress } from './util/progress.ts';
 import type { Topology } from './machines/topology.ts';
 

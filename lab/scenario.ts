@@ -2,10 +2,10 @@ import type { Anatomy, Order } from './stack/fault-targets.ts';
 import type { Check } from './check.ts';
 import type { Fault } from './fault.ts';
 import type { Capability, Lab } from './provider.ts';
-import type { Edition } from './plans/plan.ts';
+import type { Edition } from './stack/plans/plan.ts';
 import type { Sign } from './results/event-details.ts';
 import type { EventKind } from './results/event-kinds.ts';
-import type { ClusterState } from './state/cluster-state.ts';
+import type { ClusterState } from './results/state/cluster-state.ts';
 import type { Patience, Settings, Stack } from './stack.ts';
 
 /** Faults and waits in order, while clients write; its checks judge the record. */
@@ -44,7 +44,7 @@ export interface Stage {
   readonly failsBack: boolean;
   /** Watches the clients write to the healthy cluster. */
   readonly baseline: (ms: number) => Promise<void>;
-  /** Returns the node that holds the service. @throws RigError if none or several do */
+  /** Returns the node that holds the service. @throws InfrastructureError if none or several do */
   readonly active: () => Promise<string>;
   /** Names of the clients. */
   readonly clients: readonly string[];

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import type { Anatomy } from './stack/fault-targets.ts';
-import type { Edition, Erratum, Plan, SettingValue } from './plans/plan.ts';
-import type { Platform } from './platforms/platform.ts';
+import type { Edition, Erratum, Plan, SettingValue } from './stack/plans/plan.ts';
+import type { Platform } from './machines/platforms/platform.ts';
 import type { Timing } from './stack/prediction.ts';
 import type { WriterData } from './probe.ts';
 import type { Capability, Lab } from './provider.ts';

@@ -1,6 +1,6 @@
 import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { isPrimary } from '../lab/state/cluster-state.ts';
+import { isPrimary } from '../lab/results/state/cluster-state.ts';
 import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
 import { repairDisk, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';

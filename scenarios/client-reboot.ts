@@ -1,4 +1,4 @@
-import { RigError } from '../lab/util/errors.ts';
+import { InfrastructureError } from '../lab/util/errors.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
@@ -20,7 +20,7 @@ export const clientReboot: Scenario = {
     await stage.baseline(3000);
     // The first client is the time server of all nodes.
     const client = stage.clients[1] ?? stage.clients[0];
-    if (client === undefined) throw new RigError('the lab has no client');
+    if (client === undefined) throw new InfrastructureError('the lab has no client');
     const others = { from: server, cause: 'none', without: client } as const;
 
     await stage.window({ name: 'loss', title: `${client} has no power`, ...others }, async () => {

@@ -1,6 +1,6 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { isActive, serversThat } from '../lab/state/cluster-state.ts';
+import { isActive, serversThat } from '../lab/results/state/cluster-state.ts';
 import { withoutAnatomy } from './parts/anatomy-needed.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';

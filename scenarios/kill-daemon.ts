@@ -1,5 +1,5 @@
 import type { Anatomy, Daemon } from '../lab/stack/fault-targets.ts';
-import { RigError } from '../lab/util/errors.ts';
+import { InfrastructureError } from '../lab/util/errors.ts';
 import { killDaemon } from '../lab/faults/kill-daemon.ts';
 import type { Scenario, WindowRequest } from '../lab/scenario.ts';
 import { unsuitedWhere } from './parts/anatomy-needed.ts';
@@ -95,7 +95,7 @@ function scenarioOf({ name, process, signal = 'KILL', cause, title, question }: 
 
     async run(stage) {
       const daemon = daemonOf(stage.anatomy(), process);
-      if (daemon === undefined) throw new RigError(`the stack does not run ${process}`);
+      if (daemon === undefined) throw new InfrastructureError(`the stack does not run ${process}`);
       const fault = killDaemon(daemon, signal);
       const server = await stage.active();
       await stage.baseline(3000);

@@ -1,6 +1,6 @@
 // `npm test` builds the images beside lint, because a build often waits for the network and the disk.
-import { debian12 } from '../lab/platforms/debian-12.ts';
-import { twinSystem } from '../lab/platforms/twin-system.ts';
+import { debian12 } from '../lab/machines/platforms/debian-12.ts';
+import { twinSystem } from '../lab/machines/platforms/twin-system.ts';
 import { ensureImage } from '../lab/providers/qemu/image.ts';
 import { silent } from '../lab/util/progress.ts';
 

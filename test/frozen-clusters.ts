@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { copyFrozen } from '../lab/workers/copies.ts';
+import { copyFrozen } from '../lab/campaigns/workers/copies.ts';
 
 const shelf = process.env['LAB_TEST_FROZEN'];
 

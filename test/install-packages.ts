@@ -1,7 +1,7 @@
 // `npm test` installs programs that only the tests need: `install-packages.ts shellcheck`, `vagrant` or `wine`. A failure is only a note.
-import { cacheFolder } from '../lab/host/folders.ts';
-import { ensureHostPackages } from '../lab/host/install.ts';
-import { thisHost } from '../lab/host/programs.ts';
+import { cacheFolder } from '../lab/machines/host/folders.ts';
+import { ensureHostPackages } from '../lab/machines/host/install.ts';
+import { thisHost } from '../lab/machines/host/programs.ts';
 import { HostError } from '../lab/util/errors.ts';
 import { silent } from '../lab/util/progress.ts';
 import { shellcheckNeeds, vagrantNeeds, wineNeeds } from './needs.ts';

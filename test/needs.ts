@@ -1,4 +1,4 @@
-import type { Requirement } from '../lab/host/requirements.ts';
+import type { Requirement } from '../lab/machines/host/requirements.ts';
 
 /** @param packages the package of Debian for each program, or for each path */
 function needs(packages: Record<string, string>): Requirement[] {

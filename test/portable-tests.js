@@ -3,17 +3,17 @@ import { join } from 'node:path';
 
 /** The parts of test/unit/ that need no programs, file modes, links or sockets of Linux. */
 const portable = [
-  'analysis',
+  'campaigns/nightly/regressions',
   'check.test.ts',
   'checks',
-  'judgement',
   'own-cluster',
   'reports',
   'results',
+  'run/analysis',
   'scenarios',
   'stack',
-  'state',
 ];
+const except = ['results/store', 'stack/plans'];
 
 /**
  * Returns the arguments with which Node runs the unit tests that apply to this host, and the parts that do not.
@@ -25,7 +25,15 @@ export function unitTestsOf(folder, files = []) {
   if (process.platform === 'linux') return { args: [mocha, ...files], leftOut: [] };
   const all = readdirSync(join(folder, 'test', 'unit')).filter((name) => /^[^.]+$|\.test\.ts$/.test(name));
   return {
-    args: [mocha, ...(files.length > 0 ? files : portable.map((name) => `test/unit/${name}`))],
-    leftOut: all.filter((name) => !portable.includes(name)),
+    args: [
+      mocha,
+      ...(files.length > 0
+        ? files
+        : [
+            ...portable.map((name) => `test/unit/${name}`),
+            ...except.map((name) => `--ignore=test/unit/${name}/**`),
+          ]),
+    ],
+    leftOut: [...all.filter((name) => !portable.includes(name)), ...except],
   };
 }

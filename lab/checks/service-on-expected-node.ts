@@ -1,7 +1,7 @@
 import type { Check, Judgement } from '../check.ts';
 import type { RunRecord } from '../results/record.ts';
-import { isTrouble } from '../state/story/happening.ts';
-import { happeningsOf } from '../state/story/happenings.ts';
+import { isTrouble } from '../results/state/story/happening.ts';
+import { happeningsOf } from '../results/state/story/happenings.ts';
 
 /** At the end the service is on the server that the settings define, and only there. */
 export const serviceOnExpectedNode: Check = {

@@ -1,7 +1,7 @@
 import { worstFirst, type Check, type Judgement } from '../check.ts';
 import type { RunRecord, Window } from '../results/record.ts';
 import { stallsOutside, unnoticedSeconds, type OutsideStall } from '../results/stalls-outside-windows.ts';
-import { becauseIn } from '../state/story/outages.ts';
+import { becauseIn } from '../results/state/story/outages.ts';
 
 /** No client stalled for longer than the settings of the stack allow. Outside the measured windows, stalls must be short. */
 export const stallWithinBudget: Check = {

@@ -1,10 +1,10 @@
 import type { CommandUnknownOpts, Help, Option } from '@commander-js/extra-typings';
 
 /** Every command, as `lab --help` shows them. */
-export const verbGroups = [
+export const commandGroups = [
   {
     title: 'Clusters',
-    verbs: [
+    commands: [
       { name: 'collect', summary: 'copy the files of your own cluster from its servers' },
       { name: 'audit', summary: 'find problems in the files of your own cluster' },
       { name: 'up', summary: 'start a cluster' },
@@ -16,7 +16,7 @@ export const verbGroups = [
   },
   {
     title: 'Experiments',
-    verbs: [
+    commands: [
       { name: 'scenario', summary: 'run a failure scenario and measure the clients' },
       { name: 'hunt', summary: 'search for faults that lose data or the service' },
       { name: 'replay', summary: 'repeat a run in virtual time, to the end or to a moment' },
@@ -28,7 +28,7 @@ export const verbGroups = [
   },
   {
     title: 'Results',
-    verbs: [
+    commands: [
       { name: 'explain', summary: 'show where the time went' },
       { name: 'compare', summary: 'compare two runs or two nights' },
       { name: 'report', summary: 'redraw or merge reports' },
@@ -38,7 +38,7 @@ export const verbGroups = [
   },
   {
     title: 'Files',
-    verbs: [
+    commands: [
       { name: 'vagrantfile', summary: 'write a Vagrantfile for a cluster' },
       { name: 'plan', summary: 'print the provisioning steps as a runbook or shell scripts' },
       { name: 'image', summary: 'build the system image, or a Vagrant box from it' },
@@ -46,7 +46,7 @@ export const verbGroups = [
   },
   {
     title: '',
-    verbs: [
+    commands: [
       { name: 'list', summary: 'list stacks, scenarios, faults, settings, providers, labs, runs' },
       { name: 'doctor', summary: 'check what this host can run' },
       { name: 'completion', summary: 'print a completion script for bash, zsh or fish' },
@@ -78,10 +78,10 @@ export const helpLayout: Partial<Help> = {
 };
 
 function overview(program: CommandUnknownOpts): string {
-  const groups = verbGroups.map(({ title, verbs }) =>
+  const groups = commandGroups.map(({ title, commands }) =>
     [
       ...(title === '' ? [] : [title]),
-      columns(verbs.map(({ name, summary }) => [name.padEnd(12), summary])),
+      columns(commands.map(({ name, summary }) => [name.padEnd(12), summary])),
     ].join('\n'),
   );
   return [

@@ -4,7 +4,7 @@ import { InterruptedError, LabError, UsageError, exitCode, messageOf } from '../
 import type { CliContext } from './context.ts';
 import { tell } from './output.ts';
 import { createProgram } from './program.ts';
-import { verbOf, verbs } from './verbs.ts';
+import { commandNameOf, knownCommands } from './load-commands.ts';
 
 const flushTimeoutMs = 10_000;
 
@@ -47,7 +47,7 @@ export async function runCommandLine(
       code = asked;
     },
   };
-  const wanted = verbOf(argv);
+  const wanted = commandNameOf(argv);
   // Commands inherit how the program reports errors when they are added.
   const program = createProgram()
     .exitOverride()
@@ -58,9 +58,9 @@ export async function runCommandLine(
       getOutHelpWidth: () => context.stdout.columns ?? 100,
     });
   try {
-    for (const verb of verbs) {
-      if (verb.name === wanted) (await verb.load())(program, context);
-      else program.command(verb.name).description(verb.summary);
+    for (const known of knownCommands) {
+      if (known.name === wanted) (await known.load())(program, context, knownCommands);
+      else program.command(known.name).description(known.summary);
     }
     await program.parseAsync(argv, { from: 'user' });
     return code;
@@ -89,14 +89,14 @@ function printError(error: unknown, context: CliContext, verbose: boolean): numb
   return known ? error.exitCode : exitCode.bug;
 }
 
-function usageErrorOf(error: CommanderError, verb = ''): UsageError {
-  const known = verbs.some(({ name }) => name === verb);
-  const help = known ? `see 'lab ${verb} --help'` : "'lab --help' lists the commands";
+function usageErrorOf(error: CommanderError, command = ''): UsageError {
+  const known = knownCommands.some(({ name }) => name === command);
+  const help = known ? `see 'lab ${command} --help'` : "'lab --help' lists the commands";
   if (error.code === 'commander.help') return new UsageError('no command given', help);
   const [first = '', ...rest] = error.message.replace(/^error: /, '').split('\n');
   const suggestion = /^\((.*)\)$/.exec(rest.join(' '))?.[1]?.replace(/^Did/, 'did');
   const other =
-    error.code === 'commander.unknownCommand' && Object.hasOwn(meant, verb) ? meant[verb] : undefined;
+    error.code === 'commander.unknownCommand' && Object.hasOwn(meant, command) ? meant[command] : undefined;
   return new UsageError(first, other ?? suggestion ?? help);
 }
 

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { fenceAgentPath, fenceBehaviourLine, type FenceBehaviour } from '../fabric/fencing.ts';
+import { fenceAgentPath, fenceBehaviourLine, type FenceBehaviour } from '../machines/fabric/fencing.ts';
 import type { Fault } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import type { FaultBounds } from './parts/bounds.ts';

@@ -1,6 +1,6 @@
 import { labClock } from '../util/lab-clock.ts';
 import type { Fault, FaultContext } from '../fault.ts';
-import { messageOf, RigError } from '../util/errors.ts';
+import { messageOf, InfrastructureError } from '../util/errors.ts';
 import { pause, waitFor } from '../util/wait.ts';
 import { sysfs, untilCarrier } from './parts/node-polling.ts';
 import { guestNameOf } from '../machines/topology.ts';
@@ -59,7 +59,8 @@ export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: Fla
         async () => {
           if (running === undefined) return { done: false, state: 'the fault is not active' };
           const failure = running.failure();
-          if (failure !== undefined) throw new RigError(`cannot change the link: ${messageOf(failure)}`);
+          if (failure !== undefined)
+            throw new InfrastructureError(`cannot change the link: ${messageOf(failure)}`);
           const more = (await countChanges(context)) - changesBefore;
           return more >= changesNeeded
             ? { done: true, value: more }

@@ -1,6 +1,6 @@
 import type { Fault } from '../fault.ts';
 import type { FaultBounds } from './parts/bounds.ts';
-import { rulesFault, type RuleWish } from './parts/network-rules.ts';
+import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
 
 /** Selects the frames between the node of the fault and another one. */
 export interface Between {
@@ -32,12 +32,12 @@ export function partition(between: Between, bounds: FaultBounds = {}): Fault {
 export function wishesFor(
   node: string,
   { networks, peer, direction = 'both' }: Between,
-  effect: RuleWish['effect'],
-): RuleWish[] {
+  effect: RuleRequest['effect'],
+): RuleRequest[] {
   return networks.flatMap((network) =>
     [peer]
       .flat()
-      .flatMap((other): RuleWish[] => [
+      .flatMap((other): RuleRequest[] => [
         ...(direction === 'in'
           ? []
           : [{ network, from: node, ...(other !== undefined && { to: other }), effect }]),

@@ -1,6 +1,6 @@
 import type { Fault } from '../fault.ts';
 import type { FaultBounds } from './parts/bounds.ts';
-import { rulesFault, type RuleWish } from './parts/network-rules.ts';
+import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
 import { wishesFor, type Between } from './partition.ts';
 
 /** Frames are delayed by delayMs plus or minus up to jitterMs, in each direction that is selected. */
@@ -41,7 +41,7 @@ export function throttled(between: Between, bytesPerSecond: number, bounds: Faul
 function degraded(
   { name, title, counted }: { name: string; title: string; counted: string },
   between: Between,
-  effect: RuleWish['effect'],
+  effect: RuleRequest['effect'],
   bounds: FaultBounds,
 ): Fault {
   const peer = [between.peer ?? 'all other nodes'].flat().join(' and ');

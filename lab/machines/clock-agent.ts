@@ -1,5 +1,5 @@
 import { labClock } from '../util/lab-clock.ts';
-import { RigError, TimeoutError } from '../util/errors.ts';
+import { InfrastructureError, TimeoutError } from '../util/errors.ts';
 import type { Machine } from './machine.ts';
 import { guestProgram, perlCommand } from '../util/guest-program.ts';
 
@@ -27,7 +27,7 @@ export async function startClockAgent(machine: Pick<Machine, 'name' | 'stream'>)
       giveUp = () => {
         cancel();
         deliver = undefined;
-        reject(new RigError(`${machine.name}: the clock agent is gone`));
+        reject(new InfrastructureError(`${machine.name}: the clock agent is gone`));
       };
       const cancel = labClock.after(10_000, () => {
         deliver = undefined;
@@ -43,7 +43,7 @@ export async function startClockAgent(machine: Pick<Machine, 'name' | 'stream'>)
         deliver = undefined;
         const [wallMs, monotonicMs] = line.split(' ').map(Number);
         if (wallMs === undefined || monotonicMs === undefined || !Number.isFinite(wallMs + monotonicMs))
-          reject(new RigError(`${machine.name}: its clock answered ${JSON.stringify(line)}`));
+          reject(new InfrastructureError(`${machine.name}: its clock answered ${JSON.stringify(line)}`));
         else resolve({ sentMs, receivedMs, wallMs, monotonicMs });
       };
       running.write('\n');

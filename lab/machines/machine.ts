@@ -33,7 +33,7 @@ export interface RunningCommand {
 /** One node of a lab, as the engine reaches it: over a path that no fault of a scenario touches. */
 export interface Machine {
   readonly name: string;
-  /** @throws CommandError when the status is not 0 and allowFailure is not set; TimeoutError; RigError when the connection is lost. */
+  /** @throws CommandError when the status is not 0 and allowFailure is not set; TimeoutError; InfrastructureError when the connection is lost. */
   exec(command: string, options?: ExecOptions): Promise<ExecResult>;
   /** `onLine` gets each line of standard output and the host's monotonic time at which it arrived, in milliseconds. */
   stream(command: string, onLine: (line: string, hostMs: number) => void): Promise<RunningCommand>;

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { z } from 'zod';
-import { RigError, TimeoutError, messageOf } from '../util/errors.ts';
+import { InfrastructureError, TimeoutError, messageOf } from '../util/errors.ts';
 import { lineSplitter } from '../util/line-splitter.ts';
 import { hostClock, hostWork } from '../util/lab-clock.ts';
 import { within } from '../util/wait.ts';
@@ -14,11 +14,11 @@ const Message = z.union([
 ]);
 
 export interface Qmp {
-  /** @throws RigError with QEMU's own words when it refuses or its monitor is closed; TimeoutError after timeoutMs (default 10 000). */
+  /** @throws InfrastructureError with QEMU's own words when it refuses or its monitor is closed; TimeoutError after timeoutMs (default 10 000). */
   command(name: string, args?: Record<string, unknown>, timeoutMs?: number): Promise<unknown>;
   /**
    * The next event of this name after the call.
-   * @throws RigError when the monitor closes before it; TimeoutError after timeoutMs (default 10 000)
+   * @throws InfrastructureError when the monitor closes before it; TimeoutError after timeoutMs (default 10 000)
    */
   event(name: string, timeoutMs?: number): Promise<void>;
   /** Calls back with the data of each event of this name. */
@@ -48,7 +48,7 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
       if ('QMP' in message) greeted?.();
       else if ('error' in message && typeof message.id === 'number') {
         const reason = (message.error as { desc: string }).desc;
-        pending.get(message.id)?.reject(new RigError(`${owner}: QEMU refused: ${reason}`));
+        pending.get(message.id)?.reject(new InfrastructureError(`${owner}: QEMU refused: ${reason}`));
         pending.delete(message.id);
       } else if ('return' in message && typeof message.id === 'number') {
         pending.get(message.id)?.resolve(message.return);
@@ -61,7 +61,7 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   );
   const ended = new Promise<void>((resolve) => {
     socket.on('close', () => {
-      const closed = new RigError(`${owner}: QEMU closed its monitor`);
+      const closed = new InfrastructureError(`${owner}: QEMU closed its monitor`);
       for (const { reject } of [...pending.values(), ...awaited]) reject(closed);
       pending.clear();
       resolve();
@@ -75,7 +75,7 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   const ask = (name: string, args: Record<string, unknown>, commandTimeoutMs: number): Promise<unknown> =>
     new Promise((resolve, reject) => {
       if (socket.destroyed) {
-        reject(new RigError(`${owner}: QEMU closed its monitor`));
+        reject(new InfrastructureError(`${owner}: QEMU closed its monitor`));
         return;
       }
       const id = nextId++;
@@ -96,7 +96,7 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
       socket.write(`${JSON.stringify({ execute: name, arguments: args, id })}\n`);
     });
   const event = async (name: string, eventTimeoutMs = 10_000): Promise<void> => {
-    if (socket.destroyed) throw new RigError(`${owner}: QEMU closed its monitor`);
+    if (socket.destroyed) throw new InfrastructureError(`${owner}: QEMU closed its monitor`);
     let forget: () => void = () => undefined;
     try {
       const came = new Promise<void>((resolve, reject) => {
@@ -140,7 +140,7 @@ async function greetingWithin(
     });
     void ended.then(() => {
       settle(() => {
-        reject(new RigError(`${owner}: QEMU closed its monitor before it greeted`));
+        reject(new InfrastructureError(`${owner}: QEMU closed its monitor before it greeted`));
       });
     });
   });
@@ -168,7 +168,13 @@ function open(path: string, owner: string, timeoutMs: number): Promise<Socket> {
     });
     socket.once('error', (error) => {
       clearTimeout(timer);
-      reject(new RigError(`${owner}: QEMU's monitor does not answer: ${messageOf(error)}`, undefined, error));
+      reject(
+        new InfrastructureError(
+          `${owner}: QEMU's monitor does not answer: ${messageOf(error)}`,
+          undefined,
+          error,
+        ),
+      );
     });
   });
 }

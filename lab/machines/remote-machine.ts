@@ -1,7 +1,13 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
 import { labClock } from '../util/lab-clock.ts';
 import { ClockTrack } from './clock.ts';
-import { CommandError, InterruptedError, RigError, TimeoutError, messageOf } from '../util/errors.ts';
+import {
+  CommandError,
+  InterruptedError,
+  InfrastructureError,
+  TimeoutError,
+  messageOf,
+} from '../util/errors.ts';
 import type { ExecOptions, ExecResult, Machine, RunningCommand } from './machine.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import { startClockAgent, type ClockAgent } from './clock-agent.ts';
@@ -101,7 +107,7 @@ export class RemoteMachine implements Machine {
         opened.on('close', () => {
           settle(() => {
             if (status === undefined)
-              reject(new RigError(`${this.name}: the connection was lost during ${told}`));
+              reject(new InfrastructureError(`${this.name}: the connection was lost during ${told}`));
             else
               resolve({
                 stdout: Buffer.concat(stdout).toString(),
@@ -227,7 +233,7 @@ export class RemoteMachine implements Machine {
   }
 
   private async open(command: string, attach: (channel: CommandChannel) => void): Promise<void> {
-    if (this.away !== undefined) throw new RigError(`${this.name} does not answer: ${this.away}`);
+    if (this.away !== undefined) throw new InfrastructureError(`${this.name} does not answer: ${this.away}`);
     this.connection ??= this.reconnect();
     const { run } = await this.connection.ready;
     await run(command, attach);

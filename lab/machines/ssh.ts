@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 import ssh2, { type Algorithms } from 'ssh2';
-import { RigError, messageOf } from '../util/errors.ts';
+import { InfrastructureError, messageOf } from '../util/errors.ts';
 import { RemoteMachine, type Connection } from './remote-machine.ts';
 import { acceptsHostKey, type SshEndpoint } from './ssh-endpoint.ts';
 
@@ -19,7 +19,7 @@ export function generateKeyPair(comment: string): { privateKey: string; publicKe
     const { private: privateKey, public: publicKey } = ssh2.utils.generateKeyPairSync('ed25519', { comment });
     if (!(ssh2.utils.parseKey(privateKey) instanceof Error)) return { privateKey, publicKey };
   }
-  throw new RigError('no SSH key pair could be made that can be read again');
+  throw new InfrastructureError('no SSH key pair could be made that can be read again');
 }
 
 /**
@@ -92,10 +92,10 @@ async function run(
   await new Promise<void>((resolve, reject) => {
     const fail = (error: Error): void => {
       client.off('close', lost);
-      reject(new RigError(`${name}: cannot run a command: ${error.message}`, undefined, error));
+      reject(new InfrastructureError(`${name}: cannot run a command: ${error.message}`, undefined, error));
     };
     const lost = (): void => {
-      reject(new RigError(`${name}: the SSH connection was lost`));
+      reject(new InfrastructureError(`${name}: the SSH connection was lost`));
     };
     client.once('close', lost);
     try {
@@ -150,6 +150,10 @@ async function handshake(
     });
   } catch (error) {
     client.destroy();
-    throw new RigError(`${name}: SSH to ${host}:${port} failed: ${messageOf(error)}`, undefined, error);
+    throw new InfrastructureError(
+      `${name}: SSH to ${host}:${port} failed: ${messageOf(error)}`,
+      undefined,
+      error,
+    );
   }
 }

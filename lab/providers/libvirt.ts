@@ -1,12 +1,12 @@
-import { kvmDevice } from '../host/capacity.ts';
-import { hasVirtualisation } from '../host/processor.ts';
+import { kvmDevice } from '../machines/host/capacity.ts';
+import { hasVirtualisation } from '../machines/host/processor.ts';
 import type { Provider } from '../provider.ts';
 import { libvirtHypervisor } from './libvirt/hypervisor.ts';
 import { proveAccelerator } from './qemu/accelerator.ts';
 import { ensureImage } from './qemu/image.ts';
 import { vagrantProvider, type BoxProviderOptions } from './vagrant.ts';
 import { boxOfNodes, sourceBox, thisBoxHost } from './vagrant/source-box.ts';
-import { finishedKernel } from '../host/findings.ts';
+import { finishedKernel } from '../machines/host/findings.ts';
 import { cacheDirectory } from './qemu/paths.ts';
 
 /** libvirt through Vagrant and its plugin vagrant-libvirt. */

@@ -1,13 +1,13 @@
 import { access, readFile, readdir, rm } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { HostError, RigError } from '../util/errors.ts';
-import { connectFabric, type FabricConnection } from '../fabric/client.ts';
-import { stopFabric } from '../fabric/start.ts';
-import { availableMemoryMib, neededMemoryMib } from '../host/capacity.ts';
+import { HostError, InfrastructureError } from '../util/errors.ts';
+import { connectFabric, type FabricConnection } from '../machines/fabric/client.ts';
+import { stopFabric } from '../machines/fabric/start.ts';
+import { availableMemoryMib, neededMemoryMib } from '../machines/host/capacity.ts';
 import { deriveKeyPair } from '../machines/derived-key.ts';
 import { defaultHardware, hardwareFacts } from './qemu/virtual-time/hardware.ts';
-import type { PackageSource } from '../platforms/package-source.ts';
+import type { PackageSource } from '../machines/platforms/package-source.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, LabRequest, Provider } from '../provider.ts';
 import { together } from '../util/concurrent.ts';
@@ -32,7 +32,7 @@ import {
   runtimeRoot,
 } from './qemu/paths.ts';
 import { endMachine, livingProcess } from './qemu/process.ts';
-import { qemuVersion } from './qemu/versions.ts';
+import { qemuVersion } from '../machines/host/qemu-versions.ts';
 import type { Qmp } from '../machines/qmp.ts';
 import { makeFolder } from '../util/make-folder.ts';
 
@@ -139,7 +139,7 @@ async function attach(
   try {
     return await openLab(await withHostFacts(place), { watch: false });
   } catch (error) {
-    if (error instanceof RigError) return undefined;
+    if (error instanceof InfrastructureError) return undefined;
     throw error;
   }
 }
@@ -265,7 +265,7 @@ async function cloneFromBase(
       await together(
         request.topology.nodes.map((node) => async (inner) => {
           const base = bases.get(JSON.stringify(hardwareOf(node, request.topology)));
-          if (base === undefined) throw new RigError(`no base machine for ${node.name}`);
+          if (base === undefined) throw new InfrastructureError(`no base machine for ${node.name}`);
           const files = nodeFiles(state, node.name);
           await makeFolder(files.directory);
           await createOverlay(files.disk, base.disk, 'qcow2');

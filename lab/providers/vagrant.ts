@@ -1,14 +1,14 @@
 import { rm } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
-import type { Box } from '../platforms/box.ts';
-import { RigError } from '../util/errors.ts';
-import type { Platform } from '../platforms/platform.ts';
+import type { Box } from '../machines/platforms/box.ts';
+import { InfrastructureError } from '../util/errors.ts';
+import type { Platform } from '../machines/platforms/platform.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, LabRequest, Provider } from '../provider.ts';
 import { makeFolder } from '../util/make-folder.ts';
 import { together } from '../util/concurrent.ts';
-import type { PackageSource } from '../platforms/package-source.ts';
+import type { PackageSource } from '../machines/platforms/package-source.ts';
 import { providerCapabilities } from './capabilities.ts';
 import { forgetLab, rememberLab } from './vagrant/all-labs.ts';
 import { keepRulesOverReboots } from './vagrant/guest-network/rules.ts';
@@ -19,7 +19,7 @@ import { fenceOrderOf, openVagrantLab, type VagrantPlace } from './vagrant/lab.t
 import { makeMachines } from './vagrant/make.ts';
 import { machineId, readState } from './vagrant/state.ts';
 import { destroyMachines, madeMachines } from './vagrant/unmake.ts';
-import { rememberStart } from '../host/started.ts';
+import { rememberStart } from '../machines/host/started.ts';
 
 /** What the providers for libvirt and VirtualBox are opened with. */
 export interface BoxProviderOptions {
@@ -125,7 +125,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       });
       const place = await placeOf(request);
       if (place === undefined)
-        throw new RigError(
+        throw new InfrastructureError(
           `vagrant up succeeded, but machines are missing in ${directory}`,
           'run lab down --purge, then lab up',
         );

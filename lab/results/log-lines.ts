@@ -55,7 +55,7 @@ const noise = anyOf(
   // What healthy clusters log too.
   /no active links|Watchdog not enabled|missing a recovery key|Blind faith|empty value in mapping|No pkts missing/,
   /Logging daemon is disabled|Core dumps could be lost|Consider setting|No STONITH device|disks are not protected/,
-  /Failed to read \/var\/lib\/nfs\/state: Success|cld_pipe_read_msg/,
+  /Failed to read \/var\/lib\/nfs\/state: Success|cld_pipe_read_msg|systemd-ssh-generator/,
   /is not a TTY|pam_unix|cldcb: |shutdown host module|loop_device_mapping|nfs-idmapd is not running|INFO: Running (?:start|stop) for/,
   // What only repeats an event or another line.
   /\btransition \d|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node|Actions:(?!.*blocked)/,

@@ -51,7 +51,7 @@ const table = {
     ends: [['resource-starting', 'drbd']],
   },
 
-  // something fails (lab/analysis/proven-phases.ts)
+  // something fails (lab/run/analysis/proven-phases.ts)
   replica: { label: 'wait for the replica', endsWhen: 'DRBD gives up its peer', colour: 3, ends: [] },
   'failed-start': { label: 'failed start', endsWhen: 'the start has failed', colour: 6, ends: [] },
   trouble: {
@@ -213,7 +213,7 @@ const table = {
     ends: served,
   },
 
-  // no server can take over (lab/state/obstacles.ts); `server-boot` and `form` belong here, too
+  // no server can take over (lab/results/state/obstacles.ts); `server-boot` and `form` belong here, too
   'no-server': {
     label: 'no server is up',
     because: 'no server has power',

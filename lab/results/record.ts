@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { reasonOf } from '../util/strict-schema.ts';
-import { RigError } from '../util/errors.ts';
+import { InfrastructureError } from '../util/errors.ts';
 import { Application } from './applications.ts';
 import { withNewerDetails } from './older-details.ts';
 import { withNewerFields } from './record-migrations.ts';
@@ -387,28 +387,29 @@ export type RunRecord = z.infer<typeof RunRecord>;
 
 /**
  * Reads a record from JSON text.
- * @throws RigError when it is not JSON, of another schema version, or does not fit; the message names the path.
+ * @throws InfrastructureError when it is not JSON, of another schema version, or does not fit; the message names the path.
  */
 export function parseRecord(text: string, origin: string): RunRecord {
   let json: unknown;
   try {
     json = JSON.parse(text);
   } catch (error) {
-    throw new RigError(`${origin}: not a record: ${String(error)}`);
+    throw new InfrastructureError(`${origin}: not a record: ${String(error)}`);
   }
   return recordOf(json, origin);
 }
 
-/** The same from a value. @throws RigError when it is of another schema version, or does not fit */
+/** The same from a value. @throws InfrastructureError when it is of another schema version, or does not fit */
 export function recordOf(json: unknown, origin: string): RunRecord {
   const version = z.looseObject({ schema: z.number() }).safeParse(json);
   if (version.success && version.data.schema > recordSchema)
-    throw new RigError(
+    throw new InfrastructureError(
       `${origin}: schema ${version.data.schema} is newer than this lab reads (${recordSchema})`,
       'update lab',
     );
   const parsed = RunRecord.safeParse(withNewerFields(json));
-  if (!parsed.success) throw new RigError(`${origin}: not a valid record: ${reasonOf(parsed.error)}`);
+  if (!parsed.success)
+    throw new InfrastructureError(`${origin}: not a valid record: ${reasonOf(parsed.error)}`);
   const isOlder = version.success && version.data.schema < 10;
   return isOlder ? withNewerDetails(parsed.data) : parsed.data;
 }

@@ -48,7 +48,7 @@ export interface Store {
   readonly folder: string;
   read(): Promise<StoreContents>;
   summaries(): Promise<RunSummary[]>;
-  /** @throws RigError where its record is not valid, HostError where there is none */
+  /** @throws InfrastructureError where its record is not valid, HostError where there is none */
   readRecord(run: string): Promise<RunRecord>;
   /** Makes the folder. @throws HostError where it cannot be written, or too little space is left for a run */
   makeReady(): Promise<void>;

@@ -1,13 +1,13 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
 import type { ExecResult, Machine } from '../machines/machine.ts';
-import type { Plan, PlanStep, WaitStep } from '../plans/plan.ts';
+import type { Plan, PlanStep, WaitStep } from '../stack/plans/plan.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab } from '../provider.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import type { Secrets } from '../stack.ts';
 import { together } from '../util/concurrent.ts';
-import { RigError, StartError, TimeoutError, messageOf } from '../util/errors.ts';
+import { InfrastructureError, StartError, TimeoutError, messageOf } from '../util/errors.ts';
 import { waitFor, type Seen } from '../util/wait.ts';
 import type { StartWatch } from './failed-start.ts';
 
@@ -37,7 +37,7 @@ function randomSecret(): string {
 /**
  * Does what the plan says, step after step; a step runs on its nodes at once, and where it fails on one it ends on all.
  * @param watch follows the logs once a wait loses its node, or sees that something has failed
- * @throws StartError or another RigError of the first step that failed, as a part of the progress step that names it
+ * @throws StartError or another InfrastructureError of the first step that failed, as a part of the progress step that names it
  */
 export async function applyPlan(
   lab: Lab,
@@ -81,7 +81,7 @@ async function applyStep(
       const { status, stdout, stderr } = await machine
         .exec('sh -e -s', { ...options, allowFailure: true })
         .catch((error: unknown) =>
-          error instanceof RigError ? failure(error.message) : Promise.reject(error as Error),
+          error instanceof InfrastructureError ? failure(error.message) : Promise.reject(error as Error),
         );
       if (status !== 0) failure(stderr || stdout);
       return;

@@ -1,4 +1,4 @@
-import type { ClusterState } from '../state/cluster-state.ts';
+import type { ClusterState } from '../results/state/cluster-state.ts';
 import { NotRecoveredError } from '../util/errors.ts';
 import { pause, waitFor, type Seen } from '../util/wait.ts';
 import { resetsInLoop, type ClusterWatch } from './cluster-watch.ts';

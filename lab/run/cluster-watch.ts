@@ -6,8 +6,8 @@ import {
   isResyncing,
   serversThat,
   type ClusterState,
-} from '../state/cluster-state.ts';
-import { nextState } from '../state/next-state.ts';
+} from '../results/state/cluster-state.ts';
+import { nextState } from '../results/state/next-state.ts';
 import { pause } from '../util/wait.ts';
 import type { Journal } from './journal.ts';
 

@@ -126,11 +126,28 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
     return !/Result of probe .*: (?:not running|ok)/.test(result ? result.text : line.text);
   });
   // A cluster manager repeats the words of an agent in several ways, and adds their consequences.
-  const reasons = reasonsIn(telling, Infinity, resource);
+  const last = resource === undefined ? lastWordsOfUnit(telling) : [];
+  const reasons = reasonsIn(last.length > 0 ? last : telling, Infinity, resource);
   const hasOwnWords = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
   return reasons
     .filter(({ program }) => !hasOwnWords || !/^(?:pacemaker|corosync)/.test(program))
     .filter(({ text }, n, all) => !all.slice(0, n).some((earlier) => text.includes(earlier.text)))
     .slice(0, mostLines)
     .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);
+}
+
+/** If a unit has failed, returns the errors that its program logged in the second before that. Earlier ones did not end it. */
+function lastWordsOfUnit(lines: readonly LogLine[]): LogLine[] {
+  return lines.flatMap((failure) => {
+    const [, unit] = /^systemd: (\S+)\.service: Failed with result/.exec(failure.text) ?? [];
+    if (unit === undefined) return [];
+    const last = lines.filter(
+      ({ node, atMs, text }) =>
+        node === failure.node &&
+        Math.abs(failure.atMs - atMs) < 1000 &&
+        text.startsWith(`${unit}: `) &&
+        !/\bwarning:/.test(text),
+    );
+    return last.length === 0 ? [] : [...last, failure];
+  });
 }

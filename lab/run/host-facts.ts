@@ -34,7 +34,7 @@ export function hostFacts(lab: Lab): () => Record<string, string> {
             busy: share(after.busy - before.busy),
             steal: share(after.steal - before.steal),
           }),
-      frames: lab.network.witness === 'fabric' ? 'seen by the fabric' : 'captured in the guests',
+      frames: lab.network.observer === 'fabric' ? 'seen by the fabric' : 'captured in the guests',
       ...lab.hostFacts,
     };
   };

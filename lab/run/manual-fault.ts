@@ -62,7 +62,7 @@ export async function injectManually(
  * something if it was heard before. A node that is already down is not waited for any longer.
  */
 async function untilHeard({ network }: Lab, node: string, signal: AbortSignal): Promise<void> {
-  if (network.witness !== 'guests') return;
+  if (network.observer !== 'guests') return;
   await waitFor(
     `a frame of ${node}`,
     async () =>

@@ -35,7 +35,7 @@ export async function up(
   });
 }
 
-/** Attaches to a running lab. @throws UsageError if there is no such lab, RigError if it is not running */
+/** Attaches to a running lab. @throws UsageError if there is no such lab, InfrastructureError if it is not running */
 export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab> {
   return await attachTo(spec, signal);
 }
@@ -56,7 +56,7 @@ export async function inject(
   });
 }
 
-/** Runs `work` on a running lab, with its lock. @throws UsageError if there is no such lab, RigError if it is not running */
+/** Runs `work` on a running lab, with its lock. @throws UsageError if there is no such lab, InfrastructureError if it is not running */
 export async function onRunningLab<T>(
   spec: LabSpec,
   purpose: string,

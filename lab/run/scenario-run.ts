@@ -5,12 +5,18 @@ import type { Lab } from '../provider.ts';
 import type { RunRecord } from '../results/record.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import type { ReadBackResult } from '../stack.ts';
-import { openStore } from '../store/open-store.ts';
+import { openStore } from '../results/store/open-store.ts';
 import { unlessBroken } from '../util/concurrent.ts';
-import { InterruptedError, LabError, NotRecoveredError, RigError, messageOf } from '../util/errors.ts';
+import {
+  InterruptedError,
+  LabError,
+  NotRecoveredError,
+  InfrastructureError,
+  messageOf,
+} from '../util/errors.ts';
 import { hostWork, labClock } from '../util/lab-clock.ts';
 import type { Progress } from '../util/progress.ts';
-import type { StartLockWatch } from '../writers/nfs-lock.ts';
+import type { StartLockWatch } from './writers/nfs-lock.ts';
 import { buildRecord, emptyRecord } from './build-record.ts';
 import { watchConsoles } from './consoles.ts';
 import { delayFirstFault, drawFaultDelay, type Repeat } from './fault-delay.ts';
@@ -84,7 +90,7 @@ export async function runOnLab(
   try {
     ({ lab } = await bringUp(spec, progress, signal, { pristine: true, onFailedLogs }));
   } catch (error) {
-    if (!(error instanceof RigError) || signal.aborted) throw error;
+    if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
     const broken = `the lab did not come up: ${error.message}`;
     const record = { ...emptyRecord(spec, scenario, broken), files: [...failedLogs.keys()] };
     return await keepRecord(record, options, failedLogs);
@@ -133,13 +139,13 @@ async function measure(
   let opened: OpenStage | undefined;
 
   const run = async (inner: AbortSignal): Promise<void> => {
-    const witnesses = await session.start(inner);
+    const observers = await session.start(inner);
     const { writers, applications } = session;
     opened = openStage({
       spec,
       lab,
       journal,
-      witnesses,
+      observers,
       writers,
       applications,
       noteCrashes,

@@ -3,12 +3,12 @@ import type { Lab } from '../provider.ts';
 import type { RunRecord } from '../results/record.ts';
 import { clientsOf } from '../machines/topology.ts';
 import { together } from '../util/concurrent.ts';
-import { applicationsOf, type Applications } from '../writers/applications.ts';
-import type { LockWatch, StartLockWatch } from '../writers/nfs-lock.ts';
+import { applicationsOf, type Applications } from './writers/applications.ts';
+import type { LockWatch, StartLockWatch } from './writers/nfs-lock.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 import { startWatchdogs, type Watchdogs } from './watchdogs.ts';
-import { startWitnesses, type Witnesses } from './witnesses.ts';
+import { startObservers, type Observers } from './observers.ts';
 import { join } from 'node:path';
 import { HostError } from '../util/errors.ts';
 
@@ -27,7 +27,7 @@ export interface Session {
   readonly writers: readonly RunningWriter[];
   readonly applications: Applications;
   /** Starts everything, and returns the monitors. */
-  start(signal: AbortSignal): Promise<Witnesses>;
+  start(signal: AbortSignal): Promise<Observers>;
   /** Waits until the clients have found out whether the file lock survived. */
   checkLock(timeoutMs: number, signal: AbortSignal): Promise<void>;
   stopWriters(): Promise<readonly WriterData[]>;
@@ -45,7 +45,7 @@ export function newSession(parts: SessionParts): Session {
   const { spec, lab, journal, startWriter, startLockWatch, captureFolder } = parts;
   const { stack, settings, edition } = spec;
   const writers: RunningWriter[] = [];
-  let witnesses: Witnesses | undefined;
+  let observers: Observers | undefined;
   let watchdogs: Watchdogs | undefined;
   let lock: LockWatch | undefined;
   let captures: Captures | undefined;
@@ -58,7 +58,7 @@ export function newSession(parts: SessionParts): Session {
     start: async (signal) => {
       const workload = stack.workload(settings);
       const { zeroMs } = journal;
-      witnesses = await startWitnesses(lab, spec, stack.service(edition), journal);
+      observers = await startObservers(lab, spec, stack.service(edition), journal);
       // A busy host does not disturb machines in virtual time.
       if (lab.accelerator !== 'virtual') watchdogs = await startWatchdogs(lab, journal);
       lock = await startLockWatch?.(lab, workload, { zeroMs, signal });
@@ -68,7 +68,7 @@ export function newSession(parts: SessionParts): Session {
         writers.push(await startWriter(lab, name, service?.workload ?? workload, zeroMs));
       }
       await applications.start(signal);
-      return bothOf(witnesses, watchdogs);
+      return bothOf(observers, watchdogs);
     },
 
     checkLock: async (timeoutMs, signal) => {
@@ -85,7 +85,7 @@ export function newSession(parts: SessionParts): Session {
       data ??= await salvage(writers);
       const locks = (await lock?.stop()) ?? null;
       const load = (await watchdogs?.stop()) ?? null;
-      await witnesses?.stop({ hurry });
+      await observers?.stop({ hurry });
       const pcaps = (await captures?.stop().catch(() => [])) ?? [];
       return { data, locks, load, pcaps, ...(called.length > 0 && { applications: called }) };
     },
@@ -93,17 +93,17 @@ export function newSession(parts: SessionParts): Session {
 }
 
 /** Combines the two kinds of monitors into one. `stop` still has to be called on each. */
-function bothOf(witnesses: Witnesses, watchdogs: Watchdogs | undefined): Witnesses {
+function bothOf(observers: Observers, watchdogs: Watchdogs | undefined): Observers {
   return {
     leave: (node) => {
-      witnesses.leave(node);
+      observers.leave(node);
       watchdogs?.leave(node);
     },
     rejoin: async (node) => {
-      await witnesses.rejoin(node);
+      await observers.rejoin(node);
       await watchdogs?.rejoin(node);
     },
-    stop: (options) => witnesses.stop(options),
+    stop: (options) => observers.stop(options),
   };
 }
 

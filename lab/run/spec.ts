@@ -1,4 +1,4 @@
-import type { Edition } from '../plans/plan.ts';
+import type { Edition } from '../stack/plans/plan.ts';
 import type { Lab, Provider } from '../provider.ts';
 import type { OwnStack } from './lab-folder.ts';
 import type { Health, Settings, Stack } from '../stack.ts';

@@ -1,6 +1,12 @@
-import { isActive, isInSync, serversThat, type ClusterState } from '../state/cluster-state.ts';
+import { isActive, isInSync, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
 import { waitForCluster, type Waiting } from './cluster-waits.ts';
-import { InterruptedError, NotRecoveredError, RigError, TimeoutError, UsageError } from '../util/errors.ts';
+import {
+  InterruptedError,
+  NotRecoveredError,
+  InfrastructureError,
+  TimeoutError,
+  UsageError,
+} from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import type { Stage } from '../scenario.ts';
 import { faultTargetsOf } from '../stack/fault-targets.ts';
@@ -93,7 +99,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       const holders = await orInterrupted(stack.active(lab), signal);
       const [holder] = holders;
       if (holder === undefined || holders.length > 1)
-        throw new RigError(
+        throw new InfrastructureError(
           `expected one active server, found ${holders.length === 0 ? 'none' : holders.join(' and ')}`,
           'lab status --health shows the state of the cluster',
         );

@@ -6,10 +6,10 @@ import type { FaultResult } from '../results/record.ts';
 import type { Stage } from '../scenario.ts';
 import { LabError, UsageError, messageOf } from '../util/errors.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
-import type { Applications } from '../writers/applications.ts';
+import type { Applications } from './writers/applications.ts';
 import { round, type Journal } from './journal.ts';
 import type { StageLog } from './stage-log.ts';
-import type { Witnesses } from './witnesses.ts';
+import type { Observers } from './observers.ts';
 
 /** A fault that was injected and is not healed yet. */
 interface ActiveFault {
@@ -32,7 +32,7 @@ export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
 export interface FaultParts {
   lab: Lab;
   journal: Journal;
-  witnesses: Witnesses;
+  observers: Observers;
   writers: readonly RunningWriter[];
   applications?: Pick<Applications, 'writers' | 'intoWrites'>;
   /** Records the servers that have halted themselves or crashed, which no monitor reports. */
@@ -41,7 +41,7 @@ export interface FaultParts {
 }
 
 export function stageFaults(
-  { lab, journal, witnesses, writers, applications, noteCrashes, signal }: FaultParts,
+  { lab, journal, observers, writers, applications, noteCrashes, signal }: FaultParts,
   watch: ClusterWatch,
   log: StageLog,
 ): StageFaults {
@@ -71,7 +71,7 @@ export function stageFaults(
     log.noteSince(askedMs, text, 'fault-lifted', context.node, fault.name, details);
     await fault.healed(context);
     noteHealed(entry, `${fault.title} on ${context.node} is healed`);
-    await witnesses.rejoin(context.node);
+    await observers.rejoin(context.node);
   };
 
   const noteHealed = (entry: ActiveFault, text: string): void => {
@@ -88,7 +88,7 @@ export function stageFaults(
     if (isOn) await fault.healed(context);
     noteHealed(entry, how);
     ended.push(entry);
-    if (isOn) await witnesses.rejoin(context.node);
+    if (isOn) await observers.rejoin(context.node);
   };
 
   /** Adds the fault to the record, and to those that have to be healed, before anything is broken. */
@@ -113,7 +113,7 @@ export function stageFaults(
     const entry = { fault, context: { lab, node, consoleFromByte, signal, tell }, injectedMs, result };
     results.push(result);
     active.push(entry);
-    witnesses.leave(node);
+    observers.leave(node);
     for (const each of [...writers, ...(applications?.writers ?? [])]) if (each.client === node) each.leave();
     log.note(`${fault.title} on ${node}`, 'fault-injected', node, fault.name, {
       ...(fault.onlySlows === true && { shows: 'only-slow' }),
@@ -193,7 +193,7 @@ function timesNow(journal: Journal): [ms: number, at: string] {
 }
 
 function noteLastFrame(journal: Journal, lab: Lab, node: string, lostMs: number): void {
-  const source = lab.network.witness === 'fabric' ? 'fabric' : 'capture';
+  const source = lab.network.observer === 'fabric' ? 'fabric' : 'capture';
   const text = `the last frame of ${node}`;
   journal.note({ source, node, kind: 'node-lost', subject: node, text }, lostMs);
 }

@@ -1,4 +1,4 @@
-import { isActive, isPrimary, serversThat, type ClusterState } from '../state/cluster-state.ts';
+import { isActive, isPrimary, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
 import type { Waiting } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
 import type { StageFaults } from './stage-faults.ts';

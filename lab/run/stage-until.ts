@@ -1,6 +1,6 @@
 import type { TimelineEvent } from '../results/timeline.ts';
 import type { AwaitedEvent, AwaitedState, Stage } from '../scenario.ts';
-import { serversInWords } from '../state/cluster-state.ts';
+import { serversInWords } from '../results/state/cluster-state.ts';
 import { EventMissedError, NotRecoveredError, TimeoutError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
 import { atRest, type Waiting } from './cluster-waits.ts';

@@ -1,7 +1,7 @@
 import type { RunningWriter } from '../probe.ts';
 import type { Stage } from '../scenario.ts';
 import type { Patience } from '../stack.ts';
-import { isPrimary, serversInWords, serversThat } from '../state/cluster-state.ts';
+import { isPrimary, serversInWords, serversThat } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
 import { atRest, type Waiting } from './cluster-waits.ts';

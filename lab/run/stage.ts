@@ -11,7 +11,7 @@ import { watchCluster } from './cluster-watch.ts';
 import { stageCluster } from './stage-cluster.ts';
 import { stageFaults, type FaultParts, type StageFaults } from './stage-faults.ts';
 import { stageLog } from './stage-log.ts';
-import { isActive, serversThat } from '../state/cluster-state.ts';
+import { isActive, serversThat } from '../results/state/cluster-state.ts';
 import { untilRest } from './stage-rest.ts';
 import { stageUntil } from './stage-until.ts';
 import { stageWriters } from './stage-writers.ts';

@@ -1,9 +1,9 @@
 import { ofCluster, platformOf } from '../stack/application-settings.ts';
 import { ensureAble } from '../stack/provider-support.ts';
-import { fenceAgentPath } from '../fabric/fencing.ts';
-import type { Plan } from '../plans/plan.ts';
+import { fenceAgentPath } from '../machines/fabric/fencing.ts';
+import type { Plan } from '../stack/plans/plan.ts';
 import { hostClock } from '../util/lab-clock.ts';
-import { HostError, LabError, RigError, UsageError, messageOf } from '../util/errors.ts';
+import { HostError, LabError, InfrastructureError, UsageError, messageOf } from '../util/errors.ts';
 import {
   isDirty,
   labDirectory,
@@ -102,7 +102,7 @@ export async function bringUp(
   // In virtual time, the first run has to begin like all later ones, so that it comes out the same.
   lab.close();
   const again = await restored(spec, healthySnapshot, progress, signal);
-  if (again === undefined) throw new RigError('the new lab cannot be restored');
+  if (again === undefined) throw new InfrastructureError('the new lab cannot be restored');
   return outcome(again, 'provisioned', await untilHealthy(spec, again, false, progress, signal));
 }
 
@@ -210,7 +210,7 @@ async function restored(
     if (lab === undefined) progress.note('its snapshot is missing or does not fit this host');
     return lab;
   } catch (error) {
-    if (!(error instanceof RigError) || signal.aborted) throw error;
+    if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
     progress.note(`cannot restore its snapshot: ${error.message}`);
     return triesLeft > 0 ? await restored(spec, snapshot, progress, signal, triesLeft - 1) : undefined;
   }
@@ -258,6 +258,9 @@ export async function attachTo(spec: LabSpec, signal: AbortSignal): Promise<Lab>
     throw new UsageError(`there is no lab '${spec.name}'`, `start it with: lab up ${spec.stack.name}`);
   const lab = await spec.provider.attach(requestOf(spec), signal, { evenBroken: true });
   if (lab === undefined)
-    throw new RigError(`lab '${spec.name}' is not running`, `start it with: lab up ${spec.stack.name}`);
+    throw new InfrastructureError(
+      `lab '${spec.name}' is not running`,
+      `start it with: lab up ${spec.stack.name}`,
+    );
   return lab;
 }

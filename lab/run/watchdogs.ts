@@ -78,9 +78,9 @@ export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchd
   // A run does not depend on its watchdogs: one that cannot be started is missing in the record.
   await Promise.allSettled(lab.machines.map(start));
   const fabric = await lab.fabric
-    ?.observe({ pace: true }, (sighting) => {
-      if (sighting.kind === 'pace')
-        note('fabric', sighting.everyMs, sighting.atMs, sighting.wakes, sighting.worstLateMs);
+    ?.observe({ pace: true }, (networkEvent) => {
+      if (networkEvent.kind === 'pace')
+        note('fabric', networkEvent.everyMs, networkEvent.atMs, networkEvent.wakes, networkEvent.worstLateMs);
     })
     .catch(() => undefined);
 

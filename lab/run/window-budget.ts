@@ -1,5 +1,5 @@
-import { undisturbedBudget } from '../analysis/outage.ts';
-import { tightBudget } from '../analysis/tight-budget.ts';
+import { undisturbedBudget } from './analysis/outage.ts';
+import { tightBudget } from './analysis/tight-budget.ts';
 import type { Window } from '../results/record.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import type { Budget, MeasuredService } from '../stack.ts';

@@ -1,5 +1,5 @@
 import { labClock } from '../util/lab-clock.ts';
-import { RigError, TimeoutError } from '../util/errors.ts';
+import { InfrastructureError, TimeoutError } from '../util/errors.ts';
 import type { RunningWriter } from '../probe.ts';
 import { pause, waitFor, type Seen } from '../util/wait.ts';
 
@@ -24,7 +24,7 @@ export interface Bounds {
   signal: AbortSignal;
 }
 
-/** Waits until every client has had 20 more writes acknowledged. @throws RigError if a writer ended */
+/** Waits until every client has had 20 more writes acknowledged. @throws InfrastructureError if a writer ended */
 export async function writing(writers: readonly RunningWriter[], bounds: Bounds): Promise<void> {
   const before = new Map(writers.map((writer) => [writer.client, writer.acknowledged]));
   await forAll(writers, `${writesAgain} acknowledged writes from each client`, bounds, (writer) => {
@@ -52,7 +52,7 @@ export function tooSlow(then: Backlog, now: Backlog, leftMs: number): boolean {
  * Waits until every writer is back on schedule. On a slow host, a write can take as long as the interval, so that a writer never
  * catches up; this is no fault of the cluster.
  * @returns undefined, or the writers that are too slow, as soon as that is known
- * @throws RigError if a writer ended, TimeoutError if one does not write
+ * @throws InfrastructureError if a writer ended, TimeoutError if one does not write
  */
 export async function caughtUp(
   writers: readonly RunningWriter[],
@@ -78,7 +78,7 @@ export async function caughtUp(
 /**
  * Waits until every writer is on schedule, i.e. reports each write within two intervals.
  * @returns undefined, or the writers that are still late after half a minute; the run continues, but its verdict will be unknown
- * @throws RigError if a writer ended
+ * @throws InfrastructureError if a writer ended
  */
 export async function keepSchedule(
   writers: readonly RunningWriter[],
@@ -132,5 +132,5 @@ async function forAll(
     await pause(100, signal);
   };
   const ended = await waitFor(awaited, () => Promise.resolve(look()), { timeoutMs, signal, between });
-  if (ended !== undefined) throw new RigError(`the writer on ${ended.client} ended unexpectedly`);
+  if (ended !== undefined) throw new InfrastructureError(`the writer on ${ended.client} ended unexpectedly`);
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { Edition } from '../plans/plan.ts';
-import type { Platform } from '../platforms/platform.ts';
+import type { Edition } from './plans/plan.ts';
+import type { Platform } from '../machines/platforms/platform.ts';
 import type { Setting, Settings, Stack, Workload } from '../stack.ts';
 
 const command = z.string('must be text for a shell').trim().min(1).max(10_000);

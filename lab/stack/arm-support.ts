@@ -1,4 +1,4 @@
-import type { Edition } from '../plans/plan.ts';
+import type { Edition } from './plans/plan.ts';
 import type { Settings, Stack } from '../stack.ts';
 import { HostError } from '../util/errors.ts';
 

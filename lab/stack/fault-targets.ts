@@ -1,4 +1,4 @@
-import type { Edition } from '../plans/plan.ts';
+import type { Edition } from './plans/plan.ts';
 import type { Settings, Stack } from '../stack.ts';
 import { UsageError } from '../util/errors.ts';
 

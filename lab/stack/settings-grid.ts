@@ -1,5 +1,5 @@
 import { UsageError, inQuotes } from '../util/errors.ts';
-import type { SettingValue, Edition } from '../plans/plan.ts';
+import type { SettingValue, Edition } from './plans/plan.ts';
 import { allSettingsOf } from './application-settings.ts';
 import { resolveSettings, seeSettings } from './settings.ts';
 import type { Settings, Stack } from '../stack.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Edition } from '../plans/plan.ts';
+import type { Edition } from './plans/plan.ts';
 import { withoutImplied } from '../results/implied-settings.ts';
 import type { Setting, Settings, Stack } from '../stack.ts';
 import { didYouMean } from '../util/did-you-mean.ts';

@@ -1,6 +1,6 @@
 import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { RigError } from './errors.ts';
+import { InfrastructureError } from './errors.ts';
 import { holdLock, lockPurpose } from './file-lock.ts';
 import type { Progress } from './progress.ts';
 
@@ -54,7 +54,8 @@ export async function cachedBuild<T>(
         await rm(work, { recursive: true, force: true });
       }
       const built = await wanted.find();
-      if (built === undefined) throw new RigError(`${what} is incomplete in ${join(folder, target)}`);
+      if (built === undefined)
+        throw new InfrastructureError(`${what} is incomplete in ${join(folder, target)}`);
       return built;
     } finally {
       await lock.release();

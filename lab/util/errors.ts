@@ -42,14 +42,14 @@ export class HostError extends LabError {
 }
 
 /** The test setup failed: a virtual machine, the virtual network or a connection. */
-export class RigError extends LabError {
+export class InfrastructureError extends LabError {
   constructor(message: string, hint?: string, cause?: unknown) {
     super(message, { exitCode: exitCode.unknown, cause, ...(hint === undefined ? {} : { hint }) });
   }
 }
 
 /** A command on a node failed. */
-export class CommandError extends RigError {
+export class CommandError extends InfrastructureError {
   readonly node: string;
   readonly status: number | null;
 
@@ -65,7 +65,7 @@ export class CommandError extends RigError {
 }
 
 /** A wait timed out. */
-export class TimeoutError extends RigError {
+export class TimeoutError extends InfrastructureError {
   constructor(awaited: string, timeoutMs: number, lastState: string) {
     super(
       `waited ${(timeoutMs / 1000).toFixed(1)} s for ${awaited}; last seen: ${lastState === '' ? 'nothing' : lastState}`,
@@ -74,7 +74,7 @@ export class TimeoutError extends RigError {
 }
 
 /** The cluster did not start. */
-export class StartError extends RigError {
+export class StartError extends InfrastructureError {
   /** What the last command printed, which may be a long status. */
   readonly output: string;
   /** The resource that the cluster manager could not start. */
@@ -91,7 +91,7 @@ export class StartError extends RigError {
  * The cluster did not recover in time: its clients stay blocked, or the service does not come back. This is a result for the
  * checks to judge, not a failure of the test setup.
  */
-export class NotRecoveredError extends RigError {}
+export class NotRecoveredError extends InfrastructureError {}
 
 /** The clients did not write again in time. */
 export class ClientsBlockedError extends NotRecoveredError {}

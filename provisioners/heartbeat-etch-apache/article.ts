@@ -1,5 +1,5 @@
 import { Topology } from '../../lab/machines/topology.ts';
-import { debianEtch } from '../../lab/platforms/debian-etch.ts';
+import { debianEtch } from '../../lab/machines/platforms/debian-etch.ts';
 import { serverWithCable, type Article } from '../parts/period-edition.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { addressOn } from '../../lab/machines/topology.ts';
-import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import { guestProgram } from '../../lab/util/guest-program.ts';

@@ -1,5 +1,5 @@
 import { Topology, type Node } from '../../lab/machines/topology.ts';
-import { debianEtch } from '../../lab/platforms/debian-etch.ts';
+import { debianEtch } from '../../lab/machines/platforms/debian-etch.ts';
 import { bondedServer } from './layout.ts';
 import type { Article } from '../parts/period-edition.ts';
 

@@ -1,5 +1,5 @@
 import { serversOf } from '../../lab/machines/topology.ts';
-import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';

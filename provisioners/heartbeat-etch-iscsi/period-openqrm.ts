@@ -1,4 +1,4 @@
-import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { bondModes } from '../parts/guest/bonding.ts';

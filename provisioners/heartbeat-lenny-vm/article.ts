@@ -1,5 +1,5 @@
 import { Topology } from '../../lab/machines/topology.ts';
-import { debianLenny } from '../../lab/platforms/debian-lenny.ts';
+import { debianLenny } from '../../lab/machines/platforms/debian-lenny.ts';
 import { serverWithCable, type Article } from '../parts/period-edition.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { addressOn } from '../../lab/machines/topology.ts';
-import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';

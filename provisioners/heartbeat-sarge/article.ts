@@ -1,5 +1,5 @@
 import { Topology } from '../../lab/machines/topology.ts';
-import { debianSarge } from '../../lab/platforms/debian-sarge.ts';
+import { debianSarge } from '../../lab/machines/platforms/debian-sarge.ts';
 import { nic, node } from '../parts/cluster/machines.ts';
 import { withSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import type { Article } from '../parts/period-edition.ts';

@@ -1,5 +1,5 @@
 import { addressesOf, type Topology } from '../../lab/machines/topology.ts';
-import type { Plan } from '../../lab/plans/plan.ts';
+import type { Plan } from '../../lab/stack/plans/plan.ts';
 import { run } from '../parts/guest/steps.ts';
 
 /** What a stack says in its plan. */

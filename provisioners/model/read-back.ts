@@ -10,7 +10,7 @@ import { activeServers, serverNames, usedBy } from './server-state.ts';
 /**
  * Reads the records of each writer on the other clients and from every replica. Then DRBD compares the replicas block by block. The
  * writers must have stopped.
- * @throws RigError if a client cannot read
+ * @throws InfrastructureError if a client cannot read
  */
 export async function readBack(
   { volumes, services }: ClusterModel,

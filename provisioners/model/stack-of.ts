@@ -1,5 +1,5 @@
 import { clientsOf, type Topology } from '../../lab/machines/topology.ts';
-import type { Platform } from '../../lab/platforms/platform.ts';
+import type { Platform } from '../../lab/machines/platforms/platform.ts';
 import type { MeasuredService, Monitor, Secrets, Settings, Stack } from '../../lab/stack.ts';
 import { addressAsReplica } from '../../lab/stack/address-watch.ts';
 import { drbdEvents } from '../parts/cluster/drbd-events.ts';

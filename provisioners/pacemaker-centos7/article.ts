@@ -1,4 +1,4 @@
-import { centos7 } from '../../lab/platforms/centos-7.ts';
+import { centos7 } from '../../lab/machines/platforms/centos-7.ts';
 import { topology } from './layout.ts';
 import type { Article } from '../parts/period-edition.ts';
 

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import { first, servers } from '../parts/cluster/machines.ts';

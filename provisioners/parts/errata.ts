@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import type { Erratum } from '../../lab/plans/plan.ts';
+import type { Erratum } from '../../lab/stack/plans/plan.ts';
 import { HostError, messageOf } from '../../lab/util/errors.ts';
 import { readYaml, yamlComplaint } from '../../lab/util/yaml.ts';
 

@@ -1,6 +1,6 @@
 import type { Node, Topology } from '../../lab/machines/topology.ts';
-import type { PlanStep } from '../../lab/plans/plan.ts';
-import type { Platform } from '../../lab/platforms/platform.ts';
+import type { PlanStep } from '../../lab/stack/plans/plan.ts';
+import type { Platform } from '../../lab/machines/platforms/platform.ts';
 import type { Service, Settings, Stack } from '../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { completePlan, type PlanContent } from '../model/plan.ts';

@@ -1,4 +1,4 @@
-import { metaAttributes, words } from '../../lab/audit/known-options.ts';
+import { metaAttributes, words } from '../../lab/own-cluster/audit/known-options.ts';
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import { withoutSecrets } from '../../lab/util/secrets.ts';
 import { isPromotable, kindOf } from '../../lab/own-cluster/resources.ts';

@@ -1,4 +1,4 @@
-import type { PlanStep } from '../../lab/plans/plan.ts';
+import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import { file, run } from '../parts/guest/steps.ts';
 
 /**

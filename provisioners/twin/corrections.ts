@@ -1,5 +1,5 @@
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
-import type { PlanStep } from '../../lab/plans/plan.ts';
+import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { both, oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';

@@ -1,5 +1,5 @@
-import { audit } from '../../lab/audit/audit.ts';
-import { keepsFromStarting } from '../../lab/audit/finding.ts';
+import { audit } from '../../lab/own-cluster/audit/audit.ts';
+import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { Cluster, Configuration } from '../../lab/own-cluster/cluster.ts';
 import { collectHint } from '../../lab/own-cluster/input/collect.ts';

@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { ipv4Number, ipv4Text } from '../../lab/fabric/frame.ts';
+import { ipv4Number, ipv4Text } from '../../lab/machines/fabric/frame.ts';
 
 /** Returns the nth address of a network; 0 is the network itself. */
 export function nthAddress(address: string, prefix: number, n: number): string {

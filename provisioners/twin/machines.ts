@@ -1,6 +1,6 @@
 import { dirname } from 'node:path/posix';
 import { Topology } from '../../lab/machines/topology.ts';
-import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import { complaints } from '../../lab/util/strict-schema.ts';
 import { node } from '../parts/cluster/machines.ts';
 import { file, run } from '../parts/guest/steps.ts';

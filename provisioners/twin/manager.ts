@@ -1,5 +1,5 @@
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
-import type { PlanSection } from '../../lab/plans/plan.ts';
+import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Ending } from '../../lab/results/phases.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
 import type { HealthCheck, Manager } from '../model/cluster-model.ts';

@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix';
-import { words } from '../../lab/audit/known-options.ts';
+import { words } from '../../lab/own-cluster/audit/known-options.ts';
 import { linesOf, uncommented, type Source } from '../../lab/own-cluster/source.ts';
 
 /** The programs of the image that units and scripts commonly start. */

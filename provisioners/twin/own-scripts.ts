@@ -2,7 +2,7 @@ import { basename, dirname } from 'node:path/posix';
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import { kindOf, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import type { Source } from '../../lab/own-cluster/source.ts';
-import type { PlanStep } from '../../lab/plans/plan.ts';
+import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { file, run } from '../parts/guest/steps.ts';
 import type { Input } from './input.ts';

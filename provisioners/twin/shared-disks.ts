@@ -1,6 +1,6 @@
 import { dirname } from 'node:path/posix';
 import { sbdOf } from '../../lab/own-cluster/fencing.ts';
-import type { PlanStep } from '../../lab/plans/plan.ts';
+import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
 import { awaitDisk, diskPath, loginCommand } from '../parts/iscsi/iscsi-initiator.ts';
@@ -76,7 +76,8 @@ export function sharedDisks(
         `dmsetup create ${name} --table '0 ${mib * 2048} linear ${diskPath(portal, n + 1)} 0'`,
       ]),
       ...sbdDisks(layout).map(
-        ({ name, path }) => `mkdir -p ${dirname(path)}; ln -sfn /dev/mapper/${name} ${path}`,
+        // fence_sbd follows only one link.
+        ({ name, path }) => `mkdir -p ${dirname(path)}; ln -sfn "$(readlink -f /dev/mapper/${name})" ${path}`,
       ),
     ],
   };

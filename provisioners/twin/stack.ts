@@ -1,12 +1,12 @@
-import { answersOn } from '../../lab/audit/ask/answers.ts';
-import { audit } from '../../lab/audit/audit.ts';
-import type { Finding } from '../../lab/audit/finding.ts';
+import { answersOn } from '../../lab/own-cluster/audit/ask/answers.ts';
+import { audit } from '../../lab/own-cluster/audit/audit.ts';
+import type { Finding } from '../../lab/own-cluster/audit/finding.ts';
 import type { Cluster } from '../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { placeText } from '../../lab/own-cluster/source.ts';
 import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
-import type { OwnPackages } from '../../lab/platforms/platform.ts';
+import type { OwnPackages } from '../../lab/machines/platforms/platform.ts';
 import { standInText, type StandIn, type TwinFacts } from '../../lab/results/twin-facts.ts';
 import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';

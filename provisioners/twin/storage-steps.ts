@@ -4,7 +4,7 @@ import { drbdConf, joinDrbdFiles } from '../../lab/own-cluster/formats/drbd-incl
 import type { DrbdResource } from '../../lab/own-cluster/formats/drbd.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
-import type { PlanSection, PlanStep } from '../../lab/plans/plan.ts';
+import type { PlanSection, PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';

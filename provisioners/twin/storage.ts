@@ -1,5 +1,5 @@
-import { isUnknownStorage, selfReplicating } from '../../lab/audit/needs.ts';
-import { clusterFileSystems } from '../../lab/audit/storage.ts';
+import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
+import { clusterFileSystems } from '../../lab/own-cluster/audit/storage.ts';
 import type { Cluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
 import { reactorManages } from '../../lab/own-cluster/input/collect.ts';

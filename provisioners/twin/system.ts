@@ -1,6 +1,6 @@
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import type { Software } from '../../lab/own-cluster/versions.ts';
-import { newerTwinSystem, twinSystem, type TwinSystem } from '../../lab/platforms/twin-system.ts';
+import { newerTwinSystem, twinSystem, type TwinSystem } from '../../lab/machines/platforms/twin-system.ts';
 
 /** A release of Debian on which twins run. */
 export interface System {

@@ -4,7 +4,7 @@ import { isSbdDevice, quorumDeviceOf, sbdOf, usualWatchdogSeconds } from '../../
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { isOlderThan } from '../../lab/own-cluster/versions.ts';
-import type { SettingValue } from '../../lab/plans/plan.ts';
+import type { SettingValue } from '../../lab/stack/plans/plan.ts';
 import type { Setting } from '../../lab/stack.ts';
 import { secretStandIn } from '../../lab/util/secrets.ts';
 import {

@@ -1,5 +1,5 @@
-import { catalogue } from '../../lab/audit/catalogue.ts';
-import type { Finding } from '../../lab/audit/finding.ts';
+import { catalogue } from '../../lab/own-cluster/audit/catalogue.ts';
+import type { Finding } from '../../lab/own-cluster/audit/finding.ts';
 
 type Place = Pick<Finding, 'file' | 'line'>;
 

@@ -1,8 +1,8 @@
-import { catalogue, type FindingId } from '../../lab/audit/catalogue.ts';
-import { isGap, severities, type Finding } from '../../lab/audit/finding.ts';
+import { catalogue, type FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
+import { isGap, severities, type Finding } from '../../lab/own-cluster/audit/finding.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { hanging } from '../shared/terminal-text.ts';
-import type { Row } from '../../lab/audit/summary.ts';
+import type { Row } from '../../lab/own-cluster/audit/summary.ts';
 
 export interface AuditReport {
   understood: readonly Row[];

@@ -4,7 +4,7 @@ import { longestLockWait } from '../../lab/results/lock-wait.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { confirmedFindings, preventionSentence, type ConfirmedFinding } from './findings.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
-import { outagesOf } from '../../lab/state/story/outages.ts';
+import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import { changesOf, ungovernedIn, type Change, type Ungoverned } from './changes.ts';
 import { budgetSentences } from './explain/budget.ts';
 import { networkSentences, clientSentences, errorSentences, hostSentences } from './explain/meanwhile.ts';

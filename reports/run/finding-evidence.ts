@@ -1,10 +1,10 @@
-import type { FindingId } from '../../lab/audit/catalogue.ts';
+import type { FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import type { EventKind } from '../../lab/results/event-kinds.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
 import type { RunRecord, Tenure } from '../../lab/results/record.ts';
-import { isPrimary, reachesData, serversThat } from '../../lab/state/cluster-state.ts';
-import { historyOf, periodsOf, promotesOldData } from '../../lab/state/history.ts';
-import { outagesOf } from '../../lab/state/story/outages.ts';
+import { isPrimary, reachesData, serversThat } from '../../lab/results/state/cluster-state.ts';
+import { historyOf, periodsOf, promotesOldData } from '../../lab/results/state/history.ts';
+import { outagesOf } from '../../lab/results/state/story/outages.ts';
 
 const crashes = ['power-off', 'halt', 'reset'];
 /** A working cluster acts on what it has seen within this time. */

@@ -1,6 +1,6 @@
-import { isFindingId } from '../../lab/audit/catalogue.ts';
+import { isFindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { managerOf } from '../../lab/state/story/name-settings.ts';
+import { managerOf } from '../../lab/results/state/story/name-settings.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { hanging } from '../shared/terminal-text.ts';

@@ -1,7 +1,7 @@
 import { phaseLabel } from '../../lab/results/phases.ts';
 import { worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
 import { unnoticedSeconds } from '../../lab/results/stalls-outside-windows.ts';
-import { outagesOf, type Outage } from '../../lab/state/story/outages.ts';
+import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { moment, shortSeconds } from '../shared/figures.ts';
 import { listed } from './explain/words.ts';

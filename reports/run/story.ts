@@ -1,8 +1,8 @@
 import { shapeOf, type Reason } from '../../lab/results/log-lines.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { isTrouble, type Happening } from '../../lab/state/story/happening.ts';
-import { happeningsOf } from '../../lab/state/story/happenings.ts';
-import { outagesOf } from '../../lab/state/story/outages.ts';
+import { isTrouble, type Happening } from '../../lab/results/state/story/happening.ts';
+import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
+import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { moment, shortSeconds } from '../shared/figures.ts';
 import { hanging, type Paint } from '../shared/terminal-text.ts';

@@ -9,17 +9,17 @@ import {
   type Verdict,
   type Window,
 } from '../../lab/results/record.ts';
-import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/state/history.ts';
-import { isTrouble } from '../../lab/state/story/happening.ts';
-import { happeningsOf } from '../../lab/state/story/happenings.ts';
-import { outagesOf } from '../../lab/state/story/outages.ts';
+import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/results/state/history.ts';
+import { isTrouble } from '../../lab/results/state/story/happening.ts';
+import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
+import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import { capitalised, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
 import { listed } from './explain/words.ts';
 import { confirmedFindings } from './findings.ts';
 import { isOverLimit, isTooLong, limitSentence, mainOutage, stallSentences } from './stall-sentences.ts';
-import { settingOf } from '../../lab/state/story/name-settings.ts';
+import { settingOf } from '../../lab/results/state/story/name-settings.ts';
 import { lostByCrash, factsOf } from './finding-evidence.ts';
 
 /** The verdict to show: a run whose rig broke is never anything but `unknown`. */

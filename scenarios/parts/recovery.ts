@@ -1,7 +1,7 @@
 import type { Fault } from '../../lab/fault.ts';
 import type { ServiceStays, Stage } from '../../lab/scenario.ts';
 import { hasReplicas } from '../../lab/stack/fault-targets.ts';
-import { lacksDisk } from '../../lab/state/cluster-state.ts';
+import { lacksDisk } from '../../lab/results/state/cluster-state.ts';
 
 export function othersThan({ servers }: Stage, server: string): string[] {
   return servers.filter((each) => each !== server);

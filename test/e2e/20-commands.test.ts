@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { findProgram } from '../../lab/host/programs.ts';
+import { findProgram } from '../../lab/machines/host/programs.ts';
 import { RunRecord } from '../../lab/results/record.ts';
 import { lab, labFed, labWhen, machinePid } from './rig.ts';
 

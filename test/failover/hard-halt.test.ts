@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { judge } from '../../lab/check.ts';
-import { finishedKernel } from '../../lab/host/findings.ts';
+import { finishedKernel } from '../../lab/machines/host/findings.ts';
 import { proveAccelerator } from '../../lab/providers/qemu/accelerator.ts';
 import { cacheDirectory } from '../../lab/providers/qemu/paths.ts';
 import type { RunRecord } from '../../lab/results/record.ts';

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { ClockTrack } from '../../lab/machines/clock.ts';
 import { hostClock } from '../../lab/util/lab-clock.ts';
-import { CommandError, InterruptedError, RigError } from '../../lab/util/errors.ts';
-import type { Fabric, FabricPort } from '../../lab/fabric/fabric.ts';
-import type { Fencing } from '../../lab/fabric/fencing.ts';
+import { CommandError, InterruptedError, InfrastructureError } from '../../lab/util/errors.ts';
+import type { Fabric, FabricPort } from '../../lab/machines/fabric/fabric.ts';
+import type { Fencing } from '../../lab/machines/fabric/fencing.ts';
 import type { ExecOptions, ExecResult, Machine } from '../../lab/machines/machine.ts';
-import { debian12 } from '../../lab/platforms/debian-12.ts';
+import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
 import type { Lab } from '../../lab/provider.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import { WallClock } from '../../lab/machines/wall-clock.ts';
@@ -142,7 +142,7 @@ export function fakeLab(shell: FakeShell = () => ({})): FakeLab {
   broken.catch(() => undefined);
   const machine = (node: string): FakeMachine => {
     const found = machines.get(node);
-    if (found === undefined) throw new RigError(`no node ${node}`);
+    if (found === undefined) throw new InfrastructureError(`no node ${node}`);
     return found;
   };
   const note = (text: string) => (): Promise<void> => {
@@ -150,7 +150,7 @@ export function fakeLab(shell: FakeShell = () => ({})): FakeLab {
     return Promise.resolve();
   };
   const fabric: Fabric = {
-    witness: 'fabric',
+    observer: 'fabric',
     lastFrameFromMs: (node, network) => {
       const seen = fake.ports
         .filter((port) => port.node === node && (network === undefined || port.network === network))
@@ -177,7 +177,7 @@ export function fakeLab(shell: FakeShell = () => ({})): FakeLab {
     fencings: [],
     consoles,
     break: (message) => {
-      tellBroken(new RigError(message));
+      tellBroken(new InfrastructureError(message));
     },
     get closed() {
       return closed;

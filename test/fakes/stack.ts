@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { crcOf, formatRecord, payloadOf } from '../../lab/writers/written-records.ts';
-import { debian12 } from '../../lab/platforms/debian-12.ts';
+import { crcOf, formatRecord, payloadOf } from '../../lab/run/writers/written-records.ts';
+import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
 import type { WriterData, RunningWriter, StartWriter } from '../../lab/probe.ts';
 import type { Progress } from '../../lab/util/progress.ts';
 import type { Lab, Provider } from '../../lab/provider.ts';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { HostError, LabError } from '../../lab/util/errors.ts';
-import type { NetworkRule } from '../../lab/fabric/network.ts';
+import type { NetworkRule } from '../../lab/machines/fabric/network.ts';
 import { guestProgram } from '../../lab/util/guest-program.ts';
 import { within } from '../../lab/util/wait.ts';
 import { failureOf } from '../fakes/failure.ts';

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { expect } from 'chai';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
 import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
-import type { Plan } from '../../lab/plans/plan.ts';
+import type { Plan } from '../../lab/stack/plans/plan.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';
 import { twinOf } from '../../provisioners/twin/stack.ts';
 import {
@@ -239,6 +239,13 @@ describe('the plan of a twin', () => {
     expect(await failsBack('script "mountpoint /srv/web"\n weight -30')).to.equal(false);
     expect(await failsBack('script "mountpoint /srv/web"\n weight -5')).to.equal(true);
     expect(await failsBack('script "ping -c1 192.0.2.1"\n weight -30')).to.equal(true);
+  });
+
+  it('lets a database that listens only on localhost take the connections of the clients', async () => {
+    const local =
+      'primitive database mysql params additional_parameters="--bind-address=localhost --port=3307"';
+    const file = await planOf(edited(pacemaker, 'crm.txt', /primitive database.*/, local));
+    expect(file('db-1', '.xml')).to.include('--port=3307').and.not.include('bind-address');
   });
 
   it('does without an included file of DRBD that is missing', async () => {

@@ -2,7 +2,7 @@ import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
-import type { Plan } from '../../lab/plans/plan.ts';
+import type { Plan } from '../../lab/stack/plans/plan.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { systems } from '../../provisioners/twin/system.ts';
 import { lab, processesLeft, workFolder } from '../e2e/rig.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, statSync, writeFileS
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import type { Finding } from '../../lab/audit/finding.ts';
+import type { Finding } from '../../lab/own-cluster/audit/finding.ts';
 import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
 import { silent } from '../../lab/util/progress.ts';

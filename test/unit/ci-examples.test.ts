@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { ciJobs, gitlabPipeline } from '../../lab/nightly/ci-matrix.ts';
+import { ciJobs, gitlabPipeline } from '../../lab/campaigns/nightly/ci-matrix.ts';
 import { durationSeconds } from '../../lab/util/duration.ts';
 import { examples, jobsOf, Pipeline, read, runsOf, Workflow, type Files } from '../fixtures/ci-files.ts';
 import { exampleCell } from '../fixtures/night-plans.ts';

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
-import { catalogue } from '../../lab/audit/catalogue.ts';
+import { catalogue } from '../../lab/own-cluster/audit/catalogue.ts';
 import { labJsonSchema } from '../../lab/cli/labs/config.ts';
 import { createProgram } from '../../lab/cli/program.ts';
 import { scenarios } from '../../lab/cli/registry.ts';
-import { verbs } from '../../lab/cli/verbs.ts';
+import { knownCommands } from '../../lab/cli/load-commands.ts';
 import { namedFaults } from '../../lab/faults/parts/catalogue.ts';
 import { phases } from '../../lab/results/phases.ts';
 import { inFolder, runLab } from './cli/run-lab.ts';
@@ -55,7 +55,7 @@ async function reference(cwd: string): Promise<string[]> {
       ...createProgram().options.map(({ flags, description }) => [`\`${flags}\``, escaped(description)]),
     ),
   ];
-  for (const { name } of verbs)
+  for (const { name } of knownCommands)
     parts.push(`### lab ${name}`, `\`\`\`text\n${await printed(name, '--help')}\n\`\`\``);
   parts.push(
     '## Scenarios',

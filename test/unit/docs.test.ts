@@ -4,10 +4,10 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { format, resolveConfig } from 'prettier';
 import { labJsonSchema } from '../../lab/cli/labs/config.ts';
-import { verbs } from '../../lab/cli/verbs.ts';
-import { configFile, logFile, pidFile } from '../../lab/fabric/config.ts';
-import { logFileIn } from '../../lab/host/install.ts';
-import { nightlyJsonSchema } from '../../lab/nightly/config.ts';
+import { knownCommands } from '../../lab/cli/load-commands.ts';
+import { configFile, logFile, pidFile } from '../../lab/machines/fabric/config.ts';
+import { logFileIn } from '../../lab/machines/host/install.ts';
+import { nightlyJsonSchema } from '../../lab/campaigns/nightly/config.ts';
 import { fenceSocket, machineSockets, nicSocket, nodeFiles } from '../../lab/providers/qemu/paths.ts';
 import { messageOf } from '../../lab/util/errors.ts';
 import { accepted } from './cli/accepted.ts';
@@ -151,7 +151,7 @@ describe('the documentation', () => {
 
   it('shows every command in README.md', () => {
     expect(shownCommands(read('README.md')).map(([verb]) => verb)).to.include.members(
-      verbs.map((verb) => verb.name),
+      knownCommands.map((verb) => verb.name),
     );
   });
 

@@ -3,11 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import { findProgram } from '../../lab/host/programs.ts';
-import { clientProgram, clientPrograms } from '../../lab/writers/client-program.ts';
+import { findProgram } from '../../lab/machines/host/programs.ts';
+import { clientProgram, clientPrograms } from '../../lab/run/writers/client-program.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const writers = join(root, 'lab', 'writers');
+const writers = join(root, 'lab', 'run', 'writers');
 const hasShellcheck = findProgram('shellcheck', process.env['PATH'] ?? '') !== undefined;
 
 /** The source files below lab/ and provisioners/ whose names end like this. */
@@ -54,7 +54,7 @@ describe('the programs of the guests', () => {
       expect(perlFindings(clientProgram(name))).to.equal('');
     });
 
-  it('use every Perl file of lab/writers', () => {
+  it('use every Perl file of lab/run/writers', () => {
     const used = new Set(Object.values(clientPrograms).flat());
     const files = filesEndingIn('.pl').filter((file) => file.startsWith(writers));
     expect(files.map((file) => basename(file))).to.have.members([...used]);

@@ -44,6 +44,17 @@ describe('the rules of the house', () => {
       );
     });
 
+  it('let the folders of lab/ import in one direction', () => {
+    const order = 'campaigns run own-cluster faults checks providers stack machines results util'.split(' ');
+    const rankOf = (place: string) => order.indexOf(place.split('/')[1] ?? '');
+    const upwards = Object.entries(mayImport).flatMap(([from, allowed]) =>
+      allowed
+        .split(' ')
+        .flatMap((to) => (rankOf(to) >= 0 && rankOf(to) < rankOf(from) ? `${from} ${to}` : [])),
+    );
+    expect(upwards).to.deep.equal([]);
+  });
+
   it('let the command line import everything but tests and bench', async () => {
     expect(await refused('lab/cli')).to.have.members(['test', 'bench']);
   });
@@ -79,8 +90,8 @@ describe('the rules of the house', () => {
   const permitted: [file: string, source: string][] = [
     ['lab/machines/ssh.ts', importing('ssh2')],
     ['lab/cli/main.ts', "process.exitCode = 1;\nconsole.log('hello');\n"],
-    ['lab/fabric/main.ts', 'export const [, , folder] = process.argv;\n'],
-    ['bench/main.ts', `${importing('../lab/fabric/start.ts')}console.log('hello');\n`],
+    ['lab/machines/fabric/main.ts', 'export const [, , folder] = process.argv;\n'],
+    ['bench/main.ts', `${importing('../lab/machines/fabric/start.ts')}console.log('hello');\n`],
   ];
   for (const [file, source] of permitted)
     it(`permit ${JSON.stringify(source.split('\n')[0])} in ${file}`, async () => {

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { debian12 } from '../../lab/platforms/debian-12.ts';
+import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
 import { silent } from '../../lab/util/progress.ts';
 import { ensureImage } from '../../lab/providers/qemu/image.ts';
 import { ensureBox } from '../../lab/providers/vagrant/box/ensure-box.ts';

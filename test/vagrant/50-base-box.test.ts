@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { debian12 } from '../../lab/platforms/debian-12.ts';
-import { debian13 } from '../../lab/platforms/debian-13.ts';
-import type { Platform } from '../../lab/platforms/platform.ts';
+import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
+import { debian13 } from '../../lab/machines/platforms/debian-13.ts';
+import type { Platform } from '../../lab/machines/platforms/platform.ts';
 import { preparedBox } from '../../lab/providers/vagrant/prepared-box.ts';
 import { silent } from '../../lab/util/progress.ts';
 import { debianServer } from './cloud-image.ts';

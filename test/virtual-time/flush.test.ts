@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { debian12 } from '../../lab/platforms/debian-12.ts';
+import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
 import type { Lab, LabRequest, Provider } from '../../lab/provider.ts';
 import { qemuProvider } from '../../lab/providers/qemu.ts';
 import { silent } from '../../lab/util/progress.ts';

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
-import { HostError, RigError, UsageError } from '../../lab/util/errors.ts';
+import { HostError, InfrastructureError, UsageError } from '../../lab/util/errors.ts';
 import { virtualboxHypervisor } from '../../lab/providers/virtualbox/hypervisor.ts';
 import { knownInfo } from '../../lab/providers/virtualbox/machines.ts';
 import { VBoxManageRefusal } from '../../lab/providers/virtualbox/refusal.ts';
@@ -142,7 +142,7 @@ describe('a machine of VirtualBox, through the real VBoxManage', () => {
   it('has no NIC beyond those that VirtualBox gave it', async () => {
     const nics = Array.from({ length: 9 }, (_, n) => ({ name: `eth${n + 1}`, network: 'lan' }));
     const failure = await failureOf(hypervisor.linkState({ id, node: { ...machine.node, nics } }, 'eth9'));
-    expect(failure).to.be.instanceOf(RigError);
+    expect(failure).to.be.instanceOf(InfrastructureError);
     expect(failure.message).to.contain('10');
   });
 

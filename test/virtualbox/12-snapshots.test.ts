@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { RigError } from '../../lab/util/errors.ts';
+import { InfrastructureError } from '../../lab/util/errors.ts';
 import { virtualboxHypervisor } from '../../lab/providers/virtualbox/hypervisor.ts';
 import { knownInfo } from '../../lab/providers/virtualbox/machines.ts';
 import { installedTools } from '../../lab/providers/virtualbox/tools.ts';
@@ -111,7 +111,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     await hypervisor.takeSnapshot(others, 'torn');
     expect(await hypervisor.hasSnapshot(machines, 'torn')).to.equal(false);
     const failure = await failureOf(hypervisor.restoreSnapshot(machines, 'torn'));
-    expect(failure).to.be.instanceOf(RigError);
+    expect(failure).to.be.instanceOf(InfrastructureError);
     expect(failure.message).to.contain('torn');
     expect(await states()).to.deep.equal(['running', 'running', 'running', 'running']);
   });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { insideNamespaces } from '../namespaces.ts';
-import { findProgram } from '../../lab/host/programs.ts';
+import { findProgram } from '../../lab/machines/host/programs.ts';
 import { messageOf } from '../../lab/util/errors.ts';
 import { ensureChroot } from './harness/chroot.ts';
 import { furnish } from './harness/rooms.ts';

@@ -1,10 +1,10 @@
-// lab with Node for Windows, under Wine. Wine makes no links, and its taskkill ends no children: test/unit/host/laptops.test.ts has those.
+// lab with Node for Windows, under Wine. Wine makes no links, and its taskkill ends no children: test/unit/machines/host/laptops.test.ts has those.
 import { existsSync, readdirSync } from 'node:fs';
 import { appendFile, cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, relative, win32 } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { openStore } from '../../lab/store/open-store.ts';
+import { openStore } from '../../lab/results/store/open-store.ts';
 import { smallRecord } from '../fixtures/runs.ts';
 import { installStandIns, type StandIns } from './stand-ins.ts';
 import { startWine, type Wine } from './wine.ts';

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import pRetry from 'p-retry';
-import { findProgram, missingRequirements, thisHost } from '../../lab/host/programs.ts';
-import { mendCommand } from '../../lab/host/requirements.ts';
+import { findProgram, missingRequirements, thisHost } from '../../lab/machines/host/programs.ts';
+import { mendCommand } from '../../lab/machines/host/requirements.ts';
 import { wineNeeds } from '../needs.ts';
 
 /** Only ends what hangs. Most commands take a few seconds on a quiet host. */

@@ -1,10 +1,10 @@
 import { Argument } from '@commander-js/extra-typings';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { acceptByHand } from '../../judgement/accept-by-hand.ts';
-import { resetBaseline } from '../../judgement/accept.ts';
+import { acceptByHand } from '../../campaigns/nightly/regressions/accept-by-hand.ts';
+import { resetBaseline } from '../../campaigns/nightly/regressions/accept.ts';
 import type { Baseline } from '../../results/baseline.ts';
-import { changeBaseline, readBaseline } from '../../store/baseline-file.ts';
+import { changeBaseline, readBaseline } from '../../results/store/baseline-file.ts';
 import { counted } from '../../util/counted.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';

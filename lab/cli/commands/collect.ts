@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { findProgram } from '../../host/programs.ts';
+import { findProgram } from '../../machines/host/programs.ts';
 import { folderOfServer, readServer, type ServerFile } from '../../own-cluster/input/read-server.ts';
 import { placeText } from '../../own-cluster/source.ts';
 import { HostError, UsageError, messageOf } from '../../util/errors.ts';

@@ -1,8 +1,8 @@
 import { basename, resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Night } from '../../results/night.ts';
-import { readNights } from '../../store/night-files.ts';
-import { openStore } from '../../store/open-store.ts';
+import { readNights } from '../../results/store/night-files.ts';
+import { openStore } from '../../results/store/open-store.ts';
 import { summaryOf } from '../../results/summarise.ts';
 import { compareRuns, type ComparedRun, type RunComparison } from '../../../reports/compare/runs.ts';
 import { compareNights, type ComparedNight, type NightComparison } from '../../../reports/compare/nights.ts';
@@ -14,7 +14,7 @@ import { layoutOf, printColoured, printJson, tell } from '../output.ts';
 import type { Program } from '../program.ts';
 import { readRun } from '../results/records.ts';
 import { judgedAgain } from './report.ts';
-import { versionsOf } from '../../judgement/read-nights.ts';
+import { versionsOf } from '../../campaigns/nightly/regressions/read-nights.ts';
 
 export function defineCompare(program: Program, context: CliContext): void {
   program

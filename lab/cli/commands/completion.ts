@@ -13,13 +13,13 @@ import { topics } from './list.ts';
 import { namedFaults } from '../../faults/parts/catalogue.ts';
 import { listFormats } from '../nights/night-list.ts';
 import { providers, scenarios, stacks } from '../registry.ts';
-import { verbs } from '../verbs.ts';
-import type { CompletionModel, OptionModel, Values, VerbModel } from '../completion/model.ts';
+import type { KnownCommand } from '../load-commands.ts';
+import type { CompletionModel, OptionModel, Values, CommandModel } from '../completion/model.ts';
 
 const renderers = { bash: renderBash, zsh: renderZsh, fish: renderFish };
 const shells = ['bash', 'zsh', 'fish'] as const;
 
-export function defineCompletion(program: Program, context: CliContext): void {
+export function defineCompletion(program: Program, context: CliContext, all: readonly KnownCommand[]): void {
   program
     .command('completion')
     .description('Print a script that makes the Tab key complete commands, options and names.')
@@ -34,30 +34,30 @@ export function defineCompletion(program: Program, context: CliContext): void {
     )
     .action(async (shell, _options, command) => {
       const render = renderers[choiceOf(shells, shell, 'unknown shell')];
-      const model = await collectModel(context);
+      const model = await collectModel(context, all);
       printResult(context, command.optsWithGlobals(), model, render(model));
     });
 }
 
 /** Everything that can be typed, read from the definitions of the commands themselves. */
-async function collectModel(context: CliContext): Promise<CompletionModel> {
+async function collectModel(context: CliContext, all: readonly KnownCommand[]): Promise<CompletionModel> {
   const program = createProgram();
-  for (const verb of verbs) (await verb.load())(program, context);
+  for (const { load } of all) (await load())(program, context, all);
   return {
     globals: program.options.map(optionModel),
     verbs: [
-      ...verbs.map((verb) => verbModel(verb.name, verb.summary, program.commands)),
+      ...all.map(({ name, summary }) => commandModel(name, summary, program.commands)),
       {
         name: 'help',
         summary: 'print the help of a command',
         options: [],
-        operands: words(verbs.map((verb) => verb.name)),
+        operands: words(all.map(({ name }) => name)),
       },
     ],
   };
 }
 
-function verbModel(name: string, summary: string, commands: readonly CommandUnknownOpts[]): VerbModel {
+function commandModel(name: string, summary: string, commands: readonly CommandUnknownOpts[]): CommandModel {
   const command = commands.find((each) => each.name() === name);
   const operand = command?.registeredArguments[0]?.name();
   return {

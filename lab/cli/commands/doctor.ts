@@ -1,16 +1,16 @@
 import { exitCode, messageOf } from '../../util/errors.ts';
-import { neededMemoryMib } from '../../host/capacity.ts';
-import { diagnose, type Diagnosed, type Diagnosis } from '../../host/diagnose.ts';
-import { finishedKernel, gatherFindings, type Findings } from '../../host/findings.ts';
-import { cacheFolder } from '../../host/folders.ts';
-import { ensureHostPackages } from '../../host/install.ts';
-import { thisHost } from '../../host/programs.ts';
+import { neededMemoryMib } from '../../machines/host/capacity.ts';
+import { diagnose, type Diagnosed, type Diagnosis } from '../../machines/host/diagnose.ts';
+import { finishedKernel, gatherFindings, type Findings } from '../../machines/host/findings.ts';
+import { cacheFolder } from '../../machines/host/folders.ts';
+import { ensureHostPackages } from '../../machines/host/install.ts';
+import { thisHost } from '../../machines/host/programs.ts';
 import {
   compilerRequirements,
   mendCommand,
   packageManagerOf,
   requirements,
-} from '../../host/requirements.ts';
+} from '../../machines/host/requirements.ts';
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { lacksCompiler } from '../../providers/qemu/virtual-time/plugin.ts';
 import { labsHome } from '../../run/lab-folder.ts';

@@ -37,7 +37,7 @@ export function defineDown(program: Program, context: CliContext): void {
         );
       const purge = options.purge === true;
       const ended = await withProgress(context, options, async (progress) => {
-        await (await import('../../workers/copies.ts')).removeOrphans(labsHome(context.cwd));
+        await (await import('../../campaigns/workers/copies.ts')).removeOrphans(labsHome(context.cwd));
         return options.all === true
           ? await progress.step('stop all labs', () => takeAllDown(context, purge))
           : await takeOneDown(context, { ...options, ...(name === undefined ? {} : { name }) }, purge);

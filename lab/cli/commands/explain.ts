@@ -12,7 +12,7 @@ import type { Program } from '../program.ts';
 import { readRunOrLatest } from '../results/records.ts';
 import { judgedAgain } from './report.ts';
 import { ruleText } from '../../../reports/audit/text.ts';
-import { catalogue, isFindingId } from '../../audit/catalogue.ts';
+import { catalogue, isFindingId } from '../../own-cluster/audit/catalogue.ts';
 
 export function defineExplain(program: Program, context: CliContext): void {
   program

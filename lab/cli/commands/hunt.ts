@@ -1,10 +1,10 @@
 import { randomInt } from 'node:crypto';
 import { dirname, join, relative, resolve } from 'node:path';
 import { huntText } from '../../../reports/hunt/formats.ts';
-import { actionsFor } from '../../hunt/actions.ts';
-import { remediesFor } from '../../hunt/findings.ts';
-import { suspectsOf } from '../../hunt/openings.ts';
-import { parseShard } from '../../nightly/shard.ts';
+import { actionsFor } from '../../campaigns/hunt/actions.ts';
+import { remediesFor } from '../../campaigns/hunt/findings.ts';
+import { suspectsOf } from '../../campaigns/hunt/openings.ts';
+import { parseShard } from '../../campaigns/nightly/shard.ts';
 import { huntVerdict, type Harm, type Hunt } from '../../results/hunt.ts';
 import { down } from '../../run/run.ts';
 import type { LabSpec } from '../../run/spec.ts';

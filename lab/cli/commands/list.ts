@@ -6,7 +6,7 @@ import { didYouMean } from '../../util/did-you-mean.ts';
 import { providerCapabilities } from '../../providers/capabilities.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
-import { openStore } from '../../store/open-store.ts';
+import { openStore } from '../../results/store/open-store.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { namedFaults, type NamedFault } from '../../faults/parts/catalogue.ts';

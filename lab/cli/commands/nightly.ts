@@ -1,14 +1,14 @@
 import { Option } from '@commander-js/extra-typings';
-import { cacheFolder } from '../../host/folders.ts';
-import type { NightHost } from '../../nightly/plan-night.ts';
+import { cacheFolder } from '../../machines/host/folders.ts';
+import type { NightHost } from '../../campaigns/nightly/plan-night.ts';
 import {
   failedCells,
   newNight,
   nightOfFailed,
   resumedNight,
   type PreparedNight,
-} from '../../nightly/prepare-night.ts';
-import { runPrepared } from '../../nightly/run-prepared.ts';
+} from '../../campaigns/nightly/prepare-night.ts';
+import { runPrepared } from '../../campaigns/nightly/run-prepared.ts';
 import { isVirtual } from '../../results/host-class.ts';
 import type { Night } from '../../results/night.ts';
 import { labsHome } from '../../run/lab-folder.ts';

@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
-import type { Plan } from '../../plans/plan.ts';
-import { renderMarkdown } from '../../plans/markdown.ts';
-import { renderShell } from '../../plans/shell.ts';
+import type { Plan } from '../../stack/plans/plan.ts';
+import { renderMarkdown } from '../../stack/plans/markdown.ts';
+import { renderShell } from '../../stack/plans/shell.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
 import { choiceOf, editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';

@@ -4,7 +4,7 @@ import { counted } from '../../util/counted.ts';
 import { sizeInWords, spaceOf } from '../../util/disk-usage.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Pruning, Retention } from '../../results/store.ts';
-import { openStore } from '../../store/open-store.ts';
+import { openStore } from '../../results/store/open-store.ts';
 import type { CliContext } from '../context.ts';
 import { columns, examples } from '../help.ts';
 import { countOf, outOption } from '../options.ts';

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { withProvenPhases } from '../../analysis/proven-phases.ts';
+import { withProvenPhases } from '../../run/analysis/proven-phases.ts';
 import { judgeRun } from '../../run/judge-run.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
@@ -11,12 +11,12 @@ import { notifyOption, outOption, reportsOption } from '../options.ts';
 import { tell } from '../output.ts';
 import { exitCodeOf, present, printRuns } from '../results/print-run.ts';
 import type { GlobalOptions, Program } from '../program.ts';
-import { sweepsIn } from '../../store/sweep-folders.ts';
+import { sweepsIn } from '../../results/store/sweep-folders.ts';
 import { isNoRun, readRuns, runsIn, type KeptRecord } from '../results/records.ts';
 import { drawSweep, printSweep, writeReports } from '../results/run-reports.ts';
 import { scenarios } from '../registry.ts';
 import { drawNight, mergeAndPrint } from '../nights/print-night.ts';
-import { checkedUrl, readNightConfig } from '../../nightly/config.ts';
+import { checkedUrl, readNightConfig } from '../../campaigns/nightly/config.ts';
 
 export function defineReport(program: Program, context: CliContext): void {
   const report = program

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { HostError, exitCode } from '../../util/errors.ts';
-import { findProgram } from '../../host/programs.ts';
+import { findProgram } from '../../machines/host/programs.ts';
 import type { ExecResult, Machine } from '../../machines/machine.ts';
 import type { ShellAccess } from '../../provider.ts';
 import { atHostPace } from '../../util/lab-clock.ts';

@@ -1,13 +1,13 @@
 import { join, resolve } from 'node:path';
 import { vagrantFolder, vagrantfile } from '../../../Vagrantfile.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
-import { parseBox, type Box } from '../../platforms/box.ts';
+import { parseBox, type Box } from '../../machines/platforms/box.ts';
 import { HostError, UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import { sourceVariables, type PackageSource } from '../../platforms/package-source.ts';
-import { defaultBox, publicBox, type Platform } from '../../platforms/platform.ts';
+import { sourceVariables, type PackageSource } from '../../machines/platforms/package-source.ts';
+import { defaultBox, publicBox, type Platform } from '../../machines/platforms/platform.ts';
 import { providerCapabilities } from '../../providers/capabilities.ts';
-import type { VagrantProvider, VagrantfileRequest } from '../../vagrantfile/request.ts';
+import type { VagrantProvider, VagrantfileRequest } from '../../providers/vagrantfile/request.ts';
 import { configFile, readConfig } from '../labs/config.ts';
 import type { CliContext } from '../context.ts';
 import { examples } from '../help.ts';
@@ -15,8 +15,8 @@ import { editionOption, oneStack, sameStackOption, setOption, stackArgument } fr
 import { printResult } from '../output.ts';
 import type { Program } from '../program.ts';
 import { checkedName, planRequest, type PlanRequest } from '../labs/request.ts';
-import { standaloneFolder, type StandaloneCluster } from '../../vagrantfile/standalone.ts';
-import type { VagrantFolderFile } from '../../vagrantfile/ruby-files.ts';
+import { standaloneFolder, type StandaloneCluster } from '../../providers/vagrantfile/standalone.ts';
+import type { VagrantFolderFile } from '../../providers/vagrantfile/ruby-files.ts';
 import { writeOut } from '../files/write-out.ts';
 
 const vagrantProviders: readonly VagrantProvider[] = ['virtualbox', 'libvirt'];

@@ -14,7 +14,7 @@ export interface OptionModel {
   values: Values | null;
 }
 
-export interface VerbModel {
+export interface CommandModel {
   name: string;
   summary: string;
   options: readonly OptionModel[];
@@ -23,7 +23,7 @@ export interface VerbModel {
 
 /** All that can be typed. */
 export interface CompletionModel {
-  verbs: readonly VerbModel[];
+  verbs: readonly CommandModel[];
   globals: readonly OptionModel[];
 }
 
@@ -41,7 +41,7 @@ export function globalsWithValue({ globals }: CompletionModel): string {
 }
 
 /** Flags that may be typed after a verb. */
-export function flagsOf(model: CompletionModel, verb: VerbModel | undefined): string[] {
+export function flagsOf(model: CompletionModel, verb: CommandModel | undefined): string[] {
   return [...(verb?.options ?? []), ...model.globals].flatMap((option) => option.flags);
 }
 

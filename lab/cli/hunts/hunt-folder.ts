@@ -9,7 +9,7 @@ import { idTime } from '../../util/id-time.ts';
 import { reasonOf } from '../../util/strict-schema.ts';
 import { stepsFileText } from '../scenarios/steps-file.ts';
 import { createHash } from 'node:crypto';
-import { grouped } from '../../hunt/findings.ts';
+import { grouped } from '../../campaigns/hunt/findings.ts';
 import type { LabSpec } from '../../run/spec.ts';
 
 export async function newHuntFolder(results: string, { name, shard }: Hunt): Promise<string> {

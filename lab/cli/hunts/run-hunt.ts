@@ -2,14 +2,14 @@ import { createHash } from 'node:crypto';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { headlineOf } from '../../../reports/hunt/words.ts';
-import { findingsIn, grouped, shrunk } from '../../hunt/findings.ts';
-import { outcomeOf } from '../../hunt/outcome.ts';
-import { search } from '../../hunt/search.ts';
+import { findingsIn, grouped, shrunk } from '../../campaigns/hunt/findings.ts';
+import { outcomeOf } from '../../campaigns/hunt/outcome.ts';
+import { search } from '../../campaigns/hunt/search.ts';
 import { stepInWords, type Step } from '../../results/hunt-steps.ts';
 import { findingName, tryName, type Harm, type Hunt, type Outcome, type Try } from '../../results/hunt.ts';
 import { cannotComeUp } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
-import { RigError } from '../../util/errors.ts';
+import { InfrastructureError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { loadScenario } from '../scenarios/own-scenario.ts';
 import { stepsFileText } from '../scenarios/steps-file.ts';
@@ -140,7 +140,7 @@ function stepsRunner(
       const options = { outDirectory: isFinding ? dirname(folder) : own, progress: inner, signal };
       const { record, directory } = await runner.run(spec, await loadScenario(file), options);
       if (cannotComeUp(record) && spec === cluster.spec)
-        throw new RigError(record.broken ?? '', `its logs are in ${directory}`);
+        throw new InfrastructureError(record.broken ?? '', `its logs are in ${directory}`);
       const found = outcomeOf(record, steps);
       if (isFinding || (found.harm ?? found.doubt ?? found.excused) !== undefined)
         await runner.writePage(record, directory);

@@ -1,6 +1,6 @@
-import type { Candidate } from '../../host/candidates.ts';
+import type { Candidate } from '../../machines/host/candidates.ts';
 import { release } from 'node:os';
-import { kernelOfLastStart } from '../../host/started.ts';
+import { kernelOfLastStart } from '../../machines/host/started.ts';
 
 /**
  * The providers through Vagrant, the preferred one first. Without Vagrant that is known at once; with it, asking takes a few

@@ -1,16 +1,16 @@
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { Box, parseBox } from '../../platforms/box.ts';
+import { Box, parseBox } from '../../machines/platforms/box.ts';
 import { readConfigFile } from '../../util/config-file.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import { PackageSource } from '../../platforms/package-source.ts';
+import { PackageSource } from '../../machines/platforms/package-source.ts';
 import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
 import { readYaml, yamlComplaint, type LineOf } from '../../util/yaml.ts';
 import { platforms, type ProviderOptions } from '../registry.ts';
 import { isPath } from '../scenarios/own-file.ts';
 import { TwinOptions } from '../../own-cluster/twin-options.ts';
-import { Acceptance } from '../../audit/accept.ts';
+import { Acceptance } from '../../own-cluster/audit/accept.ts';
 
 export const configFile = 'lab.yaml';
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile, readdir, rm } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
-import { stateFolder } from '../../host/folders.ts';
+import { stateFolder } from '../../machines/host/folders.ts';
 import { labsHome } from '../../run/lab-folder.ts';
 import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';

@@ -1,4 +1,4 @@
-import type { ProviderChoice } from '../../host/candidates.ts';
+import type { ProviderChoice } from '../../machines/host/candidates.ts';
 import { configFile, type LabConfig } from './config.ts';
 import type { CliContext } from '../context.ts';
 import type { GlobalOptions } from '../program.ts';

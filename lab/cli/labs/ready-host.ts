@@ -1,11 +1,16 @@
-import { errorOfAll, type Warning } from '../../host/candidates.ts';
-import { capacityOf, neededMemoryMib, shortages } from '../../host/capacity.ts';
-import { imageIsBuilt } from '../../host/findings.ts';
-import { cacheFolder } from '../../host/folders.ts';
-import { canInstall, ensureHostPackages, lackOf } from '../../host/install.ts';
-import { missingRequirements, outdatedRequirements, thisHost, type HostKind } from '../../host/programs.ts';
+import { errorOfAll, type Warning } from '../../machines/host/candidates.ts';
+import { capacityOf, neededMemoryMib, shortages } from '../../machines/host/capacity.ts';
+import { imageIsBuilt } from '../../machines/host/findings.ts';
+import { cacheFolder } from '../../machines/host/folders.ts';
+import { canInstall, ensureHostPackages, lackOf } from '../../machines/host/install.ts';
+import {
+  missingRequirements,
+  outdatedRequirements,
+  thisHost,
+  type HostKind,
+} from '../../machines/host/programs.ts';
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
-import { ensureQemuParts } from '../../providers/qemu/versions.ts';
+import { ensureQemuParts } from '../../machines/host/qemu-versions.ts';
 import { HostError } from '../../util/errors.ts';
 import { vagrantCandidates } from './candidates.ts';
 import { listLabs } from './known-labs.ts';
@@ -16,7 +21,7 @@ import type { LabSpec } from '../../run/spec.ts';
 import type { CliContext } from '../context.ts';
 import { ensureRunsOn } from '../../stack/arm-support.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
-import { readClientFiles } from '../../writers/client-files.ts';
+import { readClientFiles } from '../../run/writers/client-files.ts';
 import { standInText } from '../../results/twin-facts.ts';
 
 /**

@@ -1,11 +1,11 @@
 import { join, resolve as resolvePath } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { bestProvider, type ProviderChoice } from '../../host/candidates.ts';
+import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
 import { vagrantCandidates } from './candidates.ts';
 import { listLabs, providerOfLab } from './known-labs.ts';
 import { labsHome, type KnownLab, type LabDescription } from '../../run/lab-folder.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import type { Edition } from '../../plans/plan.ts';
+import type { Edition } from '../../stack/plans/plan.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { allSettingsOf, isOfRun } from '../../stack/application-settings.ts';
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';

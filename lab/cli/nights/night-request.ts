@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { bestProvider, type ProviderChoice } from '../../host/candidates.ts';
+import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
 import { labsHome } from '../../run/lab-folder.ts';
-import { checkedUrl, defaultNight, nightlyFile, readNightConfig } from '../../nightly/config.ts';
+import { checkedUrl, defaultNight, nightlyFile, readNightConfig } from '../../campaigns/nightly/config.ts';
 import { durationSeconds } from '../../util/duration.ts';
-import { parseShard } from '../../nightly/shard.ts';
+import { parseShard } from '../../campaigns/nightly/shard.ts';
 import type { Provider } from '../../provider.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, readConfig } from '../labs/config.ts';
@@ -14,13 +14,13 @@ import type { GlobalOptions } from '../program.ts';
 import { askedProvider } from '../labs/provider-choice.ts';
 import { openProvider, scenarios, stacks } from '../registry.ts';
 import type { NightOptions } from '../commands/nightly.ts';
-import type { NewNight } from '../../nightly/prepare-night.ts';
+import type { NewNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { Scenario } from '../../scenario.ts';
 import { isPath } from '../scenarios/own-file.ts';
 import { loadScenario } from '../scenarios/own-scenario.ts';
 import { stackFrom, type ChosenStack } from '../scenarios/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../scenarios/trusted-file.ts';
-import type { NightHost } from '../../nightly/plan-night.ts';
+import type { NightHost } from '../../campaigns/nightly/plan-night.ts';
 
 /** What options, environment and nightly.yaml ask for. */
 export interface NightRequest extends NewNight {

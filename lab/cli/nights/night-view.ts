@@ -1,16 +1,16 @@
 import type { Night, NightCell } from '../../results/night.ts';
 import { spoken } from '../../util/duration.ts';
-import type { AttemptResult } from '../../nightly/engine.ts';
-import type { NightDisplay } from '../../nightly/run-prepared.ts';
-import type { Task } from '../../nightly/order.ts';
-import { forecast, readyLabs, type Fits } from '../../nightly/schedule.ts';
+import type { AttemptResult } from '../../campaigns/nightly/engine.ts';
+import type { NightDisplay } from '../../campaigns/nightly/run-prepared.ts';
+import type { Task } from '../../campaigns/nightly/order.ts';
+import { forecast, readyLabs, type Fits } from '../../campaigns/nightly/schedule.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { silent } from '../../util/progress.ts';
 import type { OutputStream } from '../context.ts';
 import { openScreen, type Row } from '../terminal/screen.ts';
 import { flatSteps } from '../terminal/progress.ts';
 import { painter } from '../output.ts';
-import { variantOf } from '../../nightly/lab-name.ts';
+import { variantOf } from '../../campaigns/nightly/lab-name.ts';
 
 type RepeatState =
   'pending' | 'measured' | 'running' | 'pass' | 'fail' | 'unknown' | 'infrastructure' | 'left-out';

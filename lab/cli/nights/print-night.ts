@@ -8,27 +8,27 @@ import {
   type FinishedNight,
   type MergeRequest,
   type NightOutputs,
-} from '../../nightly/conclude-night.ts';
+} from '../../campaigns/nightly/conclude-night.ts';
 import type { NightReport } from '../../results/night-report.ts';
-import { nightDirectory } from '../../store/night-files.ts';
+import { nightDirectory } from '../../results/store/night-files.ts';
 import { UsageError, exitCode, messageOf } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';
 import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
 import { shown } from '../results/print-run.ts';
 import type { GlobalOptions } from '../program.ts';
 import type { Layout } from '../../../reports/shared/terminal-text.ts';
-import { notificationOf, notify } from '../../nightly/webhook.ts';
+import { notificationOf, notify } from '../../campaigns/nightly/webhook.ts';
 import { renderNightCsv } from '../../../reports/night/csv.ts';
 import { renderNightHtml } from '../../../reports/night/html.ts';
 import { renderNightJson } from '../../../reports/night/json.ts';
 import { renderNightJunit } from '../../../reports/night/junit.ts';
 import { renderNightMarkdown } from '../../../reports/night/markdown.ts';
 import { renderNightText } from '../../../reports/night/text.ts';
-import { nightsInOrder, readJudgement } from '../../judgement/read-nights.ts';
-import { readNightConfig } from '../../nightly/config.ts';
+import { nightsInOrder, readJudgement } from '../../campaigns/nightly/regressions/read-nights.ts';
+import { readNightConfig } from '../../campaigns/nightly/config.ts';
 import { Rules } from '../../results/judgement.ts';
-import type { Merged } from '../../store/merge-folders.ts';
-import { openStore } from '../../store/open-store.ts';
+import type { Merged } from '../../results/store/merge-folders.ts';
+import { openStore } from '../../results/store/open-store.ts';
 import { counted } from '../../util/counted.ts';
 
 export interface NightParts extends Pick<NightOutputs, 'writers' | 'notify'> {

@@ -1,4 +1,4 @@
-import { cacheFolder } from '../../host/folders.ts';
+import { cacheFolder } from '../../machines/host/folders.ts';
 import { openFiles, spaceOf } from '../../util/disk-usage.ts';
 import { HostError, messageOf } from '../../util/errors.ts';
 import type { CliContext } from '../context.ts';

@@ -1,12 +1,12 @@
 import { readFile, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { RigError, UsageError, inQuotes } from '../../util/errors.ts';
+import { InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { isLog, runLogsOf } from '../../results/run-logs.ts';
-import { openStore } from '../../store/open-store.ts';
-import { latestLink } from '../../store/latest-link.ts';
-import { readRecordFile } from '../../store/record-files.ts';
+import { openStore } from '../../results/store/open-store.ts';
+import { latestLink } from '../../results/store/latest-link.ts';
+import { readRecordFile } from '../../results/store/record-files.ts';
 import type { CliContext } from '../context.ts';
 import { tell } from '../output.ts';
 
@@ -24,7 +24,7 @@ export async function runsIn(results: string): Promise<string[]> {
 /**
  * Reads the record of a run.
  * @param run its id in the results folder, its folder, or the path of its record.json
- * @throws UsageError with the nearest runs; RigError when it is not a valid record
+ * @throws UsageError with the nearest runs; InfrastructureError when it is not a valid record
  */
 export async function readRun(cwd: string, results: string, run: string): Promise<KeptRecord> {
   const candidates = [resolve(results, run), resolve(cwd, run)].flatMap((path) =>
@@ -84,7 +84,7 @@ export async function readRuns(
     try {
       kept.push(await readRun(context.cwd, results, run));
     } catch (error) {
-      if (runs.length === 1 || !(error instanceof RigError)) throw error;
+      if (runs.length === 1 || !(error instanceof InfrastructureError)) throw error;
       tell(context, `note: ${run} is left out: ${error.message.split('\n')[0] ?? ''}`);
       leftOut.push(run);
     }

@@ -5,7 +5,7 @@ import { nearest } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { capabilities } from '../../provider.ts';
 import { scenarioFiles, type Scenario } from '../../scenario.ts';
-import type { ScenarioSource } from '../../workers/job.ts';
+import type { ScenarioSource } from '../../campaigns/workers/job.ts';
 import { checkedExport, isPath, ownExports } from './own-file.ts';
 import { oneOf, strictShape } from '../../util/strict-schema.ts';
 import { scenarioNamed, scenarios, stacks } from '../registry.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { serversOf, Topology } from '../../machines/topology.ts';
-import type { Edition, Plan } from '../../plans/plan.ts';
+import type { Edition, Plan } from '../../stack/plans/plan.ts';
 import type { OwnStack } from '../../run/lab-folder.ts';
 import type { Setting, Stack } from '../../stack.ts';
 import { rememberFile } from '../../stack/settings-command.ts';

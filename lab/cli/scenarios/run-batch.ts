@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import type { RunRecord } from '../../results/record.ts';
 import { down } from '../../run/run.ts';
-import { earlierRuns } from '../../store/earlier-runs.ts';
+import { earlierRuns } from '../../results/store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
 import { unsupported } from '../../stack/provider-support.ts';
 import { HostError } from '../../util/errors.ts';
-import { sideBySide } from '../../workers/side-by-side.ts';
+import { sideBySide } from '../../campaigns/workers/side-by-side.ts';
 import type { CliContext } from '../context.ts';
 import { aboutKept, isWorthKeeping } from '../labs/kept-cluster.ts';
 import { isRunning, readyHost } from '../labs/ready-host.ts';

@@ -1,4 +1,4 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -13,8 +13,17 @@ export function runningFile(path: string): string | undefined {
     .replaceAll(sep, '/')
     .replace(/^dist\//, '');
   if (!/^((lab|provisioners|reports|scenarios)\/|index\.)/.test(inside)) return undefined;
-  const file = join(running, `${inside.replace(/\.[jt]s$/, '')}${isCompiled ? '.js' : '.ts'}`);
+  const file = join(running, `${whereItIs(inside).replace(/\.[jt]s$/, '')}${isCompiled ? '.js' : '.ts'}`);
   return existsSync(file) ? file : undefined;
+}
+
+/** The exports of package.json also lead from the earlier paths of folders to today's. */
+function whereItIs(path: string): string {
+  const manifest = readFileSync(join(running, 'package.json'), 'utf8');
+  const { exports } = JSON.parse(manifest) as { exports: Record<string, unknown> };
+  const [, folder = '', rest = ''] = /^(lab\/[^/]+)\/(.*)\.[jt]s$/.exec(path) ?? [];
+  const moved = exports[`./${folder}/*.ts`];
+  return typeof moved === 'string' ? moved.replace('./dist/', '').replace('*', rest) : path;
 }
 
 /** Whether a path is one of lab itself, in its sources or compiled. */

@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path';
 import { Document, isSeq, type YAMLMap } from 'yaml';
 import { z } from 'zod';
-import { actionNames, scenarioOf } from '../../hunt/scenario.ts';
+import { actionNames, scenarioOf } from '../../campaigns/hunt/scenario.ts';
 import { OwnStep, stepInWords, type Step } from '../../results/hunt-steps.ts';
 import type { Scenario } from '../../scenario.ts';
 import { readConfigFile } from '../../util/config-file.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { cacheFolder } from '../../host/folders.ts';
+import { cacheFolder } from '../../machines/host/folders.ts';
 import { silent, type Progress } from '../../util/progress.ts';
 import type { CliContext } from '../context.ts';
 import { durationsIn, type Durations } from '../../util/durations.ts';

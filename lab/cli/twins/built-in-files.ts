@@ -1,5 +1,5 @@
-import { answersOn } from '../../audit/ask/answers.ts';
-import { audit } from '../../audit/audit.ts';
+import { answersOn } from '../../own-cluster/audit/ask/answers.ts';
+import { audit } from '../../own-cluster/audit/audit.ts';
 import type { Collected } from '../../own-cluster/input/collect.ts';
 import { kindOf } from '../../own-cluster/input/file-kinds.ts';
 import type { Source } from '../../own-cluster/source.ts';

@@ -1,7 +1,7 @@
-import { answersOn } from '../../audit/ask/answers.ts';
-import { ensureHostPackages } from '../../host/install.ts';
-import { cacheFolder } from '../../host/folders.ts';
-import { missingRequirements, thisHost } from '../../host/programs.ts';
+import { answersOn } from '../../own-cluster/audit/ask/answers.ts';
+import { ensureHostPackages } from '../../machines/host/install.ts';
+import { cacheFolder } from '../../machines/host/folders.ts';
+import { missingRequirements, thisHost } from '../../machines/host/programs.ts';
 import type { Cluster } from '../../own-cluster/cluster.ts';
 import type { Collected } from '../../own-cluster/input/collect.ts';
 import { readCluster } from '../../own-cluster/read-cluster.ts';

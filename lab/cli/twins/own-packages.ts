@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import type { OwnPackages } from '../../platforms/platform.ts';
+import type { OwnPackages } from '../../machines/platforms/platform.ts';
 import { readConfigFile } from '../../util/config-file.ts';
 import { UsageError } from '../../util/errors.ts';
 import { configFile, type LabConfig } from '../labs/config.ts';

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorOfAll } from '../../host/candidates.ts';
-import { cacheFolder } from '../../host/folders.ts';
+import { errorOfAll } from '../../machines/host/candidates.ts';
+import { cacheFolder } from '../../machines/host/folders.ts';
 import type { Machine } from '../../machines/machine.ts';
 import type { Topology } from '../../machines/topology.ts';
 import { inNamespaces, toolsThrough, type Tools } from '../../own-cluster/tools/sandbox.ts';
-import { twinSystem } from '../../platforms/twin-system.ts';
+import { twinSystem } from '../../machines/platforms/twin-system.ts';
 import { removeScratchMachine, withScratchMachine } from '../../providers/vagrant/scratch-machine.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import { readIfExists, replaceFile } from '../../util/files.ts';

@@ -1,4 +1,4 @@
-import { work } from '../../workers/worker.ts';
+import { work } from '../../campaigns/workers/worker.ts';
 import { HostError } from '../../util/errors.ts';
 import { scenarioNamed } from '../registry.ts';
 import { loadScenario, sourceOf } from '../scenarios/own-scenario.ts';

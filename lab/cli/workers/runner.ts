@@ -1,7 +1,7 @@
-import { cacheFolder } from '../../host/folders.ts';
+import { cacheFolder } from '../../machines/host/folders.ts';
 import type { LabSpec } from '../../run/spec.ts';
-import type { Pool, PoolOptions } from '../../workers/pool.ts';
-import { hostRoom, jobsFor, reduced, type Jobs } from '../../workers/room.ts';
+import type { Pool, PoolOptions } from '../../campaigns/workers/pool.ts';
+import { hostRoom, jobsFor, reduced, type Jobs } from '../../campaigns/workers/room.ts';
 import type { CliContext } from '../context.ts';
 import { tell } from '../output.ts';
 import { sourceOf } from '../scenarios/own-scenario.ts';
@@ -35,7 +35,7 @@ export async function withRunner<T>(
   let pool: Pool | undefined;
   try {
     if (inWorkers) {
-      const { openPool } = await import('../../workers/pool.ts');
+      const { openPool } = await import('../../campaigns/workers/pool.ts');
       pool = await openPool({ ...place, program: new URL('main.ts', import.meta.url), sourceOf });
     }
     return await work({

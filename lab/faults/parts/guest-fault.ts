@@ -1,5 +1,5 @@
 import type { Fault, FaultContext } from '../../fault.ts';
-import { RigError } from '../../util/errors.ts';
+import { InfrastructureError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { defaultTtlMs, type FaultBounds } from './bounds.ts';
 import { untilOutput, type OutputCheck } from './node-polling.ts';
@@ -94,5 +94,8 @@ async function ensureRunning(
 ): Promise<void> {
   const { status } = await lab.machine(node).exec(command, { signal, allowFailure: true });
   if (status !== 0)
-    throw new RigError(`${what} is not running on ${node}`, 'lab status --health shows what runs where');
+    throw new InfrastructureError(
+      `${what} is not running on ${node}`,
+      'lab status --health shows what runs where',
+    );
 }

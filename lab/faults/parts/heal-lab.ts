@@ -11,7 +11,7 @@ const healTimeoutMs = 120_000;
  * Finds and heals every fault of a lab, whichever process injected it. The network comes first, so that a server that boots reaches
  * its peer; then the power, links and guest faults of all nodes at once.
  * @returns a sentence for each fault
- * @throws RigError if a node does not come back, or a fault inside it cannot be healed
+ * @throws InfrastructureError if a node does not come back, or a fault inside it cannot be healed
  */
 export async function healLab(lab: Lab, signal: AbortSignal): Promise<string[]> {
   const removeRules = async (): Promise<string[]> => {

@@ -1,12 +1,12 @@
 import { labClock } from '../../util/lab-clock.ts';
 import type { Fault, FaultContext } from '../../fault.ts';
-import type { ActiveRule, LabNetwork, NetworkRule } from '../../fabric/network.ts';
+import type { ActiveRule, LabNetwork, NetworkRule } from '../../machines/fabric/network.ts';
 import { together } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/wait.ts';
 import { defaultTtlMs, type FaultBounds } from './bounds.ts';
 
 /** A rule without its time to live, which the fault adds. */
-export type RuleWish = Omit<NetworkRule, 'ttlMs'>;
+export type RuleRequest = Omit<NetworkRule, 'ttlMs'>;
 
 /** A link without a matching frame after this share of the time limit counts as idle. */
 const idleAfterShare = 0.1;
@@ -19,7 +19,7 @@ const idleAfterShare = 0.1;
  */
 export function rulesFault(
   what: Pick<Fault, 'name' | 'title'>,
-  wishes: (context: FaultContext) => RuleWish[],
+  wishes: (context: FaultContext) => RuleRequest[],
   counted: string,
   { ttlMs = defaultTtlMs, provenWithinMs = 30_000 }: FaultBounds = {},
 ): Fault {
@@ -38,7 +38,7 @@ export function rulesFault(
 
     proven: async (context) => {
       const { network } = context.lab;
-      const witness = network.witness === 'fabric' ? 'the fabric' : 'the receiving guest';
+      const observer = network.observer === 'fabric' ? 'the fabric' : 'the receiving guest';
       const expected = wishes(context);
       const idleFromMs = labClock.nowMs() + idleAfterShare * provenWithinMs;
       const rules = await waitFor(
@@ -58,7 +58,7 @@ export function rulesFault(
         proof: rules.map((rule) =>
           rule.hits === 0
             ? `no frame ${directionOf(rule)} on ${rule.network} was ${counted} yet; the rule is active`
-            : `${witness} ${counted} ${rule.hits === 1 ? '1 frame' : `${rule.hits} frames`} ${directionOf(rule)} on ${rule.network}`,
+            : `${observer} ${counted} ${rule.hits === 1 ? '1 frame' : `${rule.hits} frames`} ${directionOf(rule)} on ${rule.network}`,
         ),
       };
     },
@@ -87,15 +87,15 @@ export function rulesFault(
 
 /** A guest takes long to change a rule. One after the other, a partition would be a one-way cut for seconds. */
 async function forEach<T>(
-  { witness }: LabNetwork,
+  { observer }: LabNetwork,
   items: readonly T[],
   change: (item: T) => Promise<unknown>,
 ): Promise<void> {
-  if (witness === 'fabric') for (const item of items) await change(item);
+  if (observer === 'fabric') for (const item of items) await change(item);
   else await together(items.map((item) => () => change(item)));
 }
 
-function isSame(rule: ActiveRule, wish: RuleWish): boolean {
+function isSame(rule: ActiveRule, wish: RuleRequest): boolean {
   return (
     rule.network === wish.network &&
     rule.from === wish.from &&
@@ -104,6 +104,6 @@ function isSame(rule: ActiveRule, wish: RuleWish): boolean {
   );
 }
 
-function directionOf({ from = 'any node', to = 'any node' }: RuleWish): string {
+function directionOf({ from = 'any node', to = 'any node' }: RuleRequest): string {
   return `from ${from} to ${to}`;
 }

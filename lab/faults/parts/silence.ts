@@ -15,7 +15,7 @@ interface SilenceOptions {
 
 /**
  * Waits until a node has sent no frame for a while.
- * @returns the time of its last frame on the host's monotonic clock, and a sentence that names the witness
+ * @returns the time of its last frame on the host's monotonic clock, and a sentence that names the observer
  * @throws TimeoutError if it keeps sending, or never sent anything, so that its silence proves nothing
  */
 export async function untilSilent(
@@ -23,7 +23,7 @@ export async function untilSilent(
   timeoutMs: number,
   { network, where = node, forMs = defaultSilenceMs }: SilenceOptions = {},
 ): Promise<{ lastMs: number; sentence: string }> {
-  const witness = lab.network.witness === 'fabric' ? 'the fabric' : 'the other guests';
+  const observer = lab.network.observer === 'fabric' ? 'the fabric' : 'the other guests';
   return await waitFor(
     `${where} to stop sending`,
     async () => {
@@ -31,7 +31,7 @@ export async function untilSilent(
       if (lastMs === null) return { done: false, state: 'it never sent a frame' };
       const silentMs = labClock.nowMs() - lastMs;
       if (silentMs < forMs) return { done: false, state: `last frame ${silentMs.toFixed(0)} ms ago` };
-      const sentence = `${witness} saw no frame from ${where} for ${(silentMs / 1000).toFixed(1)} s`;
+      const sentence = `${observer} saw no frame from ${where} for ${(silentMs / 1000).toFixed(1)} s`;
       return { done: true, value: { lastMs, sentence } };
     },
     { timeoutMs, everyMs: 100, signal },

@@ -9,7 +9,7 @@ import {
   type Kind,
   type Message,
 } from './protocol.ts';
-import { RigError, messageOf } from '../../util/errors.ts';
+import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { hostClock, hostWork } from '../../util/lab-clock.ts';
 import { RemoteMachine, type CommandChannel, type Connection } from '../remote-machine.ts';
 
@@ -48,7 +48,7 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
     });
     socket.on('close', () => {
       cancel();
-      reject(new RigError(`${node} does not take commands: ${cause}`));
+      reject(new InfrastructureError(`${node} does not take commands: ${cause}`));
       for (const number of [...running.keys()]) close(number);
       onClose();
     });

@@ -1,5 +1,5 @@
 import { normalize } from 'node:path/posix';
-import { HostError, RigError, UsageError, inQuotes } from '../../util/errors.ts';
+import { HostError, InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts';
 import { guestProgram } from '../../util/guest-program.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { withoutSecrets } from '../../util/secrets.ts';
@@ -35,7 +35,7 @@ export function folderOfServer(destination: string): string {
 
 /**
  * Reads the files of a cluster from one of its servers, with the user's own ssh. It changes nothing there.
- * @throws HostError if ssh fails or a file may not be read; RigError if the answer is incomplete
+ * @throws HostError if ssh fails or a file may not be read; InfrastructureError if the answer is incomplete
  */
 export async function readServer(destination: string, { sudo, env, signal }: Access): Promise<ServerFile[]> {
   const input = guestProgram(new URL('read-server.sh', import.meta.url));
@@ -59,7 +59,7 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
   const isPlain = ({ path }: { path: string }): boolean =>
     path.split('/').every((name) => /^[^\p{Cc}\\]+$/u.test(name) && !/^\.\.?$/.test(name));
   if (parts.pop()?.kind !== 'end' || !parts.every(isPlain))
-    throw new RigError(`the answer of ${destination} is incomplete or damaged`, 'try again');
+    throw new InfrastructureError(`the answer of ${destination} is incomplete or damaged`, 'try again');
   // A file may be included twice.
   return [...new Map(parts.map(({ path, text }) => [path, text]))].map(([path, own]) => {
     const [text, lines] = [withoutSecrets(own), own.split('\n')];

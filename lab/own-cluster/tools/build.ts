@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { PackageSource } from '../../platforms/package-source.ts';
+import type { PackageSource } from '../../machines/platforms/package-source.ts';
 import { mmdebstrap } from '../../providers/qemu/mmdebstrap.ts';
 import { cacheDirectory, makePrivate } from '../../providers/qemu/paths.ts';
 import { cachedBuild } from '../../util/cached-build.ts';

@@ -1,6 +1,6 @@
 import { XMLParser } from 'fast-xml-parser';
 import { z } from 'zod';
-import { RigError } from '../../util/errors.ts';
+import { InfrastructureError } from '../../util/errors.ts';
 import { reasonOf } from '../../util/strict-schema.ts';
 
 /** What lab reads of a domain's definition (https://libvirt.org/formatdomain.html). */
@@ -32,7 +32,7 @@ const parser = new XMLParser({
   isArray: (name) => name === 'interface',
 });
 
-/** @throws RigError for text that is no definition of a domain */
+/** @throws InfrastructureError for text that is no definition of a domain */
 export function parseDomain(xml: string): Domain {
   let parsed: unknown;
   try {
@@ -40,11 +40,11 @@ export function parseDomain(xml: string): Domain {
     if (!/<\/domain>\s*$/.test(xml)) throw new Error('it has no end');
     parsed = parser.parse(xml);
   } catch (error) {
-    throw new RigError(`cannot parse the definition of a libvirt domain: ${String(error)}`);
+    throw new InfrastructureError(`cannot parse the definition of a libvirt domain: ${String(error)}`);
   }
   const definition = Definition.safeParse(parsed);
   if (!definition.success)
-    throw new RigError(`unexpected definition of a libvirt domain: ${reasonOf(definition.error)}`);
+    throw new InfrastructureError(`unexpected definition of a libvirt domain: ${reasonOf(definition.error)}`);
   const { domain } = definition.data;
   return {
     name: domain.name,

@@ -1,4 +1,4 @@
-import { HostError, RigError, messageOf } from '../../util/errors.ts';
+import { HostError, InfrastructureError, messageOf } from '../../util/errors.ts';
 import { together } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { Hypervisor, MachineId } from '../vagrant/hypervisor.ts';
@@ -29,7 +29,7 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
     }
     const state = states.get(text);
     if (state === undefined)
-      throw new RigError(`libvirt reports an unknown state of ${id}: ${JSON.stringify(text)}`);
+      throw new InfrastructureError(`libvirt reports an unknown state of ${id}: ${JSON.stringify(text)}`);
     return state;
   };
   const until = async (id: string, wanted: 'running' | 'paused' | 'off'): Promise<void> => {
@@ -66,7 +66,7 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
     const known = node.nics.some((each) => each.name === nic);
     const found = known ? domain.nics[Number(nic.slice('eth'.length))] : undefined;
     if (found === undefined)
-      throw new RigError(
+      throw new InfrastructureError(
         `${node.name} has no ${nic}: its domain ${domain.name} has ${domain.nics.length} interfaces`,
       );
     return found;
@@ -94,7 +94,7 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
       if ((await stateOf(machine.id)) !== 'off') await virsh(['domif-setlink', machine.id, mac, wanted]);
       const { link } = await nicOf(machine, nic);
       if (link !== wanted)
-        throw new RigError(`${nic} of ${machine.node.name} is ${link} but should be ${wanted}`);
+        throw new InfrastructureError(`${nic} of ${machine.node.name} is ${link} but should be ${wanted}`);
     },
     linkState: async (machine, nic) => (await nicOf(machine, nic)).link,
     takeSnapshot: async (machines, name) => {

@@ -1,4 +1,4 @@
-import { HostError, RigError } from '../../util/errors.ts';
+import { HostError, InfrastructureError } from '../../util/errors.ts';
 import { runProgram } from '../../util/run-program.ts';
 
 /** The default of vagrant-libvirt, unless the user sets LIBVIRT_DEFAULT_URI. */
@@ -6,7 +6,7 @@ const uri = (): string => process.env['LIBVIRT_DEFAULT_URI'] ?? 'qemu:///system'
 
 /**
  * Runs one virsh command and returns its output.
- * @throws HostError when virsh is not installed or its daemon does not answer; RigError with virsh's reason when it fails
+ * @throws HostError when virsh is not installed or its daemon does not answer; InfrastructureError with virsh's reason when it fails
  */
 export async function virsh(args: readonly string[], timeoutMs = 60_000): Promise<string> {
   const end = await runProgram('virsh', ['-q', '-c', uri(), ...args], { timeoutMs, env: { LC_ALL: 'C' } });
@@ -18,5 +18,7 @@ export async function virsh(args: readonly string[], timeoutMs = 60_000): Promis
       'sudo systemctl start libvirtd; your user must be in the group libvirt',
     );
   const command = `virsh ${args.join(' ')}`;
-  throw new RigError(reason === '' || end.timedOut ? `${command} ${end.how}` : `${command}: ${reason}`);
+  throw new InfrastructureError(
+    reason === '' || end.timedOut ? `${command} ${end.how}` : `${command}: ${reason}`,
+  );
 }

@@ -3,14 +3,14 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { kvmDevice } from '../../host/capacity.ts';
-import { hasVirtualisation } from '../../host/processor.ts';
+import { kvmDevice } from '../../machines/host/capacity.ts';
+import { hasVirtualisation } from '../../machines/host/processor.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { messageOf } from '../../util/errors.ts';
 import { diesWithParent } from '../../util/run-program.ts';
 import { processors, type Accelerator } from './arguments.ts';
 import { cacheDirectory, makePrivate } from './paths.ts';
-import { qemuProgram, qemuVersion } from './versions.ts';
+import { qemuProgram, qemuVersion } from '../../machines/host/qemu-versions.ts';
 
 export interface ProvenAccelerator extends Accelerator {
   /** What was tried and seen, as a sentence. */

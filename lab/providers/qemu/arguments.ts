@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
-import { fencePort } from '../../fabric/fencing.ts';
+import { fencePort } from '../../machines/fabric/fencing.ts';
 import { commandPort } from '../../machines/commands/port.ts';
 import type { Node, Topology } from '../../machines/topology.ts';
-import { savedState, socketNetdev } from './versions.ts';
+import { savedState, socketNetdev } from '../../machines/host/qemu-versions.ts';
 import type { LabTime } from './virtual-time/choice.ts';
 import { keptHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 import { gatePlugin } from './virtual-time/plugin.ts';
@@ -69,7 +69,7 @@ export interface MachineSpec {
   commandSocket: string;
   /** Socket of the fabric at which a server asks for another one's power; the channel of other machines leads nowhere. */
   fenceSocket?: string;
-  /** Only in virtual time: the socket of the fabric that conducts the machine. */
+  /** Only in virtual time: the socket of the fabric that schedules the machine. */
   gateSocket?: string;
   /** Only in virtual time: the date when it is switched on, as 2035-01-01T00:00:00. */
   date?: string | undefined;

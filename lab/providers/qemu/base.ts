@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { RigError, messageOf } from '../../util/errors.ts';
+import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { cachedBuild } from '../../util/cached-build.ts';
-import { connectFabric } from '../../fabric/client.ts';
-import { endsWithItsCommand } from '../../fabric/config.ts';
-import { startFabric, stopFabric } from '../../fabric/start.ts';
-import { processorId } from '../../host/processor.ts';
+import { connectFabric } from '../../machines/fabric/client.ts';
+import { endsWithItsCommand } from '../../machines/fabric/config.ts';
+import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
+import { processorId } from '../../machines/host/processor.ts';
 import { commandMachine } from '../../machines/commands/client.ts';
 import type { Progress } from '../../util/progress.ts';
 import { waitFor } from '../../util/wait.ts';
@@ -23,7 +23,7 @@ import {
   runtimeRoot,
 } from './paths.ts';
 import { endMachine } from './process.ts';
-import { qemuVersion, savedStateVersion } from './versions.ts';
+import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
 
 /** A machine that was booted once and frozen; every node is a clone of one. */
 export interface Base {
@@ -165,7 +165,7 @@ async function booted(runtime: string, spec: MachineSpec, signal: AbortSignal): 
     );
   } catch (error) {
     const seen = await readFile(spec.files.console, 'utf8').catch(() => '');
-    throw new RigError(
+    throw new InfrastructureError(
       `the base machine did not boot: ${messageOf(error)}\nlast lines of ${basename(spec.files.console)}:\n${seen.trimEnd().split('\n').slice(-15).join('\n')}`,
       undefined,
       error,

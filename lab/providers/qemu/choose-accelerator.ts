@@ -1,4 +1,4 @@
-import { kvmDevice } from '../../host/capacity.ts';
+import { kvmDevice } from '../../machines/host/capacity.ts';
 import type { LabRequest } from '../../provider.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
@@ -9,7 +9,7 @@ import type { LabTime } from './virtual-time/choice.ts';
 import { defaultHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 import { ensureCompiler, lacksCompiler } from './virtual-time/plugin.ts';
 import { proveGate } from './virtual-time/prove.ts';
-import { qemuVersion } from './versions.ts';
+import { qemuVersion } from '../../machines/host/qemu-versions.ts';
 
 /**
  * How new machines run: with KVM in real time, emulated in virtual time if possible.

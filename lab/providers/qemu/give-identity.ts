@@ -1,7 +1,7 @@
 import { commandMachine } from '../../machines/commands/client.ts';
 import { addressOf, addressesOf, type Node } from '../../machines/topology.ts';
 import { seedCommand, setClockCommand } from '../../machines/wake.ts';
-import { RigError } from '../../util/errors.ts';
+import { InfrastructureError } from '../../util/errors.ts';
 import { labToken } from '../../util/lab-token.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { waitFor } from '../../util/wait.ts';
@@ -28,7 +28,7 @@ export async function giveIdentity(
   signal: AbortSignal,
 ): Promise<void> {
   const node = place.topology.nodes.find((each) => each.name === nodeName);
-  if (node === undefined) throw new RigError(`no node ${nodeName}`);
+  if (node === undefined) throw new InfrastructureError(`no node ${nodeName}`);
   const machine = commandMachine(nodeName, commandSockets(place.runtime, nodeName).clients);
   try {
     await waitFor(

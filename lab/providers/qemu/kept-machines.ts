@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { processorId } from '../../host/processor.ts';
+import { processorId } from '../../machines/host/processor.ts';
 import type { LabRequest } from '../../provider.ts';
 import { replaceFile } from '../../util/files.ts';
 import { timeOf } from './arguments.ts';
 import { Machines } from './place.ts';
-import { qemuVersion, savedStateVersion } from './versions.ts';
+import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
 import type { LabTime } from './virtual-time/choice.ts';
 import { keptHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { InterruptedError, RigError } from '../../util/errors.ts';
-import { connectFabric, type FabricConnection } from '../../fabric/client.ts';
+import { InterruptedError, InfrastructureError } from '../../util/errors.ts';
+import { connectFabric, type FabricConnection } from '../../machines/fabric/client.ts';
 import { consoleBytes, lastConsoleLines } from '../../machines/console-file.ts';
 import { commandMachine } from '../../machines/commands/client.ts';
 import type { RemoteMachine } from '../../machines/remote-machine.ts';
@@ -27,7 +27,7 @@ const bootTimeoutMs = 300_000;
 /**
  * Attaches to machines that run. With `watch`, a machine that dies breaks the lab; a command that only looks in leaves the
  * monitors, which serve one client at a time, to the others.
- * @throws RigError when one does not answer its monitor
+ * @throws InfrastructureError when one does not answer its monitor
  */
 export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boolean }): Promise<Lab> {
   const { topology, state, runtime } = place;
@@ -46,7 +46,10 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   broken.catch(() => undefined);
   void fabric.lost.then((error) => {
     tellBroken(
-      new RigError(`the fabric ended unexpectedly: ${error.message}`, `see ${join(runtime, 'fabric.log')}`),
+      new InfrastructureError(
+        `the fabric ended unexpectedly: ${error.message}`,
+        `see ${join(runtime, 'fabric.log')}`,
+      ),
     );
   });
 
@@ -57,12 +60,14 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     // QEMU pauses the machine then, or hands the error on. Either would look like a failure of the cluster.
     qmp.on('BLOCK_IO_ERROR', (data) => {
       const reason = z.object({ reason: z.string() }).safeParse(data).data?.reason ?? 'I/O error';
-      tellBroken(new RigError(`the host cannot store the disk of ${node} in ${state}: ${reason}`));
+      tellBroken(new InfrastructureError(`the host cannot store the disk of ${node} in ${state}: ${reason}`));
     });
     void qmp.ended.then(async () => {
       if (closing || mayBeDown.has(node) || monitors.get(node) !== qmp) return;
       tellBroken(
-        new RigError(`${node} ended unexpectedly; last lines of its console:\n${await lastLines(node, 15)}`),
+        new InfrastructureError(
+          `${node} ended unexpectedly; last lines of its console:\n${await lastLines(node, 15)}`,
+        ),
       );
     });
   };
@@ -81,7 +86,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   const connectMonitor = async (node: string): Promise<Qmp> => {
     const spec = machineSpec(place, node);
     if ((await livingProcess(spec.files.pidFile, spec.files.qmp)) === undefined)
-      throw new RigError(`${node} is not running`, 'run lab up');
+      throw new InfrastructureError(`${node} is not running`, 'run lab up');
     const qmp = await connectQmp(spec.files.qmp, node);
     watch(node, qmp);
     return qmp;

@@ -1,14 +1,14 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { z } from 'zod';
-import { RigError } from '../../util/errors.ts';
+import { InfrastructureError } from '../../util/errors.ts';
 import { runProgram } from '../../util/run-program.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { waitFor } from '../../util/wait.ts';
 import { qemuArguments, type MachineSpec } from './arguments.ts';
 import { endMachine, startQemu } from './process.ts';
 import { connectQmp, type Qmp } from '../../machines/qmp.ts';
-import { forwardedPort, savedState } from './versions.ts';
+import { forwardedPort, savedState } from '../../machines/host/qemu-versions.ts';
 import { gateEnvironment, pluginFolder } from './virtual-time/plugin.ts';
 
 export interface StartOptions {
@@ -58,7 +58,7 @@ async function loaded(qmp: Qmp, name: string): Promise<void> {
     },
     { timeoutMs: 60_000, everyMs: 25, clock: hostClock },
   );
-  if (!alive) throw new RigError(`${name}: QEMU ended while loading the saved state`);
+  if (!alive) throw new InfrastructureError(`${name}: QEMU ended while loading the saved state`);
 }
 
 /** Lets a machine run whose state was loaded. QEMU first opens its disks again, which waits while the host writes out a snapshot. */
@@ -84,7 +84,7 @@ export async function saveState(qmp: Qmp, name: string): Promise<void> {
     { timeoutMs: 120_000, everyMs: 25, clock: hostClock },
   );
   if (end.status !== 'completed')
-    throw new RigError(`${name}: cannot save its state: ${end['error-desc'] ?? end.status ?? ''}`);
+    throw new InfrastructureError(`${name}: cannot save its state: ${end['error-desc'] ?? end.status ?? ''}`);
 }
 
 /** Asks QEMU to end, so that it writes cached data to the disk. */
@@ -106,7 +106,7 @@ function portFile(qmpSocket: string): string {
 /** The port on 127.0.0.1 that leads to the machine's sshd, as the last start left it. */
 export async function sshPort(qmpSocket: string, name: string): Promise<number> {
   const port = Number(await readFile(portFile(qmpSocket), 'utf8').catch(() => ''));
-  if (!Number.isInteger(port) || port <= 0) throw new RigError(`${name} is not running`);
+  if (!Number.isInteger(port) || port <= 0) throw new InfrastructureError(`${name} is not running`);
   return port;
 }
 
@@ -114,7 +114,8 @@ export async function sshPort(qmpSocket: string, name: string): Promise<number> 
 async function sshPortOf(qmp: Qmp, name: string): Promise<number> {
   const text = String(await qmp.command('human-monitor-command', { 'command-line': 'info usernet' }));
   const port = forwardedPort(text);
-  if (port === undefined) throw new RigError(`${name}: QEMU forwards no port to its SSH server: ${text}`);
+  if (port === undefined)
+    throw new InfrastructureError(`${name}: QEMU forwards no port to its SSH server: ${text}`);
   return port;
 }
 
@@ -123,5 +124,6 @@ export async function createOverlay(file: string, backing: string, format: 'raw'
   await rm(file, { force: true });
   const args = ['create', '-q', '-f', 'qcow2', '-F', format, '-b', backing, file];
   const end = await runProgram('qemu-img', args, { timeoutMs: 30_000 });
-  if (!end.succeeded) throw new RigError(`cannot create ${file}: qemu-img ${end.how}: ${end.stderr}`);
+  if (!end.succeeded)
+    throw new InfrastructureError(`cannot create ${file}: qemu-img ${end.how}: ${end.stderr}`);
 }

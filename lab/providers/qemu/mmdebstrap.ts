@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { thisHost } from '../../host/programs.ts';
-import type { PackageSource } from '../../platforms/package-source.ts';
+import { thisHost } from '../../machines/host/programs.ts';
+import type { PackageSource } from '../../machines/platforms/package-source.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { runProgram } from '../../util/run-program.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import type { HostKind } from '../../host/programs.ts';
+import type { HostKind } from '../../machines/host/programs.ts';
 import { messageOf } from '../../util/errors.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 

@@ -1,6 +1,6 @@
 import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { OwnPackages } from '../../platforms/platform.ts';
+import type { OwnPackages } from '../../machines/platforms/platform.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 
 /** Where the guest finds them while they are installed. */

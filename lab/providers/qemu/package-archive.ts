@@ -1,7 +1,7 @@
 import { readFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { HostKind } from '../../host/programs.ts';
-import type { PackageSource } from '../../platforms/package-source.ts';
+import type { HostKind } from '../../machines/host/programs.ts';
+import type { PackageSource } from '../../machines/platforms/package-source.ts';
 import { runProgram } from '../../util/run-program.ts';
 
 /** What mmdebstrap needs to reach an archive of Debian packages. */

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import type { Platform } from '../../platforms/platform.ts';
+import type { Platform } from '../../machines/platforms/platform.ts';
 import type { Topology } from '../../machines/topology.ts';
 import { hardwareOf, macAddress, type Accelerator, type MachineSpec } from './arguments.ts';
 import { managementMac } from './base.ts';

@@ -1,15 +1,15 @@
 import { readFile, readdir, rm } from 'node:fs/promises';
-import { RigError } from '../../util/errors.ts';
+import { InfrastructureError } from '../../util/errors.ts';
 import { together } from '../../util/concurrent.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { waitFor } from '../../util/wait.ts';
-import { qemuProgram } from './versions.ts';
+import { qemuProgram } from '../../machines/host/qemu-versions.ts';
 
 const withoutKvm =
   "stop VirtualBox's machines, which KVM cannot run beside; or emulate yours with --time virtual";
 
-/** Starts QEMU in the background. @throws RigError with its output when it does not start */
+/** Starts QEMU in the background. @throws InfrastructureError with its output when it does not start */
 export async function startQemu(
   args: readonly string[],
   workingDirectory: string,
@@ -23,7 +23,7 @@ export async function startQemu(
     detaches: true,
   });
   if (!end.succeeded)
-    throw new RigError(
+    throw new InfrastructureError(
       `${name}: QEMU did not start; it ${end.how}: ${lastLines(end.stderr, 10)}`,
       /\bkvm\b[: ]/i.test(end.stderr) ? withoutKvm : undefined,
     );

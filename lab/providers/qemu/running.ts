@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runningFabric } from '../../fabric/identity.ts';
+import { runningFabric } from '../../machines/fabric/identity.ts';
 import { machineSockets, runtimeDirectory } from './paths.ts';
 import { livingProcess } from './process.ts';
 

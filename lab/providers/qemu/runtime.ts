@@ -1,7 +1,7 @@
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { endsWithItsCommand } from '../../fabric/config.ts';
-import { startFabric, stopFabric } from '../../fabric/start.ts';
+import { endsWithItsCommand } from '../../machines/fabric/config.ts';
+import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
 import { serversOf } from '../../machines/topology.ts';
 import { together } from '../../util/concurrent.ts';
 import { gateOf } from './arguments.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { stateFolder } from '../../host/folders.ts';
+import { stateFolder } from '../../machines/host/folders.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
 /**

@@ -1,7 +1,7 @@
-import { HostError, RigError } from '../../util/errors.ts';
+import { HostError, InfrastructureError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { runProgram } from '../../util/run-program.ts';
-import { kvmHint } from '../../host/candidates.ts';
+import { kvmHint } from '../../machines/host/candidates.ts';
 
 /** One line of `vagrant --machine-readable`: what it is about, its kind, its fields. */
 export interface VagrantMessage {
@@ -50,7 +50,7 @@ function unescape(field: string): string {
 /**
  * Runs `vagrant` in the folder of a lab and returns its messages. Messages for people are also shown as progress notes, as they
  * are printed.
- * @throws HostError with Vagrant's own reason when it fails; InterruptedError; RigError when it takes too long
+ * @throws HostError with Vagrant's own reason when it fails; InterruptedError; InfrastructureError when it takes too long
  */
 export async function vagrant(
   args: readonly string[],
@@ -78,7 +78,8 @@ export async function vagrant(
   });
   if (end.succeeded) return messages;
   const command = `vagrant ${args.join(' ')}`;
-  if (end.timedOut) throw new RigError(`${command} ${end.how}; last output: ${lastNote(messages)}`);
+  if (end.timedOut)
+    throw new InfrastructureError(`${command} ${end.how}; last output: ${lastNote(messages)}`);
   throw vagrantFailure(command, messages, stray);
 }
 

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
-import type { Candidate, Warning } from '../../host/candidates.ts';
-import { findProgram, isAtLeast } from '../../host/programs.ts';
+import type { Candidate, Warning } from '../../machines/host/candidates.ts';
+import { findProgram, isAtLeast } from '../../machines/host/programs.ts';
 import { runProgram } from '../../util/run-program.ts';
 
 /** Whether labs can run through Vagrant here. */

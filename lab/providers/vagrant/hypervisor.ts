@@ -7,7 +7,7 @@ export interface MachineId {
   id: string;
 }
 
-/** Controls machines that Vagrant made, with the hypervisor's own tool. Calls have time limits and throw RigError or HostError. */
+/** Controls machines that Vagrant made, with the hypervisor's own tool. Calls have time limits and throw InfrastructureError or HostError. */
 export interface Hypervisor {
   readonly name: 'virtualbox' | 'libvirt';
   /** `missing`: somebody deleted the machine without Vagrant. */

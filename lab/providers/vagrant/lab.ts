@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { RigError, UsageError, messageOf } from '../../util/errors.ts';
+import { InfrastructureError, UsageError, messageOf } from '../../util/errors.ts';
 import { consoleBytes, lastConsoleLines } from '../../machines/console-file.ts';
 import { SshMachine } from '../../machines/ssh.ts';
 import { alignClock } from '../../machines/wake.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import type { Platform } from '../../platforms/platform.ts';
+import type { Platform } from '../../machines/platforms/platform.ts';
 import type { Lab } from '../../provider.ts';
 import { serversOf, type Node, type Topology } from '../../machines/topology.ts';
 import { waitFor } from '../../util/wait.ts';
@@ -57,7 +57,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
   const machines = names.map(
     (node) =>
       new SshMachine(node, () => {
-        if (closing) throw new RigError(`the connection to ${place.name} is closed`);
+        if (closing) throw new InfrastructureError(`the connection to ${place.name} is closed`);
         return Promise.resolve(endpointOf(place, node));
       }),
   );
@@ -97,11 +97,13 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
       const seen = await isDown(each);
       if (seen === undefined) continue;
       tellBroken(
-        new RigError(`${name} is ${seen}; last lines of its console:\n${await lastLines(name, 15)}`),
+        new InfrastructureError(
+          `${name} is ${seen}; last lines of its console:\n${await lastLines(name, 15)}`,
+        ),
       );
     }
     if (mayBeDown.size < names.length && !(await isFencingServed(directory)))
-      tellBroken(new RigError('the fence server has ended', `see ${fencingFiles(directory).log}`));
+      tellBroken(new InfrastructureError('the fence server has ended', `see ${fencingFiles(directory).log}`));
   };
   const timer =
     checkEveryMs !== undefined
@@ -110,7 +112,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
           looking = true;
           lookAround()
             .catch((error: unknown) => {
-              tellBroken(new RigError(`${hypervisor.name} does not answer: ${messageOf(error)}`));
+              tellBroken(new InfrastructureError(`${hypervisor.name} does not answer: ${messageOf(error)}`));
             })
             .finally(() => {
               looking = false;
@@ -202,7 +204,7 @@ function endpointOf(
   algorithms?: NonNullable<Platform['ssh']>;
 } {
   const known = state.nodes[node];
-  if (known === undefined) throw new RigError(`vagrant.json does not list ${node}`);
+  if (known === undefined) throw new InfrastructureError(`vagrant.json does not list ${node}`);
   return {
     ...known.ssh,
     user: 'root',

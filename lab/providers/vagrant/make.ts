@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { vagrantfile } from '../../../Vagrantfile.ts';
-import type { Box } from '../../platforms/box.ts';
-import { CommandError, HostError, RigError, messageOf } from '../../util/errors.ts';
+import type { Box } from '../../machines/platforms/box.ts';
+import { CommandError, HostError, InfrastructureError, messageOf } from '../../util/errors.ts';
 import { generateKeyPair, SshMachine } from '../../machines/ssh.ts';
-import type { Platform } from '../../platforms/platform.ts';
+import type { Platform } from '../../machines/platforms/platform.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { LabRequest } from '../../provider.ts';
 import { together } from '../../util/concurrent.ts';
@@ -92,7 +92,7 @@ async function letRootIn({
     topology.nodes.map((node) => async (inner) => {
       const access = accesses.get(node.name);
       if (access === undefined)
-        throw new RigError(
+        throw new InfrastructureError(
           `vagrant ssh-config does not list ${node.name}`,
           'run vagrant status in the folder of the cluster',
         );
@@ -153,7 +153,7 @@ async function settle(
         `${node.name} has no ${missing.map((nic) => nic.name).join(', ')}`,
         'use a box that names its network interfaces eth0, eth1 and so on (kernel argument net.ifnames=0)',
       );
-    if (hostKey === undefined) throw new RigError(`${node.name} showed no host key`);
+    if (hostKey === undefined) throw new InfrastructureError(`${node.name} showed no host key`);
     return { ssh: { host, port }, hostKey, macs };
   } finally {
     machine.disconnect();

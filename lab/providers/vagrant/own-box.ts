@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
-import type { Box } from '../../platforms/box.ts';
-import type { PackageSource } from '../../platforms/package-source.ts';
-import type { Platform } from '../../platforms/platform.ts';
+import type { Box } from '../../machines/platforms/box.ts';
+import type { PackageSource } from '../../machines/platforms/package-source.ts';
+import type { Platform } from '../../machines/platforms/platform.ts';
 import type { Progress } from '../../util/progress.ts';
 import { ensureBox } from './box/ensure-box.ts';
 import { vagrant } from './command.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Platform } from '../../platforms/platform.ts';
+import type { Platform } from '../../machines/platforms/platform.ts';
 import { guestProgram } from '../../util/guest-program.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { kernelArguments } from '../qemu/arguments.ts';

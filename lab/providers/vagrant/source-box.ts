@@ -1,8 +1,8 @@
-import { missingRequirements, thisHost } from '../../host/programs.ts';
-import { boxRequirements } from '../../host/requirements.ts';
-import type { Box } from '../../platforms/box.ts';
-import type { PackageSource } from '../../platforms/package-source.ts';
-import { baseBox, defaultBox, type Platform } from '../../platforms/platform.ts';
+import { missingRequirements, thisHost } from '../../machines/host/programs.ts';
+import { boxRequirements } from '../../machines/host/requirements.ts';
+import type { Box } from '../../machines/platforms/box.ts';
+import type { PackageSource } from '../../machines/platforms/package-source.ts';
+import { baseBox, defaultBox, type Platform } from '../../machines/platforms/platform.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { BoxProvider } from './box/formats.ts';

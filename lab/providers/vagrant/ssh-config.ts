@@ -1,4 +1,4 @@
-import { RigError } from '../../util/errors.ts';
+import { InfrastructureError } from '../../util/errors.ts';
 
 /** How Vagrant's own user gets onto a machine. */
 export interface VagrantAccess {
@@ -10,7 +10,7 @@ export interface VagrantAccess {
 
 /**
  * What `vagrant ssh-config` printed, by machine (ssh_config(5)).
- * @throws RigError when a machine lacks one of what a connection needs
+ * @throws InfrastructureError when a machine lacks one of what a connection needs
  */
 export function parseSshConfig(text: string): Map<string, VagrantAccess> {
   const machines = new Map<string, Map<string, string>>();
@@ -34,7 +34,7 @@ function accessOf(name: string, options: ReadonlyMap<string, string>): VagrantAc
   const identityFile = options.get('IdentityFile');
   const port = Number(options.get('Port') ?? '22');
   if (host === undefined || user === undefined || identityFile === undefined || !isPort(port))
-    throw new RigError(
+    throw new InfrastructureError(
       `vagrant ssh-config has no complete entry for ${name}: ${JSON.stringify([...options])}`,
     );
   return { host, port, user, identityFile };

@@ -1,5 +1,5 @@
-import type { Warning } from '../../host/candidates.ts';
-import { isAtLeast } from '../../host/programs.ts';
+import type { Warning } from '../../machines/host/candidates.ts';
+import { isAtLeast } from '../../machines/host/programs.ts';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { moduleHint } from './refusal.ts';
 import { refusedBy } from './releases.ts';

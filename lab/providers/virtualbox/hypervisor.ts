@@ -1,4 +1,4 @@
-import { RigError, UsageError } from '../../util/errors.ts';
+import { InfrastructureError, UsageError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Hypervisor, MachineId } from '../vagrant/hypervisor.ts';
 import { knownInfo, pause, powerOff, powerOn, resume, stateOf, whileRefused } from './machines.ts';
@@ -12,7 +12,7 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
     const number = nicNumber(machine, nic);
     const cable = (await knownInfo(tools, machine.id)).cables.get(number);
     if (cable === undefined)
-      throw new RigError(`${machine.node.name} has no ${nic}: its machine has no NIC ${number}`);
+      throw new InfrastructureError(`${machine.node.name} has no ${nic}: its machine has no NIC ${number}`);
     return cable === 'on' ? 'up' : 'down';
   };
 
@@ -37,7 +37,7 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
       await whileRefused('locked', () => tools.manage(command));
       const seen = await linkState(machine, nic);
       if (seen !== wanted)
-        throw new RigError(`${nic} of ${machine.node.name} is ${seen} but should be ${wanted}`);
+        throw new InfrastructureError(`${nic} of ${machine.node.name} is ${seen} but should be ${wanted}`);
     },
     linkState,
     takeSnapshot: (machines, name) => takeSnapshot(tools, machines, name),

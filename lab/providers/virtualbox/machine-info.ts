@@ -1,4 +1,4 @@
-import { HostError, RigError } from '../../util/errors.ts';
+import { HostError, InfrastructureError } from '../../util/errors.ts';
 
 /** The part of `VBoxManage showvminfo ID --machinereadable` that lab uses. */
 export interface MachineInfo {
@@ -51,7 +51,7 @@ function isOpen(value: string): boolean {
   return quotes(first) % 2 === 1 && !last.endsWith('"');
 }
 
-/** @throws HostError for a machine whose files cannot be read; RigError for output without a state */
+/** @throws HostError for a machine whose files cannot be read; InfrastructureError for output without a state */
 export function parseMachineInfo(text: string): MachineInfo {
   const values = parseMachineReadable(text);
   const name = values.get('name') ?? '';
@@ -62,7 +62,7 @@ export function parseMachineInfo(text: string): MachineInfo {
       `run VBoxManage unregistervm ${values.get('UUID') ?? 'UUID'}, then lab up`,
     );
   if (state === undefined)
-    throw new RigError(
+    throw new InfrastructureError(
       `VBoxManage showvminfo prints no state: ${JSON.stringify(text.slice(0, 200))}`,
       'run lab doctor to check VirtualBox',
     );

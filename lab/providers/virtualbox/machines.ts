@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LabError, RigError, messageOf } from '../../util/errors.ts';
+import { LabError, InfrastructureError, messageOf } from '../../util/errors.ts';
 import { waitFor } from '../../util/wait.ts';
 import { parseMachineInfo, settledState, type MachineInfo, type SettledState } from './machine-info.ts';
 import { VBoxManageRefusal } from './refusal.ts';
@@ -50,7 +50,7 @@ export async function whileRefused<T>(passing: 'busy' | 'locked', command: () =>
 
 /**
  * The state of a machine; waits while it passes from one to another.
- * @throws RigError for a machine that hangs in VirtualBox' guru meditation
+ * @throws InfrastructureError for a machine that hangs in VirtualBox' guru meditation
  */
 export async function stateOf(tools: VirtualBoxTools, id: string): Promise<SettledState | 'missing'> {
   const seen = await untilInfo(
@@ -62,7 +62,7 @@ export async function stateOf(tools: VirtualBoxTools, id: string): Promise<Settl
   if (seen === undefined) return 'missing';
   const state = settledState(seen.state);
   if (state === undefined)
-    throw new RigError(
+    throw new InfrastructureError(
       `VirtualBox stopped ${seen.name} with an error (${seen.state})`,
       `run VBoxManage showvminfo ${id} --log 0 to see why, then VBoxManage controlvm ${id} poweroff`,
     );
@@ -180,7 +180,7 @@ async function attempt(command: () => Promise<unknown>, holds: () => Promise<boo
       error instanceof VBoxManageRefusal &&
       error.what === 'wrong state' &&
       (await holds().catch((second: unknown) => {
-        throw new RigError(`${error.message}; then: ${messageOf(second)}`, error.hint, error);
+        throw new InfrastructureError(`${error.message}; then: ${messageOf(second)}`, error.hint, error);
       }));
     if (!anyway) throw error;
   }

@@ -1,9 +1,9 @@
 import pRetry from 'p-retry';
-import { HostError, RigError, type LabError } from '../../util/errors.ts';
-import { kvmHint } from '../../host/candidates.ts';
+import { HostError, InfrastructureError, type LabError } from '../../util/errors.ts';
+import { kvmHint } from '../../machines/host/candidates.ts';
 
 /** VBoxManage ended with an error. `what` is what lab can act upon; texts it does not know are `other`. */
-export class VBoxManageRefusal extends RigError {
+export class VBoxManageRefusal extends InfrastructureError {
   readonly what: Refused;
 
   constructor(what: Refused, message: string, hint?: string) {
@@ -51,7 +51,7 @@ const known: readonly { pattern: RegExp; what: Refused; hint: string }[] = [
     hint: 'run lab up to create the cluster again',
   },
   {
-    // The calling end of a serial line (lab/vagrantfile/virtualbox.ts).
+    // The calling end of a serial line (lab/providers/vagrantfile/virtualbox.ts).
     pattern: /NamedPipe#\d+ failed to connect/,
     what: 'did not start',
     hint: 'start the machine at the other end of its serial line first, or run lab up',

@@ -1,4 +1,4 @@
-import { isAtLeast } from '../../host/programs.ts';
+import { isAtLeast } from '../../machines/host/programs.ts';
 
 /**
  * Which Vagrant was the first to accept a series of VirtualBox (its VirtualBox provider refuses any other). `checked` says

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { release } from 'node:os';
-import type { Warning } from '../../host/candidates.ts';
+import type { Warning } from '../../machines/host/candidates.ts';
 import { readIfExists } from '../../util/files.ts';
 import { runProgram } from '../../util/run-program.ts';
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { RigError, messageOf } from '../../util/errors.ts';
+import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import type { MachineId } from '../vagrant/hypervisor.ts';
 import type { SnapshotInfo } from './machine-info.ts';
 import { infoOf, knownInfo, powerOff, resume, stateOf, until, whileRefused } from './machines.ts';
@@ -25,7 +25,7 @@ const stateTimeoutMs = 600_000;
 /**
  * Pauses all machines, saves their memory and disks, and resumes those that were running, also after an error.
  * Older snapshots of this name are removed when the new ones are there.
- * @throws RigError when a machine is off
+ * @throws InfrastructureError when a machine is off
  */
 export async function takeSnapshot(
   tools: VirtualBoxTools,
@@ -36,7 +36,7 @@ export async function takeSnapshot(
   for (const { machine, state } of await statesOf(tools, machines)) {
     if (state === 'running') ran.push(machine);
     else if (state !== 'paused')
-      throw new RigError(
+      throw new InfrastructureError(
         `${machine.node.name} is ${state}; a snapshot needs all nodes to be running`,
         'run lab up',
       );
@@ -77,7 +77,7 @@ export async function restoreSnapshot(
 ): Promise<void> {
   const moment = await commonMoment(tools, machines, name);
   if (moment === undefined)
-    throw new RigError(
+    throw new InfrastructureError(
       `${machines.map(({ node }) => node.name).join(', ')} have no common snapshot ${name}`,
       'run lab up to create the cluster again',
     );
@@ -103,7 +103,7 @@ async function bringBack(
       await whileRefused('locked', () => tools.manage(['snapshot', id, 'restore', uuid], stateTimeoutMs));
       const state = await stateOf(tools, id);
       if (state !== 'saved')
-        throw new RigError(
+        throw new InfrastructureError(
           `snapshot ${name} of ${node.name} contains no memory; after the restore, the machine is ${state}`,
         );
     }),
@@ -138,8 +138,8 @@ async function pauseTogether(tools: VirtualBoxTools, machines: readonly MachineI
   }
 }
 
-function notTogether(what: 'pause' | 'resume', apartMs: number): RigError {
-  return new RigError(
+function notTogether(what: 'pause' | 'resume', apartMs: number): InfrastructureError {
+  return new InfrastructureError(
     `VirtualBox took ${(apartMs / 1000).toFixed(1)} s to ${what} all machines; at most ${instantMs / 1000} s is allowed (${attempts} attempts)`,
     'stop other programs on this host, then try again',
   );
@@ -170,7 +170,7 @@ async function take(tools: VirtualBoxTools, id: string, name: string, moment: st
   await tools.manage(words, stateTimeoutMs);
   const { snapshots } = await knownInfo(tools, id);
   if (!snapshots.some((each) => each.name === name && momentOf(each) === moment))
-    throw new RigError(`VirtualBox reported success, but ${id} has no snapshot ${name}`);
+    throw new InfrastructureError(`VirtualBox reported success, but ${id} has no snapshot ${name}`);
 }
 
 /** Removes the picked snapshots of this name. VirtualBox cannot remove one with several children; that one is renamed. */
@@ -190,7 +190,7 @@ async function discard(
       await tools
         .manage(['snapshot', id, 'edit', old.uuid, '--name', `${name}-superseded`])
         .catch((second: unknown) => {
-          throw new RigError(`${reason}; then: ${messageOf(second)}`, undefined, error);
+          throw new InfrastructureError(`${reason}; then: ${messageOf(second)}`, undefined, error);
         });
     }
   }

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, extname, join, posix, win32 } from 'node:path';
-import { isExecutable } from '../../host/programs.ts';
-import { HostError, RigError } from '../../util/errors.ts';
+import { isExecutable } from '../../machines/host/programs.ts';
+import { HostError, InfrastructureError } from '../../util/errors.ts';
 import { runProgram } from '../../util/run-program.ts';
 import { reconnecting, refusalOf } from './refusal.ts';
 
@@ -96,7 +96,7 @@ export function headlessOf(manage: string): string {
 /** Messages must be in English to be recognised; file names stay UTF-8. */
 const plainEnglish = { LC_ALL: 'C.UTF-8', LANG: 'C.UTF-8', LANGUAGE: 'C' };
 
-/** @throws HostError, VBoxManageRefusal; RigError when it does not end in time */
+/** @throws HostError, VBoxManageRefusal; InfrastructureError when it does not end in time */
 export async function runVBoxManage(
   program: string,
   args: readonly string[],
@@ -107,7 +107,10 @@ export async function runVBoxManage(
   if (end.succeeded && !/^VBoxManage(?:\.exe)?: error: /m.test(end.stderr)) return end.stdout;
   const command = `VBoxManage ${args.join(' ')}`;
   if (end.timedOut)
-    throw new RigError(`${command} ${end.how}`, 'end the processes VBoxSVC and VBoxHeadless if they hang');
+    throw new InfrastructureError(
+      `${command} ${end.how}`,
+      'end the processes VBoxSVC and VBoxHeadless if they hang',
+    );
   throw refusalOf(command, `${end.stderr}\n${refusalOnStdout(end.stdout)}`, end.status);
 }
 

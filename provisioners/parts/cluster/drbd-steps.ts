@@ -1,5 +1,5 @@
 import { addressOn, type Topology } from '../../../lab/machines/topology.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { file, run, wait } from '../guest/steps.ts';

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { file, run } from '../guest/steps.ts';

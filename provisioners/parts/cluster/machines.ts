@@ -1,5 +1,5 @@
 import { addressesOf, addressOf, Topology, type Nic, type Node } from '../../../lab/machines/topology.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Service, Volume } from '../../model/cluster-model.ts';

@@ -1,5 +1,5 @@
 import type { Bond, Node } from '../../../lab/machines/topology.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { file, run } from './steps.ts';
 
 export interface BondOptions {

@@ -1,5 +1,5 @@
 import { addressOn, type Topology } from '../../../lab/machines/topology.ts';
-import type { PlanSection } from '../../../lab/plans/plan.ts';
+import type { PlanSection } from '../../../lab/stack/plans/plan.ts';
 import { file, packages, run, wait } from './steps.ts';
 
 /** What chrony.conf(5) has on every node. */

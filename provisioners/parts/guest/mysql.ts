@@ -1,4 +1,4 @@
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { file, packages, startService, wait } from './steps.ts';
 
 export interface MysqlOptions {

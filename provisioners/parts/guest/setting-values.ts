@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { SettingValue } from '../../../lab/plans/plan.ts';
+import type { SettingValue } from '../../../lab/stack/plans/plan.ts';
 import type { Setting } from '../../../lab/stack.ts';
 
 /** Values of settings, from the text of `--set` or from YAML. Every refusal says the rule. */

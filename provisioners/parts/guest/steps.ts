@@ -1,4 +1,4 @@
-import type { FileStep, PlanStep, RunStep, WaitStep } from '../../../lab/plans/plan.ts';
+import type { FileStep, PlanStep, RunStep, WaitStep } from '../../../lab/stack/plans/plan.ts';
 
 /** Steps of a plan from few words. Paths, commands and packages are the stack's own; values in them are validated settings. */
 

@@ -1,5 +1,5 @@
-import { currentSystems } from '../../../lab/platforms/current-systems.ts';
-import type { Platform } from '../../../lab/platforms/platform.ts';
+import { currentSystems } from '../../../lab/machines/platforms/current-systems.ts';
+import type { Platform } from '../../../lab/machines/platforms/platform.ts';
 import { impliedSettings } from '../../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { both, oneOf } from './setting-values.ts';

@@ -1,5 +1,5 @@
 import { serversOf, type Topology } from '../../../lab/machines/topology.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
 import { first, peerOf, servers } from '../cluster/machines.ts';

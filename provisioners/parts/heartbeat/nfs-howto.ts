@@ -1,5 +1,5 @@
 import type { Topology } from '../../../lab/machines/topology.ts';
-import type { PlanSection, PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanSection, PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Setting, Settings } from '../../../lab/stack.ts';
 import { drbdResourceStep, type DrbdOptions } from '../cluster/drbd-steps.ts';
 import { metaDiskMib } from '../cluster/drbd.ts';

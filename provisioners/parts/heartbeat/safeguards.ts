@@ -1,5 +1,5 @@
 import { addressOn, clientsOf, type Topology } from '../../../lab/machines/topology.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { both, flag } from '../guest/setting-values.ts';

@@ -1,4 +1,4 @@
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Advice } from '../../../lab/results/record.ts';
 import type { Budget, Settings, Takeover } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';

@@ -10,7 +10,7 @@ start)
 	say serving
 	;;
 stop)
-	__stop__ || exit 1
+	__stop__
 	say stopped
 	;;
 status)

@@ -1,4 +1,4 @@
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
 import { common, servers } from '../cluster/machines.ts';
@@ -42,13 +42,19 @@ export function unusedNfsUnits(settings: Settings): string[] {
  * /etc/ha.d/resource.d/nfs-kernel-server, which heartbeat finds before the init script of that name. The init script of
  * Debian 12 calls systemctl, whose `status` never prints "running", and whose `stop` leaves statd and nfsdcld running with
  * files open on the replicated file system, so that it cannot be unmounted.
- * @param statdFirst since Linux 6.4, a lockd that stops tells statd to forget its clients, so the next server would not ask them to
+ * @param keepsClients since Linux 6.4, a lockd that stops tells statd to forget its clients, so the next server would not ask them to
  * reclaim their locks
  */
-export function nfsResourceScript(statdFirst = false): string {
-  const stop = [...(statdFirst ? ['rpc-statd.service'] : []), nfsUnits.join(' ')];
+export function nfsResourceScript(keepsClients = false): string {
+  const stop = `systemctl stop ${nfsUnits.join(' ')} || exit 1`;
+  const keeping = [
+    'rm -rf /run/nfs-clients',
+    'cp -a /var/lib/nfs/sm /run/nfs-clients 2>/dev/null',
+    stop,
+    '[ ! -d /run/nfs-clients ] || cp -a /run/nfs-clients/. /var/lib/nfs/sm',
+  ];
   return guestProgram(new URL('nfs-resource.sh', import.meta.url), {
-    stop: stop.map((units) => `systemctl stop ${units}`).join(' && '),
+    stop: keepsClients ? keeping.join('\n\t') : stop,
   });
 }
 

@@ -1,5 +1,5 @@
 // When systemd starts and stops Corosync. Both matter in a cluster that fences.
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { servers } from '../cluster/machines.ts';
 import { both, flag } from '../guest/setting-values.ts';

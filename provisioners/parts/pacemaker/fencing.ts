@@ -1,5 +1,5 @@
-import { fenceAgentPath, fenceDevice } from '../../../lab/fabric/fencing.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import { fenceAgentPath, fenceDevice } from '../../../lab/machines/fabric/fencing.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { textSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
@@ -10,7 +10,7 @@ import type { ClusterConfiguration } from './pacemaker-cib.ts';
 
 /**
  * A fence agent (ClusterLabs, FenceAgentAPI.md): options on standard input, or as arguments when a person runs it. Status 0 is
- * done or on, 2 is off, 1 is an error. Its requests go through a port to the host; lab/fabric/fence-request.ts describes the
+ * done or on, 2 is off, 1 is an error. Its requests go through a port to the host; lab/machines/fabric/fence-request.ts describes the
  * protocol. In Perl, which every system of the articles has.
  */
 export function fenceAgent(): string {

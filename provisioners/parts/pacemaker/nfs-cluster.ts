@@ -1,5 +1,5 @@
 import { addressOn, type Topology } from '../../../lab/machines/topology.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { common, first, second, servers } from '../cluster/machines.ts';

@@ -1,4 +1,4 @@
-import type { RunStep, WaitStep } from '../../../lab/plans/plan.ts';
+import type { RunStep, WaitStep } from '../../../lab/stack/plans/plan.ts';
 import { run, wait } from '../guest/steps.ts';
 import { statusCommand } from './pacemaker-status.ts';
 

@@ -1,5 +1,5 @@
 import { run, wait } from '../guest/steps.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 
 const agents = '/usr/lib/ocf/resource.d';
 

@@ -1,5 +1,5 @@
 import { placeText, valueOf } from '../../../lab/own-cluster/source.ts';
-import type { Hopeless } from '../../../lab/plans/plan.ts';
+import type { Hopeless } from '../../../lab/stack/plans/plan.ts';
 import { parseLog } from '../../../lab/results/log-lines.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { wait } from '../../parts/guest/steps.ts';

@@ -2,7 +2,7 @@ import { dirname } from 'node:path/posix';
 import { wordsOf } from '../../../lab/own-cluster/formats/heartbeat.ts';
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { optionOf, valueOf, type Option } from '../../../lab/own-cluster/source.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';

@@ -7,7 +7,7 @@ import {
   type Option,
   type Source,
 } from '../../../lab/own-cluster/source.ts';
-import type { Hopeless, PlanStep } from '../../../lab/plans/plan.ts';
+import type { Hopeless, PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { Ending } from '../../../lab/results/phases.ts';

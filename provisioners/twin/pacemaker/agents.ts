@@ -86,6 +86,14 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     const removed = removePairs(primitive, (name) => foreign[kind]?.test(name) === true);
     if (removed.length > 0) tell(`the twin does not use your ${removed.join(', ')}.`);
     if (kind === 'mariadb') setPairs(primitive, { datadir: dataFolderOf(layout, resource) });
+    const options = valueOf(params, 'additional_parameters') ?? '';
+    const open = options.replace(/--(?:bind[-_]address=(?:localhost|127\S+)|skip[-_]networking\S*)/g, '');
+    if (open !== options) {
+      setPairs(primitive, { additional_parameters: open });
+      tell(
+        "your database takes no connections from other machines; the twin's does, so that its clients can write.",
+      );
+    }
     if (kind === 'postgresql')
       setPairs(primitive, {
         pgdata: dataFolderOf(layout, resource),

@@ -1,4 +1,4 @@
-import { metaAttributes } from '../../../lab/audit/known-options.ts';
+import { metaAttributes } from '../../../lab/own-cluster/audit/known-options.ts';
 import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import { olderNames, setsOf } from '../../../lab/own-cluster/formats/cib-pairs.ts';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';

@@ -5,7 +5,7 @@ import type { Settings } from '../../../lab/stack.ts';
 import type { FenceDelay } from '../../parts/pacemaker/pacemaker-takeover.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
-import { fenceBehaviourLine } from '../../../lab/fabric/fencing.ts';
+import { fenceBehaviourLine } from '../../../lab/machines/fabric/fencing.ts';
 import { isSbdDevice, sbdOf, watchdogWaitOf } from '../../../lab/own-cluster/fencing.ts';
 import { attribute, descendantsOf } from '../../../lab/own-cluster/tools/element.ts';
 import type { FenceLevel } from '../../../lab/stack/fault-targets.ts';

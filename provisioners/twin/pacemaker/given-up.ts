@@ -1,6 +1,6 @@
 import { resourcesOf, startedBefore } from '../../../lab/own-cluster/resources.ts';
 import { placeText } from '../../../lab/own-cluster/source.ts';
-import type { Hopeless } from '../../../lab/plans/plan.ts';
+import type { Hopeless } from '../../../lab/stack/plans/plan.ts';
 import { statusCommand } from '../../parts/pacemaker/pacemaker-status.ts';
 import { idleCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
 import type { Layout } from '../layout.ts';

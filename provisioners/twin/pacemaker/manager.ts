@@ -1,7 +1,7 @@
 import { dirname } from 'node:path/posix';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
 import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';

@@ -1,6 +1,6 @@
 import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import { optionOf } from '../../../lab/own-cluster/source.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
@@ -45,6 +45,10 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
       run(nodes.slice(0, 1), `Prepare ${path} for SBD`, [
         `sbd -d ${path} -1 ${watchdog} -4 ${numberSetting(settings, 'sbd.msgwait')} create`,
       ]),
+    ),
+    // Servers that start together compete for one slot, and settling that takes longer than the watchdog waits.
+    ...paths.flatMap((path) =>
+      nodes.map((node) => run([node], `Take a slot of ${path}`, [`sbd -d ${path} allocate "$(uname -n)"`])),
     ),
     run(nodes, 'Load the watchdog and enable SBD', [
       'modprobe softdog; echo "modprobe softdog" >>/usr/local/lib/lab/disks.sh',

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { kindOf } from '../../../lab/own-cluster/resources.ts';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { webClients } from '../../parts/web/web-clients.ts';

@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix';
-import type { PlanStep } from '../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { WriterData } from '../../../lab/probe.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import type { Clients, HealthCheck, Service } from '../../model/cluster-model.ts';

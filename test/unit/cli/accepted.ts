@@ -4,20 +4,24 @@ import { Readable } from 'node:stream';
 export async function accepted(argv: readonly string[]): Promise<void> {
   // Imported here for the reason that runLab gives.
   const { createProgram } = await import('../../../lab/cli/program.ts');
-  const { verbs } = await import('../../../lab/cli/verbs.ts');
-  const verb = verbs.find(({ name }) => name === argv[0]);
+  const { knownCommands } = await import('../../../lab/cli/load-commands.ts');
+  const verb = knownCommands.find(({ name }) => name === argv[0]);
   if (verb === undefined) throw new Error(`there is no command ${String(argv[0])}`);
   const program = createProgram();
   const nowhere = { write: () => true } as unknown as NodeJS.WritableStream;
-  (await verb.load())(program, {
-    cwd: '/',
-    env: {},
-    stdin: Readable.from([]),
-    stdout: nowhere,
-    stderr: nowhere,
-    signal: new AbortController().signal,
-    exitWith: () => undefined,
-  });
+  (await verb.load())(
+    program,
+    {
+      cwd: '/',
+      env: {},
+      stdin: Readable.from([]),
+      stdout: nowhere,
+      stderr: nowhere,
+      signal: new AbortController().signal,
+      exitWith: () => undefined,
+    },
+    knownCommands,
+  );
   const ended = { writeErr: () => undefined, outputError: () => undefined };
   program.exitOverride().configureOutput(ended);
   for (const command of program.commands)

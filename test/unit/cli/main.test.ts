@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { verbOf, verbs } from '../../../lab/cli/verbs.ts';
+import { commandNameOf, knownCommands } from '../../../lab/cli/load-commands.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 describe('the command line', () => {
@@ -13,7 +13,7 @@ describe('the command line', () => {
 
   it('has examples in the help of every command', () =>
     inFolder(async (folder) => {
-      for (const { name } of verbs) {
+      for (const { name } of knownCommands) {
         const { code, stdout } = await runLab(folder, [name, '--help']);
         expect(code).to.equal(0);
         expect(stdout).to.match(/Examples:\n {2}\S*.*lab /s);
@@ -24,16 +24,16 @@ describe('the command line', () => {
   it('lists every command in its help', () =>
     inFolder(async (folder) => {
       const { code, stdout, stderr } = await runLab(folder, ['--help']);
-      for (const { name } of verbs) expect(stdout).to.match(new RegExp(`^  ${name} `, 'm'));
+      for (const { name } of knownCommands) expect(stdout).to.match(new RegExp(`^  ${name} `, 'm'));
       expect(stderr).to.equal('');
       expect(code).to.equal(0);
     }));
 
   it('finds the verb behind options that take a value', () => {
-    expect(verbOf(['--name', 'up', 'status'])).to.equal('status');
-    expect(verbOf(['--json', 'list', 'labs'])).to.equal('list');
-    expect(verbOf(['help', 'plan'])).to.equal('plan');
-    expect(verbOf(['--version'])).to.equal(undefined);
+    expect(commandNameOf(['--name', 'up', 'status'])).to.equal('status');
+    expect(commandNameOf(['--json', 'list', 'labs'])).to.equal('list');
+    expect(commandNameOf(['help', 'plan'])).to.equal('plan');
+    expect(commandNameOf(['--version'])).to.equal(undefined);
   });
 });
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { hostClock } from '../../../lab/util/lab-clock.ts';
-import { RigError, TimeoutError } from '../../../lab/util/errors.ts';
+import { InfrastructureError, TimeoutError } from '../../../lab/util/errors.ts';
 import type { Fault, FaultContext } from '../../../lab/fault.ts';
 import { clockJump } from '../../../lab/faults/clock-jump.ts';
 import { diskError } from '../../../lab/faults/disk-error.ts';
@@ -213,7 +213,7 @@ describe('what does not run on a node', () => {
       const { lab, machine } = fakeLab(() => ({ status: 1 }));
       const context = { lab, node: 'nfs02', consoleFromByte: 0, signal: never, tell: () => undefined };
       const refused = await failureOf(fault.inject(context));
-      expect(refused).to.be.instanceOf(RigError);
+      expect(refused).to.be.instanceOf(InfrastructureError);
       expect(refused.message).to.match(/^(?:corosync|heartbeat) is not running on nfs02$/);
       expect(machine('nfs02').executed).to.have.length(1);
     });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { hostClock } from '../../../lab/util/lab-clock.ts';
 import { InterruptedError, TimeoutError } from '../../../lab/util/errors.ts';
-import type { FabricPort } from '../../../lab/fabric/fabric.ts';
+import type { FabricPort } from '../../../lab/machines/fabric/fabric.ts';
 import type { FaultContext } from '../../../lab/fault.ts';
 import { halt, haltProvenWithin } from '../../../lab/faults/halt.ts';
 import type { Lab } from '../../../lab/provider.ts';

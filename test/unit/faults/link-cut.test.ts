@@ -117,9 +117,9 @@ describe('the fault link-cut', () => {
     for (const each of asked) expect(each).to.deep.equal(['nfs01', 'lan']);
   });
 
-  it('names the guests as witnesses where there is no fabric', async () => {
+  it('names the guests as observers where there is no fabric', async () => {
     const { lab } = rig({ lastFramesMs: [hostClock.nowMs() - 5000] });
-    const guests: Lab = { ...lab, network: { ...lab.network, witness: 'guests' } };
+    const guests: Lab = { ...lab, network: { ...lab.network, observer: 'guests' } };
     expect((await cable.proven(contextOf(guests))).proof[1]).to.match(/^the other guests saw no frame/);
   });
 

@@ -3,7 +3,7 @@ import { TimeoutError } from '../../../lab/util/errors.ts';
 import type { Fault, FaultContext } from '../../../lab/fault.ts';
 import { partition } from '../../../lab/faults/partition.ts';
 import { delayed, lossy, throttled } from '../../../lab/faults/slow-link.ts';
-import type { ActiveRule, NetworkRule } from '../../../lab/fabric/network.ts';
+import type { ActiveRule, NetworkRule } from '../../../lab/machines/fabric/network.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { RigError, TimeoutError } from '../../../lab/util/errors.ts';
+import { InfrastructureError, TimeoutError } from '../../../lab/util/errors.ts';
 import { killNow, livingProcess, startQemu, strayProcesses } from '../../../lab/providers/qemu/process.ts';
 import { connectQmp } from '../../../lab/machines/qmp.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -44,7 +44,7 @@ describe('the monitor of a QEMU that emulates no machine', () => {
     expect(version).to.have.property('qemu');
     qmp.close();
     await qmp.ended;
-    expect(await failureOf(qmp.command('query-status'))).to.be.instanceOf(RigError);
+    expect(await failureOf(qmp.command('query-status'))).to.be.instanceOf(InfrastructureError);
   });
 
   it('refuses in its own words', async () => {
@@ -102,13 +102,13 @@ describe('the monitor of a QEMU that emulates no machine', () => {
 
   it('says so when nobody listens', async () => {
     const error = await failureOf(connectQmp(join(folder, 'none.qmp'), 'nfs01'));
-    expect(error).to.be.instanceOf(RigError);
+    expect(error).to.be.instanceOf(InfrastructureError);
     expect(error.message).to.include('ENOENT');
   });
 
   it('is not reached through a QEMU that refuses its arguments, whose words are told', async () => {
     const error = await failureOf(startQemu(['-M', 'no-such-machine'], folder, 'nfs01', {}));
-    expect(error).to.be.instanceOf(RigError);
+    expect(error).to.be.instanceOf(InfrastructureError);
     expect(error.message).to.include('nfs01: QEMU did not start').and.include('unsupported machine type');
   });
 });

@@ -6,7 +6,12 @@ import { PassThrough, Readable } from 'node:stream';
 import { expect } from 'chai';
 import type { ServerChannel } from 'ssh2';
 import { hostClock } from '../../../lab/util/lab-clock.ts';
-import { CommandError, InterruptedError, RigError, TimeoutError } from '../../../lab/util/errors.ts';
+import {
+  CommandError,
+  InterruptedError,
+  InfrastructureError,
+  TimeoutError,
+} from '../../../lab/util/errors.ts';
 import { SshMachine, generateKeyPair } from '../../../lab/machines/ssh.ts';
 import { eventually, failureOf } from '../../fakes/failure.ts';
 import { startSshServer, type SshServer } from '../../fakes/ssh-server.ts';
@@ -166,7 +171,7 @@ describe('SshMachine', () => {
     await eventually('it runs', () => channels.has('is cut'));
     server.cut();
     const error = await running;
-    expect(error).to.be.instanceOf(RigError).and.not.instanceOf(CommandError);
+    expect(error).to.be.instanceOf(InfrastructureError).and.not.instanceOf(CommandError);
     expect(error.message).to.include('connection was lost during "is cut"');
     expect((await server.machine.exec('at once')).stdout).to.equal('quick');
     expect(server.connections).to.equal(before + 1);
@@ -185,7 +190,7 @@ describe('SshMachine', () => {
   it('fails at once for a node that is known to be away', async () => {
     server.machine.setAway('it was halted');
     const error = await failureOf(server.machine.exec('at once'));
-    expect(error).to.be.instanceOf(RigError);
+    expect(error).to.be.instanceOf(InfrastructureError);
     expect(error.message).to.include('it was halted');
     server.machine.setAway(undefined);
     await server.machine.exec('at once');
@@ -196,10 +201,10 @@ describe('SshMachine', () => {
       Promise.resolve({ ...server.endpoint, hostKey: generateKeyPair('other').publicKey }),
     );
     const error = await failureOf(machine.exec('at once'));
-    expect(error).to.be.instanceOf(RigError);
+    expect(error).to.be.instanceOf(InfrastructureError);
     expect(error.message).to.include(`SSH to 127.0.0.1:${server.endpoint.port} failed`);
     const none = new SshMachine('nfs02', () => Promise.resolve({ ...server.endpoint, hostKey: '' }));
-    expect(await failureOf(none.exec('at once'))).to.be.instanceOf(RigError);
+    expect(await failureOf(none.exec('at once'))).to.be.instanceOf(InfrastructureError);
   });
 
   it('learns the key of a new node, as a .pub file has it, and refuses another one from then on', async () => {
@@ -220,7 +225,7 @@ describe('SshMachine', () => {
     const other = new SshMachine('nfs02', () =>
       Promise.resolve({ ...server.endpoint, hostKey: hostKey.slice(0, -4) }),
     );
-    expect(await failureOf(other.exec('at once'))).to.be.instanceOf(RigError);
+    expect(await failureOf(other.exec('at once'))).to.be.instanceOf(InfrastructureError);
   });
 
   it('learns nothing from a port where nobody listens', async () => {
@@ -228,13 +233,13 @@ describe('SshMachine', () => {
     const machine = new SshMachine('nfs02', () =>
       Promise.resolve({ ...server.endpoint, port: 1, hostKey: { learn: (key) => learned.push(key) } }),
     );
-    expect(await failureOf(machine.exec('at once'))).to.be.instanceOf(RigError);
+    expect(await failureOf(machine.exec('at once'))).to.be.instanceOf(InfrastructureError);
     expect(learned).to.deep.equal([]);
   });
 
   it('explains a key that is none, and a port where nobody listens', async () => {
     const noKey = new SshMachine('sv01', () => Promise.resolve({ ...server.endpoint, privateKey: 'no' }));
-    expect(await failureOf(noKey.exec('true'))).to.be.instanceOf(RigError);
+    expect(await failureOf(noKey.exec('true'))).to.be.instanceOf(InfrastructureError);
     const nobody = new SshMachine('sv01', () => Promise.resolve({ ...server.endpoint, port: 1 }));
     const error = await failureOf(nobody.exec('true'));
     expect(error.message).to.include('ECONNREFUSED');
@@ -314,7 +319,7 @@ describe('SshMachine', () => {
     await eventually('it asked where', () => give !== undefined);
     machine.disconnect();
     give?.();
-    expect(await running).to.be.instanceOf(RigError);
+    expect(await running).to.be.instanceOf(InfrastructureError);
     expect(server.connections).to.equal(before);
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { audit } from '../../../lab/audit/audit.ts';
+import { audit } from '../../../lab/own-cluster/audit/audit.ts';
 import { exampleCluster } from '../../fakes/recorded-tools.ts';
 
 const serious = async (...example: Parameters<typeof exampleCluster>) =>

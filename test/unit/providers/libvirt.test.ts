@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { HostError } from '../../../lab/util/errors.ts';
-import { debian12 } from '../../../lab/platforms/debian-12.ts';
+import { debian12 } from '../../../lab/machines/platforms/debian-12.ts';
 import { libvirtProvider } from '../../../lab/providers/libvirt.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeTopology } from '../../fakes/lab.ts';

@@ -5,7 +5,7 @@ import { silent } from '../../../lab/util/progress.ts';
 import type { LabRequest } from '../../../lab/provider.ts';
 import { endEverything, qemuProvider } from '../../../lab/providers/qemu.ts';
 import { runtimeDirectory, runtimeNote, runtimeRoot } from '../../../lab/providers/qemu/paths.ts';
-import { debian12 } from '../../../lab/platforms/debian-12.ts';
+import { debian12 } from '../../../lab/machines/platforms/debian-12.ts';
 import { fakeTopology } from '../../fakes/lab.ts';
 import { newPrivateRuntime, usePrivateRuntime } from '../../private-runtime.ts';
 

@@ -3,9 +3,9 @@ import { cp, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import type { ServerChannel } from 'ssh2';
-import { kernelOfLastStart } from '../../../lab/host/started.ts';
-import { HostError, InterruptedError, RigError } from '../../../lab/util/errors.ts';
-import { debian12 } from '../../../lab/platforms/debian-12.ts';
+import { kernelOfLastStart } from '../../../lab/machines/host/started.ts';
+import { HostError, InterruptedError, InfrastructureError } from '../../../lab/util/errors.ts';
+import { debian12 } from '../../../lab/machines/platforms/debian-12.ts';
 import type { Lab, LabRequest, Provider } from '../../../lab/provider.ts';
 import { runsOnVagrant, vagrantProvider } from '../../../lab/providers/vagrant.ts';
 import { rememberedLabs } from '../../../lab/providers/vagrant/all-labs.ts';
@@ -250,7 +250,7 @@ describe('the provider through Vagrant', () => {
     onRig(async ({ up, knob, directory }) => {
       await knob('without-id', 'nfs01');
       const error = await failureOf(up());
-      expect(error).to.be.instanceOf(RigError);
+      expect(error).to.be.instanceOf(InfrastructureError);
       expect(error.message).to.include(`machines are missing in ${directory}`);
     }),
   );
@@ -260,7 +260,7 @@ describe('the provider through Vagrant', () => {
     onRig(async ({ up, knob, directory }) => {
       await knob('without-ssh', 'nfs01');
       const error = await failureOf(up());
-      expect(error).to.be.instanceOf(RigError);
+      expect(error).to.be.instanceOf(InfrastructureError);
       expect(error.message).to.equal('vagrant ssh-config does not list nfs01');
       expect(existsSync(join(directory, 'vagrant.json'))).to.equal(false);
     }),
@@ -296,7 +296,7 @@ describe('the provider through Vagrant', () => {
     onRig(async ({ up, knob }) => {
       await knob('port', '1');
       const error = await failureOf(up());
-      expect(error).to.be.instanceOf(RigError);
+      expect(error).to.be.instanceOf(InfrastructureError);
       expect(error.message).to.include('ECONNREFUSED').and.not.include('root');
     }),
   );

@@ -6,7 +6,7 @@ import type { Stack } from '../../../lab/stack.ts';
 import { heartbeatLennyVm } from '../../../provisioners/heartbeat-lenny-vm.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
-import { planOf } from '../plans/plan-of.ts';
+import { planOf } from '../stack/plans/plan-of.ts';
 
 function anatomyOf(stack: Stack, changes: Record<string, string> = {}): Anatomy {
   const anatomy = stack.anatomy('current', resolveSettings(stack, 'current', changes));

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
-import { RigError, UsageError } from '../../../lab/util/errors.ts';
-import type { Edition } from '../../../lab/plans/plan.ts';
+import { InfrastructureError, UsageError } from '../../../lab/util/errors.ts';
+import type { Edition } from '../../../lab/stack/plans/plan.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Setting, Settings, Stack } from '../../../lab/stack.ts';
 import { Topology } from '../../../lab/machines/topology.ts';
 import { fakeLab } from '../../fakes/lab.ts';
-import { planOf } from '../plans/plan-of.ts';
+import { planOf } from '../stack/plans/plan-of.ts';
 import { explainsTakeovers } from './explains-takeovers.ts';
 
 /** The values of a setting that has a few words for them, as its own rule tells them; none of one with numbers or texts. */
@@ -88,7 +88,7 @@ export function acceptsEverySetting(stack: Stack): void {
 }
 
 async function findsNothingWell(stack: Stack, values: Settings): Promise<void> {
-  const { lab } = fakeLab(() => Promise.reject(new RigError('no connection')));
+  const { lab } = fakeLab(() => Promise.reject(new InfrastructureError('no connection')));
   const conditions = await stack.health(lab, values, { thorough: true });
   expect(conditions).to.have.length.above(4);
   for (const { what, ok, found } of conditions) {

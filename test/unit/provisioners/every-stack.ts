@@ -3,7 +3,7 @@ import { withImplied } from '../../../lab/results/implied-settings.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Stack } from '../../../lab/stack.ts';
 import { Topology } from '../../../lab/machines/topology.ts';
-import { commandsOf, planOf } from '../plans/plan-of.ts';
+import { commandsOf, planOf } from '../stack/plans/plan-of.ts';
 import { acceptsEverySetting } from './every-setting.ts';
 import { explainsTakeovers } from './explains-takeovers.ts';
 

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
-import type { Plan } from '../../../lab/plans/plan.ts';
+import type { Plan } from '../../../lab/stack/plans/plan.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { heartbeatEtchApache } from '../../../provisioners/heartbeat-etch-apache.ts';
-import { commandsOf, fileOf, planOf } from '../plans/plan-of.ts';
+import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 
 function current(overrides: Record<string, unknown> = {}): Plan {
   return planOf('current', overrides, heartbeatEtchApache);

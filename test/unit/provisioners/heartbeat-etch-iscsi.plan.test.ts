@@ -1,9 +1,9 @@
 import { expect } from 'chai';
-import type { Plan } from '../../../lab/plans/plan.ts';
+import type { Plan } from '../../../lab/stack/plans/plan.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { addressOn } from '../../../lab/machines/topology.ts';
 import { heartbeatEtchIscsi } from '../../../provisioners/heartbeat-etch-iscsi.ts';
-import { commandsOf, fileOf, planOf } from '../plans/plan-of.ts';
+import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 
 function current(overrides: Record<string, unknown> = {}): Plan {
   return planOf('current', overrides, heartbeatEtchIscsi);

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { RigError } from '../../../lab/util/errors.ts';
-import { formatRecord } from '../../../lab/writers/written-records.ts';
+import { InfrastructureError } from '../../../lab/util/errors.ts';
+import { formatRecord } from '../../../lab/run/writers/written-records.ts';
 import type { WriterData } from '../../../lab/probe.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings, Takeover } from '../../../lab/stack.ts';
@@ -98,7 +98,7 @@ function answering(
     machine: (node) => ({
       exec: (command) => {
         const text = texts[node];
-        if (text === undefined) return Promise.reject(new RigError(`${node} does not answer`));
+        if (text === undefined) return Promise.reject(new InfrastructureError(`${node} does not answer`));
         const [session = '', mounts = ''] = text.split('=== mounts');
         const known = { iscsi_session: session, "echo '=== ": text, 'cat /proc/mounts': mounts };
         const stdout =

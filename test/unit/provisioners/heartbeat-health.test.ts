@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { stackNamed } from '../../../lab/cli/registry.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
-import { RigError } from '../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 
 const target = [
@@ -49,7 +49,7 @@ for (const [name, mountPoint] of Object.entries(mountPoints))
     const labOf = (servers: Readonly<Record<string, Record<string, string>>>) => {
       const { lab } = fakeLab((node) => {
         const sections = servers[node];
-        if (sections === undefined) throw new RigError(`${node} does not answer`);
+        if (sections === undefined) throw new InfrastructureError(`${node} does not answer`);
         const text = Object.entries(sections).map(([section, content]) => `=== ${section}\n${content}`);
         return { stdout: `${text.join('\n')}\n` };
       });

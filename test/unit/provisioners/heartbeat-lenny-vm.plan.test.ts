@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import type { Plan } from '../../../lab/plans/plan.ts';
+import type { Plan } from '../../../lab/stack/plans/plan.ts';
 import { heartbeatLennyVm } from '../../../provisioners/heartbeat-lenny-vm.ts';
-import { commandsOf, fileOf, planOf } from '../plans/plan-of.ts';
+import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 
 function current(overrides: Record<string, unknown> = {}): Plan {
   return planOf('current', overrides, heartbeatLennyVm);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { RigError } from '../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings, Takeover } from '../../../lab/stack.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
@@ -74,7 +74,7 @@ function answering(
       exec: (command) => {
         const stdout = node.startsWith('sv') ? client(command) : server(node, command);
         return stdout === undefined
-          ? Promise.reject(new RigError(`${node} does not answer`))
+          ? Promise.reject(new InfrastructureError(`${node} does not answer`))
           : Promise.resolve({ stdout, stderr: '', status: 0 });
       },
     }),

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { Topology } from '../../../lab/machines/topology.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
-import { commandsOf, fileOf, planOf } from '../plans/plan-of.ts';
+import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 
 describe('the plan of heartbeat-sarge', () => {
   for (const edition of heartbeatSarge.editions) {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { cutIntoPhases } from '../../../lab/analysis/cut-into-phases.ts';
-import { RigError } from '../../../lab/util/errors.ts';
+import { cutIntoPhases } from '../../../lab/run/analysis/cut-into-phases.ts';
+import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { problemsOf } from '../../../lab/results/health.ts';
@@ -61,7 +61,7 @@ function answering(answers: Readonly<Record<string, string>>): Reachable {
       exec: () => {
         const stdout = answers[node];
         return stdout === undefined
-          ? Promise.reject(new RigError(`${node} does not answer`))
+          ? Promise.reject(new InfrastructureError(`${node} does not answer`))
           : Promise.resolve({ stdout, stderr: '', status: 0 });
       },
     }),
@@ -484,7 +484,7 @@ describe('reading back', () => {
     const fake = fakeLab((node, command) => {
       if (!command.includes('dmsetup create')) return { stdout: procDrbd('Primary/Secondary', { disks }) };
       return node === unmountable
-        ? Promise.reject(new RigError('the script failed\nmount: structure needs cleaning'))
+        ? Promise.reject(new InfrastructureError('the script failed\nmount: structure needs cleaning'))
         : { stdout: `${Buffer.from(node).toString('base64')}\n` };
     });
     const writer = { client: 'sv01', path: '/data/lab/a', intervalMs: 100, samples: [], ledger: [] };

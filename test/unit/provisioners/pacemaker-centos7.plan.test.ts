@@ -4,7 +4,7 @@ import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { Topology } from '../../../lab/machines/topology.ts';
 import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
 import { leftOpen } from '../../fixtures/xml.ts';
-import { commandsOf, fileOf, planOf } from '../plans/plan-of.ts';
+import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 
 const current = (overrides: Record<string, string> = {}): ReturnType<typeof planOf> =>
   planOf('current', overrides, pacemakerCentos7);

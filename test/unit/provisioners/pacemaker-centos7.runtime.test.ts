@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { RigError } from '../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
@@ -65,7 +65,7 @@ function answering(answers: Readonly<Record<string, string>>): Reachable {
       exec: () => {
         const stdout = answers[node];
         return stdout === undefined
-          ? Promise.reject(new RigError(`${node} does not answer`))
+          ? Promise.reject(new InfrastructureError(`${node} does not answer`))
           : Promise.resolve({ stdout, stderr: '', status: 0 });
       },
     }),

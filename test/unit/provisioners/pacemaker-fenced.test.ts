@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { pacemakerFenced } from '../../fixtures/pacemaker-fenced.ts';
-import { fileOf, planOf } from '../plans/plan-of.ts';
+import { fileOf, planOf } from '../stack/plans/plan-of.ts';
 import { keepsTheContract } from './every-stack.ts';
 
 keepsTheContract(pacemakerFenced);

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { portblockStep } from '../../../provisioners/parts/pacemaker/portblock-agent.ts';
 import { pacemakerNfs } from '../../../provisioners/pacemaker-nfs.ts';
-import { commandsOf, fileOf, planOf } from '../plans/plan-of.ts';
+import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 
 const current = (overrides: Record<string, string> = {}): ReturnType<typeof planOf> =>
   planOf('current', overrides, pacemakerNfs);

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import { RigError } from '../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../lab/util/errors.ts';
 import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { pacemakerNfs } from '../../../provisioners/pacemaker-nfs.ts';
 import { machines } from '../../../provisioners/pacemaker-nfs/layout.ts';
@@ -45,7 +45,7 @@ function answering(answers: Readonly<Record<string, string>>): Reachable {
       exec: () => {
         const stdout = answers[node];
         return stdout === undefined
-          ? Promise.reject(new RigError(`${node} does not answer`))
+          ? Promise.reject(new InfrastructureError(`${node} does not answer`))
           : Promise.resolve({ stdout, stderr: '', status: 0 });
       },
     }),

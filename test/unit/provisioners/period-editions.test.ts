@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { stackNamed } from '../../../lab/cli/registry.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
-import { commandsOf, fileOf, planOf } from '../plans/plan-of.ts';
+import { commandsOf, fileOf, planOf } from '../stack/plans/plan-of.ts';
 
 const period = (stack: string, overrides: Record<string, string> = {}) =>
   planOf('period', overrides, stackNamed(stack));

@@ -6,7 +6,7 @@ import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
 import { groupOrder } from '../../../provisioners/pacemaker-centos7/resources.ts';
 import { pacemakerNfs } from '../../../provisioners/pacemaker-nfs.ts';
-import { planOf } from '../plans/plan-of.ts';
+import { planOf } from '../stack/plans/plan-of.ts';
 
 const on = { recommended: 'on' };
 

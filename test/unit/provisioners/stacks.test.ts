@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { stacks } from '../../../lab/cli/registry.ts';
 import type { Setting } from '../../../lab/stack.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
-import { planOf } from '../plans/plan-of.ts';
+import { planOf } from '../stack/plans/plan-of.ts';
 import { effectless, wordsOf } from './every-setting.ts';
 import { keepsTheContract } from './every-stack.ts';
 

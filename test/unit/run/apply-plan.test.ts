@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect } from 'chai';
 import { InterruptedError, StartError } from '../../../lab/util/errors.ts';
-import type { Plan, PlanStep } from '../../../lab/plans/plan.ts';
+import type { Plan, PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { applyPlan, secretsOf } from '../../../lab/run/apply-plan.ts';
 import { pause } from '../../../lab/util/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { hostClock } from '../../../lab/util/lab-clock.ts';
-import { noNfsLock } from '../../../lab/writers/nfs-lock.ts';
-import { crcOf, formatRecord, payloadOf } from '../../../lab/writers/written-records.ts';
+import { noNfsLock } from '../../../lab/run/writers/nfs-lock.ts';
+import { crcOf, formatRecord, payloadOf } from '../../../lab/run/writers/written-records.ts';
 import type { WriterData } from '../../../lab/probe.ts';
 import { parseRecord } from '../../../lab/results/record.ts';
 import { buildRecord, emptyRecord, type RunMaterial } from '../../../lab/run/build-record.ts';

@@ -62,7 +62,7 @@ async function run(
     noteCrashes: () => {
       if (onConsole) journal.note(onConsole);
     },
-    witnesses: { leave: () => undefined, rejoin: () => Promise.resolve() },
+    observers: { leave: () => undefined, rejoin: () => Promise.resolve() },
     progress: { ...silent, note: (text: string) => notes.push(text) },
   };
   const { stage } = openStage({ ...parts, signal: new AbortController().signal } as unknown as Parameters<

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
-import type { Hopeless, PlanStep } from '../../../lab/plans/plan.ts';
+import type { Hopeless, PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { labDirectory, withLock } from '../../../lab/run/lab-folder.ts';
 import { bringUp } from '../../../lab/run/up.ts';
-import { RigError } from '../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { silent } from '../../../lab/util/progress.ts';
 import { run, wait } from '../../../provisioners/parts/guest/steps.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -55,6 +55,21 @@ describe('a cluster that does not start', () => {
     expect(files.get('last-status.txt')).to.equal(status.stdout);
   });
 
+  it('quotes the last errors of a unit that failed, and not its earlier complaints', async () => {
+    const log = [
+      "14.5+00:00 a sbd[725]:  warning: crm_get_msec: 'no' is not a valid time duration",
+      '15.8+00:00 a sbd[732]:    error: log_assertion_as: Triggered fatal assertion',
+      '19.8+00:00 a sbd[729]:    error: inquisitor_child: SBD: Not enough votes to proceed. Aborting start-up.',
+      "19.9+00:00 a systemd[1]: sbd.service: Failed with result 'exit-code'.",
+    ].map((line) => `2035-01-01T00:00:${line}\n`);
+    expect((await start(serviceRuns(undefined, 20), logging(log.join('')))).lines.slice(1, -1)).to.deep.equal(
+      [
+        'nfs01 logged: sbd: inquisitor_child: SBD: Not enough votes to proceed. Aborting start-up.',
+        "nfs01 logged: systemd: sbd.service: Failed with result 'exit-code'.",
+      ],
+    );
+  });
+
   it('names no cause if the logs are those of a healthy start', async () => {
     const healthy = noFsid.slice(0, noFsid.lastIndexOf('\n', noFsid.indexOf('exportfs(share)')));
     expect((await start(serviceRuns(undefined, 20), logging(healthy))).lines.slice(0, 2)).to.deep.equal([
@@ -94,7 +109,7 @@ describe('a cluster that does not start', () => {
   it('quotes the logs also if a server is reset during a command', async () => {
     const { lines } = await start(run(['nfs01'], 'Load it', ['load']), (node, command, options) =>
       command === 'sh -e -s'
-        ? Promise.reject(new RigError('the connection was lost'))
+        ? Promise.reject(new InfrastructureError('the connection was lost'))
         : logging(noFsid)(node, command, options),
     );
     expect(lines.slice(1, 3)).to.deep.equal([
@@ -109,7 +124,7 @@ describe('a cluster that does not start', () => {
     return (node, command, { onOutput }) => {
       if (command.includes('uptime')) return { stdout: node === 'nfs01' && ++boots <= times ? '0.0' : '999' };
       if (command.includes('tail -n') && node === 'nfs01') onOutput?.('stdout', Buffer.from(`\n${noFsid}`));
-      if (command === 'sh -s' && boots <= times) throw new RigError('the connection was lost');
+      if (command === 'sh -s' && boots <= times) throw new InfrastructureError('the connection was lost');
       return {};
     };
   };

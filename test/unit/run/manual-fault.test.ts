@@ -89,7 +89,7 @@ describe('a fault that is injected by hand', () => {
     const heard = [null, null, 1000];
     const network: Lab['network'] = {
       ...lab.network,
-      witness: 'guests',
+      observer: 'guests',
       lastFrameFromMs: () => {
         life.push('listen');
         return Promise.resolve(heard.shift() ?? null);

@@ -3,18 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { drawn } from '../../../lab/util/seeded-random.ts';
-import { HostError, InterruptedError, RigError } from '../../../lab/util/errors.ts';
+import { HostError, InterruptedError, InfrastructureError } from '../../../lab/util/errors.ts';
 import type { Fault } from '../../../lab/fault.ts';
 import { isDirty, labDirectory, readDescription, withLock } from '../../../lab/run/lab-folder.ts';
-import { noNfsLock } from '../../../lab/writers/nfs-lock.ts';
+import { noNfsLock } from '../../../lab/run/writers/nfs-lock.ts';
 import type { Provider } from '../../../lab/provider.ts';
 import type { Repeat } from '../../../lab/run/fault-delay.ts';
 import { runOnLab } from '../../../lab/run/scenario-run.ts';
 import type { ScenarioOptions } from '../../../lab/run/scenario-run.ts';
 import type { Scenario } from '../../../lab/scenario.ts';
 import type { Stack } from '../../../lab/stack.ts';
-import { openStore } from '../../../lab/store/open-store.ts';
-import { readRecordFile } from '../../../lab/store/record-files.ts';
+import { openStore } from '../../../lab/results/store/open-store.ts';
+import { readRecordFile } from '../../../lab/results/store/record-files.ts';
 import { hasHostWork } from '../../../lab/util/lab-clock.ts';
 import { pause } from '../../../lab/util/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -357,17 +357,19 @@ describe('a run of a scenario', () => {
     const { run } = rig({
       shell: (node, command) =>
         node === 'nfs01' && command.includes('tail')
-          ? Promise.reject(new RigError('no route'))
+          ? Promise.reject(new InfrastructureError('no route'))
           : { stdout: 'a log' },
     });
-    const { record, directory } = await run(scenario(() => Promise.reject(new RigError('it broke'))));
+    const { record, directory } = await run(
+      scenario(() => Promise.reject(new InfrastructureError('it broke'))),
+    );
     expect(record.broken).to.equal('it broke');
     expect(readFileSync(join(directory, 'nodes/nfs02/ha-log'), 'utf8')).to.equal('a log');
     expect(readFileSync(join(directory, 'nodes/nfs01/ha-log'), 'utf8')).to.include('no route');
   });
 
   it('is unknown when the lab does not come up, but a host that cannot do it is an error', async () => {
-    const broken = rig({ provider: { up: () => Promise.reject(new RigError('no boot')) } });
+    const broken = rig({ provider: { up: () => Promise.reject(new InfrastructureError('no boot')) } });
     const { record } = await broken.run(scenario(() => Promise.resolve()));
     expect(record.verdict).to.equal('unknown');
     expect(record.broken).to.include('did not come up: no boot');
@@ -393,11 +395,11 @@ describe('a run of a scenario', () => {
     expect(readFileSync(join(directory, 'nodes/nfs02/ha-log'), 'utf8')).to.equal('a log');
   });
 
-  it('ends what it began when its witnesses cannot be started', async () => {
+  it('ends what it began when its observers cannot be started', async () => {
     const { run, fake } = rig({
       stack: {
         monitors: () => {
-          throw new RigError('no monitors');
+          throw new InfrastructureError('no monitors');
         },
       },
     });

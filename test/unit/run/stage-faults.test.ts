@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { hostClock } from '../../../lab/util/lab-clock.ts';
-import { RigError, TimeoutError, UsageError } from '../../../lab/util/errors.ts';
+import { InfrastructureError, TimeoutError, UsageError } from '../../../lab/util/errors.ts';
 import type { Lab } from '../../../lab/provider.ts';
 import { pause } from '../../../lab/util/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -82,7 +82,7 @@ describe('the faults of the stage', () => {
       rebooted: { ended: () => Promise.resolve('it rebooted') },
       fenced: { liftedByCluster: () => Promise.resolve('it was fenced') },
       active: { ended: () => Promise.resolve(undefined) },
-      silent: { ended: () => Promise.reject(new RigError('no answer')) },
+      silent: { ended: () => Promise.reject(new InfrastructureError('no answer')) },
       unknown: {},
     };
     for (const [name, end] of Object.entries(ends)) await stage.inject(toldFault(name, told, end), 'nfs01');
@@ -101,7 +101,7 @@ describe('the faults of the stage', () => {
     const stubborn = toldFault('b', told, {
       heal: () => {
         told.push('heal b');
-        return Promise.reject(new RigError('no power'));
+        return Promise.reject(new InfrastructureError('no power'));
       },
     });
     for (const [fault, node] of [
@@ -138,9 +138,9 @@ describe('the faults of the stage', () => {
   it('heals a fault whose injection failed halfway, and one that was never proven', async () => {
     const told: string[] = [];
     const { stage, result, healAll } = await rig();
-    const halfway = toldFault('a', told, { inject: () => Promise.reject(new RigError('lost')) });
+    const halfway = toldFault('a', told, { inject: () => Promise.reject(new InfrastructureError('lost')) });
     const unproven = toldFault('b', told, { proven: () => Promise.reject(new TimeoutError('it', 1, 'no')) });
-    expect(await failureOf(stage.inject(halfway, 'nfs01'))).to.be.instanceOf(RigError);
+    expect(await failureOf(stage.inject(halfway, 'nfs01'))).to.be.instanceOf(InfrastructureError);
     expect(await failureOf(stage.inject(unproven, 'nfs02'))).to.be.instanceOf(TimeoutError);
     await healAll();
     expect(told).to.deep.equal(['inject b', 'heal b', 'heal a']);
@@ -198,7 +198,7 @@ describe('the faults of the stage', () => {
 
   it('does not call a fault lifted that cannot be healed', async () => {
     const { stage, kinds } = await rig();
-    const fault = toldFault('link-cut', [], { heal: () => Promise.reject(new RigError('stuck')) });
+    const fault = toldFault('link-cut', [], { heal: () => Promise.reject(new InfrastructureError('stuck')) });
     await stage.inject(fault, 'nfs01');
     expect((await failureOf(stage.heal(fault, 'nfs01'))).message).to.equal('stuck');
     expect(kinds()).not.to.include('fault-lifted');
@@ -258,7 +258,7 @@ describe('the faults of the stage', () => {
     await fabric.stage.inject(toldFault('halt', []), 'nfs01');
     expect(fabric.sources('node-lost')).to.deep.equal(['fabric']);
     const { lab } = fakeLab();
-    const guests = await rig({}, {}, { lab: { ...lab, network: { ...lab.network, witness: 'guests' } } });
+    const guests = await rig({}, {}, { lab: { ...lab, network: { ...lab.network, observer: 'guests' } } });
     await guests.stage.inject(toldFault('halt', []), 'nfs01');
     expect(guests.sources('node-lost')).to.deep.equal(['capture']);
   });

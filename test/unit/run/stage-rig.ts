@@ -37,14 +37,14 @@ export async function rig(
   const controller = new AbortController();
   const journal = startJournal();
   const watched: string[] = [];
-  const witnesses = {
+  const observers = {
     leave: (node: string) => watched.push(`leave ${node}`),
     rejoin: (node: string) => Promise.resolve(void watched.push(`rejoin ${node}`)),
     stop: () => Promise.resolve(),
   };
   const progress = heardProgress();
   const writers = [await fakeWriters(writer).startWriter(lab, 'sv01', spec.stack.workload({}), 0)];
-  const opened = openStage({ spec, lab, journal, witnesses, writers, progress, signal: controller.signal });
+  const opened = openStage({ spec, lab, journal, observers, writers, progress, signal: controller.signal });
   return {
     ...opened,
     controller,

@@ -3,7 +3,7 @@ import {
   ClientsBlockedError,
   InterruptedError,
   NotRecoveredError,
-  RigError,
+  InfrastructureError,
 } from '../../../lab/util/errors.ts';
 import type { OpenStage } from '../../../lab/run/stage.ts';
 import type { Stack } from '../../../lab/stack.ts';
@@ -140,7 +140,7 @@ describe('the stage', () => {
     const { stage, result, kinds } = await rig();
     await failureOf(
       stage.window({ name: 'failover', title: 'it', from: 'nfs01', cause: 'node-lost' }, () =>
-        Promise.reject(new RigError('x')),
+        Promise.reject(new InfrastructureError('x')),
       ),
     );
     expect(result.windows[0]?.endMs).to.be.at.least(result.windows[0]?.startMs ?? Infinity);
@@ -174,7 +174,7 @@ describe('the stage', () => {
   });
 
   it('gives clients that had their time in a window no more of it, nor those of a rig that broke', async () => {
-    for (const error of [new ClientsBlockedError('nobody writes'), new RigError('qemu is gone')])
+    for (const error of [new ClientsBlockedError('nobody writes'), new InfrastructureError('qemu is gone')])
       expect(await windowWith(error, true)).to.deep.equal({ thrown: error, waits: 0 });
   });
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { HostError, InterruptedError, RigError, UsageError } from '../../../lab/util/errors.ts';
+import { HostError, InterruptedError, InfrastructureError, UsageError } from '../../../lab/util/errors.ts';
 import {
   isDirty,
   labDirectory,
@@ -108,7 +108,9 @@ describe('bringing a lab up', () => {
     const none = await rig();
     expect((await none.up()).how).to.equal('provisioned');
     expect(none.asked).to.deep.equal(['attach', 'restore', 'destroy', 'up']);
-    const unfit = await rig({ provider: { restore: () => Promise.reject(new RigError('bad section')) } });
+    const unfit = await rig({
+      provider: { restore: () => Promise.reject(new InfrastructureError('bad section')) },
+    });
     expect((await unfit.up()).how).to.equal('provisioned');
     expect(unfit.progress.notes.join()).to.include('bad section');
     expect((await readDescription(unfit.directory))?.snapshot).to.equal('healthy');
@@ -117,7 +119,7 @@ describe('bringing a lab up', () => {
   it('restores it once more when a machine dies meanwhile', async () => {
     let tries = 0;
     const restore = () =>
-      ++tries === 1 ? Promise.reject(new RigError('nfs01 ended')) : Promise.resolve(lab());
+      ++tries === 1 ? Promise.reject(new InfrastructureError('nfs01 ended')) : Promise.resolve(lab());
     const unlucky = await rig({ provider: { restore } });
     expect((await unlucky.up({ pristine: true })).how).to.equal('restored');
     expect(unlucky.asked).to.deep.equal(['restore', 'restore']);
@@ -152,12 +154,12 @@ describe('bringing a lab up', () => {
       provider: {
         restore: () => {
           controller.abort();
-          return Promise.reject(new RigError('torn'));
+          return Promise.reject(new InfrastructureError('torn'));
         },
       },
     });
     expect(await failureOf(bringUp(interrupted.spec, heardProgress(), controller.signal))).to.be.instanceOf(
-      RigError,
+      InfrastructureError,
     );
     expect(interrupted.asked).not.to.include('up');
   });
@@ -171,7 +173,7 @@ describe('bringing a lab up', () => {
   ][] = [
     [
       'the machines do not start',
-      () => ({ provider: { up: () => Promise.reject(new RigError('no boot')) } }),
+      () => ({ provider: { up: () => Promise.reject(new InfrastructureError('no boot')) } }),
     ],
     [
       'it is interrupted',
@@ -206,7 +208,7 @@ describe('bringing a lab up', () => {
         }),
       });
       const error = await failureOf(bringUp(opened.spec, heardProgress(), controller.signal));
-      expect(error).to.be.instanceOf(what === 'it is interrupted' ? InterruptedError : RigError);
+      expect(error).to.be.instanceOf(what === 'it is interrupted' ? InterruptedError : InfrastructureError);
       expect(opened.asked).to.deep.equal(['destroy', 'up', 'purge']);
       expect(await readDescription(opened.directory)).to.equal(undefined);
     });
@@ -336,7 +338,9 @@ describe('bringing a lab up', () => {
     const unknown = await rig({ known: false });
     expect(await failureOf(attachTo(unknown.spec, unknown.controller.signal))).to.be.instanceOf(UsageError);
     const stopped = await rig();
-    expect(await failureOf(attachTo(stopped.spec, stopped.controller.signal))).to.be.instanceOf(RigError);
+    expect(await failureOf(attachTo(stopped.spec, stopped.controller.signal))).to.be.instanceOf(
+      InfrastructureError,
+    );
   });
 });
 

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { expect } from 'chai';
-import type { Sighting } from '../../../lab/fabric/sighting.ts';
+import type { NetworkEvent } from '../../../lab/machines/fabric/network-event.ts';
 import { startJournal } from '../../../lab/run/journal.ts';
 import { parsePace, startWatchdogs, watchdogCommand } from '../../../lab/run/watchdogs.ts';
 import { eventually } from '../../fakes/failure.ts';
@@ -9,11 +9,11 @@ import { fakeLab, type FakeLab } from '../../fakes/lab.ts';
 /** The watchdogs of a lab in memory, and a way to let its fabric say how it fares. */
 async function rig(change: (fake: FakeLab) => void = () => undefined) {
   const fake = fakeLab();
-  let tell: (sighting: Sighting) => void = () => undefined;
+  let tell: (networkEvent: NetworkEvent) => void = () => undefined;
   const { fabric } = fake.lab;
   if (fabric === undefined) throw new Error('no fabric');
-  fabric.observe = (_filter, onSighting) => {
-    tell = onSighting;
+  fabric.observe = (_filter, onNetworkEvent) => {
+    tell = onNetworkEvent;
     return Promise.resolve({ stop: () => Promise.resolve() });
   };
   change(fake);

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { scenarioNamed } from '../../../lab/cli/registry.ts';
 import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
-import { initialState } from '../../../lab/state/cluster-state.ts';
-import { nextState } from '../../../lab/state/next-state.ts';
+import { initialState } from '../../../lab/results/state/cluster-state.ts';
+import { nextState } from '../../../lab/results/state/next-state.ts';
 import { drbd, healthy } from '../../fakes/cluster-events.ts';
 import { fakeAnatomy, fakeStage } from '../../fakes/stage.ts';
 

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
 import { scenarios, stacks } from '../../../lab/cli/registry.ts';
-import { RigError } from '../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeStack } from '../../fakes/stack.ts';
@@ -62,8 +62,8 @@ for (const scenario of scenarios)
 
     it('asks nothing more of a cluster whose fault was not proven, or that did not obey', async () => {
       const { stage, calls } = fakeStage({
-        inject: () => Promise.reject(new RigError('it did not bite')),
-        order: () => Promise.reject(new RigError('it did not obey')),
+        inject: () => Promise.reject(new InfrastructureError('it did not bite')),
+        order: () => Promise.reject(new InfrastructureError('it did not obey')),
       });
       expect((await failureOf(scenario.run(stage))).message).to.match(/^it did not/);
       expect(calls.at(-1)).to.match(/^window/);

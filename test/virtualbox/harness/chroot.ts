@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
-import { cacheFolder } from '../../../lab/host/folders.ts';
+import { cacheFolder } from '../../../lab/machines/host/folders.ts';
 import { Unavailable } from './unavailable.ts';
 
 const suite = 'sid';

@@ -1,7 +1,7 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { findProgram } from '../../../lab/host/programs.ts';
+import { findProgram } from '../../../lab/machines/host/programs.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { makeMachine, type MachinePlace } from './machine.ts';
 

@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { openGate } from '../../../fabric/time/gate.ts';
+import { openGate } from '../../../machines/fabric/time/gate.ts';
 import { HostError, messageOf } from '../../../util/errors.ts';
 import { lastLines, runProgram } from '../../../util/run-program.ts';
 import { clockArguments, escape } from '../arguments.ts';
 import { makePrivate, runtimeRoot } from '../paths.ts';
-import { qemuProgram } from '../versions.ts';
+import { qemuProgram } from '../../../machines/host/qemu-versions.ts';
 import { gateEnvironment, gatePlugin, pluginFolder } from './plugin.ts';
 import { diskSlot, probeFirmware, statusAt } from './probe-guest.ts';
 

@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { parse } from 'node:path';
-import { fenceAgentPath, fenceDevice, type Fencing } from '../../../fabric/fencing.ts';
-import type { Sighting } from '../../../fabric/sighting.ts';
+import { fenceAgentPath, fenceDevice, type Fencing } from '../../../machines/fabric/fencing.ts';
+import type { NetworkEvent } from '../../../machines/fabric/network-event.ts';
 import type { Machine } from '../../../machines/machine.ts';
-import { RigError, TimeoutError } from '../../../util/errors.ts';
+import { InfrastructureError, TimeoutError } from '../../../util/errors.ts';
 import { lockPurpose } from '../../../util/file-lock.ts';
 import { replaceFile } from '../../../util/files.ts';
 import { nodeArguments } from '../../../util/node-arguments.ts';
@@ -75,7 +75,7 @@ async function until(
     { timeoutMs: 120_000, everyMs: 200, signal },
   ).catch((error: unknown) => {
     if (!(error instanceof TimeoutError)) throw error;
-    throw new RigError(error.message, `see ${fencingFiles(directory).log}`, error);
+    throw new InfrastructureError(error.message, `see ${fencingFiles(directory).log}`, error);
   });
 }
 
@@ -95,7 +95,7 @@ export async function isFencedOff(directory: string, node: string): Promise<bool
 /** Reports requests for fencing and their outcomes from now on. */
 export async function watchFencing(
   directory: string,
-  report: (sighting: Sighting) => void,
+  report: (networkEvent: NetworkEvent) => void,
 ): Promise<{ stop(): Promise<void> }> {
   let seen = (await readFenceEvents(directory)).length;
   let reading = Promise.resolve();

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { fencingSchema } from '../../../fabric/fencing.ts';
-import { sightingSchema } from '../../../fabric/sighting.ts';
+import { fencingSchema } from '../../../machines/fabric/fencing.ts';
+import { networkEventSchema } from '../../../machines/fabric/network-event.ts';
 
 /** Returns the files through which `lab` and the fence server of a cluster talk. The folder exists if the cluster fences. */
 export function fencingFiles(
@@ -37,7 +37,7 @@ export const FenceOrder = z.strictObject({
 export type FenceOrder = z.infer<typeof FenceOrder>;
 
 /** A line of the events. One that reports a change of power also has the result. */
-const FenceEvent = z.strictObject({ sighting: sightingSchema, result: fencingSchema.optional() });
+const FenceEvent = z.strictObject({ sighting: networkEventSchema, result: fencingSchema.optional() });
 export type FenceEvent = z.infer<typeof FenceEvent>;
 
 /** Returns the events since the fence server started, without a line that it is still writing. */

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { createFenceRoom, type PressPower } from '../../../fabric/fence-channel.ts';
-import { fenceDevice } from '../../../fabric/fencing.ts';
-import { RigError, messageOf } from '../../../util/errors.ts';
+import { createFenceRoom, type PressPower } from '../../../machines/fabric/fence-channel.ts';
+import { fenceDevice } from '../../../machines/fabric/fencing.ts';
+import { InfrastructureError, messageOf } from '../../../util/errors.ts';
 import { hostClock } from '../../../util/lab-clock.ts';
 import { pause } from '../../../util/wait.ts';
 import type { Hypervisor } from '../hypervisor.ts';
@@ -55,7 +55,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     if (action === 'status') return { state: wasOn ? 'on' : 'off', atMs: hostClock.nowMs() };
     // As under qemu, fencing does not give power to a machine that a fault or a person has switched off.
     if (!wasOn && !switchedOff.has(node)) {
-      if (action === 'on') throw new RigError(`${node} was not switched off by fencing`);
+      if (action === 'on') throw new InfrastructureError(`${node} was not switched off by fencing`);
       return { state: 'off', atMs: hostClock.nowMs() };
     }
     // VirtualBox refuses to reset a paused machine, and it must not run again before its reset.
@@ -76,9 +76,9 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     log,
     press,
   );
-  room.watch((sighting) => {
-    const result = room.fencings().find(({ node }) => node === sighting.target);
-    record({ sighting, ...(sighting.outcome === 'done' && { result }) });
+  room.watch((networkEvent) => {
+    const result = room.fencings().find(({ node }) => node === networkEvent.target);
+    record({ sighting: networkEvent, ...(networkEvent.outcome === 'done' && { result }) });
   });
 
   const serveOnce = async (each: Server): Promise<void> => {

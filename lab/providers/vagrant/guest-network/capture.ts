@@ -1,4 +1,4 @@
-import { HostError, RigError, messageOf } from '../../../util/errors.ts';
+import { HostError, InfrastructureError, messageOf } from '../../../util/errors.ts';
 import type { Machine, RunningCommand } from '../../../machines/machine.ts';
 import { guestProgram, perlCommand } from '../../../util/guest-program.ts';
 import { pause, within } from '../../../util/wait.ts';
@@ -113,7 +113,9 @@ async function openStream(
         `${machine.name}: ${begun === 127 ? 'perl' : 'tcpdump'} is not installed, but lab needs it to observe the network`,
         'use a box that has it',
       );
-    throw new RigError(`cannot listen: ${lastWords === '' ? `status ${String(begun)}` : lastWords}`);
+    throw new InfrastructureError(
+      `cannot listen: ${lastWords === '' ? `status ${String(begun)}` : lastWords}`,
+    );
   } catch (error) {
     await running.stop(stopWithinMs);
     throw error;

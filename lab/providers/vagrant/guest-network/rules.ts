@@ -1,10 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import pRetry from 'p-retry';
-import { CommandError, HostError, RigError, UsageError, messageOf } from '../../../util/errors.ts';
+import { CommandError, HostError, InfrastructureError, UsageError, messageOf } from '../../../util/errors.ts';
 import type { ExecResult, Machine } from '../../../machines/machine.ts';
 import { guestProgram } from '../../../util/guest-program.ts';
 import { didYouMean } from '../../../util/did-you-mean.ts';
-import { ruleSchema, type ActiveRule, type LabNetwork, type NetworkRule } from '../../../fabric/network.ts';
+import {
+  ruleSchema,
+  type ActiveRule,
+  type LabNetwork,
+  type NetworkRule,
+} from '../../../machines/fabric/network.ts';
 import { shellQuote } from '../../../util/shell-quote.ts';
 import { complaints } from '../../../util/strict-schema.ts';
 import type { Node } from '../../../machines/topology.ts';
@@ -109,7 +114,7 @@ export function guestRules(
       await removeRule(id).catch(() => undefined);
       const refused = failures.find((error) => error instanceof HostError);
       if (refused !== undefined) throw refused;
-      throw new RigError(
+      throw new InfrastructureError(
         `cannot apply the network rule: ${failures.map(messageOf).join('; ')}`,
         'if some nodes are down, apply the rule to a single receiver',
         failures[0],
@@ -209,7 +214,7 @@ function figuresOf(effect: NetworkRule['effect']): [number, number] {
   }
 }
 
-/** What a node printed for `list`. @throws RigError for what is no rule */
+/** What a node printed for `list`. @throws InfrastructureError for what is no rule */
 export function parseList(stdout: string): ActiveRule[] {
   return stdout
     .split('\n')
@@ -223,7 +228,7 @@ export function parseList(stdout: string): ActiveRule[] {
       } catch {
         // Reported below.
       }
-      throw new RigError(`a node reported an invalid rule: ${line.slice(0, 200)}`);
+      throw new InfrastructureError(`a node reported an invalid rule: ${line.slice(0, 200)}`);
     });
 }
 

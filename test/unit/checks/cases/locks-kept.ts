@@ -1,4 +1,4 @@
-import { judgeLock, noNfsLock } from '../../../../lab/writers/nfs-lock.ts';
+import { judgeLock, noNfsLock } from '../../../../lab/run/writers/nfs-lock.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { lockFacts } from '../../../fixtures/lock.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';

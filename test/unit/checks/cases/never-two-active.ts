@@ -139,7 +139,7 @@ export const cases: CheckCases = {
       record: exampleRecord({ events: [monitorEnded('nfs02')] }),
     },
     {
-      what: 'sightings that were missed',
+      what: 'network events that were missed',
       record: exampleRecord({
         events: [
           {
@@ -147,7 +147,7 @@ export const cases: CheckCases = {
             uncertaintyMs: 0,
             source: 'fabric',
             kind: 'sightings-missed',
-            text: '12 sightings were discarded',
+            text: '12 network events were discarded',
           },
         ],
       }),

@@ -1,5 +1,5 @@
 import type { RunRecord } from '../../../../lab/results/record.ts';
-import { noNfsLock } from '../../../../lab/writers/nfs-lock.ts';
+import { noNfsLock } from '../../../../lab/run/writers/nfs-lock.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import type { CheckCases } from '../check-cases.ts';
 

@@ -4,7 +4,7 @@ import { askedProvider } from '../../../../lab/cli/labs/provider-choice.ts';
 import { openProvider } from '../../../../lab/cli/registry.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { failureOf } from '../../../fakes/failure.ts';
-import { bestProvider, type Candidate } from '../../../../lab/host/candidates.ts';
+import { bestProvider, type Candidate } from '../../../../lab/machines/host/candidates.ts';
 import { withPrograms } from '../../providers/vagrant/fake-programs.ts';
 
 describe('the provider that is asked for', () => {

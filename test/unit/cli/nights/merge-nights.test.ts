@@ -4,11 +4,11 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { CliContext } from '../../../../lab/cli/context.ts';
 import { finishNight, mergeAndPrint } from '../../../../lab/cli/nights/print-night.ts';
-import type { MergeRequest } from '../../../../lab/nightly/conclude-night.ts';
-import { keepJudgement } from '../../../../lab/judgement/read-nights.ts';
+import type { MergeRequest } from '../../../../lab/campaigns/nightly/conclude-night.ts';
+import { keepJudgement } from '../../../../lab/campaigns/nightly/regressions/read-nights.ts';
 import type { GlobalOptions } from '../../../../lab/cli/program.ts';
 import { Rules, type Judgement } from '../../../../lab/results/judgement.ts';
-import { readNights } from '../../../../lab/store/night-files.ts';
+import { readNights } from '../../../../lab/results/store/night-files.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import {
   keepNightText,

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { stripVTControlCharacters } from 'node:util';
 import { matrixLines, nightView } from '../../../../lab/cli/nights/night-view.ts';
-import type { AttemptResult } from '../../../../lab/nightly/engine.ts';
+import type { AttemptResult } from '../../../../lab/campaigns/nightly/engine.ts';
 import { exampleCell, exampleNight, tasksOf } from '../../../fixtures/night-plans.ts';
 import { expectGolden } from '../../../golden.ts';
 import { collector } from '../run-lab.ts';

@@ -4,10 +4,10 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import type { CliContext } from '../../../../lab/cli/context.ts';
 import { finishNight, nightParts, type NightParts } from '../../../../lab/cli/nights/print-night.ts';
-import type { FinishRequest, FinishedNight } from '../../../../lab/nightly/conclude-night.ts';
+import type { FinishRequest, FinishedNight } from '../../../../lab/campaigns/nightly/conclude-night.ts';
 import type { GlobalOptions } from '../../../../lab/cli/program.ts';
 import { Rules } from '../../../../lab/results/judgement.ts';
-import { keepNight } from '../../../../lab/store/night-files.ts';
+import { keepNight } from '../../../../lab/results/store/night-files.ts';
 import type { NightDocument } from '../../../../reports/night/json.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { keepNightText, keepWhole, nightOf, type NightRun } from '../../../fixtures/night-folders.ts';

@@ -7,7 +7,7 @@ import { failedBatches, newestSeries, repeatCommand } from '../../../../lab/cli/
 import type { CliContext } from '../../../../lab/cli/context.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
-import { openStore } from '../../../../lab/store/open-store.ts';
+import { openStore } from '../../../../lab/results/store/open-store.ts';
 import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
 import { exampleSummary, smallRecord } from '../../../fixtures/runs.ts';
 import { collector, inFolder, runLab } from '../run-lab.ts';

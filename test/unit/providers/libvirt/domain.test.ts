@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { RigError } from '../../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../../lab/util/errors.ts';
 import { parseDomain } from '../../../../lab/providers/libvirt/domain.ts';
 
 const nic = (mac: string, more = ''): string =>
@@ -56,6 +56,6 @@ describe('the definition of a domain of libvirt', () => {
   ];
   for (const [what, text] of unfit)
     it(`is refused when it is ${what}`, () => {
-      expect(() => parseDomain(text)).to.throw(RigError, /definition of a libvirt domain/);
+      expect(() => parseDomain(text)).to.throw(InfrastructureError, /definition of a libvirt domain/);
     });
 });

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { RigError } from '../../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../../lab/util/errors.ts';
 import type { MachineId } from '../../../../lab/providers/vagrant/hypervisor.ts';
 
 interface FakeDomain {
@@ -43,7 +43,7 @@ export class FakeVirsh {
 
   domain(id: string): FakeDomain {
     const found = this.domains.get(id);
-    if (found === undefined) throw new RigError(`failed to get domain '${id}'`);
+    if (found === undefined) throw new InfrastructureError(`failed to get domain '${id}'`);
     return found;
   }
 
@@ -54,7 +54,7 @@ export class FakeVirsh {
     await this.before(command);
     const refusal = [...this.refusals].find(([start]) => command.startsWith(start))?.[1];
     if (refusal instanceof Error) throw refusal;
-    if (refusal !== undefined) throw new RigError(`virsh ${command}: ${refusal}`);
+    if (refusal !== undefined) throw new InfrastructureError(`virsh ${command}: ${refusal}`);
     return this.#answer(args);
   };
 
@@ -67,17 +67,17 @@ export class FakeVirsh {
       case 'domstate':
         return `${domain.state}\n`;
       case 'destroy':
-        if (isOff) throw new RigError('domain is not running');
+        if (isOff) throw new InfrastructureError('domain is not running');
         domain.state = 'shut off';
         return '';
       case 'start':
-        if (!isOff) throw new RigError('Domain is already active');
+        if (!isOff) throw new InfrastructureError('Domain is already active');
         Object.assign(domain, { state: 'running', live: [...domain.config] });
         return '';
       case 'suspend':
       case 'resume':
         if (domain.state !== (verb === 'suspend' ? 'running' : 'paused'))
-          throw new RigError('domain is not running');
+          throw new InfrastructureError('domain is not running');
         domain.state = verb === 'suspend' ? 'paused' : 'running';
         return '';
       case 'dumpxml':
@@ -92,10 +92,11 @@ export class FakeVirsh {
         return [...domain.snapshots.keys()].map((each) => ` ${each}`).join('\n');
     }
     const cables = domain.snapshots.get(name);
-    if (cables === undefined) throw new RigError(`no domain snapshot with matching name '${name}'`);
+    if (cables === undefined)
+      throw new InfrastructureError(`no domain snapshot with matching name '${name}'`);
     if (verb === 'snapshot-delete') domain.snapshots.delete(name);
     else if (verb === 'snapshot-revert') Object.assign(domain, { state: 'paused', live: [...cables] });
-    else throw new RigError(`unknown command: '${verb}'`);
+    else throw new InfrastructureError(`unknown command: '${verb}'`);
     return '';
   }
 }

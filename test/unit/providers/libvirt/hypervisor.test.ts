@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { HostError, RigError, TimeoutError } from '../../../../lab/util/errors.ts';
+import { HostError, InfrastructureError, TimeoutError } from '../../../../lab/util/errors.ts';
 import { libvirtHypervisor } from '../../../../lab/providers/libvirt/hypervisor.ts';
 import type { Hypervisor, MachineId } from '../../../../lab/providers/vagrant/hypervisor.ts';
 import { failureOf } from '../../../fakes/failure.ts';
@@ -40,7 +40,7 @@ describe('the hypervisor libvirt', () => {
       it(`is an error when virsh prints ${JSON.stringify(word)}`, async () => {
         virsh.domain('nfs01').state = word;
         const error = await failureOf(libvirt.state('nfs01'));
-        expect(error).to.be.instanceOf(RigError);
+        expect(error).to.be.instanceOf(InfrastructureError);
         expect(error.message).to.include(JSON.stringify(word));
       });
 
@@ -69,7 +69,7 @@ describe('the hypervisor libvirt', () => {
     it('reports why libvirt refuses', async () => {
       virsh.refusals.set('destroy', 'device is busy');
       const error = await failureOf(libvirt.powerOff('nfs01'));
-      expect(error).to.be.instanceOf(RigError);
+      expect(error).to.be.instanceOf(InfrastructureError);
       expect(error.message).to.equal('virsh destroy nfs01: device is busy');
     });
 
@@ -87,7 +87,7 @@ describe('the hypervisor libvirt', () => {
 
     it('cannot power on a missing machine', async () => {
       const error = await failureOf(libvirt.powerOn('gone'));
-      expect(error).to.be.instanceOf(RigError).and.not.instanceOf(TimeoutError);
+      expect(error).to.be.instanceOf(InfrastructureError).and.not.instanceOf(TimeoutError);
       expect(error.message).to.include("failed to get domain 'gone'");
     });
 
@@ -141,7 +141,7 @@ describe('the hypervisor libvirt', () => {
         if (command.startsWith('dumpxml')) virsh.domain('nfs01').live = ['up', 'up'];
       };
       const error = await failureOf(libvirt.link(nfs01, 'eth1', 'down'));
-      expect(error).to.be.instanceOf(RigError);
+      expect(error).to.be.instanceOf(InfrastructureError);
       expect(error.message).to.equal('eth1 of nfs01 is up but should be down');
     });
 
@@ -235,7 +235,9 @@ describe('the hypervisor libvirt', () => {
     it('is not restored when one machine does not have it', async () => {
       await libvirt.takeSnapshot([nfs01], 'healthy');
       virsh.done = [];
-      expect(await failureOf(libvirt.restoreSnapshot(virsh.machines, 'healthy'))).to.be.instanceOf(RigError);
+      expect(await failureOf(libvirt.restoreSnapshot(virsh.machines, 'healthy'))).to.be.instanceOf(
+        InfrastructureError,
+      );
       expect(verbs()).to.not.include('resume');
     });
   });

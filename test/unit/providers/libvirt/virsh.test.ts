@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { HostError, RigError } from '../../../../lab/util/errors.ts';
+import { HostError, InfrastructureError } from '../../../../lab/util/errors.ts';
 import { virsh } from '../../../../lab/providers/libvirt/virsh.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { withPrograms } from '../vagrant/fake-programs.ts';
@@ -56,7 +56,7 @@ exit 1`,
     withPrograms(async ({ script }) => {
       await script('virsh', "echo output; echo 'error: Failed' >&2; echo 'error: it is busy' >&2; exit 1");
       const error = await failureOf(virsh(['start', 'x']));
-      expect(error).to.be.instanceOf(RigError);
+      expect(error).to.be.instanceOf(InfrastructureError);
       expect(error.message).to.equal('virsh start x: Failed\nit is busy');
       await script('virsh', 'exit 3');
       expect((await failureOf(virsh(['start', 'x']))).message).to.equal('virsh start x ended with status 3');
@@ -66,7 +66,7 @@ exit 1`,
     withPrograms(async ({ script }) => {
       await script('virsh', 'exec sleep 30');
       const error = await failureOf(virsh(['list'], 200));
-      expect(error).to.be.instanceOf(RigError);
+      expect(error).to.be.instanceOf(InfrastructureError);
       expect(error.message).to.equal('virsh list did not end within 0.2 s');
     }));
 });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { thisHost } from '../../../../lab/host/programs.ts';
+import { thisHost } from '../../../../lab/machines/host/programs.ts';
 import {
   buildPlugin,
   pluginFolder,

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import type { Platform } from '../../../../lab/platforms/platform.ts';
-import { debian12 } from '../../../../lab/platforms/debian-12.ts';
+import type { Platform } from '../../../../lab/machines/platforms/platform.ts';
+import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { guestFiles, interfacesFile } from '../../../../lab/providers/qemu/image-content.ts';
 import { imageId } from '../../../../lab/providers/qemu/image.ts';
 

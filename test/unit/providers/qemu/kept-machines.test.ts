@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LabRequest } from '../../../../lab/provider.ts';
-import { debian12 } from '../../../../lab/platforms/debian-12.ts';
+import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { keepMachines, readMachines } from '../../../../lab/providers/qemu/kept-machines.ts';
 import type { WantedMachines } from '../../../../lab/providers/qemu/kept-machines.ts';
 import type { Machines } from '../../../../lab/providers/qemu/place.ts';

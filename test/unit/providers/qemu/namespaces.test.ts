@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { namespaceRefusal, type NamespaceRefusal } from '../../../../lab/providers/qemu/namespaces.ts';
-import { inFakeHost } from '../../host/fake-host.ts';
+import { inFakeHost } from '../../machines/host/fake-host.ts';
 
 interface Case {
   root?: boolean;

@@ -1,14 +1,14 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import type { PackageSource } from '../../../../lab/platforms/package-source.ts';
+import type { PackageSource } from '../../../../lab/machines/platforms/package-source.ts';
 import {
   packageArchive,
   publicSources,
   withoutSecrets,
   type PackageArchive,
 } from '../../../../lab/providers/qemu/package-archive.ts';
-import { inFakeHost } from '../../host/fake-host.ts';
+import { inFakeHost } from '../../machines/host/fake-host.ts';
 
 const debianRelease = 'ID=debian\nVERSION_CODENAME=bookworm\n';
 const ubuntuRelease = 'ID=ubuntu\nID_LIKE=debian\nVERSION_CODENAME=noble\n';

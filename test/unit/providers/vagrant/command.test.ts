@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { HostError, InterruptedError, RigError } from '../../../../lab/util/errors.ts';
+import { HostError, InterruptedError, InfrastructureError } from '../../../../lab/util/errors.ts';
 import {
   parseMessage,
   vagrant,
@@ -328,7 +328,7 @@ while [ ! -e "$here/go" ]; do sleep 0.02; done`,
     withPrograms(async ({ folder, script }) => {
       await script('vagrant', "echo '1,sv01,ui,info,Waiting for SSH'; exec sleep 30");
       const error = await failureOf(run(folder, { timeoutMs: 400 }));
-      expect(error).to.be.instanceOf(RigError);
+      expect(error).to.be.instanceOf(InfrastructureError);
       expect(error.message).to.equal(
         'vagrant up did not end within 0.4 s; last output: sv01: Waiting for SSH',
       );

@@ -1,4 +1,4 @@
-import { RigError } from '../../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../../lab/util/errors.ts';
 import type { Hypervisor } from '../../../../lab/providers/vagrant/hypervisor.ts';
 
 type State = Awaited<ReturnType<Hypervisor['state']>>;
@@ -57,7 +57,7 @@ export function fakeHypervisor(changes: Partial<Hypervisor> = {}): FakeHyperviso
       hasSnapshot: (_machines, name) => Promise.resolve(snapshots.has(name)),
       restoreSnapshot: (machines, name) => {
         done.push(`restore ${name} of ${names(machines)}`);
-        if (!snapshots.has(name)) return Promise.reject(new RigError(`no snapshot ${name}`));
+        if (!snapshots.has(name)) return Promise.reject(new InfrastructureError(`no snapshot ${name}`));
         for (const { id } of machines) states.set(id, 'running');
         return Promise.resolve();
       },

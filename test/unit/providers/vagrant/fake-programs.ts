@@ -1,7 +1,7 @@
 import { chmod, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findProgram } from '../../../../lab/host/programs.ts';
+import { findProgram } from '../../../../lab/machines/host/programs.ts';
 import { shellQuote } from '../../../../lab/util/shell-quote.ts';
 import { newPrivateRuntime } from '../../../private-runtime.ts';
 

@@ -7,11 +7,11 @@ import type { ServerChannel } from 'ssh2';
 import {
   HostError,
   InterruptedError,
-  RigError,
+  InfrastructureError,
   TimeoutError,
   UsageError,
 } from '../../../../lab/util/errors.ts';
-import { debian12 } from '../../../../lab/platforms/debian-12.ts';
+import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { fencingFiles } from '../../../../lab/providers/vagrant/fencing/files.ts';
 import { holdLock } from '../../../../lab/util/file-lock.ts';
 import { silent } from '../../../../lab/util/progress.ts';
@@ -94,7 +94,7 @@ describe('a lab on machines that Vagrant made', () => {
   it('says what it is, and that the guests themselves watch its network', () => {
     const lab = open();
     expect(lab).to.include({ name: 'one', provider: 'libvirt', accelerator: 'tcg', fabric: undefined });
-    expect(lab.network.witness).to.equal('guests');
+    expect(lab.network.observer).to.equal('guests');
     expect(lab.machines.map(({ name }) => name)).to.deep.equal(names);
   });
 
@@ -195,7 +195,7 @@ describe('a lab on machines that Vagrant made', () => {
     if (known === undefined) throw new Error('no node');
     known.hostKey = `${known.hostKey.slice(0, -8)}AAAAAAAA`;
     const lab = open(fakeHypervisor(), { place: { state: other } });
-    expect(await failureOf(lab.machine('nfs01').exec('true'))).to.be.instanceOf(RigError);
+    expect(await failureOf(lab.machine('nfs01').exec('true'))).to.be.instanceOf(InfrastructureError);
     await lab.machine('nfs02').exec('true');
   });
 
@@ -221,7 +221,9 @@ describe('a lab on machines that Vagrant made', () => {
   });
 
   it('does not claim a snapshot that failed', async () => {
-    const lab = open(fakeHypervisor({ takeSnapshot: () => Promise.reject(new RigError('no space')) }));
+    const lab = open(
+      fakeHypervisor({ takeSnapshot: () => Promise.reject(new InfrastructureError('no space')) }),
+    );
     expect((await failureOf(lab.snapshot('healthy', silent, never))).message).to.equal('no space');
     expect(existsSync(join(directory, 'snapshots'))).to.equal(false);
   });
@@ -243,7 +245,7 @@ describe('a lab on machines that Vagrant made', () => {
     dying.states.set('id-nfs02', 'off');
     dying.states.set('id-nfs01', 'paused');
     const error = await failureOf(lab.broken);
-    expect(error).to.be.instanceOf(RigError);
+    expect(error).to.be.instanceOf(InfrastructureError);
     expect(error.message).to.match(/^nfs02 is off; .*Kernel panic/s);
     await eventually('the other one was looked at', () => cut.looks.has('id-nfs01'));
     expect([told, cut.looks.has('id-nfs02')]).to.deep.equal([[], false]);

@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { debian12 } from '../../../../lab/platforms/debian-12.ts';
+import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { cacheDirectory } from '../../../../lab/providers/qemu/paths.ts';
 import { preparationScripts } from '../../../../lab/providers/vagrant/preparation.ts';
 import { waitFor } from '../../../../lab/util/wait.ts';
@@ -24,7 +24,7 @@ describe('preparing a box', () => {
          esac`,
       );
       const program = `
-        import { debian12 as platform } from ${source('platforms/debian-12.ts')};
+        import { debian12 as platform } from ${source('machines/platforms/debian-12.ts')};
         import { preparedBox } from ${source('providers/vagrant/prepared-box.ts')};
         import { silent } from ${source('util/progress.ts')};
         await preparedBox({ platform, provider: 'libvirt', source: { name: 'a/b' } }, silent, AbortSignal.timeout(50_000));`;

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { debian12 } from '../../../../lab/platforms/debian-12.ts';
-import { debianSarge } from '../../../../lab/platforms/debian-sarge.ts';
-import { newerTwinSystem, twinSystem } from '../../../../lab/platforms/twin-system.ts';
+import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
+import { debianSarge } from '../../../../lab/machines/platforms/debian-sarge.ts';
+import { newerTwinSystem, twinSystem } from '../../../../lab/machines/platforms/twin-system.ts';
 import { vagrantInstallHint } from '../../../../lab/providers/vagrant/diagnose.ts';
 import { preparationScripts } from '../../../../lab/providers/vagrant/preparation.ts';
 import { sourceBox, type BoxHost } from '../../../../lab/providers/vagrant/source-box.ts';

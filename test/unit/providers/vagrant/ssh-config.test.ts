@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { RigError } from '../../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../../lab/util/errors.ts';
 import { parseSshConfig } from '../../../../lab/providers/vagrant/ssh-config.ts';
 
 function host(name: string, changes: Record<string, string | undefined> = {}): string {
@@ -83,7 +83,7 @@ describe('what vagrant ssh-config prints', () => {
   for (const [what, changes] of unfit)
     it(`is refused with ${what}, naming the machine`, () => {
       expect(() => parseSshConfig(host('sv01') + host('nfs02', changes))).to.throw(
-        RigError,
+        InfrastructureError,
         /no complete entry for nfs02/,
       );
     });

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { RigError, UsageError } from '../../../../lab/util/errors.ts';
+import { InfrastructureError, UsageError } from '../../../../lab/util/errors.ts';
 import { virtualboxHypervisor } from '../../../../lab/providers/virtualbox/hypervisor.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeVirtualBox } from './fake-virtualbox.ts';
@@ -50,7 +50,7 @@ describe('the hypervisor VirtualBox', () => {
     fake.machine('nfs01').state = 'gurumeditation';
     const hypervisor = virtualboxHypervisor(fake.tools);
     const failure = await failureOf(hypervisor.state('nfs01'));
-    expect(failure).to.be.instanceOf(RigError);
+    expect(failure).to.be.instanceOf(InfrastructureError);
     expect(failure.message).to.contain('with an error');
     await hypervisor.powerOff('nfs01');
     expect(await hypervisor.state('nfs01')).to.equal('off');
@@ -137,7 +137,7 @@ describe('the hypervisor VirtualBox', () => {
       return this;
     };
     const failure = await failureOf(virtualboxHypervisor(fake.tools).link(machine, 'eth1', 'down'));
-    expect(failure).to.be.instanceOf(RigError);
+    expect(failure).to.be.instanceOf(InfrastructureError);
     expect(failure.message).to.equal('eth1 of nfs01 is up but should be down');
   });
 

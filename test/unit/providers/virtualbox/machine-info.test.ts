@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { HostError, RigError } from '../../../../lab/util/errors.ts';
+import { HostError, InfrastructureError } from '../../../../lab/util/errors.ts';
 import { engineOf } from '../../../../lab/providers/virtualbox/hypervisor.ts';
 import {
   parseMachineInfo,
@@ -111,7 +111,7 @@ describe('what VBoxManage tells of a machine', () => {
   for (const text of ['', 'VBoxManage: error', 'name="a"\n'])
     it(`is refused without a state: ${JSON.stringify(text)}`, async () => {
       const failure = await failureOf(Promise.resolve().then(() => parseMachineInfo(text)));
-      expect(failure).to.be.instanceOf(RigError);
+      expect(failure).to.be.instanceOf(InfrastructureError);
     });
 
   it('says when its files are gone', async () => {

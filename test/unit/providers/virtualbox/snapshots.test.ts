@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { RigError } from '../../../../lab/util/errors.ts';
+import { InfrastructureError } from '../../../../lab/util/errors.ts';
 import { virtualboxHypervisor } from '../../../../lab/providers/virtualbox/hypervisor.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeVirtualBox, type FakeVirtualBox } from './fake-virtualbox.ts';
@@ -119,7 +119,7 @@ describe('snapshots of VirtualBox machines', () => {
     await hypervisor.takeSnapshot(fake.ids, 'healthy');
     fake.diesAtStart = (id) => (id === 'nfs02' ? 'no memory (ended with status 1)' : undefined);
     const failure = await failureOf(hypervisor.restoreSnapshot(fake.ids, 'healthy'));
-    expect(failure).to.be.instanceOf(RigError);
+    expect(failure).to.be.instanceOf(InfrastructureError);
     expect(failure.message).to.contain('nfs02').and.to.contain('no memory');
     expect(states(fake)).to.deep.equal(['poweroff', 'poweroff']);
     expect(done(fake, 'let')).to.have.lengthOf(2);

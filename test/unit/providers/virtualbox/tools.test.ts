@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { HostError, RigError } from '../../../../lab/util/errors.ts';
+import { HostError, InfrastructureError } from '../../../../lab/util/errors.ts';
 import { VBoxManageRefusal } from '../../../../lab/providers/virtualbox/refusal.ts';
 import {
   findVBoxManage,
@@ -68,7 +68,7 @@ describe('the programs of VirtualBox', () => {
       .with.property('what', 'no such machine');
     write('VBoxManage', 'exec sleep 30');
     const late = await failureOf(runVBoxManage(program, ['showvminfo', 'x'], 100));
-    expect(late).to.be.instanceOf(RigError);
+    expect(late).to.be.instanceOf(InfrastructureError);
     expect(late.message).to.contain('did not end within 0.1 s');
     expect(await failureOf(runVBoxManage(join(folder, 'none'), [], 1000))).to.be.instanceOf(HostError);
     expect(await failureOf(installedTools({ PATH: '' }).manage([]))).to.be.instanceOf(HostError);

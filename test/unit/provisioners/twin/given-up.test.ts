@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import type { Hopeless } from '../../../../lab/plans/plan.ts';
+import type { Hopeless } from '../../../../lab/stack/plans/plan.ts';
 import { givenUp as byHeartbeat } from '../../../../provisioners/twin/heartbeat/manager.ts';
 import { givenUp as byKeepalived } from '../../../../provisioners/twin/keepalived/manager.ts';
 import type { Layout } from '../../../../provisioners/twin/layout.ts';

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect } from 'chai';
-import { withProvenPhases } from '../../../../lab/analysis/proven-phases.ts';
+import { outagesOf } from '../../../../lab/results/state/story/outages.ts';
+import { withProvenPhases } from '../../../../lab/run/analysis/proven-phases.ts';
 import { explain } from '../../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
@@ -8,7 +9,7 @@ import { renderTerminal } from '../../../../reports/run/terminal.ts';
 import { verdictSentences } from '../../../../reports/run/verdict.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
 import { causes } from '../../../fixtures/gallery/causes.ts';
-import { outcomeOf } from '../../../../lab/hunt/outcome.ts';
+import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
 
 const layout = { colour: false, width: 100 };
 
@@ -92,5 +93,20 @@ describe('the gallery of real failures', () => {
     expect(renderHtml(galleryRun('busy-mount'))).to.match(
       /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,
     );
+  });
+});
+
+describe('the outage of a service that has no phases', () => {
+  it('is explained by the token, although the lost quorum is logged before the dead peer', () => {
+    const record = galleryRun('server-scope');
+    const events = record.events.flatMap((each) =>
+      each.kind === 'peer-dead'
+        ? [{ ...each, kind: 'quorum-lost' as const, atMs: each.atMs - 0.5 }, each]
+        : each,
+    );
+    const windows = record.windows.map((each) => ({ ...each, phases: [] }));
+    const story = outagesOf({ ...record, events, windows })[0]?.story.map(({ text }) => text) ?? [];
+    const quorum = story.findIndex((text) => text.includes('loses quorum'));
+    expect(story[quorum - 1]).to.match(/is halted$/);
   });
 });

@@ -4,7 +4,7 @@ import { open, readFile, readdir, stat, truncate, writeFile } from 'node:fs/prom
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { HostError, InterruptedError } from '../../../../../lab/util/errors.ts';
-import { debian12 } from '../../../../../lab/platforms/debian-12.ts';
+import { debian12 } from '../../../../../lab/machines/platforms/debian-12.ts';
 import { boxName, boxOfImage } from '../../../../../lab/providers/vagrant/box/ensure-box.ts';
 import { isBox } from '../../../../../lab/providers/vagrant/box/is-box.ts';
 import { boxProviders } from '../../../../../lab/providers/vagrant/box/formats.ts';

@@ -2,7 +2,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import type { ServerChannel } from 'ssh2';
-import type { Sighting } from '../../../../../lab/fabric/sighting.ts';
+import type { NetworkEvent } from '../../../../../lab/machines/fabric/network-event.ts';
 import {
   isFencedOff,
   isFencingServed,
@@ -68,8 +68,8 @@ describe('the process that fences for Vagrant', function () {
 
   it('reports the moment of a power cut, and ends with the machines', () =>
     withFencing(async ({ directory, logins, cut }) => {
-      const seen: Sighting[] = [];
-      const watch = await watchFencing(directory, (sighting) => seen.push(sighting));
+      const seen: NetworkEvent[] = [];
+      const watch = await watchFencing(directory, (networkEvent) => seen.push(networkEvent));
       const beforeMs = hostClock.nowMs();
       expect(await isFencedOff(directory, 'nfs02')).to.equal(false);
       const answer = new Promise<Buffer>((resolve) => logins[0]?.once('data', resolve));

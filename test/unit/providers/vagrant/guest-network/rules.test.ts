@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { HostError, LabError, RigError, UsageError } from '../../../../../lab/util/errors.ts';
-import type { NetworkRule } from '../../../../../lab/fabric/network.ts';
+import { HostError, LabError, InfrastructureError, UsageError } from '../../../../../lab/util/errors.ts';
+import type { NetworkRule } from '../../../../../lab/machines/fabric/network.ts';
 import { guestRules, parseList } from '../../../../../lab/providers/vagrant/guest-network/rules.ts';
 import type { Topology } from '../../../../../lab/machines/topology.ts';
 import { eventually, failureOf } from '../../../../fakes/failure.ts';
@@ -162,12 +162,12 @@ describe('rules in the guests', () => {
 
   it('are removed everywhere when one receiver does not take them', async () => {
     const { fake, rules } = rulesOver((node, command) => {
-      if (node === 'sv02' && command.includes(' add ')) throw new RigError('sv02 does not answer');
+      if (node === 'sv02' && command.includes(' add ')) throw new InfrastructureError('sv02 does not answer');
       return { stdout: 'none\n' };
     });
     const { to: _, ...toAny } = dropped;
     const failure = await failureOf(rules.addRule(toAny));
-    expect(failure).to.be.instanceOf(RigError);
+    expect(failure).to.be.instanceOf(InfrastructureError);
     expect(failure.message).to.include('sv02 does not answer');
     for (const node of ['sv01', 'nfs02']) {
       const [added, removed] = asked(fake, node);
@@ -201,7 +201,7 @@ describe('rules in the guests', () => {
     const { to: _, ...toAny } = dropped;
     const text = Buffer.from(JSON.stringify(toAny)).toString('base64url');
     const { rules } = rulesOver((node) => {
-      if (node === 'nfs01') throw new RigError('it was halted');
+      if (node === 'nfs01') throw new InfrastructureError('it was halted');
       return node === 'nfs02' ? {} : { stdout: `r1 ${node === 'sv01' ? '900' : '1000'} 21 ${text}\n` };
     });
     expect(await rules.rules()).to.deep.equal([{ ...toAny, id: 'r1', expiresInMs: 1000, hits: 42 }]);
@@ -234,6 +234,6 @@ describe('rules in the guests', () => {
       'r1 5 7 bm90IGpzb24',
       `r1 5 7 ${Buffer.from('{}').toString('base64url')}`,
     ])
-      expect(() => parseList(`${line}\n`)).to.throw(RigError, 'invalid rule');
+      expect(() => parseList(`${line}\n`)).to.throw(InfrastructureError, 'invalid rule');
   });
 });

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect } from 'chai';
-import type { PlanStep } from '../../../../../lab/plans/plan.ts';
+import type { PlanStep } from '../../../../../lab/stack/plans/plan.ts';
 import { lvmConf, volumePath, volumeSteps } from '../../../../../provisioners/parts/cluster/lvm.ts';
 
 const volume = {

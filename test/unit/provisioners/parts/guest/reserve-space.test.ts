@@ -3,7 +3,7 @@ import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { inFolder } from '../../../cli/run-lab.ts';
-import { planOf } from '../../../plans/plan-of.ts';
+import { planOf } from '../../../stack/plans/plan-of.ts';
 import { withReservedSpace } from '../../../../../provisioners/model/plan.ts';
 
 const mib = 1024 * 1024;

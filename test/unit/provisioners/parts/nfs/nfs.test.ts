@@ -195,7 +195,9 @@ describe('an NFS server that moves', () => {
       };
       expect(planOn('debian-13')).to.match(/systemctl disable [^"]*fsidd\.service/);
       expect(planOn('debian-12')).not.to.contain('fsidd');
-      const statdFirst = 'systemctl stop rpc-statd.service && systemctl stop nfs-server.service';
-      expect(planOn('debian-13').includes(statdFirst)).to.equal(planOn('debian-13').includes('haresources'));
+      const keepsClients = 'cp -a /run/nfs-clients/. /var/lib/nfs/sm';
+      expect(planOn('debian-13').includes(keepsClients)).to.equal(
+        planOn('debian-13').includes('haresources'),
+      );
     });
 });

@@ -7,13 +7,13 @@ import { expect } from 'chai';
 import { execa } from 'execa';
 import { XMLParser } from 'fast-xml-parser';
 import { hostClock } from '../../../../../lab/util/lab-clock.ts';
-import { createFenceRoom } from '../../../../../lab/fabric/fence-channel.ts';
-import { parseFenceRequest } from '../../../../../lab/fabric/fence-request.ts';
+import { createFenceRoom } from '../../../../../lab/machines/fabric/fence-channel.ts';
+import { parseFenceRequest } from '../../../../../lab/machines/fabric/fence-request.ts';
 import { lineSplitter } from '../../../../../lab/util/line-splitter.ts';
 import { fenceAgent } from '../../../../../provisioners/parts/pacemaker/fencing.ts';
 import { openPty, type Pty } from '../../../../fakes/pty.ts';
 import { leftOpen } from '../../../../fixtures/xml.ts';
-import { dial } from '../../../fabric/rig.ts';
+import { dial } from '../../../machines/fabric/rig.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lab-agent-'));
 const agent = join(folder, 'fence_lab');

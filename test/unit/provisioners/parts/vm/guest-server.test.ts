@@ -5,7 +5,7 @@ import { createServer, connect, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { formatRecord } from '../../../../../lab/writers/written-records.ts';
+import { formatRecord } from '../../../../../lab/run/writers/written-records.ts';
 import { guestServer } from '../../../../../provisioners/parts/vm/vm-guest.ts';
 import { eventually } from '../../../../fakes/failure.ts';
 import { startProgram, type WriterProcess } from '../../../../fixtures/writer.ts';

@@ -1,0 +1,83 @@
+import type { Role, Step } from '../../results/hunt-steps.ts';
+import type { Moment } from '../../results/hunt.ts';
+import { hasReplicas, type Anatomy } from '../../stack/fault-targets.ts';
+
+/** What a step can do. Those that tell most about a cluster come first. Only `disk-full` is left out: every cluster fails writes then. */
+export const actions: readonly Step[] = [
+  { do: 'partition', on: 'active', with: { peer: 'standby' } },
+  { do: 'power-off', on: 'active' },
+  { do: 'port-cut', on: 'standby' },
+  { do: 'disk-error', on: 'active' },
+  { do: 'power-off', on: 'standby' },
+  { do: 'freeze', on: 'active' },
+  { do: 'move', on: 'active' },
+  { do: 'link-cut', on: 'active' },
+  { do: 'power-off', on: 'both' },
+  { do: 'disk-error', on: 'standby' },
+  { do: 'reset', on: 'active' },
+  { do: 'disk-stall', on: 'active' },
+  { do: 'disk-stall', on: 'standby' },
+  { do: 'stop-service', on: 'active' },
+  { do: 'reboot', on: 'active' },
+  { do: 'link-cut', on: 'standby' },
+  { do: 'freeze', on: 'standby' },
+  { do: 'reset', on: 'standby' },
+  { do: 'fence-device', on: 'standby' },
+  { do: 'halt', on: 'active' },
+  { do: 'kill-daemon', on: 'active' },
+  { do: 'partition', on: 'active', with: { peer: 'standby', direction: 'out' } },
+  { do: 'slow-start', on: 'standby' },
+  { do: 'kill-daemon', on: 'active', with: { signal: 'STOP' } },
+  { do: 'interface-down', on: 'active' },
+  { do: 'loss', on: 'active', with: { peer: 'standby', percent: 30 } },
+  { do: 'fence-device', on: 'standby', with: { act: 15 } },
+  { do: 'slow-start', on: 'active' },
+  { do: 'kill-daemon', on: 'standby' },
+  { do: 'flap', on: 'active' },
+  { do: 'delay', on: 'active', with: { peer: 'standby', ms: 300 } },
+  { do: 'rate', on: 'active', with: { peer: 'standby', kbit: 1000 } },
+  { do: 'clock-jump', on: 'active', with: { seconds: -3600 } },
+  { do: 'memory-pressure', on: 'active' },
+  { do: 'busy-mount', on: 'active' },
+  { do: 'busy-device', on: 'active' },
+  { do: 'slow-disk', on: 'standby', with: { ms: 2000 } },
+  { do: 'large-frames', on: 'standby' },
+  { do: 'cpu-limit', on: 'active' },
+  { do: 'reattach', on: 'active' },
+  { do: 'reattach', on: 'standby' },
+  { do: 'heal', on: 'active' },
+  { do: 'heal', on: 'standby' },
+];
+
+/** Returns the names of the actions that make sense on a cluster. */
+export function actionsFor(anatomy: Anatomy): string[] {
+  const { fences, sbd, replication } = anatomy;
+  const without = [
+    ...(replication.mountPoint === '' ? ['busy-mount', 'busy-device'] : []),
+    ...(hasReplicas(anatomy) ? [] : ['port-cut', 'disk-error', 'disk-stall', 'slow-disk', 'reattach']),
+    ...(fences && sbd === undefined ? [] : ['fence-device']),
+  ];
+  return [...new Set(actions.map((each) => each.do))].filter((name) => !without.includes(name));
+}
+
+/** Returns true if an action makes sense after these steps, at this moment. */
+export function fits(action: Step, before: readonly Step[], { down, servers }: Moment): boolean {
+  const targets: Role[] = action.on === 'both' ? ['active', 'standby'] : [action.on];
+  const lastHeal = before.findLastIndex((each) => each.do === 'heal' && each.on === action.on);
+  const open = before.filter(
+    (each, n) =>
+      n > lastHeal &&
+      (each.on === action.on || each.on === 'both') &&
+      !/^(?:heal|move|reattach|reset|reboot)$/.test(each.do),
+  );
+  if (action.do === 'heal') return open.length > 0;
+  if (action.do === 'reattach')
+    return targets.every((role) => servers.diskless.includes(role)) && open.length === 0;
+  // A manager that does not run cannot be stopped, nor take a command.
+  const ofManager = ['stop-service', 'kill-daemon', 'slow-start'];
+  if ([...ofManager, 'move'].includes(action.do) && open.some((each) => ofManager.includes(each.do)))
+    return false;
+  // Only a server that has the file system can keep it busy.
+  if (/^(?:move|busy-)/.test(action.do) && !servers.situations.includes('whole')) return false;
+  return targets.every((role) => !down.includes(role)) && !open.some((each) => each.do === action.do);
+}

@@ -1,0 +1,107 @@
+import type { Check } from '../../check.ts';
+import type { RunRecord } from '../../results/record.ts';
+import {
+  isCurrent,
+  serversInWords,
+  serversThat,
+  type ServerState,
+} from '../../results/state/cluster-state.ts';
+import { historyOf, periodsOf, secondsWithoutSafeServer } from '../../results/state/history.ts';
+
+/** The window with the steps of a try, and the wait after them. */
+export const faultsWindow = 'faults';
+
+/** Clients without an acknowledgement for so long are blocked. */
+const blockedMs = 10_000;
+
+/** Returns when the last step had ended; undefined if it never came. */
+export function stepsEndedMs({ events }: RunRecord): number | undefined {
+  return events.find(({ shows }) => shows === 'rest')?.atMs;
+}
+
+/** Returns true if the try went on without a step, because its server went down. */
+export function skippedStep(record: RunRecord): boolean {
+  return stepsEndedMs(record) !== undefined && record.events.some(({ shows }) => shows === 'step-skipped');
+}
+
+export const stepsTaken: Check = {
+  name: 'steps-taken',
+  judge: (record) =>
+    stepsEndedMs(record) === undefined
+      ? {
+          verdict: 'unknown',
+          message: `a step was not taken: ${record.events.find(({ kind }) => kind === 'not-recovered')?.text ?? 'the run ended before'}`,
+        }
+      : skippedStep(record)
+        ? { verdict: 'unknown', message: 'a step was not taken: its server went down first' }
+        : { verdict: 'pass', message: 'every step was taken' },
+};
+
+/** While the faults last, a server that has none of them, and has every acknowledged write, owes the service. */
+export const servedWhenOwed: Check = {
+  name: 'served-when-owed',
+  judge(record) {
+    const window = record.windows.find(({ name }) => name === faultsWindow);
+    if (window === undefined || stepsEndedMs(record) === undefined)
+      return { verdict: 'unknown', message: 'not all steps were taken' };
+    const lastMs = record.clients.map(
+      ({ samples: { endMs, error } }) =>
+        endMs.findLast((ms, n) => ms <= window.endMs && error[n] === null) ?? 0,
+    );
+    const sinceMs = Math.min(...lastMs);
+    if (window.endMs - sinceMs < blockedMs)
+      return { verdict: 'pass', message: 'the clients wrote while the faults lasted' };
+    const state = periodsOf(historyOf(record), window.startMs, window.endMs).at(-1)?.state;
+    if (state === undefined)
+      return {
+        verdict: 'unknown',
+        message: 'the clients were blocked, and the states of the servers were not recorded',
+      };
+    // A fence device that only takes its time is no excuse.
+    const isOnlySlow = record.events.every(
+      ({ kind, subject, shows }) =>
+        kind !== 'fault-injected' || subject !== 'fence-device' || shows === 'only-slow',
+    );
+    const faultsOf = ({ faults }: ServerState): string[] =>
+      faults.filter((name) => name !== 'fence-device' || !isOnlySlow);
+    const canFence = Object.values(state.servers).every(
+      (server) => !faultsOf(server).includes('fence-device'),
+    );
+    const [able] = serversThat(
+      state,
+      (server) =>
+        canFence && faultsOf(server).length === 0 && server.joining === null && isCurrent(server, sinceMs),
+    );
+    const blocked = `the clients were blocked for ${Math.round((window.endMs - sinceMs) / 1000)} s`;
+    return able === undefined
+      ? {
+          verdict: 'pass',
+          message: `${blocked}, but no server could have served safely (${serversInWords(state)})`,
+        }
+      : {
+          verdict: 'fail',
+          message: `${blocked} and counting, although ${able} had no fault and every write (${serversInWords(state)})`,
+        };
+  },
+};
+
+/** Only the user's own limit counts, because no budget can be calculated for any sequence of faults. */
+export const stallWhenOwed: Check = {
+  name: 'stall-when-owed',
+  judge(record) {
+    const history = historyOf(record);
+    const over = record.windows.flatMap(({ budget, stalls }) =>
+      budget.terms[0]?.name === 'max-stall'
+        ? stalls.flatMap((stall) => {
+            const seconds = stall.seconds - secondsWithoutSafeServer(history, stall);
+            return seconds > budget.seconds
+              ? `${stall.client} waited ${seconds.toFixed(1)} s while a server could have served; the limit is ${budget.seconds} s`
+              : [];
+          })
+        : [],
+    );
+    return over[0] === undefined
+      ? { verdict: 'pass', message: 'no stall was over a limit of --max-stall' }
+      : { verdict: 'fail', message: over[0] };
+  },
+};

@@ -1,0 +1,97 @@
+import type { Step } from '../../results/hunt-steps.ts';
+import { causeKey, harms, type Finding, type Harm, type Outcome, type Try } from '../../results/hunt.ts';
+import type { CauseId } from '../../results/hunt-ids.ts';
+import type { RunRecord } from '../../results/record.ts';
+
+/** Returns one finding for each cause, with the shortest steps that had it; the worst comes first. */
+export function grouped(findings: readonly Finding[]): Finding[] {
+  const groups = new Map<string, Finding>();
+  for (const each of findings) {
+    const known = groups.get(causeKey(each.harm));
+    const best = known === undefined || each.steps.length < known.steps.length ? each : known;
+    groups.set(causeKey(each.harm), {
+      ...best,
+      seen: each.seen + (known?.seen ?? 0),
+      firstTry: Math.min(each.firstTry, known?.firstTry ?? Infinity),
+    });
+  }
+  return [...groups.values()].sort(
+    (a, b) => harms.indexOf(a.harm.kind) - harms.indexOf(b.harm.kind) || a.firstTry - b.firstTry,
+  );
+}
+
+export function findingsIn(tries: readonly Try[]): Finding[] {
+  return grouped(
+    tries.flatMap(({ steps, outcome: { harm, timeline } }, n) =>
+      harm === undefined ? [] : { harm, steps, timeline, seen: 1, firstTry: n + 1, windows: [] },
+    ),
+  );
+}
+
+/** A step is tried so many seconds later, until the harm is there again. */
+const delays = [20, 1];
+
+/** Removes the steps that a finding does not need, and finds out how much later the others may come. */
+export async function shrunk(finding: Finding, run: (steps: Step[]) => Promise<Outcome>): Promise<Finding> {
+  let best = finding;
+  const withSameHarm = async (steps: Step[]): Promise<Finding | undefined> => {
+    const { harm, timeline } = await run(steps);
+    // A cause that only names the actions changes with them.
+    const isSame =
+      harm?.kind === finding.harm.kind &&
+      (harm.causeId === finding.harm.causeId || finding.harm.causeId === undefined);
+    return isSame ? { ...finding, harm, steps, timeline } : undefined;
+  };
+  // The search only extends tries without a harm, so the last step is needed.
+  for (let n = best.steps.length - 2; n >= 0; n--) {
+    const [first, ...rest] = best.steps.toSpliced(n, 1);
+    if (first === undefined || first.do === 'heal') continue;
+    best =
+      (await withSameHarm([
+        { do: first.do, on: first.on, ...(first.with && { with: first.with }) },
+        ...rest,
+      ])) ?? best;
+  }
+  const windows: Finding['windows'] = [];
+  for (const [n, step] of [...best.steps.entries()].slice(1)) {
+    const window: Finding['windows'][number] = { step: n + 1, holds: 0, fails: null };
+    for (const delay of delays) {
+      if (await withSameHarm(best.steps.with(n, { ...step, wait: (step.wait ?? 0) + delay }))) {
+        window.holds = delay;
+        break;
+      }
+      window.fails = delay;
+    }
+    windows.push(window);
+  }
+  return { ...best, windows };
+}
+
+type Settings = RunRecord['settings'];
+
+/** For each cause, the values that should prevent it. A twin has only those settings that its files have. */
+const remedies: readonly { causes: CauseId[]; values: Settings }[] = [
+  { causes: ['booted-alone'], values: { 'drbd.wfc-timeout': 0, 'drbd.degr-wfc-timeout': 0 } },
+  { causes: ['both-active', 'split-brain'], values: { 'property.stonith-enabled': 'true' } },
+  { causes: ['fencing-failed'], values: { 'property.stonith-timeout': 300 } },
+  { causes: ['back-too-soon'], values: { 'corosync.bootDelay': true } },
+];
+
+/** Returns the settings with which findings are worth another run, as name=value. */
+export function remediesFor(
+  { recommended }: { recommended?: Settings },
+  settings: Settings,
+  harms: readonly Harm[],
+): string[] {
+  if (recommended !== undefined) return settings['recommended'] === true ? [] : ['recommended=on'];
+  const values = [
+    ...remedies
+      .filter(({ causes }) => harms.some(({ causeId }) => causeId && causes.includes(causeId)))
+      .map((each) => each.values),
+    ...(harms.some(({ kind }) => kind === 'lost-writes') ? [{ 'drbd.protocol': 'C' }] : []),
+  ];
+  return values
+    .flatMap((each) => Object.entries(each))
+    .filter(([name, value]) => name in settings && String(settings[name]) !== String(value))
+    .map(([name, value]) => `${name}=${String(value)}`);
+}

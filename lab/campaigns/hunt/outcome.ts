@@ -1,0 +1,273 @@
+import { faultsProven } from '../../checks/faults-proven.ts';
+import { digestOf } from '../../results/digest.ts';
+import { Situation, causes, type CauseId } from '../../results/hunt-ids.ts';
+import { roles, type Role, type Step } from '../../results/hunt-steps.ts';
+import { harms, type Harm, type Moment, type Outcome } from '../../results/hunt.ts';
+import type { RunRecord } from '../../results/record.ts';
+import {
+  couldServe,
+  defectOf,
+  isBehind,
+  isCurrent,
+  isPrimary,
+  lacksDisk,
+  roleOf,
+  serversInWords,
+  serversThat,
+  stateInWords,
+  type ClusterState,
+  type ServerState,
+} from '../../results/state/cluster-state.ts';
+import { historyOf, promotesOldData, type StateChange } from '../../results/state/history.ts';
+import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } from './checks.ts';
+import { becauseIn } from '../../results/state/story/outages.ts';
+import { cameToRest } from '../../checks/came-to-rest.ts';
+
+const checkOf: Record<Harm['kind'], string> = {
+  'lost-writes': 'no-acknowledged-write-lost',
+  'two-active': 'never-two-active',
+  'replicas-differ': 'replicas-identical',
+  'kernel-crash': 'no-kernel-crash',
+  'failed-writes': 'no-failed-operation',
+  'lost-lock': 'locks-kept',
+  'no-service': 'served-when-owed',
+  'long-stall': 'stall-when-owed',
+  'needs-operator': 'redundancy-restored',
+};
+
+/** These count only if some server could have served at all times. */
+const onlyWhenOwed: readonly Harm['kind'][] = ['failed-writes', 'lost-lock'];
+
+const failureIn = ({ checks }: RunRecord, kind: Harm['kind']): string | undefined =>
+  checks.find(
+    ({ name, verdict }) =>
+      verdict === 'fail' &&
+      (name === checkOf[kind] || (name === cameToRest.name && kind === 'needs-operator')),
+  )?.message;
+
+/** A step comes this long after or before an event. */
+const nearSeconds = 0.05;
+/** Clients write this long to a cluster at rest, so that a replica that is cut off lacks something. */
+const aheadSeconds = 5;
+
+/** Returns what a hunt needs to know of a run. */
+export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
+  const history = historyOf(record);
+  const isMissed = record.broken === null && stepsEndedMs(record) === undefined && waitedInVain(record);
+  const harm = record.broken === null ? harmOf(record, history, steps) : undefined;
+  const doubt = record.broken ?? (harm === undefined ? doubtOf(record, isMissed) : undefined);
+  const excused = onlyWhenOwed.flatMap((kind) => failureIn(record, kind) ?? []).join('; ');
+  const zeroMs = record.windows[0]?.startMs ?? 0;
+  const lines = history
+    .filter(({ event }) => event.atMs >= zeroMs)
+    .flatMap(({ event, before, state }) => {
+      const texts = [
+        ...(event.kind === 'fault-injected' || event.kind === 'fault-lifted' ? [event.text] : []),
+        ...(serversInWords(before) === serversInWords(state) ? [] : [serversInWords(state)]),
+      ];
+      return texts.map((text) => ({ seconds: Math.round((event.atMs - zeroMs) / 100) / 10, text }));
+    });
+  return {
+    run: record.id,
+    digest: digestOf(record),
+    recordSchema: record.schema,
+    ...(harm && { harm }),
+    ...(doubt !== undefined && { doubt }),
+    ...((harm ?? doubt) === undefined && excused !== '' && { excused }),
+    isMissed: isMissed || skippedStep(record),
+    moments: harm === undefined && !skippedStep(record) ? momentsOf(record, history) : [],
+    timeline: harm === undefined ? [] : lines.slice(0, 60),
+  };
+}
+
+/** Returns true if the steps ended because an event never came, and not because one of them hung. */
+function waitedInVain({ events }: RunRecord): boolean {
+  return events.some(({ shows }) => shows === 'event-missed');
+}
+
+/** Returns why a run without a harm does not show that there is none. */
+function doubtOf(record: RunRecord, isMissed: boolean): string | undefined {
+  const { checks, events } = record;
+  const excused = isMissed
+    ? [stepsTaken, servedWhenOwed]
+    : skippedStep(record)
+      ? [stepsTaken, faultsProven]
+      : [];
+  const open = checks.find(({ name, verdict }) =>
+    verdict === 'fail'
+      ? !Object.values(checkOf).includes(name)
+      : verdict === 'unknown' && !excused.some((check) => check.name === name),
+  );
+  if (open !== undefined) return `${open.name}: ${open.message}`;
+  return isMissed ? undefined : events.find(({ kind }) => kind === 'not-recovered')?.text;
+}
+
+function harmOf(
+  record: RunRecord,
+  history: readonly StateChange[],
+  steps: readonly Step[],
+): Harm | undefined {
+  const failure = (kind: Harm['kind']): string | undefined => failureIn(record, kind);
+  const wasAlwaysOwed = history.every(
+    ({ state, event }) => serversThat(state, (server) => couldServe(server, event.atMs)).length > 0,
+  );
+  const counts = (kind: Harm['kind']): boolean =>
+    kind === 'replicas-differ'
+      ? failure('needs-operator') === undefined
+      : wasAlwaysOwed || !onlyWhenOwed.includes(kind);
+  // Without all its steps, a try ends before the repair, so its cluster need not be healthy.
+  const isRepaired = stepsEndedMs(record) !== undefined;
+  const kind = harms.find(
+    (each) => failure(each) !== undefined && counts(each) && (isRepaired || each !== 'needs-operator'),
+  );
+  if (kind === undefined) return undefined;
+  const causeId = failure('two-active') === undefined ? causeOf(record, history, kind) : 'both-active';
+  const because = kind === 'no-service' || kind === 'long-stall' ? becauseIn(record) : '';
+  // Without a known cause, only tries with the same actions are taken for the same finding.
+  return {
+    kind,
+    cause: causeId ? causes[causeId] : `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
+    ...(causeId && { causeId }),
+    message: ((kind === 'lost-writes' ? lossOf(record) : undefined) ?? failure(kind) ?? '') + because,
+  };
+}
+
+function lossOf({ clients }: RunRecord): string | undefined {
+  const losses = clients.flatMap(({ name, lost, damaged }) => {
+    const count = (lost ?? 0) + (damaged ?? 0);
+    return count === 0 ? [] : `${count} of ${name}`;
+  });
+  return losses.length === 0 ? undefined : `missing or damaged writes: ${losses.join(', ')}`;
+}
+
+function causeOf(
+  { events }: RunRecord,
+  history: readonly StateChange[],
+  kind: Harm['kind'],
+): CauseId | undefined {
+  const seen = history.flatMap((change): CauseId | CauseId[] => {
+    const { event, state } = change;
+    const { kind: what, node = '', atMs } = event;
+    if (promotesOldData(change)) {
+      const hasBooted = history.some(
+        (each) => each.event.atMs < atMs && each.state.servers[node]?.power === 'booting',
+      );
+      if (kind === 'lost-writes') return hasBooted ? 'booted-alone' : 'stale-takeover';
+    }
+    if (kind !== 'no-service' && kind !== 'needs-operator') return [];
+    if (what === 'fence-failed') return 'fencing-failed';
+    if (what === 'resource-failed') return 'resource-failed';
+    if (what === 'quorum-lost' && serversThat(state, isPrimary).length === 0) return 'no-quorum';
+    return [];
+  });
+  const logged = loggedCauses.find(([sign]) =>
+    events.some(({ kind: each, shows }) => (shows ?? each) === sign),
+  );
+  return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? seen[0];
+}
+
+/** Why a cluster needs an operator, if no state shows it. */
+const loggedCauses = [
+  ['split-brain', 'split-brain'],
+  ['heard-of-own-fencing', 'back-too-soon'],
+  ['handler-hung', 'handler-hung'],
+  ['takeover-failed', 'takeover-given-up'],
+] as const;
+
+/** Returns the moments just before and after each change of state that followed the last step, and one after all of them. */
+function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[] {
+  const [fromMs, window] = [stepsEndedMs(record), record.windows.find(({ name }) => name === faultsWindow)];
+  const changes = history.filter(({ event }) => event.atMs <= (window?.endMs ?? 0));
+  const last = changes.at(-1)?.state;
+  const active = history.flatMap(({ state }) => serversThat(state, isPrimary))[0];
+  if (fromMs === undefined || last === undefined || active === undefined) return [];
+  const names = { active, standby: Object.keys(last.servers).find((name) => name !== active) ?? '' };
+  const moment = (state: ClusterState, when: Moment['when'], isAtRest = false, remark = ''): Moment => {
+    const those = (test: (server: ServerState) => boolean): Role[] =>
+      roles.filter((role) =>
+        [state.servers[names[role]]].some((server) => server !== undefined && test(server)),
+      );
+    const pair = roles.flatMap((role) => state.servers[names[role]] ?? []);
+    return {
+      when,
+      state: wordsFor(state) + remark,
+      servers: { words: wordsFor(state), situations: situationsOf(pair), diskless: those(lacksDisk) },
+      isAtRest,
+      down: those(({ power }) => power !== 'up'),
+      behind: those((server) => !isCurrent(server, Infinity)),
+    };
+  };
+  const wordsFor = ({ servers }: ClusterState): string =>
+    roles
+      .flatMap((role) => servers[names[role]] ?? [])
+      .map(situationOf)
+      .join(' | ');
+  const later = changes.filter(
+    ({ event, before, state }) => event.atMs > fromMs && wordsFor(before) !== wordsFor(state),
+  );
+  const stepMs = Math.max(
+    0,
+    ...record.events
+      .filter(({ kind, atMs }) => /^(?:fault-injected|fault-lifted|order)$/.test(kind) && atMs <= fromMs)
+      .map(({ atMs }) => atMs),
+  );
+  const seconds = (atMs: number, plus: number): number =>
+    Math.max(0, Math.round(atMs - fromMs + 1000 * plus) / 1000);
+  return [
+    moment(last, { wait: Math.ceil(seconds(later.at(-1)?.event.atMs ?? fromMs, aheadSeconds)) }, true),
+    ...later.flatMap(({ event, before, state }) => {
+      const isFirst =
+        record.events.find(({ kind, atMs }) => kind === event.kind && atMs >= stepMs)?.atMs === event.atMs;
+      return [
+        moment(
+          state,
+          event.kind !== 'log' && isFirst
+            ? { after: event.kind, wait: nearSeconds }
+            : { wait: seconds(event.atMs, nearSeconds) },
+        ),
+        moment(
+          before,
+          { wait: seconds(event.atMs, -nearSeconds) },
+          false,
+          `, just before ${event.kind === 'log' ? wordsFor(state) : event.kind}`,
+        ),
+      ];
+    }),
+  ];
+}
+
+/** @param pair the server that was active at the start, and the other one */
+function situationsOf(pair: readonly ServerState[]): Situation[] {
+  const up = pair.filter(({ power }) => power === 'up');
+  const [parts, defects] = [up.map(roleOf), up.map(defectOf)];
+  const holds: Record<Situation, boolean> = {
+    whole: parts[0] === 'active' && parts[1] === 'standby' && up.slice(0, 1).every(isUntroubled),
+    takeover: parts.includes('primary'),
+    resync: defects.includes('resyncing'),
+    fencing: pair.some(({ fencing }) => fencing !== null),
+    boot: parts.includes('joining') || pair.some(({ power }) => power === 'booting'),
+    'old-data':
+      defects.includes('old data') ||
+      defects.includes('no disk') ||
+      pair.some((each) => each.power !== 'up' && isBehind(each, Infinity)),
+    'both-down': pair.every(({ power }) => power === 'down'),
+  };
+  return Situation.options.filter((each) => holds[each]);
+}
+
+const isUntroubled = (server: ServerState): boolean =>
+  defectOf(server) === undefined && !server.declaredDead && server.fencing === null && !server.lostQuorum;
+
+function situationOf(server: ServerState): string {
+  const { power, joining, declaredDead, fencing, lostQuorum } = server;
+  return [
+    stateInWords(server),
+    power !== 'up' && isBehind(server, Infinity) && 'old data',
+    // A slow fence device is at work from here on, long before it asks the host.
+    power === 'up' && joining === null && declaredDead && 'declared dead',
+    fencing !== null && 'being fenced',
+    lostQuorum && 'no quorum',
+  ]
+    .filter(Boolean)
+    .join(', ');
+}

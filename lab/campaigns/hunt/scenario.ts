@@ -1,0 +1,261 @@
+import { faultsProven } from '../../checks/faults-proven.ts';
+import { neverTwoActive } from '../../checks/never-two-active.ts';
+import { redundancyRestored } from '../../checks/redundancy-restored.ts';
+import { replicasIdentical } from '../../checks/replicas-identical.ts';
+import type { Fault } from '../../fault.ts';
+import { faultNamed, namedFaults } from '../../faults/parts/catalogue.ts';
+import type { FaultSite } from '../../faults/parts/fault-site.ts';
+import { defaultTtlMs } from '../../faults/parts/bounds.ts';
+import { powerOff } from '../../faults/power-off.ts';
+import { reset } from '../../faults/reset.ts';
+import type { EventKind } from '../../results/event-kinds.ts';
+import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunt-steps.ts';
+import type { Scenario, Stage } from '../../scenario.ts';
+import { withoutFaultTargets, type Anatomy, type Order } from '../../stack/fault-targets.ts';
+import { lacksDisk, serversThat, type ClusterState } from '../../results/state/cluster-state.ts';
+import { named } from '../../util/did-you-mean.ts';
+import {
+  CommandError,
+  NotRecoveredError,
+  InfrastructureError,
+  TimeoutError,
+  UsageError,
+  messageOf,
+} from '../../util/errors.ts';
+import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
+import { slowStart } from './slow-start.ts';
+
+/** The actions that are no fault. */
+const ofOperator = ['heal', 'move', 'reattach', 'run'];
+/** All that a step can do. */
+export const actionNames = [...ofOperator, 'slow-start', ...namedFaults.map(({ name }) => name)];
+
+/** Their server does not run until they are healed. */
+const takeDown = ['power-off', 'halt', 'freeze'];
+/** Their server boots without help. It is only watched again once they count as healed. */
+const endAlone = ['reset', 'reboot'];
+
+type Servers = Record<Role, string>;
+
+interface NamedSteps {
+  name: string;
+  title?: string | undefined;
+  steps: readonly Step[];
+}
+
+/** Returns the scenario that takes these steps, waits until the cluster does nothing more, and repairs everything. */
+export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
+  return {
+    name,
+    title: title ?? steps.map(stepInWords).join('; '),
+    question: 'Is data lost, or the service away although a server could provide it?',
+    needs: ['power', 'pause', 'network-rules'],
+    unsuited: ({ stack, edition, settings }) => {
+      const anatomy = stack.anatomy(edition, settings);
+      if (anatomy === undefined) return withoutFaultTargets(stack, edition);
+      const topology = stack.topology(edition, settings);
+      const [active = '', standby = ''] = topology.nodes.flatMap((node) =>
+        node.role === 'server' ? node.name : [],
+      );
+      const servers = { active, standby };
+      try {
+        for (const step of steps)
+          for (const node of targetsOf(step, servers)) {
+            ensureFits(step.do, named('machine', node, topology.nodes), anatomy);
+            if (!ofOperator.includes(step.do)) faultOf(step, servers, { node, topology, anatomy });
+          }
+      } catch (error) {
+        return messageOf(error);
+      }
+      return undefined;
+    },
+    run: (stage) => perform(stage, steps),
+    checks: [
+      stepsTaken,
+      ...(steps.every((each) => ofOperator.includes(each.do)) ? [] : [faultsProven]),
+      neverTwoActive,
+      servedWhenOwed,
+      stallWhenOwed,
+      replicasIdentical,
+      redundancyRestored,
+    ],
+  };
+}
+
+const targetsOf = ({ on }: Step, servers: Servers): string[] =>
+  on === 'both' ? Object.values(servers) : [on === 'active' || on === 'standby' ? servers[on] : on];
+
+/** Only servers are watched and repaired, so other machines take commands, and that of a shared disk also its faults. */
+function ensureFits(
+  action: string,
+  { name, role }: { name: string; role: string },
+  { sharedDisk }: Anatomy,
+): void {
+  const ofDisk = name === sharedDisk ? ['disk-error', 'disk-stall', 'slow-disk', 'heal'] : [];
+  if (role !== 'server' && !['run', ...ofDisk].includes(action))
+    throw new UsageError(
+      `${name} is no server, so a step on it can only do ${['run', ...ofDisk].join(', ')}`,
+    );
+}
+
+function faultOf(step: Step, servers: Servers, site: FaultSite): Fault {
+  if (step.do === 'slow-start') return slowStart(site.anatomy.clusterService);
+  const options = Object.entries(step.with ?? {}).map(
+    ([name, value]) =>
+      [name, value === 'active' || value === 'standby' ? servers[value] : String(value)] as const,
+  );
+  return faultNamed(step.do).make(Object.fromEntries(options), site, { ttlMs: 4 * defaultTtlMs });
+}
+
+async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
+  const anatomy = stage.anatomy();
+  const active = await stage.active();
+  const servers = { active, standby: stage.peerOf(active) };
+  let open: { fault: Fault; node: string }[] = [];
+  const moved = new Set<string>();
+
+  /** Servers boot together, so that none of them starts alone unless a step says so. */
+  const heal = async (nodes: readonly string[]): Promise<void> => {
+    const own = open.filter(({ node }) => nodes.includes(node));
+    open = open.filter((each) => !own.includes(each));
+    const first = own.filter(({ fault }) => takeDown.includes(fault.name));
+    await Promise.all(first.map(({ fault, node }) => stage.heal(fault, node)));
+    // A server can also halt itself, or be fenced for good.
+    const states = stage.state().servers;
+    for (const node of nodes.filter((each) => states[each]?.power === 'down'))
+      await restart(powerOff(), node);
+    if (nodes.some((each) => states[each]?.power === 'booting'))
+      await stage.until({
+        what: 'the servers to run',
+        state: (state) => nodes.every((each) => state.servers[each]?.power === 'up'),
+      });
+    for (const { fault, node } of own.filter((each) => !first.includes(each))) await stage.heal(fault, node);
+  };
+  const restart = async (fault: Fault, node: string): Promise<void> => {
+    await stage.inject(fault, node);
+    await stage.heal(fault, node);
+  };
+  const act = async (step: Step, node: string): Promise<void> => {
+    if (step.command !== undefined)
+      await stage.order({
+        node,
+        title: `the scenario runs a command on ${node}`,
+        command: step.command,
+        mayFail: step.mayFail,
+      });
+    else if (step.do === 'reattach') await stage.order(anatomy.replication.reattach(node));
+    else if (step.do === 'move') {
+      moved.add(node);
+      await stage.order(anatomy.moves.standby(node));
+    } else {
+      const fault = faultOf(step, servers, { node, topology: stage.topology, anatomy });
+      if (endAlone.includes(step.do)) await restart(fault, node);
+      else {
+        open.push({ fault, node });
+        await stage.inject(fault, node);
+        if (step.do === 'slow-start') await restart(reset(), node);
+      }
+    }
+  };
+  /** Lets the servers that run have the service again. @returns false if none was barred */
+  const endMoves = async (): Promise<boolean> => {
+    const { forget } = anatomy.moves;
+    const nodes = serversThat(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
+      moved.has(node),
+    );
+    if (forget === undefined) return false;
+    for (const node of nodes) {
+      await stage.until({ what: `${node} to join`, state: (state) => state.servers[node]?.joining === null });
+      await tellManager(stage, forget(node));
+      moved.delete(node);
+    }
+    return nodes.length > 0;
+  };
+
+  await stage.baseline(2000);
+  const outage = {
+    from: active,
+    cause: 'none',
+    outageMs: stage.patience.takeoverMs,
+    eachOutageMs: 0,
+  } as const;
+  await stage.window({ name: faultsWindow, title: 'the steps are taken', ...outage }, async () => {
+    for (const step of steps) {
+      const afterMs = 1000 * (step.wait ?? 0);
+      if (step.after !== undefined) await stage.until({ event: step.after as EventKind }, { afterMs });
+      else if (afterMs > 0) await stage.observe(afterMs);
+      const nodes = targetsOf(step, servers);
+      await (step.do === 'heal'
+        ? heal(nodes)
+        : Promise.all(
+            nodes.map((node) => act(step, node).catch((error: unknown) => unlessGone(stage, node, error))),
+          ));
+    }
+    // Healing at once would hide a cluster that cannot recover without help.
+    await stage.rest();
+    await stage
+      .clientsWrite()
+      .catch(async (error: unknown) => {
+        unlessBroken(error);
+        // A server owes nothing while an operator keeps the service away from it.
+        if (await endMoves()) await stage.clientsWrite();
+      })
+      .catch(unlessBroken);
+  });
+  await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
+    await heal(stage.topology.nodes.flatMap(({ name, role }) => (role === 'helper' ? name : [])));
+    await heal(stage.servers);
+    for (const node of serversThat(stage.state(), lacksDisk))
+      await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
+    // Whoever repairs a disk, or frees it, also tells the manager. Failures on other servers stay, and are a finding.
+    const repaired = steps.flatMap((step) => (/disk|^busy-/.test(step.do) ? targetsOf(step, servers) : []));
+    for (const node of serversThat(stage.state(), ({ failed }) => failed))
+      if (anatomy.clearFailures !== undefined && repaired.includes(node))
+        await tellManager(stage, anatomy.clearFailures(node)).catch(asFinding);
+    await endMoves();
+    await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + anatomy.bootAlone.waitMs });
+    await stage.redundant();
+    // heartbeat has no ban to lift, and does not fail back after an operator's move.
+    if ((await stage.settled()) !== active && moved.has(active) && stage.failsBack) {
+      await stage.order(anatomy.moves.takeover(active, servers.standby)).catch(asFinding);
+      await stage.serviceOn(active);
+      await stage.clientsWrite();
+    }
+    await stage.caughtUp();
+  });
+}
+
+/** The cluster may fence a server just as a step acts on it. The try then goes on without that step. */
+async function unlessGone(stage: Stage, node: string, error: unknown): Promise<void> {
+  if (!(error instanceof InfrastructureError)) throw error;
+  const isGone = ({ servers: { [node]: server } }: ClusterState): boolean =>
+    server?.downBy === null && (server.power === 'down' || server.power === 'booting');
+  await stage
+    .until(
+      { what: 'a sign that the server went down during the step', state: isGone, shows: 'step-skipped' },
+      { timeoutMs: 10_000 },
+    )
+    .catch(() => {
+      throw error;
+    });
+}
+
+/** A manager that the repair has just started refuses commands for a while. */
+async function tellManager(stage: Stage, order: Order, triesLeft = 10): Promise<void> {
+  await stage.order(order).catch(async (error: unknown) => {
+    if (!(error instanceof CommandError) || triesLeft === 1) throw error;
+    await stage.observe(5000);
+    await tellManager(stage, order, triesLeft - 1);
+  });
+}
+
+/** A command of the repair that hangs or fails says something about the cluster, not about the lab. */
+function asFinding(error: unknown): never {
+  throw error instanceof TimeoutError || error instanceof CommandError
+    ? new NotRecoveredError(error.message)
+    : error;
+}
+
+function unlessBroken(error: unknown): void {
+  if (!(error instanceof NotRecoveredError)) throw error;
+}

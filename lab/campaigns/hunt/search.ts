@@ -1,0 +1,120 @@
+import type { Step } from '../../results/hunt-steps.ts';
+import type { Hunt, Moment, Outcome, Try } from '../../results/hunt.ts';
+import { drawn } from '../../util/seeded-random.ts';
+import { actions, fits } from './actions.ts';
+import { openingsFor } from './openings.ts';
+
+const mostSteps = 4;
+/** One try in so many is chosen at random. */
+const randomEvery = 5;
+const healthy: Moment = {
+  when: {},
+  state: 'active | standby',
+  servers: { words: 'active | standby', situations: ['whole'], diskless: [] },
+  isAtRest: true,
+  down: [],
+  behind: [],
+};
+
+type Planned = Omit<Try, 'outcome'>;
+export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom' | 'suspects'>;
+
+interface SearchWork {
+  run: (steps: Step[]) => Promise<Outcome>;
+  goesOn: (steps: Step[], number: number) => Promise<boolean>;
+}
+
+/**
+ * Runs tries, several at a time, until `goesOn` says no or none is left. Which ones does not depend on how long each takes.
+ * @param tries gets them in the order in which they were chosen, also if this throws
+ */
+export async function search(
+  setup: Setup,
+  { run, goesOn }: SearchWork,
+  tries: (Try | undefined)[],
+): Promise<void> {
+  const planned: Planned[] = [];
+  const running: Promise<unknown>[] = [];
+  const failures: unknown[] = [];
+  for (let known = 0; ;) {
+    known = Math.max(known, planned.length - setup.lag + 1);
+    await Promise.all(running.slice(0, known));
+    const next = nextTry(setup, tries.slice(0, known), planned);
+    if (next === undefined && known < planned.length) {
+      known += 1;
+      continue;
+    }
+    if (next === undefined || !(await goesOn(next.steps, planned.length + 1)) || failures.length > 0) break;
+    const n = planned.push(next) - 1;
+    running.push(
+      run(next.steps).then(
+        (outcome) => (tries[n] = { ...next, outcome }),
+        (error: unknown) => failures.push(error),
+      ),
+    );
+  }
+  await Promise.all(running);
+  if (failures.length > 0) throw failures[0];
+}
+
+function nextTry(
+  { seed, actions: allowed, shard, isRandom, suspects = [] }: Setup,
+  known: readonly (Try | undefined)[],
+  planned: readonly Planned[],
+): Planned | undefined {
+  const isOwn = (n: number): boolean => n % shard.of === shard.index - 1;
+  const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
+  const opening = openings.filter((_, n) => isOwn(n))[planned.length];
+  if (opening !== undefined) {
+    const { steps, meets = 'whole' } = opening;
+    return { steps, state: healthy.state, servers: { ...healthy.servers, situations: [meets] } };
+  }
+  // A cluster that looks healthy may have a hidden fault, such as a broken fence device. The step before then counts, too.
+  const pairOf = (state: string, steps: readonly Step[]): string =>
+    JSON.stringify([
+      state,
+      steps.slice(state === healthy.state ? -2 : -1).map((step) => [step.do, step.on, step.with]),
+    ]);
+  const tried = new Set([
+    ...planned.map(({ state, steps }) => pairOf(state, steps)),
+    ...openings.map(({ steps }) => pairOf(healthy.state, steps)),
+  ]);
+  const own = actions.filter((each) => allowed.includes(each.do));
+  const starts = [
+    { steps: [], moments: [healthy] },
+    ...known.flatMap((each) =>
+      each === undefined || each.steps.length >= mostSteps
+        ? []
+        : { steps: each.steps, moments: each.outcome.moments },
+    ),
+  ];
+  const candidates = starts.flatMap(({ steps, moments }) =>
+    moments.flatMap((moment) =>
+      own.flatMap((action, n) => {
+        const isOthers = steps.length === 0 && !isOwn(n);
+        const all = [...steps, { ...moment.when, ...action }];
+        if (isOthers || !fits(action, steps, moment) || tried.has(pairOf(moment.state, all))) return [];
+        // The single faults that are left gain with every try, so that long sequences do not crowd them out.
+        const score =
+          steps.length === 0
+            ? 5.5 - n / 4 + Math.max(0, planned.length - 20) / 3
+            : danger(action, moment) + Number(moment.isAtRest) - steps.length / 2;
+        return { steps: all, state: moment.state, servers: moment.servers, score };
+      }),
+    ),
+  );
+  const isLucky = isRandom === true || planned.length % randomEvery === randomEvery - 1;
+  const highest = candidates.reduce((most, { score }) => Math.max(most, score), -Infinity);
+  const choices = isLucky ? candidates : candidates.filter(({ score }) => score === highest);
+  const best = choices[Math.floor(choices.length * drawn(seed, String(planned.length)))];
+  return best && { steps: best.steps, state: best.state, servers: best.servers };
+}
+
+/** Where only one server has every write, take that one away, or start the other one without it. */
+function danger({ do: action, on }: Step, { down, behind }: Moment): number {
+  const [stale] = behind;
+  if (stale === undefined || behind.length > 1) return action === 'power-off' || action === 'heal' ? 2 : 1;
+  if (down.length === 2) return action === 'heal' && on === stale ? 8 : 1;
+  if (action === 'power-off' && on !== stale) return 5;
+  return action === 'heal' || (on !== stale && action === 'disk-error') ? 3 : 1;
+}

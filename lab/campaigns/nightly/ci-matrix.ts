@@ -1,0 +1,92 @@
+import { stringify } from 'yaml';
+import type { NightCell } from '../../results/night.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
+import { labNameOf, variantOf } from './lab-name.ts';
+import { splitCells, type Shard } from './shard.ts';
+
+/** A shard as a job of a CI system. */
+interface CiJob {
+  shard: Shard;
+  name: string;
+  /** Arguments of `lab nightly`, quoted for a shell. */
+  args: string;
+  /** Estimated from the history of this host. */
+  minutes: number;
+  cells: string[];
+}
+
+/** Splits a night into jobs. @param words further arguments for each job */
+export function ciJobs(cells: readonly NightCell[], of: number, words: readonly string[]): CiJob[] {
+  return splitCells(cells, of).flatMap((part, i): CiJob[] => {
+    if (part.length === 0) return [];
+    const shard = { index: i + 1, of };
+    const text = `${shard.index}/${of}`;
+    const labs = new Map(part.map((cell) => [labNameOf(cell), cell.estimate.provisionSeconds]));
+    const seconds =
+      [...labs.values()].reduce((sum, each) => sum + each, 0) +
+      part.reduce((sum, { repeats, estimate }) => sum + repeats * estimate.runSeconds, 0);
+    return [
+      {
+        shard,
+        name: `${text} ${[...new Set(part.map(variantOf))].join(' ')}`,
+        args: ['--shard', text, ...words].map(shellQuote).join(' '),
+        minutes: Math.ceil(seconds / 60),
+        cells: part.map(({ key }) => key),
+      },
+    ];
+  });
+}
+
+/** One line of JSON for `strategy.matrix` of GitHub Actions (through $GITHUB_OUTPUT and `fromJSON`). */
+export function githubMatrix(jobs: readonly CiJob[]): string {
+  return JSON.stringify({
+    include: jobs.map(({ shard, name, args, minutes }) => ({
+      shard: `${shard.index}of${shard.of}`,
+      name,
+      args,
+      minutes,
+    })),
+  });
+}
+
+interface PipelineOptions {
+  /** How a job calls lab, as written in a shell. */
+  command: string;
+  /** Results folder, relative to the checkout. */
+  out: string;
+  budgetSeconds: number | undefined;
+}
+
+/** Minutes of a GitLab job in which lab does not run: to get the container ready, and to upload the results. */
+const aroundMinutes = 15;
+
+/** Minutes that a night may need beyond its budget: for its last run, the host packages and the report. */
+const afterBudgetMinutes = 45;
+
+/** A child pipeline for GitLab with a job for each shard. */
+export function gitlabPipeline(
+  jobs: readonly CiJob[],
+  { command, out, budgetSeconds }: PipelineOptions,
+): string {
+  const each = jobs.map(({ shard, name, args, minutes }) => {
+    // Without a budget, twice the expected time, because the runner may be slower than this host.
+    const night = budgetSeconds === undefined ? 2 * minutes : Math.ceil(budgetSeconds / 60);
+    const script = night + afterBudgetMinutes;
+    return [
+      `nightly ${name}`,
+      {
+        stage: 'nightly',
+        // 1 and 2 are verdicts, and the merge gives the one that counts.
+        script: [`${command} nightly ${args} || test $? -le 2`],
+        timeout: `${script + aroundMinutes} minutes`,
+        variables: {
+          LAB_SHARD: `${shard.index}of${shard.of}`,
+          // A job that reaches its timeout uploads nothing; one whose script was ended does.
+          RUNNER_SCRIPT_TIMEOUT: `${script}m`,
+        },
+        artifacts: { when: 'always', paths: [`${out}/`], expire_in: '30 days' },
+      },
+    ];
+  });
+  return stringify({ stages: ['nightly'], ...Object.fromEntries(each) }, { lineWidth: 0 });
+}

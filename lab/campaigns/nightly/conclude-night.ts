@@ -1,0 +1,165 @@
+import { join } from 'node:path';
+import { acceptNight } from './regressions/accept.ts';
+import { gatherNight, judgedNight } from './regressions/gather-night.ts';
+import { judgeNight } from './regressions/judge-night.ts';
+import { keepJudgement, readJudgement, readSources, versionsOf } from './regressions/read-nights.ts';
+import { Rules, type Judgement } from '../../results/judgement.ts';
+import type { NightReport } from '../../results/night-report.ts';
+import { changeBaseline } from '../../results/store/baseline-file.ts';
+import { nightDirectory, readNights } from '../../results/store/night-files.ts';
+import { openStore } from '../../results/store/open-store.ts';
+import { UsageError, exitCode, messageOf } from '../../util/errors.ts';
+import { replaceFile, replaceOwnFile } from '../../util/files.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+import { nightsOfShards } from '../../results/night-shards.ts';
+import type { Night } from '../../results/night.ts';
+import { mergeFolders, type Merged } from '../../results/store/merge-folders.ts';
+import { runsWithOtherVersions } from './regressions/suspects.ts';
+
+export interface FinishRequest {
+  /** Results folder. */
+  out: string;
+  nightId: string;
+  rules: Rules;
+  /** `unchanged` adds a night without regressions to the accepted history. */
+  accept: 'unchanged' | 'never';
+  notifyUrl?: string | undefined;
+  /** Another folder for the reports, where a CI system collects them. */
+  reports?: string | undefined;
+  /** The night ended earlier and is only drawn again; its stored judgement stays. */
+  again?: boolean;
+}
+
+export interface FinishedNight {
+  exitCode: number;
+  judgement: Judgement;
+  report: NightReport;
+}
+
+/** Where the result of a night goes. */
+export interface NightOutputs {
+  /** The reports: files beside night.json. */
+  writers: readonly { file: string; render: (report: NightReport) => string }[];
+  /** Posts the verdict. Never throws. @returns what went wrong, in a line */
+  notify: (
+    url: string,
+    report: NightReport,
+    page: string,
+    signal: AbortSignal,
+  ) => Promise<string | undefined>;
+  /** Prints a line. */
+  note: (text: string) => void;
+  signal: AbortSignal;
+}
+
+/** File name of the night's page. */
+export const nightPage = 'night.html';
+
+/**
+ * Judges a night, writes its reports, adds it to the accepted history and posts the verdict. If one of the last three fails, a note
+ * says so and the judgement still holds.
+ * @throws UsageError if there is no such night; HostError if the results folder cannot be read
+ */
+export async function concludeNight(
+  { out, nightId, rules, accept, notifyUrl, reports, again = false }: FinishRequest,
+  { writers, notify, note, signal }: NightOutputs,
+): Promise<FinishedNight> {
+  const store = openStore(out);
+  const { sources, notes, baselineProblem } = await readSources(store);
+  for (const each of notes) note(`note: ${each}`);
+  const gathered = gatherNight(nightId, sources, rules);
+  const versions = await versionsOf(store, runsWithOtherVersions({ ...gathered, rules }));
+  const judgement = judgeNight({ ...gathered, rules, versionsOf: (run) => versions.get(run) });
+  const report = judgedNight(gathered, judgement);
+
+  const attempt = async (failure: string, work: () => Promise<void>): Promise<void> => {
+    try {
+      await work();
+    } catch (error) {
+      note(`note: ${failure}: ${messageOf(error)}`);
+    }
+  };
+  const directory = nightDirectory(out, nightId);
+  if (!again) await attempt('the judgement could not be saved', () => keepJudgement(out, judgement));
+  if (reports !== undefined) await attempt(`${reports} could not be created`, () => makeFolder(reports));
+  for (const { file, render } of writers)
+    await attempt(`${file} of ${nightId} could not be written`, async () => {
+      const text = render(report);
+      await replaceFile(join(directory, file), text);
+      if (reports !== undefined) await replaceOwnFile(join(reports, file), text, isReport);
+    });
+  if (baselineProblem !== null)
+    note(`note: the night was not compared or accepted: baseline.json cannot be read: ${baselineProblem}`);
+  else if (accept === 'unchanged' && judgement.verdict !== 'regressed')
+    await attempt('the night could not be added to the accepted history', async () => {
+      await changeBaseline(out, (baseline) => {
+        const { night, runs } = report;
+        return acceptNight({ baseline, night, runs, judgement, by: 'unchanged' }).baseline;
+      });
+    });
+  if (notifyUrl !== undefined)
+    await attempt('the webhook could not be notified', async () => {
+      const problem = await notify(notifyUrl, report, join(directory, nightPage), signal);
+      if (problem !== undefined) note(`note: ${problem}`);
+    });
+  return { judgement, report, exitCode: exitCodeOfNight(judgement, baselineProblem) };
+}
+
+/** Every report has the id of its night. */
+function isReport(text: string): boolean {
+  return /night-\d{8}T\d{6}Z/.test(text);
+}
+
+/** A night that could not be compared does not pass. */
+function exitCodeOfNight({ verdict }: Judgement, baselineProblem: string | null): number {
+  if (verdict === 'regressed') return exitCode.fail;
+  return verdict === 'incomplete' || baselineProblem !== null ? exitCode.unknown : exitCode.pass;
+}
+
+export interface MergeRequest extends Pick<FinishRequest, 'accept' | 'notifyUrl' | 'reports'> {
+  /** Results folders to merge. */
+  folders: readonly string[];
+  /** The results folder that they are merged into. */
+  out: string;
+  /** Default: the rules with which the shards were judged. */
+  rules: Rules | undefined;
+}
+
+/**
+ * Merges results folders, and judges each night whose shards are joined by that.
+ * @throws UsageError if the folders do not fit together; nothing is copied then
+ */
+export async function mergeNights(
+  asked: MergeRequest,
+  outputs: NightOutputs,
+): Promise<{ merged: Merged; nights: FinishedNight[] }> {
+  const { folders, out } = asked;
+  const rulesOf = asked.rules === undefined ? await rulesOfShards(folders) : undefined;
+  const merged = await mergeFolders(out, folders);
+  const nights: FinishedNight[] = [];
+  for (const night of merged.joined) {
+    const rules = asked.rules ?? rulesOf?.(night) ?? Rules.parse({});
+    nights.push(await concludeNight({ ...asked, nightId: night.id, rules }, outputs));
+  }
+  return { merged, nights };
+}
+
+/** Finds the rules with which the shards of a night were judged. @throws UsageError if they differ */
+async function rulesOfShards(folders: readonly string[]): Promise<(night: Night) => Rules | undefined> {
+  const kept: { rules: Rules; runs: ReadonlySet<string>; night: Night }[] = [];
+  for (const folder of folders)
+    for (const night of (await readNights(folder)).nights) {
+      const judged = night.shard === null ? undefined : await readJudgement(folder, night.id);
+      if (judged === undefined) continue;
+      kept.push({ rules: judged.rules, runs: new Set(night.attempts.map(({ run }) => run)), night });
+    }
+  for (const group of nightsOfShards(kept.map(({ night }) => night))) {
+    const rules = kept.filter(({ night }) => group.includes(night)).map((each) => JSON.stringify(each.rules));
+    if (new Set(rules).size > 1)
+      throw new UsageError(
+        `${group.map(({ id }) => id).join(' and ')} were judged with different rules`,
+        'run all shards with the same nightly.yaml, or name the file whose rules apply with --config',
+      );
+  }
+  return ({ attempts }) => kept.find(({ runs }) => attempts.some(({ run }) => runs.has(run)))?.rules;
+}

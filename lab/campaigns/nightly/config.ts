@@ -1,0 +1,133 @@
+import { resolve } from 'node:path';
+import { z } from 'zod';
+import { Rules } from '../../results/judgement.ts';
+import { UsageError } from '../../util/errors.ts';
+import { readYaml, yamlComplaint, type LineOf, type YamlPath } from '../../util/yaml.ts';
+import { durationPattern } from '../../util/duration.ts';
+import { readConfigFile } from '../../util/config-file.ts';
+
+export const nightlyFile = 'nightly.yaml';
+
+const Label = z
+  .string()
+  .regex(/^[a-z0-9]+(-[a-z0-9]+)*$/, 'must consist of lower-case letters, digits and single hyphens')
+  .max(20)
+  .refine((label) => label !== 'period' && label !== 'current', 'must not be the name of an edition')
+  .describe('Name of this variant of the stack');
+const ScenarioNames = z.array(z.string()).min(1);
+const SettingValues = z.record(z.string(), z.unknown());
+const Repeats = z.int().min(1).max(1000);
+
+export const StackEntry = z.strictObject({
+  stack: z.string().describe('Name of a stack, see: lab list stacks'),
+  label: Label.optional(),
+  edition: z.enum(['current', 'period']).optional().describe('Default: current'),
+  settings: SettingValues.optional().describe(
+    'Settings of this stack, see: lab list settings --stack <stack>',
+  ),
+  scenarios: ScenarioNames.optional().describe(
+    'Scenarios for this stack instead of the top-level list. All of them must apply to the stack',
+  ),
+  repeats: Repeats.optional().describe('Number of runs for this stack instead of the top-level value'),
+});
+export type StackEntry = z.infer<typeof StackEntry>;
+
+const WebhookUrl = z.url({
+  protocol: /^https?$/,
+  error: 'must be a URL that begins with http:// or https://',
+});
+
+const NightConfig = z.strictObject({
+  stacks: z
+    .array(z.union([z.string(), StackEntry]))
+    .min(1)
+    .optional()
+    .describe('Default: all stacks'),
+  scenarios: ScenarioNames.optional().describe(
+    'Default: all scenarios. Combinations that do not apply are skipped',
+  ),
+  settings: SettingValues.optional().describe('Settings for every stack that has them'),
+  repeats: Repeats.default(1).describe('Number of runs of each scenario on each stack'),
+  seed: z
+    .int()
+    .nonnegative()
+    .optional()
+    .describe(
+      'Seed for the timing of faults. Default: random, stored with the night; in virtual time the same every night',
+    ),
+  maxStall: z
+    .number()
+    .positive()
+    .max(86_400)
+    .optional()
+    .describe('Longest stall in seconds that passes. Default: calculated from the settings of each stack'),
+  provider: z.string().optional().describe('What runs the machines, see: lab list providers'),
+  budget: z
+    .string()
+    .regex(durationPattern, 'must be a time, e.g. 4h, 90m or 1h30m')
+    .optional()
+    .describe('Time limit, e.g. 4h, 90m or 1h30m. Runs that do not fit are skipped and listed'),
+  out: z.string().min(1).optional().describe('Results folder. Default: lab-results'),
+  rules: Rules.prefault({}).describe('Rules for what counts as a regression'),
+  accept: z
+    .enum(['unchanged', 'never'])
+    .default('unchanged')
+    .describe('Whether a night without regressions is added to the accepted history'),
+  notify: WebhookUrl.optional().describe('Webhook that gets the result as JSON'),
+});
+type NightConfig = z.infer<typeof NightConfig>;
+
+/** The content of nightly.yaml. `lineOf` returns the line of a key for messages. */
+export interface ReadNightConfig {
+  config: NightConfig;
+  lineOf: LineOf;
+}
+
+/** Without a file: every scenario once on every stack. */
+export const defaultNight: ReadNightConfig = { config: NightConfig.parse({}), lineOf: () => nightlyFile };
+
+/**
+ * Reads a file of settings for nights.
+ * @param named default: nightly.yaml, if there is one
+ * @returns undefined if there is no nightly.yaml
+ * @throws UsageError if the named file is missing, or with the line that is wrong
+ */
+export async function readNightConfig(
+  cwd: string,
+  named: string | undefined,
+): Promise<ReadNightConfig | undefined> {
+  const file = named ?? nightlyFile;
+  const text = await readConfigFile(resolve(cwd, file), file);
+  if (text !== undefined) return parseNightConfig(text, file);
+  if (named === undefined) return undefined;
+  throw new UsageError(
+    `there is no file ${named}`,
+    'docs/nightly.example.yaml is an example; without a file, every scenario runs once on every stack',
+  );
+}
+
+/** @throws UsageError unless it is an http or https URL */
+export function checkedUrl(text: string, flag: string): string {
+  const parsed = WebhookUrl.safeParse(text);
+  if (parsed.success) return parsed.data;
+  throw new UsageError(`${flag}: ${parsed.error.issues[0]?.message ?? 'not a URL'}`);
+}
+
+/** @throws UsageError with the line of what is wrong */
+export function parseNightConfig(text: string, file: string = nightlyFile): ReadNightConfig {
+  const { value, lineOf } = readYaml(text, file);
+  const parsed = NightConfig.safeParse(value);
+  if (!parsed.success) throw yamlComplaint(parsed.error.issues[0], lineOf, keysAt);
+  return { config: parsed.data, lineOf };
+}
+
+function keysAt(path: YamlPath): readonly string[] {
+  if (path.length === 0) return Object.keys(NightConfig.shape);
+  if (path[0] === 'stacks') return Object.keys(StackEntry.shape);
+  return path[0] === 'rules' ? Object.keys(Rules.shape) : [];
+}
+
+/** JSON schema of nightly.yaml, for editors. */
+export function nightlyJsonSchema(): object {
+  return { ...z.toJSONSchema(NightConfig, { io: 'input' }), title: 'nightly.yaml of lab' };
+}

@@ -1,0 +1,186 @@
+import { InterruptedError } from '../../util/errors.ts';
+import type { Attempt, Night } from '../../results/night.ts';
+import type { Verdict } from '../../results/record.ts';
+import type { Task } from './order.ts';
+import { mostAttempts, nextAttempt } from './outcome.ts';
+import { nextStep, readyLabs, summedUp, type Fits } from './schedule.ts';
+
+/** The result of an attempt whose record is on disk. */
+export interface AttemptResult {
+  run: string;
+  outcome: Attempt['outcome'];
+  verdict: Verdict;
+  stallSeconds: number | null;
+  /** Kind of host of the record; null if no machine ever ran. */
+  hostClass: string | null;
+  /** False if the lab did not start. */
+  labUp: boolean;
+  /** It did not start for a reason that its other runs would meet, too. */
+  isLabBroken: boolean;
+  /** The reason for a verdict other than pass, in one line. */
+  why: string | null;
+}
+
+export interface NightWork {
+  /** All tasks of the night, in order. Those that are already measured are skipped. */
+  tasks: readonly Task[];
+  /** Runs an attempt. Throws only for what ends the night, e.g. an interruption or a full disk. */
+  runOne(task: Task, attempt: number, signal: AbortSignal): Promise<AttemptResult>;
+  /** Further runs that are needed to judge the night. Called when all tasks are done, until it returns none. */
+  confirm?(night: Night): Promise<readonly Task[]>;
+  /** Stops the machines of a lab. */
+  endLab(lab: string): Promise<void>;
+  /** Writes the night to disk. */
+  keep(night: Night): Promise<void>;
+  fits: Fits;
+  /** Undefined: no limit. */
+  budgetSeconds?: number | undefined;
+  /** Shows the progress. */
+  watch?: NightWatch;
+  /** Monotonic. */
+  nowMs?: () => number;
+}
+
+export interface NightWatch {
+  begun?(task: Task, attempt: number): void;
+  ended?(task: Task, attempt: number, result: AttemptResult): void;
+  leftOut?(task: Task, why: string): void;
+  /** The tasks that are left. */
+  pending?(tasks: readonly Task[]): void;
+}
+
+/** False for a confirming run. A night is complete without those. */
+function isPlanned({ task: { cell, repeat } }: { task: Task }): boolean {
+  return repeat <= cell.repeats;
+}
+
+interface Ended {
+  task: Task;
+  attempt: number;
+  result?: AttemptResult;
+  error?: unknown;
+}
+
+/**
+ * Runs a night, or the rest of one. It is saved after each attempt, so that it can be resumed at any point. After an infrastructure
+ * failure, a run is repeated once. If a lab fails to start twice, its other tasks are skipped. A lab is stopped before another one
+ * starts, because idle clusters would take CPU time from the measurement.
+ * @throws InterruptedError when the signal fires, after all faults are healed and the labs are stopped; the night can be resumed
+ */
+export async function runNight(begun: Night, work: NightWork, signal: AbortSignal): Promise<Night> {
+  const { nowMs = () => performance.now(), watch = {} } = work;
+  const startedMs = nowMs();
+  let night: Night = { ...begun, endedAt: null, leftOut: [] };
+  const pending = work.tasks.filter(({ cell, repeat }) => nextAttempt(night, cell.key, repeat) !== null);
+  const left: { task: Task; why: string }[] = [];
+  const ready = readyLabs(work.tasks);
+  const running = new Map<Task, Promise<Ended>>();
+  const labsOf = (tasks: Iterable<Task>): string[] => [...tasks].map(({ lab }) => lab);
+  const idle = new Set<string>();
+  const stop = new AbortController();
+  const either = AbortSignal.any([signal, stop.signal]);
+  let failure: { error: unknown } | undefined;
+
+  const leave = (task: Task, why: string): void => {
+    pending.splice(pending.indexOf(task), 1);
+    left.push({ task, why });
+    watch.leftOut?.(task, why);
+  };
+  const isLeft = ({ cell, repeat }: Task): boolean =>
+    left.some(({ task }) => task.cell.key === cell.key && task.repeat === repeat);
+  /** Removes the tasks that start now from the list. */
+  const due = (): Task[] => {
+    const starting: Task[] = [];
+    for (;;) {
+      const usedSeconds = (nowMs() - startedMs) / 1000;
+      const leftSeconds = work.budgetSeconds === undefined ? undefined : work.budgetSeconds - usedSeconds;
+      const labs = labsOf([...running.keys(), ...starting]);
+      const step = nextStep(pending, { ready, running: labs, leftSeconds }, work.fits);
+      if (step.kind === 'wait') return starting;
+      if (step.kind === 'leave') leave(step.task, step.why);
+      else {
+        pending.splice(pending.indexOf(step.task), 1);
+        starting.push(step.task);
+      }
+    }
+  };
+  const begin = (task: Task): void => {
+    const attempt = nextAttempt(night, task.cell.key, task.repeat) ?? mostAttempts;
+    watch.begun?.(task, attempt);
+    const ended = work.runOne(task, attempt, either).then(
+      (result) => ({ task, attempt, result }),
+      (error: unknown) => ({ task, attempt, error }),
+    );
+    running.set(task, ended);
+  };
+  const note = async ({ task, attempt, result, error }: Ended): Promise<void> => {
+    running.delete(task);
+    idle.add(task.lab);
+    if (result === undefined) {
+      failure ??= { error };
+      pending.unshift(task);
+      return;
+    }
+    const { run, outcome } = result;
+    night = {
+      ...night,
+      hostClass: result.hostClass ?? night.hostClass,
+      attempts: [...night.attempts, { cell: task.cell.key, repeat: task.repeat, attempt, run, outcome }],
+    };
+    if (result.labUp) ready.add(task.lab);
+    if (nextAttempt(night, task.cell.key, task.repeat) !== null) pending.unshift(task);
+    else if (result.isLabBroken)
+      for (const each of pending.filter(({ lab }) => lab === task.lab))
+        leave(each, `its cluster did not start: ${result.why ?? 'unknown reason'}`);
+    await work.keep(night);
+    watch.ended?.(task, attempt, result);
+  };
+  const end = async (lab: string): Promise<void> => {
+    idle.delete(lab);
+    await work.endLab(lab);
+  };
+
+  await work.keep(night);
+  try {
+    for (;;) {
+      // After a failure, the runs that are under way still end and are kept.
+      const isOver = either.aborted || failure !== undefined;
+      const starting = isOver ? [] : due();
+      watch.pending?.([...pending, ...starting]);
+      const used = labsOf([...running.keys(), ...starting]);
+      for (const lab of [...idle]) if (!used.includes(lab)) await end(lab);
+      for (const task of starting) begin(task);
+      idle.clear();
+      if (running.size === 0) {
+        if (isOver) break;
+        const further = ((await work.confirm?.(night)) ?? []).filter(
+          (task) => nextAttempt(night, task.cell.key, task.repeat) !== null && !isLeft(task),
+        );
+        if (further.length === 0) break;
+        pending.push(...further);
+        continue;
+      }
+      await note(await Promise.race(running.values()));
+    }
+  } catch (error) {
+    failure ??= { error };
+    stop.abort(new InterruptedError());
+    await Promise.allSettled(running.values());
+  } finally {
+    for (const lab of new Set([...idle, ...labsOf(running.keys())])) await end(lab);
+  }
+  if (failure !== undefined || signal.aborted) {
+    const rest = summedUp([
+      ...left.filter(isPlanned),
+      ...pending.map((task) => ({ task, why: 'the night was interrupted' })),
+    ]);
+    await work.keep({ ...night, leftOut: rest }).catch((error: unknown) => {
+      failure ??= { error };
+    });
+    if (signal.aborted) throw new InterruptedError();
+    throw failure?.error;
+  }
+  night = { ...night, endedAt: new Date().toISOString(), leftOut: summedUp(left.filter(isPlanned)) };
+  await work.keep(night);
+  return night;
+}

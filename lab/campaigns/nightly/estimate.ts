@@ -1,0 +1,106 @@
+import { isRunOf, type NightCell } from '../../results/night.ts';
+import type { RunSummary } from '../../results/run-summary.ts';
+import type { Settings } from '../../stack.ts';
+import { counted } from '../../util/counted.ts';
+import type { Durations } from '../../util/durations.ts';
+import { median } from '../../util/statistics.ts';
+
+/** What earlier runs say about how long things take on this host. */
+export interface TimesKnown {
+  /** Runs on this kind of host, in the order of the history. */
+  runs: readonly RunSummary[];
+  /** How long it took to provision a lab of this stack the last time. */
+  provisionSeconds(stack: string): number | undefined;
+  /** In virtual time: how long a run took on this host the last time, everything included. The length of the run does not tell. */
+  virtualRunSeconds?(cell: Pick<CellToEstimate, 'stack' | 'scenario'>): number | undefined;
+  /** How long it took to restore the lab, read the data back and stop the lab. */
+  aroundSeconds(stack: string): number | undefined;
+  /** True if the lab of the cell only has to be restored. */
+  isFrozen(cell: CellToEstimate): boolean;
+}
+
+type CellToEstimate = Pick<NightCell, 'stack' | 'edition' | 'label' | 'scenario'> & {
+  /** All settings, defaults included. */
+  all: Settings;
+};
+
+/** Names of these times in durations.json. */
+export const durationKeys = {
+  provision: (stack: string): string => `nightly > provision ${stack}`,
+  around: (stack: string): string => `nightly > around a run of ${stack}`,
+  virtualRun: (stack: string, scenario: string): string =>
+    `nightly > run ${scenario} on ${stack} in virtual time`,
+};
+
+type RememberedTimes = Required<Omit<TimesKnown, 'runs' | 'isFrozen'>>;
+
+/** The times that earlier nights on this host have remembered. */
+export function timesFrom({ expectedMs }: Pick<Durations, 'expectedMs'>): RememberedTimes {
+  const seconds = (key: string): number | undefined => {
+    const ms = expectedMs(key);
+    return ms === undefined ? undefined : ms / 1000;
+  };
+  return {
+    provisionSeconds: (stack) => seconds(durationKeys.provision(stack)),
+    aroundSeconds: (stack) => seconds(durationKeys.around(stack)),
+    virtualRunSeconds: ({ stack, scenario }) => seconds(durationKeys.virtualRun(stack, scenario)),
+  };
+}
+
+/**
+ * Length of a run if there is no earlier one: what passing runs took on two emulated cores (162 and 191 s of hard-halt, 44 s of
+ * link-flap: test/fixtures/records). Other scenarios take about as long as those in which no machine boots.
+ */
+const typicalRunSeconds: Readonly<Record<string, number>> = { 'hard-halt': 180, 'link-flap': 45 };
+const otherRunSeconds = 120;
+/** Restoring, reading back and stopping, on two emulated cores. */
+const typicalAroundSeconds = 30;
+/** The slower end of 70 to 200 s measured on two emulated cores; hardware virtualisation is faster. */
+const typicalProvisionSeconds = 200;
+/** More runs would not change the median much. */
+const newestRuns = 10;
+
+/** Typical times, whatever was measured on this host: with them, all hosts split a night into the same shards. */
+export function typicalSeconds({
+  scenario,
+}: Pick<NightCell, 'scenario'>): Omit<NightCell['estimate'], 'from'> {
+  const run = Object.hasOwn(typicalRunSeconds, scenario) ? typicalRunSeconds[scenario] : undefined;
+  return {
+    runSeconds: (run ?? otherRunSeconds) + typicalAroundSeconds,
+    provisionSeconds: typicalProvisionSeconds,
+  };
+}
+
+/**
+ * Estimates how long one run of a cell takes: the median of its newest runs on this kind of host, else of those with other settings,
+ * else of those on other stacks, else a typical time. Broken runs ended early and do not count.
+ */
+export function estimateOf(cell: CellToEstimate, known: TimesKnown): NightCell['estimate'] {
+  const whole = known.runs.filter((run) => run.broken === null && run.durationMs > 0);
+  const sameScenario = whole.filter((run) => run.scenario === cell.scenario);
+  const found = [
+    { runs: sameScenario.filter((run) => isRunOf(run, cell, cell.all)), where: '' },
+    { runs: sameScenario.filter((run) => isRunOf(run, cell)), where: ' with other settings' },
+    { runs: sameScenario, where: ' on other stacks' },
+  ].find(({ runs }) => runs.length > 0);
+  const typical = typicalSeconds(cell);
+  const around = known.aroundSeconds(cell.stack) ?? typicalAroundSeconds;
+  const provisioned = known.provisionSeconds(cell.stack);
+  const frozen = known.isFrozen(cell);
+  const lengths = (found?.runs ?? []).slice(-newestRuns).map((run) => run.durationMs / 1000);
+  const virtual = known.virtualRunSeconds?.(cell);
+  const run =
+    virtual !== undefined
+      ? 'last run'
+      : found === undefined
+        ? 'typical times'
+        : `${counted(lengths.length, 'earlier run')}${found.where}`;
+  const lab = frozen
+    ? 'lab already built'
+    : `${provisioned === undefined ? 'typical' : 'last'} provisioning time`;
+  return {
+    runSeconds: Math.round(virtual ?? (found === undefined ? typical.runSeconds : median(lengths) + around)),
+    provisionSeconds: frozen ? 0 : Math.round(provisioned ?? typical.provisionSeconds),
+    from: `${run}, ${lab}`,
+  };
+}

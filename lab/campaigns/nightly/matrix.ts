@@ -1,0 +1,255 @@
+import { allSettingsOf, whyNoLoad } from '../../stack/application-settings.ts';
+import { ensureRunsOn } from '../../stack/arm-support.ts';
+import { ensureAble, unsupported } from '../../stack/provider-support.ts';
+import { HostError, LabError, UsageError, inQuotes } from '../../util/errors.ts';
+import { didYouMean } from '../../util/did-you-mean.ts';
+import { cellKey, type NightCell } from '../../results/night.ts';
+import type { Edition } from '../../stack/plans/plan.ts';
+import type { Provider } from '../../provider.ts';
+import type { Scenario } from '../../scenario.ts';
+import { checkedSettings, leavesOf, resolveSettings } from '../../stack/settings.ts';
+import type { Settings, Stack } from '../../stack.ts';
+import type { YamlPath } from '../../util/yaml.ts';
+import type { ReadNightConfig, StackEntry } from './config.ts';
+import { variantOf } from './lab-name.ts';
+
+/** A cell without its estimate, with its stack and scenario. */
+export interface PlannedCell {
+  cell: Omit<NightCell, 'estimate'>;
+  stack: Stack;
+  scenario: Scenario;
+  /** All settings of the stack, defaults included. */
+  settings: Settings;
+}
+
+export interface Matrix {
+  cells: PlannedCell[];
+  /** Combinations that do not apply, and why. With `isUnsupported`, another provider or host could run them. */
+  without: { cell: string; why: string; isUnsupported?: true }[];
+}
+
+/** Choices of the command line. They win over the file. */
+export interface NightChoice {
+  /** Stacks, or variants from the file, e.g. `heartbeat-sarge+slow`. */
+  stacks?: readonly string[];
+  scenarios?: readonly string[];
+  set?: Readonly<Record<string, string>>;
+  repeats?: number;
+}
+
+export interface KnownParts {
+  stacks: readonly Stack[];
+  scenarios: readonly Scenario[];
+  provider: Pick<Provider, 'name' | 'capabilities'>;
+}
+
+/** A stack with an edition and settings, and its place in the file. */
+interface Variant {
+  entry: StackEntry;
+  stack: Stack;
+  edition: Edition;
+  label: string | null;
+  at: YamlPath;
+}
+
+/**
+ * Combines stacks and scenarios. A combination that does not apply is skipped, or refused if the entry of the stack names the scenario.
+ * @throws UsageError with the line of the mistake; HostError if the provider cannot run a stack that the user named
+ */
+export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: KnownParts): Matrix {
+  const { config, lineOf } = read;
+  const variants = chosenVariants(read, choice, known);
+  refuseUnusedSettings(read, choice, variants);
+  const everyScenario = known.scenarios.map(({ name }) => name);
+  const shared =
+    choice.scenarios ??
+    (config.scenarios ?? everyScenario).map((name, i) => checked(name, lineOf(['scenarios', i])));
+  for (const name of choice.scenarios ?? []) checked(name, '--scenarios');
+  function checked(name: string, where: string): string {
+    if (everyScenario.includes(name)) return name;
+    throw new UsageError(`${where}: unknown scenario ${inQuotes(name)}`, didYouMean(name, everyScenario));
+  }
+
+  const matrix: Matrix = { cells: [], without: [] };
+  for (const { entry, stack, edition, label, at } of variants) {
+    const { asked, settings } = settingsOf(read, choice, { entry, stack, edition, label, at });
+    ensureRuns(stack, edition, known.provider, lineOf([...at, 'edition']));
+    const refusal = refusalOf(known.provider, { stack, edition, settings });
+    if (refusal !== undefined) {
+      if ((choice.stacks ?? config.stacks) !== undefined) throw refusal;
+      const cell = cellKey({ stack: stack.name, edition, label, scenario: '*' });
+      matrix.without.push({ cell, why: refusal.message, isUnsupported: true });
+      continue;
+    }
+    const own = entry.scenarios?.map((name, i) => checked(name, lineOf([...at, 'scenarios', i])));
+    // If the entry has its own scenarios, the command line chooses among those.
+    const wanted =
+      own === undefined ? shared : own.filter((name) => choice.scenarios?.includes(name) ?? true);
+    for (const name of new Set(wanted)) {
+      const scenario = known.scenarios.find((each) => each.name === name);
+      if (scenario === undefined) continue;
+      const key = cellKey({ stack: stack.name, edition, label, scenario: name });
+      const lack = unsupported(known.provider, scenario.needs);
+      const why = lack ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
+      if (why !== undefined && own !== undefined)
+        throw new UsageError(
+          `${lineOf([...at, 'scenarios', own.indexOf(name)])}: ${name} does not apply to ${variantOf({ stack: stack.name, edition, label })}: ${why}`,
+          'remove it here, or list it under the top-level `scenarios:`, where combinations that do not apply are skipped',
+        );
+      if (why !== undefined) matrix.without.push({ cell: key, why, ...(lack && { isUnsupported: true }) });
+      else
+        matrix.cells.push({
+          cell: {
+            key,
+            stack: stack.name,
+            edition,
+            label,
+            scenario: name,
+            settings: asked,
+            repeats: choice.repeats ?? entry.repeats ?? config.repeats,
+          },
+          stack,
+          scenario,
+          settings,
+        });
+    }
+  }
+  return matrix;
+}
+
+/** The chosen stacks. One that is not in the file has its defaults. */
+function chosenVariants(
+  { config, lineOf }: ReadNightConfig,
+  choice: NightChoice,
+  known: KnownParts,
+): Variant[] {
+  const names = known.stacks.map(({ name }) => name);
+  const stackAt = (name: string, where: string): Stack => {
+    const stack = known.stacks.find((each) => each.name === name);
+    if (stack !== undefined) return stack;
+    throw new UsageError(`${where}: unknown stack ${inQuotes(name)}`, didYouMean(name, names));
+  };
+  const variants = (config.stacks ?? names).map((given, i): Variant => {
+    const entry = typeof given === 'string' ? { stack: given } : given;
+    const at = ['stacks', i];
+    const stack = stackAt(entry.stack, lineOf([...at, 'stack']));
+    return { entry, stack, edition: entry.edition ?? 'current', label: entry.label ?? null, at };
+  });
+  const nameOf = ({ stack, edition, label }: Variant): string =>
+    variantOf({ stack: stack.name, edition, label });
+  for (const [i, variant] of variants.entries()) {
+    const { stack, edition, at } = variant;
+    if (!stack.editions.includes(edition))
+      throw new UsageError(
+        `${lineOf([...at, 'edition'])}: ${stack.name} has no edition ${edition}`,
+        `available: ${stack.editions.join(' and ')}`,
+      );
+    const twin = variants.slice(0, i).find((each) => nameOf(each) === nameOf(variant));
+    if (twin !== undefined)
+      throw new UsageError(
+        `${lineOf(at)}: ${nameOf(variant)} is already listed at ${lineOf(twin.at)}`,
+        'give one of them a different label',
+      );
+  }
+  if (choice.stacks === undefined) return variants;
+  return choice.stacks.flatMap((wanted) => {
+    const found = variants.filter((each) => nameOf(each) === wanted || each.stack.name === wanted);
+    if (found.length > 0) return found;
+    if (!names.includes(wanted))
+      throw new UsageError(
+        `--stacks: unknown stack ${inQuotes(wanted)}`,
+        didYouMean(wanted, [...new Set([...variants.map(nameOf), ...names])]),
+      );
+    const stack = stackAt(wanted, '--stacks');
+    return [{ entry: { stack: wanted }, stack, edition: 'current' as const, label: null, at: ['stacks'] }];
+  });
+}
+
+/** @throws UsageError for a setting that no chosen stack has */
+function refuseUnusedSettings(
+  { config, lineOf }: ReadNightConfig,
+  choice: NightChoice,
+  variants: readonly Variant[],
+): void {
+  const known = [...new Set(variants.flatMap(({ stack }) => allSettingsOf(stack).map(({ name }) => name)))];
+  const given = [
+    ...leavesOf(config.settings ?? {}).map(({ path }) => ({
+      name: path.join('.'),
+      where: lineOf(['settings', ...path]),
+    })),
+    ...Object.keys(choice.set ?? {}).map((name) => ({ name, where: '--set' })),
+  ].filter(({ name }) => name !== '');
+  for (const { name, where } of given)
+    if (!known.includes(name))
+      throw new UsageError(
+        `${where}: no stack of this night has a setting ${inQuotes(name)}`,
+        didYouMean(name, known),
+      );
+}
+
+/** Settings of the night, the entry and the command line. Later ones win. */
+function settingsOf(
+  { config, lineOf }: ReadNightConfig,
+  choice: NightChoice,
+  { entry, stack, edition, at }: Variant,
+): { asked: NightCell['settings']; settings: Settings } {
+  const has = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
+  const typed = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => has(name)));
+  const overrides = {
+    ...checkedSettings(stack, partOf(config.settings ?? {}, has), lineOf, ['settings']),
+    ...checkedSettings(stack, entry.settings ?? {}, lineOf, [...at, 'settings']),
+    ...typed,
+  };
+  try {
+    const settings = resolveSettings(stack, edition, overrides);
+    const asked = Object.keys(overrides).flatMap((name) => {
+      const value = settings[name];
+      return value === undefined ? [] : [[name, value] as const];
+    });
+    return { settings, asked: Object.fromEntries(asked) };
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    const where = Object.keys(typed).length > 0 ? '--set' : lineOf([...at, 'settings']);
+    throw new UsageError(`${where}: ${error.message}`, error.hint);
+  }
+}
+
+/** Filters nested settings by name. */
+function partOf(
+  settings: Readonly<Record<string, unknown>>,
+  wanted: (name: string) => boolean,
+  before = '',
+): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(settings).flatMap(([key, value]): [string, unknown][] => {
+      const name = `${before}${key}`;
+      if (typeof value !== 'object' || value === null || Array.isArray(value))
+        return wanted(name) ? [[key, value]] : [];
+      return [[key, partOf(Object.fromEntries(Object.entries(value)), wanted, `${name}.`)]];
+    }),
+  );
+}
+
+/** @throws UsageError for an edition that the provider has no image for */
+function ensureRuns(stack: Stack, edition: Edition, provider: Pick<Provider, 'name'>, where: string): void {
+  if (provider.name !== 'qemu' || stack.platform(edition).image !== undefined) return;
+  throw new UsageError(
+    `${where}: the ${edition} edition of ${stack.name} cannot run on qemu: there is no image for its operating system`,
+    `'lab plan ${stack.name} --edition ${edition}' prints its steps`,
+  );
+}
+
+/** Returns why the provider cannot run a cluster on this host; undefined if it can. */
+function refusalOf(
+  provider: KnownParts['provider'],
+  cluster: { stack: Stack; edition: Edition; settings: Settings },
+): HostError | undefined {
+  try {
+    ensureAble(provider, cluster.stack, cluster.settings);
+    if (provider.name !== 'qemu') ensureRunsOn(process.arch, cluster);
+    return undefined;
+  } catch (error) {
+    if (error instanceof HostError) return error;
+    throw error;
+  }
+}

@@ -1,0 +1,72 @@
+import type { NightCell } from '../../results/night.ts';
+import type { RunSummary } from '../../results/run-summary.ts';
+import { labNameOf } from './lab-name.ts';
+
+/** One repeat of one cell. */
+export interface Task {
+  cell: NightCell;
+  /** From 1. */
+  repeat: number;
+  /** Name of the lab that it runs on. */
+  lab: string;
+}
+
+export interface CellPast {
+  /** Its last run failed, lost writes or stalled longer than predicted. */
+  conspicuous: boolean;
+  /** Position of its newest run in the history; null if it never ran with these settings on this kind of host. */
+  lastRun: number | null;
+}
+
+/** Urgency of a cell, 0 for the most urgent. */
+function rankOf({ conspicuous, lastRun }: CellPast): number {
+  return conspicuous ? 0 : lastRun === null ? 1 : 2;
+}
+
+/** True for a run that did not pass, lost writes or stalled longer than predicted: its cell runs again first. */
+export function isConspicuous(
+  run: Pick<RunSummary, 'verdict' | 'lost' | 'damaged' | 'stallSeconds' | 'predicted'>,
+): boolean {
+  return (
+    run.verdict !== 'pass' ||
+    (run.lost ?? 0) + (run.damaged ?? 0) > 0 ||
+    (run.predicted !== null && run.stallSeconds !== null && run.stallSeconds > run.predicted.toSeconds)
+  );
+}
+
+/**
+ * Sorts all repeats of all cells, the most important first:
+ *
+ * 1. first repeats of cells whose last run was conspicuous, then of cells that never ran,
+ * 2. first repeats of the others, starting with the one that was not run for longest,
+ * 3. second repeats of all cells, and so on.
+ *
+ * Within each pass, cells of the same lab stay together, because changing labs takes time. A pass starts with the lab that the pass
+ * before ended with, then continues with the lab of the most urgent cell.
+ */
+export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCell) => CellPast): Task[] {
+  const ranked = cells.map((cell, i) => {
+    const past = pastOf(cell);
+    return { cell, lab: labNameOf(cell), rank: rankOf(past), lastRun: past.lastRun ?? -1, i };
+  });
+  const mostRepeats = Math.max(0, ...cells.map(({ repeats }) => repeats));
+  const passes = [
+    { repeat: 1, cells: ranked.filter(({ rank }) => rank < 2) },
+    { repeat: 1, cells: ranked.filter(({ rank }) => rank === 2) },
+    ...Array.from({ length: Math.max(0, mostRepeats - 1) }, (_, k) => ({
+      repeat: k + 2,
+      cells: ranked.filter(({ cell }) => cell.repeats >= k + 2),
+    })),
+  ];
+  const tasks: Task[] = [];
+  for (const pass of passes) {
+    const sorted = [...pass.cells].sort((a, b) => a.rank - b.rank || a.lastRun - b.lastRun || a.i - b.i);
+    const before = tasks.at(-1)?.lab;
+    const labs = [...new Set(sorted.map(({ lab }) => lab))];
+    const inTurn = [...labs.filter((lab) => lab === before), ...labs.filter((lab) => lab !== before)];
+    for (const lab of inTurn)
+      for (const { cell } of sorted.filter((each) => each.lab === lab))
+        tasks.push({ cell, repeat: pass.repeat, lab });
+  }
+  return tasks;
+}

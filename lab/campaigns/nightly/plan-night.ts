@@ -1,0 +1,147 @@
+import { readFileSync } from 'node:fs';
+import { cpus } from 'node:os';
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { Provider } from '../../provider.ts';
+import { hostClassOf, isVirtual as isVirtualHost } from '../../results/host-class.ts';
+import { isRunOf, sameSettings, type NightCell } from '../../results/night.ts';
+import type { RunSummary } from '../../results/run-summary.ts';
+import { durationsIn, type Durations } from '../../util/durations.ts';
+import { hostRoom, jobsFor, type HostRoom } from '../workers/room.ts';
+import { estimateOf, timesFrom, type TimesKnown } from './estimate.ts';
+import { labNameOf } from './lab-name.ts';
+import type { KnownParts, PlannedCell } from './matrix.ts';
+import { isConspicuous, tasksInOrder, type CellPast, type Task } from './order.ts';
+import type { Fits } from './schedule.ts';
+import type { RunHost } from '../../run/run-once.ts';
+import type { KnownLab, OwnStack } from '../../run/lab-folder.ts';
+
+/** What a night needs of the command line that starts it. */
+export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
+  /** Stacks that the user wrote, by name. */
+  ownStacks?: ReadonlyMap<string, OwnStack | undefined>;
+  /** Folder of the labs. */
+  home: string;
+  /** Folder of images and of what is remembered about this host. */
+  cache: string;
+  /** Results folder. */
+  out: string;
+  /** Runs at a time, if the user asked for a number. */
+  jobs?: number | undefined;
+  withRunner: <T>(inWorkers: boolean, work: (runner: RunHost) => Promise<T>) => Promise<T>;
+  listLabs: () => Promise<KnownLab[]>;
+  /** Prints a line. */
+  note: (text: string) => void;
+}
+
+/** What a night runs, in order, with the times and the room that this host has for it. */
+export interface NightPlan {
+  cells: NightCell[];
+  /** By the key of the cell. */
+  planned: ReadonlyMap<string, PlannedCell>;
+  tasks: Task[];
+  fits: Fits;
+  /** How many runs there are at a time. */
+  slots: number;
+  host: HostRoom;
+  hostClass: string;
+}
+
+export function durationsOf({ cache }: Pick<NightHost, 'cache'>): Durations {
+  return durationsIn(join(cache, 'durations.json'));
+}
+
+/**
+ * Estimates times, puts the runs in order and finds out how many labs fit.
+ * @param runs of the results folder, in the order of the history
+ */
+export async function planNight(
+  { home, cache, listLabs, jobs, note }: Pick<NightHost, 'home' | 'cache' | 'listLabs' | 'jobs' | 'note'>,
+  planned: readonly PlannedCell[],
+  provider: Pick<Provider, 'name' | 'expectedHost' | 'copyOptions'>,
+  runs: readonly RunSummary[],
+): Promise<NightPlan> {
+  const expected = (await provider.expectedHost?.()) ?? {
+    accelerator: expectedAccelerator(cache, provider, runs),
+    host: thisHost(),
+  };
+  const hostClass = hostClassOf(expected);
+  const isVirtual = isVirtualHost(hostClass);
+  const own = runs.filter((run) => run.hostClass === hostClass);
+  const labs = await listLabs();
+  const { virtualRunSeconds, ...times } = timesFrom(durationsOf({ cache }));
+  const isFrozen: TimesKnown['isFrozen'] = (cell) =>
+    labs.some(
+      ({ description, state }) =>
+        description.name === labNameOf(cell) &&
+        description.stack === cell.stack &&
+        description.edition === cell.edition &&
+        description.provider === provider.name &&
+        description.snapshot !== null &&
+        state !== 'damaged' &&
+        sameSettings(description.settings, cell.all),
+    );
+  const known = { ...times, isFrozen, ...(isVirtual ? { runs: [], virtualRunSeconds } : { runs: own }) };
+  const cells = planned.map(({ cell, settings }) => ({
+    ...cell,
+    estimate: estimateOf({ ...cell, all: settings }, known),
+  }));
+  const byKey = new Map(planned.map((each) => [each.cell.key, each]));
+  const host = await hostRoom({ cache, labs: home }, expected.accelerator);
+  const clusters = planned.map(({ cell, stack, settings }) => stack.topology(cell.edition, settings));
+  const room = jobsFor(jobs, host, clusters);
+  if (room.note !== undefined) note(room.note);
+  const tasks = tasksInOrder(cells, (cell) => pastOf(byKey.get(cell.key), own));
+  const canCopy = provider.copyOptions !== undefined;
+  const slots = Math.min(room.count, canCopy ? tasks.length : new Set(tasks.map(({ lab }) => lab)).size);
+  return {
+    cells,
+    planned: byKey,
+    tasks,
+    fits: (lab, running) => running.length < slots && (canCopy || !running.includes(lab)),
+    slots,
+    host,
+    hostClass,
+  };
+}
+
+function pastOf(planned: PlannedCell | undefined, runs: readonly RunSummary[]): CellPast {
+  const at = runs.findLastIndex(
+    (run) => planned !== undefined && isRunOf(run, planned.cell, planned.settings),
+  );
+  const last = runs[at];
+  return last === undefined
+    ? { conspicuous: false, lastRun: null }
+    : { conspicuous: isConspicuous(last), lastRun: at };
+}
+
+/** The same facts as in records (lab/run/host-facts.ts). */
+function thisHost(): Record<string, string> {
+  return { cpu: cpus()[0]?.model ?? 'unknown', cores: String(cpus().length) };
+}
+
+const Kept = z.looseObject({ name: z.string() });
+
+/**
+ * The accelerator to plan with: that of the newest run on this processor, else the one that was tested here, else emulation, which
+ * needs the most time. The night takes it from its own records as soon as there is one.
+ */
+function expectedAccelerator(
+  cache: string,
+  provider: Pick<Provider, 'name'>,
+  runs: readonly RunSummary[],
+): string {
+  const [, ...rest] = hostClassOf({ accelerator: '', host: thisHost() }).split(' / ');
+  const ending = ` / ${rest.join(' / ')}`;
+  const known = runs.findLast(
+    (run) =>
+      run.provider === provider.name && run.hostClass.endsWith(ending) && !run.hostClass.startsWith('none'),
+  );
+  if (known !== undefined) return known.hostClass.slice(0, -ending.length);
+  try {
+    const text = readFileSync(join(cache, 'accelerator.json'), 'utf8');
+    return Kept.parse(JSON.parse(text)).name;
+  } catch {
+    return 'tcg';
+  }
+}

@@ -1,0 +1,204 @@
+import { randomInt } from 'node:crypto';
+import type { Provider } from '../../provider.ts';
+import { isVirtual } from '../../results/host-class.ts';
+import { inOrderOfHistory, isRunOf, type Night, type NightCell } from '../../results/night.ts';
+import type { RunSummary } from '../../results/run-summary.ts';
+import { resolveSettings } from '../../stack/settings.ts';
+import { nightNamed, readNights } from '../../results/store/night-files.ts';
+import { openStore } from '../../results/store/open-store.ts';
+import { named } from '../../util/did-you-mean.ts';
+import { HostError, UsageError } from '../../util/errors.ts';
+import { idTime } from '../../util/id-time.ts';
+import type { ReadNightConfig } from './config.ts';
+import { nightMatrix, type Matrix, type NightChoice, type PlannedCell } from './matrix.ts';
+import { planNight, type NightHost, type NightPlan } from './plan-night.ts';
+import { withFoundRuns, type FoundRun } from './outcome.ts';
+import { splitCells, type Shard } from './shard.ts';
+import { nightsInOrder } from './regressions/read-nights.ts';
+
+/** A night that can start, or continue. */
+export interface PreparedNight {
+  night: Night;
+  plan: NightPlan;
+  provider: Provider;
+  /** Combinations that do not apply, and why. */
+  without: Matrix['without'];
+}
+
+export interface NewNight {
+  read: ReadNightConfig;
+  choice: NightChoice;
+  shard: Shard | null;
+  /** Undefined if nobody chose one. */
+  seed: number | undefined;
+  maxStallSeconds: number | undefined;
+}
+
+/** Nights in virtual time have the same moments, so that each run can be compared with the same one of an earlier night. */
+const virtualSeed = 1;
+
+export function seedOfNight(hostClass: string): number {
+  return isVirtual(hostClass) ? virtualSeed : randomInt(2 ** 32);
+}
+
+/** Plans a new night. @throws UsageError with what is wrong in nightly.yaml or on the command line */
+export async function newNight(
+  host: NightHost,
+  provider: Provider,
+  { read, choice, shard, seed, maxStallSeconds }: NewNight,
+): Promise<PreparedNight> {
+  const { cells: all, without } = nightMatrix(read, choice, { ...host, provider });
+  if (all.length === 0)
+    throw new UsageError(
+      'nothing to run: no scenario applies to these stacks',
+      without.map(({ cell, why }) => `${cell}: ${why}`).join('; '),
+    );
+  const cells = shard === null ? all : partOf(all, shard);
+  const plan = await planNight(host, cells, provider, await openStore(host.out).summaries());
+  const night = nightOf(plan, provider, {
+    seed: seed ?? seedOfNight(plan.hostClass),
+    shard,
+    maxStallSeconds,
+  });
+  return { night, plan, provider, without };
+}
+
+function nightOf(
+  { cells, hostClass }: NightPlan,
+  provider: Provider,
+  { seed, shard, maxStallSeconds }: Pick<Night, 'seed' | 'shard' | 'maxStallSeconds'>,
+): Night {
+  const startedAt = new Date();
+  return {
+    schema: 1,
+    id: nightId(startedAt, shard),
+    startedAt: startedAt.toISOString(),
+    endedAt: null,
+    hostClass,
+    provider: provider.name,
+    seed,
+    ...(maxStallSeconds === undefined ? {} : { maxStallSeconds }),
+    shard,
+    cells,
+    attempts: [],
+    leftOut: [],
+  };
+}
+
+/**
+ * Plans a night of what did not pass in the newest one, with the same settings and seed.
+ * @param open opens the provider of that night
+ * @throws UsageError if there is no night
+ */
+export async function nightOfFailed(
+  host: NightHost,
+  open: (night: Night) => Promise<Provider>,
+): Promise<{ of: string; prepared: PreparedNight | undefined }> {
+  const runs = await openStore(host.out).summaries();
+  const { nights } = await readNights(host.out);
+  const last = inOrderOfHistory(nights, runs).findLast(({ attempts }) => attempts.length > 0);
+  if (last === undefined)
+    throw new UsageError(`there is no night in ${host.out}`, "start one with 'lab nightly'");
+  const cells = failedCells(last, runs);
+  if (cells.length === 0) return { of: last.id, prepared: undefined };
+  const provider = await open(last);
+  const plan = await planNight(host, plannedAgain(host, cells), provider, runs);
+  const night = nightOf(plan, provider, { ...last, shard: null });
+  return { of: last.id, prepared: { night, plan, provider, without: [] } };
+}
+
+/** The cells of a night of which a measured run did not pass, or none could be measured. Cells that never ran do not count. */
+export function failedCells(
+  { cells, attempts }: Pick<Night, 'cells' | 'attempts'>,
+  runs: readonly Pick<RunSummary, 'id' | 'verdict'>[],
+): NightCell[] {
+  const failed = new Set(runs.filter(({ verdict }) => verdict !== 'pass').map(({ id }) => id));
+  return cells.filter(({ key }) => {
+    const own = attempts.filter(({ cell }) => cell === key);
+    const measured = own.filter(({ outcome }) => outcome === 'measured');
+    return own.length > 0 && (measured.length === 0 || measured.some(({ run }) => failed.has(run)));
+  });
+}
+
+function partOf(planned: readonly PlannedCell[], { index, of }: Shard): PlannedCell[] {
+  const cells = planned.map(({ cell }) => cell);
+  const part = splitCells(cells, of)[index - 1] ?? [];
+  return planned.filter(({ cell }) => part.includes(cell));
+}
+
+/**
+ * Plans the rest of an interrupted night.
+ * @param id default: the latest unfinished night
+ * @param open opens the provider on which the night was started
+ */
+export async function resumedNight(
+  host: NightHost,
+  id: string | undefined,
+  open: (night: Night) => Promise<Provider>,
+): Promise<PreparedNight> {
+  const runs = await openStore(host.out).summaries();
+  const begun = resumable(await nightsInOrder(host.out, runs, host.note), id);
+  const planned = plannedAgain(host, begun.cells);
+  const provider = await open(begun);
+  const plan = await planNight(host, planned, provider, runs);
+  ensureSameHost(begun, plan.hostClass);
+  const night = withFoundRuns(begun, await unnotedRuns(host.out, begun, planned));
+  return { night: { ...night, cells: plan.cells, hostClass: plan.hostClass }, plan, provider, without: [] };
+}
+
+/** The night to resume. @throws UsageError if there is none */
+export function resumable(nights: readonly Night[], id: string | undefined): Night {
+  if (id !== undefined) return nightNamed(id, nights);
+  const unfinished = nights.findLast(({ endedAt }) => endedAt === null);
+  if (unfinished !== undefined) return unfinished;
+  throw new UsageError('there is no unfinished night to resume', "start a new one with 'lab nightly'");
+}
+
+/** @throws HostError if the night was started on another kind of host: its runs could not be compared with each other */
+export function ensureSameHost(night: Night, hostClass: string): void {
+  if (night.attempts.length === 0 || night.hostClass === hostClass) return;
+  throw new HostError(
+    `${night.id} was started on ${night.hostClass}, but this host is ${hostClass}`,
+    "resume it there, or start a new night with 'lab nightly'",
+  );
+}
+
+/** The cells of an earlier night, with the stacks and scenarios of this release. @throws UsageError if one is gone */
+function plannedAgain({ stacks, scenarios }: NightHost, cells: readonly NightCell[]): PlannedCell[] {
+  return cells.map(({ estimate: _, ...cell }) => {
+    const stack = named('stack', cell.stack, stacks);
+    return {
+      cell,
+      stack,
+      scenario: named('scenario', cell.scenario, scenarios),
+      settings: resolveSettings(stack, cell.edition, cell.settings),
+    };
+  });
+}
+
+/** Runs that were finished just before the night was killed, so that night.json does not have them. */
+async function unnotedRuns(out: string, night: Night, planned: readonly PlannedCell[]): Promise<FoundRun[]> {
+  const store = openStore(out);
+  const noted = new Set(night.attempts.map(({ run }) => run));
+  const runs = (await store.summaries()).filter((run) => run.night === night.id && !noted.has(run.id));
+  return await Promise.all(
+    runs.map(async (run): Promise<FoundRun> => {
+      const fitting = planned.filter(({ cell, settings }) => isRunOf(run, cell, settings));
+      const { blow } = await store.readRecord(run.id);
+      return { run, cells: fitting.map(({ cell }) => cell.key), repeat: blow?.run ?? null };
+    }),
+  );
+}
+
+/** The night with an id that is free: another one may have started in the same second, or a clock may have been set back. */
+export async function withFreeId(out: string, night: Night): Promise<Night> {
+  const { nights, setAside } = await readNights(out);
+  const taken = new Set([...nights.map(({ id }) => id), ...setAside.map((each) => each.night)]);
+  const startedAt = new Date(night.startedAt);
+  while (taken.has(nightId(startedAt, night.shard))) startedAt.setSeconds(startedAt.getSeconds() + 1);
+  return { ...night, id: nightId(startedAt, night.shard) };
+}
+
+function nightId(startedAt: Date, shard: Night['shard']): string {
+  return `night-${idTime(startedAt)}${shard === null ? '' : `-${shard.index}of${shard.of}`}`;
+}

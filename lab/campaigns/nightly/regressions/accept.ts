@@ -1,0 +1,137 @@
+import type { AcceptedRuns, Baseline } from '../../../results/baseline.ts';
+import type { CellJudgement, Judgement } from '../../../results/judgement.ts';
+import type { Night } from '../../../results/night.ts';
+import type { RunSummary } from '../../../results/run-summary.ts';
+import { emptyBaseline } from '../../../results/store/baseline-file.ts';
+
+/** After a reset, this many runs become the anchor that slow growth is measured against. */
+const anchorRuns = 10;
+
+export interface Acceptance {
+  baseline: Baseline;
+  accepted: { cell: string; runs: number; afresh: boolean }[];
+  left: { cell: string; why: string }[];
+}
+
+interface NightToAccept {
+  baseline: Baseline;
+  night: Night;
+  runs: readonly RunSummary[];
+  judgement: Judgement;
+  by: AcceptedRuns['last']['by'];
+}
+
+/**
+ * Adds a night to the accepted history.
+ * - `hand`: a person accepts all measured runs. A cell that has changed starts a new history with them.
+ * - `unchanged`: automatically, after a night without regressions. Adds unchanged cells and those without history; a person decides
+ *   about improved ones and about stalls that grow slowly.
+ *
+ * Accepting a night twice has no further effect.
+ */
+export function acceptNight({ baseline, night, runs, judgement, by }: NightToAccept): Acceptance {
+  const acceptance: Acceptance = { baseline: structuredClone(baseline), accepted: [], left: [] };
+  const byId = new Map(runs.map((run) => [run.id, run]));
+  for (const judged of judgement.cells) {
+    const measured = night.attempts
+      .filter(({ cell, outcome }) => cell === judged.cell && outcome === 'measured')
+      .flatMap(({ run }) => byId.get(run) ?? [])
+      .filter(({ verdict }) => verdict !== 'unknown');
+    const why = whyNot(judged, measured, judgement, by);
+    if (why !== undefined) {
+      acceptance.left.push({ cell: judged.cell, why });
+      continue;
+    }
+    const afresh = by === 'hand' && !isAsBefore(judged);
+    const hosts = (acceptance.baseline.cells[judged.cell] ??= {});
+    for (const hostClass of new Set(measured.map((run) => run.hostClass))) {
+      const ids = measured.flatMap((run) => (run.hostClass === hostClass ? run.id : []));
+      const earlier = afresh ? undefined : hosts[hostClass];
+      // Twice what a judgement looks at, so that the nights before this one can be judged again.
+      const most = 2 * judgement.rules.mostHistory;
+      hosts[hostClass] = {
+        runs: joined(earlier?.runs ?? [], ids).slice(-most),
+        anchor: by === 'hand' ? ids : grown(earlier?.anchor ?? [], ids),
+        last: { night: night.id, by },
+      };
+    }
+    acceptance.accepted.push({ cell: judged.cell, runs: measured.length, afresh });
+  }
+  return acceptance;
+}
+
+function whyNot(
+  judged: CellJudgement,
+  measured: readonly RunSummary[],
+  { verdict }: Judgement,
+  by: AcceptedRuns['last']['by'],
+): string | undefined {
+  if (measured.length === 0) return 'no run measured';
+  if (by === 'hand') return undefined;
+  if (verdict === 'regressed') return judged.verdict === 'regressed' ? 'regressed' : 'the night regressed';
+  if (judged.verdict === 'improved') return "improved; accept it with 'lab baseline accept'";
+  if (!isAsBefore(judged)) return "the stall grows slowly; accept it with 'lab baseline accept'";
+  return undefined;
+}
+
+function isAsBefore({ verdict, findings }: CellJudgement): boolean {
+  if (verdict !== 'unchanged' && verdict !== 'first-night') return false;
+  return !findings.some(({ kind }) => kind === 'slower');
+}
+
+function grown(anchor: readonly string[], ids: readonly string[]): string[] {
+  return anchor.length >= anchorRuns ? [...anchor] : joined(anchor, ids).slice(0, anchorRuns);
+}
+
+function joined(earlier: readonly string[], ids: readonly string[]): string[] {
+  const again = new Set(ids);
+  return [...earlier.filter((id) => !again.has(id)), ...ids];
+}
+
+/** Removes a cell, or all of them, from the accepted history. The runs stay. */
+export function resetBaseline(baseline: Baseline, cell?: string): Baseline {
+  if (cell === undefined) return emptyBaseline;
+  return {
+    ...baseline,
+    cells: Object.fromEntries(Object.entries(baseline.cells).filter(([key]) => key !== cell)),
+  };
+}
+
+interface HistoryAsked {
+  baseline: Baseline;
+  /** All runs of the store, in its order. */
+  runs: readonly RunSummary[];
+  /** Only runs of this kind of host. */
+  hostClass?: string;
+  /** Only runs before this night. */
+  before?: string;
+}
+
+/** Returns the accepted runs by the key of the cell, in the order of the store. */
+export function historyOf(asked: HistoryAsked): Map<string, RunSummary[]> {
+  return runsOf(asked, ({ runs }) => runs);
+}
+
+/** Returns the runs that slow growth is measured against, by the key of the cell. */
+export function anchorsOf(asked: HistoryAsked): Map<string, RunSummary[]> {
+  return runsOf(asked, ({ anchor }) => anchor);
+}
+
+function runsOf(
+  { baseline, runs, hostClass, before }: HistoryAsked,
+  choose: (accepted: AcceptedRuns) => readonly string[],
+): Map<string, RunSummary[]> {
+  const first = before === undefined ? -1 : runs.findIndex(({ night }) => night === before);
+  const earlier = first === -1 ? runs : runs.slice(0, first);
+  const found = new Map<string, RunSummary[]>();
+  for (const [cell, hosts] of Object.entries(baseline.cells)) {
+    const classOf = new Map(
+      Object.entries(hosts).flatMap(([each, accepted]) => choose(accepted).map((id) => [id, each] as const)),
+    );
+    const wanted = earlier.filter(
+      (run) => classOf.get(run.id) === run.hostClass && (hostClass ?? run.hostClass) === run.hostClass,
+    );
+    if (wanted.length > 0) found.set(cell, wanted);
+  }
+  return found;
+}

@@ -1,0 +1,95 @@
+import { median } from '../../../util/statistics.ts';
+import type { Rules } from '../../../results/judgement.ts';
+import { rankTest, shiftBetween } from './rank-test.ts';
+import { spreadTest, type Spread } from './small-samples.ts';
+
+export interface Testing {
+  /** Accepted probability of a false alarm in each comparison. */
+  level: number;
+  /** Spread of the stalls, from all cells. */
+  spread: Spread;
+}
+
+export interface Comparison {
+  seconds: number;
+  share: number;
+  /** One-sided, in the direction of the shift. */
+  pValue: number;
+  way: 'slower' | 'faster' | 'same';
+  beforeMedian: number;
+  nowMedian: number;
+}
+
+/** The usual interval of a writer. Relative changes of shorter stalls mean nothing. */
+const leastBaseSeconds = 0.1;
+/** The rank test must reach this before the t-test decides. */
+const ranksAtLeast = 0.01;
+
+/**
+ * Compares stalls in seconds. A change counts if it is large enough to matter and unlikely to be chance.
+ * @returns null if one side is empty
+ */
+export function compareStalls(
+  now: readonly number[],
+  before: readonly number[],
+  { level, spread }: Testing,
+  rules: Rules,
+): Comparison | null {
+  if (now.length === 0 || before.length === 0) return null;
+  const change = changeOf(now, before, rules);
+  const pValue = chanceOf(now, before, change.seconds >= 0, { level, spread }, rules);
+  return { ...change, pValue, way: pValue > level ? 'same' : change.way };
+}
+
+/** How much stalls changed, and whether that is large enough to matter; whether it may be chance is not considered. */
+export function changeOf(
+  now: readonly number[],
+  before: readonly number[],
+  rules: Rules,
+): Omit<Comparison, 'pValue'> {
+  const beforeMedian = median(before);
+  const seconds = shiftBetween(now, before);
+  const share = seconds / Math.max(beforeMedian, leastBaseSeconds);
+  const matters = Math.abs(share) >= rules.shiftShare && Math.abs(seconds) >= rules.shiftSeconds;
+  const way = !matters ? 'same' : seconds > 0 ? 'slower' : 'faster';
+  return { seconds, share, beforeMedian, nowMedian: median(now), way };
+}
+
+/**
+ * Uses the rank test if there are enough runs for this level. With fewer runs, uses Student's t-test with the spread of all cells, if
+ * the ranks are about as one-sided as they can be.
+ */
+function chanceOf(
+  now: readonly number[],
+  before: readonly number[],
+  up: boolean,
+  { level, spread }: Testing,
+  { nightShare }: Rules,
+): number {
+  const corrected = now.map((stall) => (up ? stall / (1 + nightShare) : stall * (1 + nightShare)));
+  const ranks = rankTest(corrected, before);
+  const side = up ? 'higher' : 'lower';
+  // Tolerance for rounding errors.
+  const hardly = 1 + 1e-9;
+  if (ranks.least <= level || ranks[side] > Math.max(ranksAtLeast, ranks.least * hardly)) return ranks[side];
+  return spreadTest(corrected, before, spread)[side];
+}
+
+/** Whether more runs are needed: the stall seems longer, but it is not certain. */
+export function isSuspicious(
+  now: readonly number[],
+  before: readonly number[],
+  testing: Testing,
+  rules: Rules,
+): boolean {
+  if (now.length === 0 || before.length === 0) return false;
+  const { seconds, share } = changeOf(now, before, rules);
+  if (share < rules.shiftShare / 2 || seconds < rules.shiftSeconds / 2) return false;
+  const mild = { level: rules.suspicion, spread: testing.spread };
+  if (chanceOf(now, before, true, mild, { ...rules, nightShare: 0 }) > rules.suspicion) return false;
+  const compared = compareStalls(now, before, testing, rules);
+  return !(compared?.way === 'slower' && compared.pValue <= testing.level * beyondDoubt);
+}
+
+/** Stricter than a single test, because repeated tests find more by chance. */
+const beyondDoubt = 0.1;

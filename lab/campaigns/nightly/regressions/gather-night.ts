@@ -1,0 +1,141 @@
+import type { Baseline } from '../../../results/baseline.ts';
+import { anchorsOf, historyOf } from './accept.ts';
+import { figuresOf } from './night-figures.ts';
+import type { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
+import type { NightPoint, NightReport } from '../../../results/night-report.ts';
+import { inOrderOfHistory, inOrderOfPlan, type Night } from '../../../results/night.ts';
+import type { RunSummary } from '../../../results/run-summary.ts';
+import type { SetAside } from '../../../results/store.ts';
+import { nightNamed } from '../../../results/store/night-files.ts';
+import { distributionOf } from '../../../util/statistics.ts';
+
+/** Nights of a sparkline, this one included. */
+const trendNights = 30;
+
+/** The nights of a results folder and what judging them needs. */
+export interface NightSources {
+  /** In the order of the store. */
+  runs: readonly RunSummary[];
+  nights: readonly Night[];
+  baseline: Baseline;
+  /** Broken records and nights. */
+  setAside: readonly SetAside[];
+  /** Verdicts of earlier nights, by night and cell. */
+  judged: ReadonlyMap<string, ReadonlyMap<string, CellJudgement['verdict']>>;
+  /** Runs that have a page. */
+  drawn: ReadonlySet<string>;
+}
+
+/** A night with its history: its report without the judgement. */
+export interface GatheredNight extends Omit<NightReport, 'judgement'> {
+  /** Runs that slow growth is measured against. */
+  anchors: ReadonlyMap<string, readonly RunSummary[]>;
+}
+
+/**
+ * Gathers a night and the history before it. Cells and runs are sorted, so that merged shards give the same result as one night.
+ * @throws UsageError if there is no such night, with a similar name
+ */
+export function gatherNight(id: string, sources: NightSources, rules: Rules): GatheredNight {
+  const found = nightNamed(id, sources.nights);
+  const cells = [...found.cells].sort((a, b) => (a.key < b.key ? -1 : 1));
+  const night: Night = { ...found, cells, attempts: inOrderOfPlan(cells, found.attempts) };
+  const all = inOrderOfHistory(sources.nights, sources.runs);
+  const nights = [...all.slice(0, all.indexOf(found)), night].slice(-trendNights);
+  const byId = new Map(sources.runs.map((run) => [run.id, run]));
+  const runs = night.attempts.flatMap(({ run }) => byId.get(run) ?? []);
+  const accepted = { baseline: sources.baseline, runs: runsBefore(night, sources.runs) };
+
+  const history = new Map<string, readonly RunSummary[]>();
+  const trend = new Map<string, readonly NightPoint[]>();
+  for (const figures of figuresOf({ night, runs, history: historyOf(accepted), rules })) {
+    const { key } = figures.cell;
+    history.set(key, figures.history);
+    const hostClass = [...figures.runs, ...figures.unknown][0]?.hostClass ?? night.hostClass;
+    const points = nights.map((each) => pointOf(each, key, hostClass, byId, sources.judged));
+    trend.set(key, points);
+  }
+  return {
+    night,
+    runs,
+    history,
+    anchors: anchorsOf(accepted),
+    trend,
+    pages: pagesOf([...runs, ...[...history.values()].flat()], sources.drawn),
+    setAside: [...sources.setAside, ...missingParts(night), ...missingRuns(night, byId, sources.setAside)],
+  };
+}
+
+/** Adds the judgement, also to the last point of each trend. */
+export function judgedNight(
+  { anchors: _anchors, ...gathered }: GatheredNight,
+  judgement: Judgement,
+): NightReport {
+  const verdictOf = new Map(judgement.cells.map(({ cell, verdict }) => [cell, verdict]));
+  const trend = new Map(
+    [...gathered.trend].map(([key, points]) => [
+      key,
+      points.map((point) =>
+        point.night === gathered.night.id ? { ...point, judged: verdictOf.get(key) ?? null } : point,
+      ),
+    ]),
+  );
+  return { ...gathered, trend, judgement };
+}
+
+function runsBefore(night: Night, runs: readonly RunSummary[]): readonly RunSummary[] {
+  const own = new Set(night.attempts.map(({ run }) => run));
+  const first = runs.findIndex((run) => own.has(run.id) || run.night === night.id);
+  return first === -1 ? runs : runs.slice(0, first);
+}
+
+/** The result of a cell in a night, from runs on one kind of host. */
+function pointOf(
+  night: Night,
+  key: string,
+  hostClass: string,
+  byId: ReadonlyMap<string, RunSummary>,
+  judged: NightSources['judged'],
+): NightPoint {
+  const measured = night.attempts
+    .flatMap(({ cell, outcome, run }) =>
+      cell === key && outcome === 'measured' ? (byId.get(run) ?? []) : [],
+    )
+    .filter((run) => run.hostClass === hostClass);
+  const stalls = measured.flatMap(({ stallSeconds }) => stallSeconds ?? []);
+  return {
+    night: night.id,
+    startedAt: night.startedAt,
+    medianSeconds: distributionOf(stalls)?.median ?? null,
+    measuredRuns: measured.length,
+    verdict:
+      (['fail', 'unknown', 'pass'] as const).find((verdict) =>
+        measured.some((run) => run.verdict === verdict),
+      ) ?? 'not-run',
+    judged: judged.get(night.id)?.get(key) ?? null,
+  };
+}
+
+/** Links from the page of a night, which lies in `nights/<night>/`. */
+function pagesOf(runs: readonly RunSummary[], drawn: ReadonlySet<string>): Map<string, string> {
+  return new Map(
+    runs.flatMap(({ id }) => (drawn.has(id) ? [[id, `../../${encodeURIComponent(id)}/report.html`]] : [])),
+  );
+}
+
+/** Cells of shards that were not merged. */
+function missingParts({ cells, leftOut }: Night): SetAside[] {
+  const known = new Set(cells.map(({ key }) => key));
+  return leftOut.flatMap(({ cell, why }) => (known.has(cell) ? [] : [{ run: cell, problem: why }]));
+}
+
+function missingRuns(
+  night: Night,
+  byId: ReadonlyMap<string, RunSummary>,
+  setAside: readonly SetAside[],
+): SetAside[] {
+  const named = new Set(setAside.map(({ run }) => run));
+  return night.attempts.flatMap(({ run }) =>
+    byId.has(run) || named.has(run) ? [] : [{ run, problem: 'the record is missing' }],
+  );
+}

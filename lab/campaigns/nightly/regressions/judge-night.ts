@@ -1,0 +1,141 @@
+import type { CellJudgement, Finding, Judgement } from '../../../results/judgement.ts';
+import type { RunSummary } from '../../../results/run-summary.ts';
+import { isSuspicious, type Testing } from './compare-stalls.ts';
+import { figuresOf, isComparable, testingOf, type CellFigures, type NightRuns } from './night-figures.ts';
+import {
+  infrastructure,
+  lostLocks,
+  lostWrites,
+  newErrors,
+  notRun,
+  outsidePrediction,
+  shortOverlaps,
+  verdictRate,
+} from './other-findings.ts';
+import { verdictSentence } from './sentence.ts';
+import { creepFinding, repeatedRunFindings, stallFindings } from './stall-findings.ts';
+import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
+import { counted } from '../../../util/counted.ts';
+
+export interface Judged extends NightRuns {
+  /** Runs that a person accepted last, by the key of the cell, to find stalls that grow slowly. */
+  anchors?: ReadonlyMap<string, readonly RunSummary[]>;
+  /** Called only for `runsWithOtherVersions`. */
+  versionsOf: VersionsOf;
+}
+
+/** Compares a night with its accepted history. Depends only on its arguments. */
+export function judgeNight(judged: Judged): Judgement {
+  const { night, rules } = judged;
+  const figures = figuresOf(judged);
+  const testing = testingOf(figures, rules);
+  const cells = figures.map((each) => judgeCell(each, testing, judged));
+  const finished = night.endedAt !== null;
+  const verdict = nightVerdict(cells, { finished, isPart: night.shard !== null });
+  return { night: night.id, verdict, sentence: verdictSentence(verdict, cells, { finished }), cells, rules };
+}
+
+/** Only a part of a night may be empty: there can be more parts than labs. */
+function nightVerdict(
+  cells: readonly CellJudgement[],
+  { finished, isPart }: { finished: boolean; isPart: boolean },
+): Judgement['verdict'] {
+  const has = (...verdicts: CellJudgement['verdict'][]): boolean =>
+    cells.some(({ verdict }) => verdicts.includes(verdict));
+  if (has('regressed')) return 'regressed';
+  if (!finished || has('not-run', 'unknown')) return 'incomplete';
+  if (cells.length === 0) return isPart ? 'unchanged' : 'incomplete';
+  return cells.every(({ verdict }) => verdict === 'first-night') ? 'first-night' : 'unchanged';
+}
+
+function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): CellJudgement {
+  const { night, anchors, versionsOf } = judged;
+  const { cell, series, isVirtual } = figures;
+  // A single run in virtual time is enough to compare with.
+  const rules = isVirtual ? { ...judged.rules, leastHistory: 1 } : judged.rules;
+  const suspects = suspectsOf(figures, versionsOf);
+  const stalls = isVirtual
+    ? repeatedRunFindings(figures, rules, suspects.length > 0)
+    : stallFindings(figures, testing, rules);
+  const failLevel = rules.falseAlarmsPerNight / Math.max(1, night.cells.length);
+  const findings = [
+    ...lostWrites(figures, rules),
+    ...lostLocks(figures, rules),
+    ...shortOverlaps(figures),
+    ...verdictRate(figures, failLevel, rules),
+    ...newErrors(figures, rules),
+    ...stalls.findings.map((finding) => unlessByLab(finding, onlyChangeOfLab(suspects))),
+    ...firstFails(figures, rules.leastHistory),
+    ...outsidePrediction(figures),
+    ...infrastructure(figures),
+    ...notRun(figures, night),
+  ];
+  const anchor = anchors?.get(cell.key) ?? [];
+  const creep = creepFinding(figures, anchor, testing, rules);
+  if (creep !== null && stalls.findings.every(({ weight }) => weight === 'notice')) findings.push(creep);
+  return {
+    cell: cell.key,
+    verdict: cellVerdict(figures, findings, rules.leastHistory),
+    findings,
+    now: series[0]?.now ?? [],
+    before: series[0]?.before ?? [],
+    shift: stalls.shift,
+    phase: stalls.phase,
+    suspects: suspects.map(({ text }) => text),
+  };
+}
+
+function unlessByLab(finding: Finding, reason: string | undefined): Finding {
+  if (reason === undefined) return finding;
+  return {
+    ...finding,
+    kind: 'moved',
+    weight: 'notice',
+    message: `${finding.message}; the reason is ${reason}`,
+  };
+}
+
+/** Failed runs of a cell without history. */
+function firstFails({ runs, history }: CellFigures, leastHistory: number): Finding[] {
+  const fails = runs.filter(({ verdict }) => verdict === 'fail');
+  if (history.length >= leastHistory || fails.length === 0) return [];
+  const message = `${fails.length} of ${counted(runs.length, 'run')} failed; no history to compare with`;
+  return [{ kind: 'verdict-rate', weight: 'notice', message, runs: fails.map(({ id }) => id) }];
+}
+
+function cellVerdict(
+  { runs, unknown, broken, otherHost, lacking, history }: CellFigures,
+  findings: readonly Finding[],
+  leastHistory: number,
+): CellJudgement['verdict'] {
+  if (findings.some(({ weight }) => weight === 'regression')) return 'regressed';
+  if (runs.length === 0)
+    return unknown.length + broken.length + otherHost.length + lacking.length > 0 ? 'unknown' : 'not-run';
+  if (history.length < leastHistory) return 'first-night';
+  return findings.some(({ weight }) => weight === 'improvement') ? 'improved' : 'unchanged';
+}
+
+/**
+ * Finds cells that need more runs because it is not certain whether their stalls are longer. Called at the end of a night and after
+ * each further round, until it returns none. No cell gets more than `confirmRepeats` further runs. All runs count for the judgement.
+ */
+export function confirmations(asked: NightRuns): { cell: string; repeats: number }[] {
+  const { night, rules } = asked;
+  const figures = figuresOf(asked);
+  const testing = testingOf(figures, rules);
+  return figures.flatMap(({ cell, series, isVirtual }) => {
+    // The same run would only repeat itself.
+    if (isVirtual) return [];
+    // Several attempts at one repeat count once.
+    const had = new Set(
+      night.attempts.flatMap((attempt) =>
+        attempt.cell === cell.key && attempt.repeat > cell.repeats ? attempt.repeat : [],
+      ),
+    ).size;
+    const repeats = Math.min(cell.repeats, rules.confirmRepeats - had);
+    // Only the first window is confirmed, to save time.
+    const first = series.find(({ window }) => window === null);
+    if (repeats <= 0 || first === undefined || !isComparable(first, rules)) return [];
+    return isSuspicious(first.now, first.before, testing, rules) ? { cell: cell.key, repeats } : [];
+  });
+}

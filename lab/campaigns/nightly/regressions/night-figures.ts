@@ -1,0 +1,120 @@
+import type { Rules } from '../../../results/judgement.ts';
+import { isVirtual } from '../../../results/host-class.ts';
+import { isRunOf, type Night, type NightCell } from '../../../results/night.ts';
+import type { RunSummary } from '../../../results/run-summary.ts';
+import type { Testing } from './compare-stalls.ts';
+import { pooledSpread, spreadWithin } from './small-samples.ts';
+import { groupBy } from '../../../util/group-by.ts';
+
+/** Stalls of one window of a cell. `window` is null for the first window. */
+interface Series {
+  window: string | null;
+  now: number[];
+  before: number[];
+}
+
+/** The runs of a cell, sorted by how they count. */
+export interface CellFigures {
+  cell: NightCell;
+  /** In virtual time, nothing differs by chance: each run is compared with the newest accepted one of the same moment. */
+  isVirtual: boolean;
+  /** Tonight's runs with the verdict pass or fail. */
+  runs: RunSummary[];
+  /** Tonight's runs with the verdict unknown. */
+  unknown: RunSummary[];
+  /** Infrastructure failures. */
+  broken: { run: string; why: string | null }[];
+  /** Tonight's runs on another kind of host than most. */
+  otherHost: RunSummary[];
+  /** Tonight's runs whose record is missing or unreadable. */
+  lacking: string[];
+  /** Accepted runs on the same kind of host, oldest first. */
+  history: RunSummary[];
+  series: Series[];
+}
+
+export interface NightRuns {
+  night: Night;
+  /** May contain runs of other nights, which are ignored. */
+  runs: readonly RunSummary[];
+  /** Accepted runs by the key of the cell, oldest first. */
+  history: ReadonlyMap<string, readonly RunSummary[]>;
+  rules: Rules;
+}
+
+export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigures[] {
+  const byId = new Map(runs.map((run) => [run.id, run]));
+  return night.cells.map((cell) => {
+    const attempts = night.attempts.filter((attempt) => attempt.cell === cell.key);
+    const measured = attempts.filter(({ outcome }) => outcome === 'measured');
+    const found = measured.flatMap(({ run }) => byId.get(run) ?? []);
+    const hostClass = mostOf(found.map((run) => run.hostClass)) ?? night.hostClass;
+    const own = found.filter((run) => run.hostClass === hostClass);
+    const judged = own.filter(({ verdict }) => verdict !== 'unknown');
+    const tonight = new Set(attempts.map(({ run }) => run));
+    const fitting = (history.get(cell.key) ?? [])
+      .filter((run) => run.hostClass === hostClass && run.verdict !== 'unknown')
+      .filter((run) => run.night !== night.id && !tonight.has(run.id) && isRunOf(run, cell));
+    const accepted = isVirtual(hostClass)
+      ? judged.flatMap((run) => sameMoment(fitting, run) ?? [])
+      : fitting.slice(-rules.mostHistory);
+    return {
+      cell,
+      isVirtual: isVirtual(hostClass),
+      runs: judged,
+      unknown: own.filter(({ verdict }) => verdict === 'unknown'),
+      broken: attempts
+        .filter(({ outcome }) => outcome === 'infrastructure')
+        .map(({ run }) => ({ run, why: byId.get(run)?.broken ?? null })),
+      otherHost: found.filter((run) => run.hostClass !== hostClass),
+      lacking: measured.map(({ run }) => run).filter((run) => !byId.has(run)),
+      history: accepted,
+      series: seriesOf(judged, accepted),
+    };
+  });
+}
+
+/** The newest run whose first fault came at the same moment between two heartbeats. */
+export function sameMoment(runs: readonly RunSummary[], run: RunSummary): RunSummary | undefined {
+  return runs.findLast(
+    ({ hostClass, seed, repeat }) =>
+      hostClass === run.hostClass && seed === run.seed && repeat === run.repeat,
+  );
+}
+
+function mostOf(words: readonly string[]): string | undefined {
+  return [...groupBy(words, (word) => word).values()].sort((a, b) => b.length - a.length)[0]?.[0];
+}
+
+function seriesOf(runs: readonly RunSummary[], history: readonly RunSummary[]): Series[] {
+  const windows = new Set(runs.flatMap((run) => run.windows.map(({ name }) => name)));
+  return [
+    { window: null, now: stallsOf(runs), before: stallsOf(history) },
+    ...[...windows].map((window) => ({
+      window,
+      now: stallsOf(runs, window),
+      before: stallsOf(history, window),
+    })),
+  ];
+}
+
+/** Stalls in a window (default: the first). */
+export function stallsOf(runs: readonly RunSummary[], window: string | null = null): number[] {
+  return runs.flatMap((run) => {
+    if (window === null) return run.stallSeconds ?? [];
+    return run.windows.find(({ name }) => name === window)?.stallSeconds ?? [];
+  });
+}
+
+export function isComparable({ now, before }: Series, { leastHistory }: Rules): boolean {
+  return now.length > 0 && before.length >= leastHistory;
+}
+
+/** Shares the accepted rate of false alarms among all comparisons of the night (Bonferroni). */
+export function testingOf(figures: readonly CellFigures[], rules: Rules): Testing {
+  const comparable = figures.flatMap(({ series }) => series).filter((each) => isComparable(each, rules));
+  return {
+    level: rules.falseAlarmsPerNight / Math.max(1, comparable.length),
+    spread: pooledSpread(comparable.map(({ now, before }) => spreadWithin([now, before]))),
+  };
+}

@@ -1,0 +1,252 @@
+import type { Finding, Rules } from '../../../results/judgement.ts';
+import type { RunSummary } from '../../../results/run-summary.ts';
+import type { Night } from '../../../results/night.ts';
+import type { CellFigures } from './night-figures.ts';
+import { fisherHigher } from './small-samples.ts';
+import { counted, listed } from '../../../util/counted.ts';
+import { secondsText } from './words.ts';
+import { harmfulErrors } from '../../../results/client-errors.ts';
+
+/** The check that forbids losses. */
+const lossCheck = 'no-acknowledged-write-lost';
+const lockCheck = 'locks-kept';
+const errorCheck = 'no-failed-operation';
+const overlapCheck = 'never-two-active';
+const stallCheck = 'stall-within-budget';
+
+/**
+ * A loss that the scenario does not cause on purpose, or that no accepted run had. Older releases let some scenarios lose writes: what
+ * passed there is no regression now.
+ */
+export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules): Finding[] {
+  const losing = [...runs, ...unknown].filter((run) => lossOf(run) > 0);
+  if (losing.length > 0 && losing.every((run) => wasUnseen(run, history)))
+    return [
+      lossFinding(losing, 'notice', '; the NFS writer of the accepted runs could not see so small a loss'),
+    ];
+  const forbidden = losing.filter(
+    ({ failed, lossExpected }) => !lossExpected && failed.some(({ name }) => name === lossCheck),
+  );
+  const wasAllowed = history.some((run) => lossOf(run) > 0 && run.verdict === 'pass');
+  if (forbidden.length > 0 && !wasAllowed) return [lossFinding(forbidden, 'regression', '')];
+  if (losing.length === 0) return [];
+  if (history.some((run) => lossOf(run) > 0)) return [];
+  return history.length < rules.leastHistory
+    ? [lossFinding(losing, 'notice', ', which this scenario allows')]
+    : [lossFinding(losing, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
+}
+
+function lossFinding(runs: readonly RunSummary[], weight: Finding['weight'], more: string): Finding {
+  const lost = runs.reduce((sum, run) => sum + (run.lost ?? 0), 0);
+  const damaged = runs.reduce((sum, run) => sum + (run.damaged ?? 0), 0);
+  const writes = [
+    ...(lost > 0 ? [`${counted(lost, 'acknowledged write')} lost`] : []),
+    ...(damaged > 0 ? [`${counted(damaged, 'acknowledged write')} damaged`] : []),
+  ].join(', ');
+  return {
+    kind: 'lost-write',
+    weight,
+    message: `${writes} in ${counted(runs.length, 'run')}${more}`,
+    runs: idsOf(runs),
+  };
+}
+
+/** Two active servers, for a time that accepted runs ignored. */
+export function shortOverlaps({ runs, history }: CellFigures): Finding[] {
+  const short = runs.filter((run) => wasIgnored(run, history));
+  if (short.length === 0) return [];
+  const ms = Math.round(Math.max(...short.map(({ overlapMs }) => overlapMs)));
+  const message = `two servers were active for ${ms} ms in ${counted(short.length, 'run')}; accepted runs ignored so short an overlap`;
+  return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(short) }];
+}
+
+/** A lost lock that clients kept in all accepted runs. */
+export function lostLocks({ runs, history }: CellFigures, rules: Rules): Finding[] {
+  const losing = runs.filter(({ lock }) => lock === 'lost');
+  if (losing.length === 0 || history.some(({ lock }) => lock === 'lost')) return [];
+  const kept = history.filter(({ lock }) => lock === 'kept').length;
+  const message = `a client lost its NFS lock in ${losing.length} of ${counted(runs.length, 'run')}`;
+  const finding = (weight: Finding['weight'], more: string): Finding[] => [
+    { kind: 'lost-lock', weight, message: `${message}${more}`, runs: idsOf(losing) },
+  ];
+  if (kept >= rules.leastHistory) return finding('regression', `; none in ${counted(kept, 'accepted run')}`);
+  return finding(
+    'notice',
+    kept === 0 ? '; not checked in accepted runs' : `; checked in only ${counted(kept, 'accepted run')}`,
+  );
+}
+
+/** Errors that no accepted run had. */
+export function newErrors({ runs, history }: CellFigures, rules: Rules): Finding[] {
+  if (history.length < rules.leastHistory) return [];
+  const known = new Set([...rules.ignoredErrors, ...history.flatMap(({ errors }) => Object.keys(errors))]);
+  const names = new Set(runs.flatMap(({ errors }) => Object.keys(errors)).filter((name) => !known.has(name)));
+  return [...names].sort().map((name) => {
+    const having = runs.filter(({ errors }) => errors[name] !== undefined);
+    const operations = having.reduce((sum, { errors }) => sum + (errors[name] ?? 0), 0);
+    return {
+      kind: 'new-error',
+      weight: 'regression',
+      message:
+        `clients got ${name} for ${counted(operations, 'operation')} in ${having.length} of ${counted(runs.length, 'run')}; ` +
+        `none in ${counted(history.length, 'accepted run')}`,
+      runs: idsOf(having),
+    };
+  });
+}
+
+/**
+ * Finds checks that fail for the first time, and runs that fail more often than before.
+ * @param level accepted probability of a false alarm
+ */
+export function verdictRate({ runs, history }: CellFigures, level: number, rules: Rules): Finding[] {
+  if (history.length < rules.leastHistory || runs.length === 0) return [];
+  const newsOf = (run: RunSummary): string[] => comparableFails(run, history, rules);
+  const fails = runs.filter((run) => run.verdict === 'fail' && newsOf(run).length > 0);
+  const before = history.map((run) => failedByNow(run, runs[0]?.budgets ?? []));
+  const failedBefore = before.filter((names) => names.length > 0).length;
+  const knownChecks = new Set(before.flat());
+  const newChecks = new Set(fails.flatMap(newsOf).filter((name) => !knownChecks.has(name)));
+  // Lost writes have their own finding.
+  newChecks.delete(lossCheck);
+  const rates =
+    `${fails.length} of ${counted(runs.length, 'run')} failed, ` +
+    `compared with ${failedBefore} of ${counted(history.length, 'accepted run')}`;
+  if (newChecks.size > 0 || (fails.length > 0 && failedBefore === 0)) {
+    const shown = fails.filter(
+      (run) => failedBefore === 0 || newsOf(run).some((name) => newChecks.has(name)),
+    );
+    const which = newChecks.size === 0 ? '' : `; failed for the first time: ${listed([...newChecks].sort())}`;
+    return [{ kind: 'verdict-rate', weight: 'regression', message: `${rates}${which}`, runs: idsOf(shown) }];
+  }
+  const now = { failed: fails.length, of: runs.length };
+  const accepted = { failed: failedBefore, of: history.length };
+  if (fisherHigher(now, accepted) <= level)
+    return [{ kind: 'verdict-rate', weight: 'regression', message: rates, runs: idsOf(fails) }];
+  if (fisherHigher(accepted, now) <= level)
+    return [{ kind: 'verdict-rate', weight: 'improvement', message: rates, runs: idsOf(runs) }];
+  const passed = history.filter(({ verdict }, i) => verdict === 'pass' && (before[i]?.length ?? 0) > 0);
+  return stricterRules(fails, passed.length);
+}
+
+/** Runs that fail as the accepted ones would, if these were judged today. */
+function stricterRules(fails: readonly RunSummary[], passed: number): Finding[] {
+  if (fails.length === 0 || passed === 0) return [];
+  const message =
+    `${counted(fails.length, 'run')} failed because the rules are stricter now, not because of the cluster: ` +
+    `${counted(passed, 'accepted run')} that passed would fail, too`;
+  return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(fails) }];
+}
+
+export function outsidePrediction({ runs }: CellFigures): Finding[] {
+  const outside = runs.flatMap(({ id, stallSeconds, predicted }) => {
+    if (stallSeconds === null || predicted === null) return [];
+    const { fromSeconds, toSeconds } = predicted;
+    const within = stallSeconds >= fromSeconds && stallSeconds <= toSeconds;
+    return within ? [] : [{ id, stallSeconds, fromSeconds, toSeconds }];
+  });
+  const [first] = outside;
+  if (first === undefined) return [];
+  const message =
+    `${outside.length} of ${counted(runs.length, 'run')} outside the prediction, e.g. ` +
+    `${secondsText(first.stallSeconds)} instead of ${secondsText(first.fromSeconds)} to ${secondsText(first.toSeconds)}`;
+  return [{ kind: 'outside-prediction', weight: 'notice', message, runs: outside.map(({ id }) => id) }];
+}
+
+/** Runs without a usable result. */
+export function infrastructure({ broken, unknown, otherHost, lacking }: CellFigures): Finding[] {
+  const finding = (message: string, runs: string[]): Finding[] =>
+    runs.length === 0 ? [] : [{ kind: 'infrastructure', weight: 'notice', message, runs }];
+  const why = broken.find((each) => each.why !== null)?.why;
+  return [
+    ...finding(
+      `${counted(broken.length, 'infrastructure failure')}${why === undefined ? '' : `: ${String(why)}`}`,
+      broken.map(({ run }) => run),
+    ),
+    ...finding(`${counted(unknown.length, 'run')} with the verdict unknown`, idsOf(unknown)),
+    ...finding(
+      `${counted(otherHost.length, 'run')} on another kind of host (${String(otherHost[0]?.hostClass)}) not compared`,
+      idsOf(otherHost),
+    ),
+    ...finding(`the records of ${counted(lacking.length, 'run')} are missing or unreadable`, lacking),
+  ];
+}
+
+export function notRun({ cell, runs, unknown, otherHost, lacking }: CellFigures, night: Night): Finding[] {
+  const missing = cell.repeats - runs.length - unknown.length - otherHost.length - lacking.length;
+  if (missing <= 0) return [];
+  const reasons = new Set(night.leftOut.flatMap((each) => (each.cell === cell.key ? each.why : [])));
+  const why = reasons.size === 0 ? '' : `: ${[...reasons].join('; ')}`;
+  const message = `${missing} of ${counted(cell.repeats, 'run')} not measured${why}`;
+  return [{ kind: 'not-run', weight: 'notice', message, runs: [] }];
+}
+
+function idsOf(runs: readonly RunSummary[]): string[] {
+  return runs.map(({ id }) => id);
+}
+
+function lossOf({ lost, damaged }: Pick<RunSummary, 'lost' | 'damaged'>): number {
+  return (lost ?? 0) + (damaged ?? 0);
+}
+
+/** Returns true for a loss that is so small that no accepted run could have seen it. */
+function wasUnseen(run: RunSummary, history: readonly RunSummary[]): boolean {
+  return (
+    run.unseenLoss === 0 &&
+    history.length > 0 &&
+    history.every(({ unseenLoss }) => lossOf(run) <= unseenLoss && unseenLoss > 0)
+  );
+}
+
+/** The same for a time with two active servers. */
+function wasIgnored({ overlapMs }: RunSummary, history: readonly RunSummary[]): boolean {
+  return (
+    overlapMs > 0 &&
+    history.length > 0 &&
+    history.every(({ unseenOverlapMs }) => overlapMs <= unseenOverlapMs)
+  );
+}
+
+/**
+ * Returns the checks that an accepted run fails by the rules of this release. Older ones let runs pass in which clients lost locks or
+ * writes, or got errors, or had larger budgets; compared with them, every run of an unchanged cluster would be a regression.
+ * @param budgets of tonight's runs, for each window
+ */
+function failedByNow(run: RunSummary, budgets: readonly number[]): string[] {
+  const { errors, lock } = run;
+  const stalls = [run.stallSeconds, ...run.windows.map(({ stallSeconds }) => stallSeconds)];
+  // A summary does not tell whether the scenario filled the disk.
+  const workload = 'smb.mount' in run.settings ? 'smb-append' : undefined;
+  const harm = harmfulErrors(errors, { lock, diskWasFull: true, workload });
+  return [
+    ...new Set([
+      ...failedChecks(run),
+      ...(lossOf(run) > 0 ? [lossCheck] : []),
+      ...(Object.keys(harm).length > 0 ? [errorCheck] : []),
+      ...(lock === 'lost' ? [lockCheck] : []),
+      ...(stalls.some((seconds, i) => (seconds ?? 0) > (budgets[i] ?? Infinity)) ? [stallCheck] : []),
+    ]),
+  ];
+}
+
+/**
+ * Returns the failed checks of tonight's run that can be compared: not that of locks if no accepted run tested them, nor that of errors
+ * if `nightly.yaml` ignores them, nor a loss or an overlap that accepted runs could not see.
+ */
+function comparableFails(
+  run: RunSummary,
+  history: readonly RunSummary[],
+  { ignoredErrors }: Pick<Rules, 'ignoredErrors'>,
+): string[] {
+  const skipped = [
+    ...(history.some(({ lock }) => lock !== null) ? [] : [lockCheck]),
+    ...(Object.keys(run.errors).every((name) => ignoredErrors.includes(name)) ? [errorCheck] : []),
+    ...(wasUnseen(run, history) ? [lossCheck] : []),
+    ...(wasIgnored(run, history) ? [overlapCheck] : []),
+  ];
+  return failedChecks(run).filter((name) => !skipped.includes(name));
+}
+
+function failedChecks({ failed }: RunSummary): string[] {
+  return failed.flatMap(({ name, verdict }) => (verdict === 'fail' ? [name] : []));
+}

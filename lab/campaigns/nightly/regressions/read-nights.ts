@@ -1,0 +1,101 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
+import type { RunRecord } from '../../../results/record.ts';
+import { emptyBaseline, readBaseline } from '../../../results/store/baseline-file.ts';
+import type { SetAside, Store } from '../../../results/store.ts';
+import { versionsBehind } from '../../../results/summarise.ts';
+import { nightDirectory, readNights } from '../../../results/store/night-files.ts';
+import type { NightSources } from './gather-night.ts';
+import { reasonOf } from '../../../util/strict-schema.ts';
+import { replaceFile } from '../../../util/files.ts';
+import { inOrderOfHistory, type Night } from '../../../results/night.ts';
+import type { RunSummary } from '../../../results/run-summary.ts';
+
+/** The judgement when the night ended. It stays, whatever is accepted or reset later. */
+const judgementFile = 'judgement.json';
+
+const KeptJudgement = z.looseObject({
+  cells: z.array(z.looseObject({ cell: z.string(), verdict: CellJudgement.shape.verdict })),
+  rules: Rules,
+  verdict: Judgement.shape.verdict,
+});
+type KeptJudgement = z.infer<typeof KeptJudgement>;
+
+/** Returns the stored judgement; undefined if it is missing or unreadable. */
+export async function readJudgement(folder: string, night: string): Promise<KeptJudgement | undefined> {
+  try {
+    const text = await readFile(join(nightDirectory(folder, night), judgementFile), 'utf8');
+    return KeptJudgement.safeParse(JSON.parse(text)).data;
+  } catch {
+    return undefined;
+  }
+}
+
+export async function keepJudgement(folder: string, judgement: Judgement): Promise<void> {
+  const file = join(nightDirectory(folder, judgement.night), judgementFile);
+  await replaceFile(file, `${JSON.stringify(judgement, null, 2)}\n`);
+}
+
+/** Returns the nights of a results folder, oldest first. @param note gets a line for each one that cannot be read */
+export async function nightsInOrder(
+  folder: string,
+  runs: readonly RunSummary[],
+  note: (text: string) => void,
+): Promise<Night[]> {
+  const { nights, setAside } = await readNights(folder);
+  for (const { night, problem } of setAside) note(`note: ${night} is skipped: ${problem}`);
+  return inOrderOfHistory(nights, runs);
+}
+
+interface ReadSources {
+  sources: NightSources;
+  /** Why the index could not be brought up to date. */
+  notes: readonly string[];
+  /** Why baseline.json cannot be read; null if it can. */
+  baselineProblem: string | null;
+}
+
+/** Reads the nights of a results folder and their history. */
+export async function readSources(store: Store): Promise<ReadSources> {
+  const { folder } = store;
+  const { runs, setAside, notes } = await store.read();
+  const { nights, setAside: brokenNights } = await readNights(folder);
+  const { baseline, problem } = await readBaseline(folder).then(
+    (read) => ({ baseline: read, problem: null }),
+    (error: unknown) => ({ baseline: emptyBaseline, problem: reasonOf(error) }),
+  );
+  const judged = new Map<string, Map<string, CellJudgement['verdict']>>();
+  for (const { id } of nights) {
+    const kept = await readJudgement(folder, id);
+    if (kept !== undefined) judged.set(id, new Map(kept.cells.map(({ cell, verdict }) => [cell, verdict])));
+  }
+  const named: SetAside[] = [
+    ...setAside,
+    ...brokenNights.map(({ night, problem: why }) => ({ run: `nights/${night}`, problem: why })),
+    ...(problem === null ? [] : [{ run: 'baseline.json', problem }]),
+  ];
+  // Reports do not contain paths of the host.
+  const problems = named.map(({ run, problem: why }) => ({ run, problem: why.replaceAll(`${folder}/`, '') }));
+  const drawn = new Set(runs.flatMap(({ id }) => (existsSync(join(folder, id, 'report.html')) ? [id] : [])));
+  return {
+    sources: { runs, nights, baseline, setAside: problems, judged, drawn },
+    notes,
+    baselineProblem: problem,
+  };
+}
+
+/** Reads the versions behind runs, by their id. A run whose record cannot be read is left out. */
+export async function versionsOf(
+  store: Store,
+  runs: Iterable<string>,
+): Promise<Map<string, RunRecord['versions']>> {
+  const versions = new Map<string, RunRecord['versions']>();
+  for (const run of runs) {
+    const record = await store.readRecord(run).catch(() => undefined);
+    if (record !== undefined) versions.set(run, versionsBehind(record));
+  }
+  return versions;
+}

@@ -1,0 +1,115 @@
+import type { CellJudgement, Finding, Judgement } from '../../../results/judgement.ts';
+import { counted, listed } from '../../../util/counted.ts';
+import { changeText } from './words.ts';
+
+/** Describes the result of a night in one sentence. */
+export function verdictSentence(
+  verdict: Judgement['verdict'],
+  cells: readonly CellJudgement[],
+  { finished }: { finished: boolean },
+): string {
+  const of = (...wanted: CellJudgement['verdict'][]): CellJudgement[] =>
+    cells.filter((cell) => wanted.includes(cell.verdict));
+  const [missing, unknown] = [of('not-run'), of('unknown')];
+  const gaps = clauses(
+    !finished && 'the night did not finish',
+    missing.length > 0 && `${counted(missing.length, 'cell')} not run (${keysOf(missing)})`,
+    unknown.length > 0 && `${counted(unknown.length, 'cell')} without a result (${keysOf(unknown)})`,
+  );
+  switch (verdict) {
+    case 'regressed':
+      return sentence(`Regressed: ${regressionText(of('regressed'), cells.length)}`, gaps);
+    case 'incomplete':
+      return sentence(`Incomplete: ${gaps}`, comparedText(cells));
+    case 'first-night':
+      return sentence(
+        `First night: ${counted(cells.length, 'cell')} measured, without an earlier night to compare with`,
+        failingText(cells),
+      );
+    case 'unchanged':
+      if (cells.length === 0) return 'Unchanged: this part of the night has nothing to run.';
+      return sentence(`Unchanged: ${comparedText(cells)}`, failingText(of('first-night')));
+  }
+}
+
+function sentence(...parts: string[]): string {
+  return `${clauses(...parts)}.`;
+}
+
+/** Joins the parts that have something to say. */
+function clauses(...parts: (string | false)[]): string {
+  return parts.filter(Boolean).join('; ');
+}
+
+function keysOf(cells: readonly CellJudgement[]): string {
+  return listed(cells.map(({ cell }) => cell));
+}
+
+/** The most serious first. */
+const gravity: readonly Finding['kind'][] = [
+  'lost-write',
+  'lost-lock',
+  'verdict-rate',
+  'new-error',
+  'slower',
+];
+
+function regressionText(regressed: readonly CellJudgement[], all: number): string {
+  const worst = [...regressed].sort(
+    (a, b) => rank(a) - rank(b) || (b.shift?.share ?? 0) - (a.shift?.share ?? 0),
+  )[0];
+  const finding = worst === undefined ? undefined : worstFinding(worst);
+  if (worst === undefined || finding === undefined) return '';
+  const others = regressed.length - 1;
+  const more = others === 0 ? '' : `; ${others} more of ${counted(all, 'cell')} regressed`;
+  return `${worst.cell}: ${finding.message}${suspectsText(worst.suspects)}${more}`;
+}
+
+function suspectsText(suspects: readonly string[]): string {
+  return suspects.length === 0 ? '' : `; also changed: ${listed(suspects, 2)}`;
+}
+
+function rank(cell: CellJudgement): number {
+  return gravity.indexOf(worstFinding(cell)?.kind ?? 'slower');
+}
+
+function worstFinding({ findings }: CellJudgement): Finding | undefined {
+  return findings
+    .filter(({ weight }) => weight === 'regression')
+    .sort((a, b) => gravity.indexOf(a.kind) - gravity.indexOf(b.kind))[0];
+}
+
+function comparedText(cells: readonly CellJudgement[]): string {
+  const compared = cells.filter(({ verdict }) => verdict === 'unchanged' || verdict === 'improved');
+  const improved = cells.filter(({ verdict }) => verdict === 'improved');
+  const first = cells.filter(({ verdict }) => verdict === 'first-night');
+  const [moved] = compared.flatMap(({ cell, findings, suspects }) =>
+    findings.flatMap(({ kind, message }) => (kind === 'moved' ? { cell, message, suspects } : [])),
+  );
+  const [largest] = compared
+    .filter(({ verdict }) => verdict === 'unchanged')
+    .flatMap(({ cell, shift }) => (shift === null ? [] : [{ cell, share: shift.share }]))
+    .sort((a, b) => Math.abs(b.share) - Math.abs(a.share));
+  const isVirtual = compared.some(({ shift }) => shift?.pValue === null);
+  const shift =
+    moved !== undefined
+      ? `; ${moved.cell}: ${moved.message}${suspectsText(moved.suspects)}`
+      : isVirtual
+        ? `; every stall and phase is the same to the millisecond`
+        : largest === undefined
+          ? ''
+          : `; largest change: ${changeText(largest.share)} (${largest.cell})`;
+  return clauses(
+    compared.length > 0 && `no regression in ${compared.length} of ${counted(cells.length, 'cell')}${shift}`,
+    improved.length > 0 && `improved: ${keysOf(improved)}`,
+    first.length > 0 && `${counted(first.length, 'cell')} measured for the first time`,
+  );
+}
+
+/** Failed runs of cells without history, which are not regressions. */
+function failingText(cells: readonly CellJudgement[]): string {
+  const failing = cells.filter(({ findings }) => findings.some(({ kind }) => kind === 'verdict-rate'));
+  return failing.length === 0
+    ? ''
+    : `failed runs in ${counted(failing.length, 'new cell')} (${keysOf(failing)})`;
+}

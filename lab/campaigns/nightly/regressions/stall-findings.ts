@@ -1,0 +1,214 @@
+import type { CellJudgement, Finding, Rules } from '../../../results/judgement.ts';
+import { phaseLabel } from '../../../results/phases.ts';
+import type { RunSummary } from '../../../results/run-summary.ts';
+import { changeOf, compareStalls, type Testing } from './compare-stalls.ts';
+import { isComparable, sameMoment, stallsOf, type CellFigures } from './night-figures.ts';
+import { median } from '../../../util/statistics.ts';
+import { counted } from '../../../util/counted.ts';
+import { changeText, secondsText } from './words.ts';
+
+type Phase = NonNullable<CellJudgement['phase']>;
+
+interface StallFindings {
+  findings: Finding[];
+  /** Of the first window. */
+  shift: CellJudgement['shift'];
+  phase: Phase | null;
+}
+
+/** Returns a finding for each window whose stalls have changed. */
+export function stallFindings(figures: CellFigures, testing: Testing, rules: Rules): StallFindings {
+  const found: StallFindings = { findings: [], shift: null, phase: null };
+  for (const series of figures.series) {
+    if (!isComparable(series, rules)) continue;
+    const compared = compareStalls(series.now, series.before, testing, rules);
+    if (compared === null) continue;
+    if (series.window === null) {
+      const { seconds, share, pValue } = compared;
+      found.shift = { seconds, share, pValue };
+    }
+    if (compared.way === 'same') continue;
+    let phase = '';
+    if (series.window === null) {
+      found.phase = phaseThatChanged(figures.runs, figures.history, compared.way === 'slower');
+      phase = found.phase === null ? '' : `; largest change: ${phaseText(found.phase)}`;
+    }
+    found.findings.push({
+      kind: compared.way,
+      weight: compared.way === 'slower' ? 'regression' : 'improvement',
+      message: `median stall${series.window === null ? '' : ` in ${series.window}`} ${secondsText(compared.nowMedian)}, was ${secondsText(compared.beforeMedian)} (${changeText(compared.share)}, ${counted(series.now.length, 'run')} compared with ${series.before.length})${phase}`,
+      runs: figures.runs.map(({ id }) => id),
+    });
+  }
+  return found;
+}
+
+/** `detect failure, +10.0 s (deadtime=30)`. */
+function phaseText({ name, beforeSeconds, nowSeconds, governedBy }: Phase): string {
+  const seconds = nowSeconds - beforeSeconds;
+  const setting = governedBy === null ? '' : ` (${governedBy})`;
+  return `${phaseLabel(name)}, ${seconds < 0 ? '' : '+'}${secondsText(seconds)}${setting}`;
+}
+
+/** The phase whose median grew or shrank most; null if none did. */
+function phaseThatChanged(
+  now: readonly RunSummary[],
+  before: readonly RunSummary[],
+  grew: boolean,
+): Phase | null {
+  let most: Phase | null = null;
+  let mostMoved = 0;
+  for (const name of new Set(now.flatMap(({ phases }) => phases.map((phase) => phase.name)))) {
+    const [nows, befores] = [secondsOf(now, name), secondsOf(before, name)];
+    if (nows.length === 0 || befores.length === 0) continue;
+    const [nowSeconds, beforeSeconds] = [median(nows), median(befores)];
+    const moved = grew ? nowSeconds - beforeSeconds : beforeSeconds - nowSeconds;
+    if (moved <= mostMoved) continue;
+    mostMoved = moved;
+    most = { name, beforeSeconds, nowSeconds, governedBy: governedBy(now, name) };
+  }
+  return most;
+}
+
+function secondsOf(runs: readonly RunSummary[], name: string): number[] {
+  return runs.flatMap(({ phases }) => phases.find((phase) => phase.name === name)?.seconds ?? []);
+}
+
+/** The setting that governs the phase, with tonight's value. */
+function governedBy(runs: readonly RunSummary[], name: string): string | null {
+  for (const { phases, settings } of [...runs].reverse()) {
+    const governor = phases.find((phase) => phase.name === name)?.governedBy ?? null;
+    if (governor === null) continue;
+    const value = settings[governor];
+    return value === undefined ? governor : `${governor}=${String(value)}`;
+  }
+  return null;
+}
+
+/** Number of newest runs that are compared with those that a person accepted. */
+const recentRuns = 20;
+
+/**
+ * Finds a stall that has grown slowly since a person last accepted it, without a regression in any single night. Such a night is not
+ * added to the history, so that further growth becomes a regression.
+ */
+export function creepFinding(
+  { runs, history, isVirtual }: CellFigures,
+  anchor: readonly RunSummary[],
+  testing: Testing,
+  rules: Rules,
+): Finding | null {
+  const anchored = new Set(anchor.map(({ id }) => id));
+  const sameHost = anchor.filter(({ hostClass }) => hostClass === runs[0]?.hostClass);
+  const recent = [...history.filter(({ id }) => !anchored.has(id)), ...runs].slice(-recentRuns);
+  const [now, before] = isVirtual
+    ? [stallsOf(runs), stallsOf(runs.flatMap((run) => sameMoment(anchor, run) ?? []))]
+    : [stallsOf(recent), stallsOf(sameHost)];
+  if (now.length === 0 || before.length < rules.leastHistory) return null;
+  const compared = isVirtual ? changeOf(now, before, rules) : compareStalls(now, before, testing, rules);
+  if (compared?.way !== 'slower') return null;
+  return {
+    kind: 'slower',
+    weight: 'notice',
+    message: `the stall has grown slowly over several nights: ${secondsText(compared.nowMedian)}, was ${secondsText(compared.beforeMedian)} when last accepted by hand or first measured (${changeText(compared.share)})`,
+    runs: runs.map(({ id }) => id),
+  };
+}
+
+/** A phase or a stall that differs from the accepted run of the same moment. */
+interface Difference {
+  /** `detect failure`, `stall in failback`. */
+  name: string;
+  isStall: boolean;
+  now: number | null;
+  before: number | null;
+  /** `same` unless it is a stall that changed as much as the rules say. */
+  way: 'slower' | 'faster' | 'same';
+}
+
+/**
+ * Compares runs in virtual time with the accepted ones of the same moments, to the millisecond. A stall that changed as much as the rules
+ * say is a regression or an improvement, any other difference a notice.
+ * @param isExplained whether settings or versions differ as well
+ */
+export function repeatedRunFindings(figures: CellFigures, rules: Rules, isExplained: boolean): StallFindings {
+  const findings = changedRuns(figures, rules, isExplained);
+  const [first] = figures.series;
+  if (first === undefined || first.now.length === 0 || first.before.length === 0)
+    return { findings, shift: null, phase: null };
+  const { seconds, share } = changeOf(first.now, first.before, rules);
+  return { findings, shift: { seconds, share, pValue: null }, phase: null };
+}
+
+function changedRuns({ runs, history, series }: CellFigures, rules: Rules, isExplained: boolean): Finding[] {
+  const changed = runs
+    .map((run) => ({ run, differences: differencesOf(run, sameMoment(history, run), rules) }))
+    .filter(({ differences }) => differences.length > 0);
+  const [first] = changed;
+  if (first === undefined) return [];
+  const isOf = (way: Difference['way']) => (run: typeof first) =>
+    run.differences.some((each) => each.way === way);
+  // With other versions, a client may by chance wait for one more retry in some runs. Then the median decides.
+  const way =
+    (['slower', 'faster'] as const).find(
+      (each) =>
+        changed.some(isOf(each)) && (!isExplained || series.some((all) => wayOf(all, rules) === each)),
+    ) ?? 'same';
+  const shown = changed.find(isOf(way)) ?? first;
+  const [moved] = shown.differences;
+  const stall = shown.differences.find((each) => each.isStall && each !== moved);
+  const texts = [moved, stall].flatMap((each) => (each === undefined ? [] : textOf(each)));
+  const cause = isExplained ? '' : '; settings and versions are the same, so the cluster or lab changed';
+  return [
+    {
+      kind: way === 'same' ? 'moved' : way,
+      weight: way === 'same' ? 'notice' : way === 'slower' ? 'regression' : 'improvement',
+      message: `run ${shown.run.repeat ?? 1}: ${texts.join(', ')}; ${changed.length} of ${counted(history.length, 'run')} changed${cause}`,
+      runs: changed.map(({ run }) => run.id),
+    },
+  ];
+}
+
+function wayOf({ now, before }: CellFigures['series'][number], rules: Rules): Difference['way'] {
+  return now.length === 0 || before.length === 0 ? 'same' : changeOf(now, before, rules).way;
+}
+
+/** In the order of the run. */
+function differencesOf(now: RunSummary, before: RunSummary | undefined, rules: Rules): Difference[] {
+  if (before === undefined) return [];
+  const earlier = new Map(timesOf(before).map(({ name, seconds }) => [name, seconds]));
+  return timesOf(now).flatMap(({ name, isStall, seconds }) => {
+    const was = earlier.get(name) ?? null;
+    if (inMs(seconds) === inMs(was)) return [];
+    const way =
+      isStall && seconds !== null && was !== null ? changeOf([seconds], [was], rules).way : ('same' as const);
+    return [{ name, isStall, now: seconds, before: was, way }];
+  });
+}
+
+/** The phases of each window, followed by its stall. */
+function timesOf(run: RunSummary): { name: string; isStall: boolean; seconds: number | null }[] {
+  return [{ ...run, name: null }, ...run.windows].flatMap(({ name, phases, stallSeconds }) => {
+    const where = name === null ? '' : ` in ${name}`;
+    return [
+      ...phases.map((phase) => ({
+        name: `${phaseLabel(phase.name)}${where}`,
+        isStall: false,
+        seconds: phase.seconds,
+      })),
+      { name: `stall${where}`, isStall: true, seconds: stallSeconds },
+    ];
+  });
+}
+
+function inMs(seconds: number | null): number | null {
+  return seconds === null ? null : Math.round(seconds * 1000);
+}
+
+/** `detect failure 10.203 s, was 9.903 s (+300 ms)`. */
+function textOf({ name, now, before }: Difference): string {
+  const text = (seconds: number | null): string =>
+    seconds === null ? 'not observed' : `${seconds.toFixed(3)} s`;
+  const ms = now === null || before === null ? null : Math.round((now - before) * 1000);
+  return `${name} ${text(now)}, was ${text(before)}${ms === null ? '' : ` (${ms > 0 ? '+' : ''}${ms} ms)`}`;
+}

@@ -1,0 +1,88 @@
+import type { RunRecord } from '../../../results/record.ts';
+import { withImplied } from '../../../results/implied-settings.ts';
+import type { RunSummary } from '../../../results/run-summary.ts';
+import { ofHost, ofObserver, ofProvisioning } from '../../../results/summarise.ts';
+import { figuresOf, type CellFigures, type NightRuns } from './night-figures.ts';
+import { groupBy } from '../../../util/group-by.ts';
+
+/** Returns the versions in the record of a run; undefined if it is missing. */
+export type VersionsOf = (run: string) => RunRecord['versions'] | undefined;
+
+/** A difference between two runs. `of` is set if it is no change of the cluster's settings or software. */
+interface Suspect {
+  text: string;
+  of?: 'writer' | 'observer' | 'provisioning' | undefined;
+}
+
+const newWriter: Suspect = {
+  text: "lab's NFS writer: it now bypasses the cache of the client, and sees every lost write",
+  of: 'writer',
+};
+const ofLab: Partial<Record<string, Suspect['of']>> = {
+  [ofObserver]: 'observer',
+  [ofProvisioning]: 'provisioning',
+};
+
+/** Lists what differs from the newest accepted run: settings, the provider, the writer, packages. */
+export function suspectsOf({ runs, unknown, history }: CellFigures, versionsOf: VersionsOf): Suspect[] {
+  const now = runs.at(-1) ?? unknown.at(-1);
+  const before = history.at(-1);
+  if (now === undefined || before === undefined) return [];
+  return [
+    ...changes(withImplied(before.settings), withImplied(now.settings)).map(([name, values]) => ({
+      text: `setting ${name}: ${values}`,
+    })),
+    ...(before.provider === now.provider
+      ? []
+      : [{ text: `provider: ${before.provider} -> ${now.provider}` }]),
+    ...(before.unseenLoss > 0 && now.unseenLoss === 0 ? [newWriter] : []),
+    ...packageChanges(before, now, versionsOf),
+  ];
+}
+
+/** Returns what has changed in `lab` itself, if nothing else has. Provisioning a cluster again changes no software. */
+export function onlyChangeOfLab(suspects: readonly Suspect[]): string | undefined {
+  const changed = suspects.filter(({ of }) => of !== 'provisioning');
+  if (changed.length === 0 || changed.some(({ of }) => of === undefined)) return undefined;
+  return changed.includes(newWriter)
+    ? 'the new NFS writer of lab'
+    : 'a new version of lab, which moves the moment of the fault';
+}
+
+/** Runs whose records `suspectsOf` needs, because versions differ from the newest accepted run. */
+export function runsWithOtherVersions(asked: NightRuns): string[] {
+  const wanted = figuresOf(asked).flatMap(({ runs, unknown, history }) => {
+    const [now, before] = [runs.at(-1) ?? unknown.at(-1), history.at(-1)];
+    if (now === undefined || before === undefined || now.versionsDigest === before.versionsDigest) return [];
+    return [before.id, now.id];
+  });
+  return [...new Set(wanted)];
+}
+
+function packageChanges(before: RunSummary, now: RunSummary, versionsOf: VersionsOf): Suspect[] {
+  if (before.versionsDigest === now.versionsDigest) return [];
+  const [older, newer] = [versionsOf(before.id), versionsOf(now.id)];
+  if (older === undefined || newer === undefined)
+    return [{ text: `packages, compared with ${before.id}; the records with the details are missing` }];
+  const all = [...new Set([...Object.keys(older), ...Object.keys(newer)])].flatMap((node) =>
+    changes(older[node] ?? {}, newer[node] ?? {}).map(([name, values]) => ({ node, name, values })),
+  );
+  const same = groupBy(all, ({ name, values }) => JSON.stringify([name, values]));
+  return [...same.values()].map((own) => {
+    const [{ name, values }] = own;
+    const nodes = own.map(({ node }) => node);
+    return nodes.includes(ofHost)
+      ? { text: `${name}: ${values}`, of: ofLab[name] }
+      : { text: `package ${name} on ${nodes.join(', ')}: ${values}` };
+  });
+}
+
+type Values = Readonly<Record<string, string | number | boolean>>;
+
+/** Returns each name with its values, e.g. `10 -> 30`; a missing value is `none`. */
+function changes(before: Values, now: Values): [string, string][] {
+  return [...new Set([...Object.keys(before), ...Object.keys(now)])]
+    .filter((name) => before[name] !== now[name])
+    .sort()
+    .map((name) => [name, `${String(before[name] ?? 'none')} -> ${String(now[name] ?? 'none')}`]);
+}

@@ -1,0 +1,230 @@
+import { join } from 'node:path';
+import type { Provider } from '../../provider.ts';
+import type { Rules } from '../../results/judgement.ts';
+import type { Night } from '../../results/night.ts';
+import { keepNight } from '../../results/store/night-files.ts';
+import { openStore } from '../../results/store/open-store.ts';
+import { holdLock } from '../../util/file-lock.ts';
+import type { Progress, StepId } from '../../util/progress.ts';
+import { confirmations } from './regressions/judge-night.ts';
+import { gatherNight } from './regressions/gather-night.ts';
+import { readSources } from './regressions/read-nights.ts';
+import { runNight, type AttemptResult, type NightWatch, type NightWork } from './engine.ts';
+import { labNameOf, labPrefix } from './lab-name.ts';
+import { durationsOf, type NightHost } from './plan-night.ts';
+import type { Task } from './order.ts';
+import { withFreeId, type PreparedNight } from './prepare-night.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+import { hostClock } from '../../util/lab-clock.ts';
+import { hostClassOf } from '../../results/host-class.ts';
+import { worstOf, type RunRecord } from '../../results/record.ts';
+import { cameUp, cannotComeUp, runUnattended, type RunHost } from '../../run/run-once.ts';
+import { down } from '../../run/run.ts';
+import type { LabSpec } from '../../run/spec.ts';
+import type { Stack } from '../../stack.ts';
+import { earlierRuns } from '../../results/store/earlier-runs.ts';
+import type { Durations } from '../../util/durations.ts';
+import { messageOf } from '../../util/errors.ts';
+import { durationKeys } from './estimate.ts';
+import type { PlannedCell } from './matrix.ts';
+import { outcomeOf } from './outcome.ts';
+
+/** Shows a night while it runs. */
+export interface NightDisplay extends NightWatch {
+  /** Receives the steps and notes of an attempt. */
+  progressOf(task: Task): Progress;
+  note: (text: string) => void;
+  end(): void;
+}
+
+interface NightRun {
+  resumed: boolean;
+  rules: Rules;
+  budgetSeconds: number | undefined;
+  signal: AbortSignal;
+  /** Called when the id of the night is final. */
+  display: (night: Night) => NightDisplay;
+}
+
+/**
+ * Runs a prepared night on the labs of this host and keeps its results.
+ * @throws InterruptedError when the signal fires; the night can be resumed then. HostError naming the process that runs another night
+ */
+export async function runPrepared(host: NightHost, prepared: PreparedNight, run: NightRun): Promise<Night> {
+  await makeFolder(host.home, { mode: 0o700 });
+  // Two nights in one working folder would use the same labs.
+  const lock = await holdLock(join(host.home, 'nightly.lock'), 'running a night');
+  try {
+    await openStore(host.out).makeReady();
+    const night = run.resumed ? prepared.night : await withFreeId(host.out, prepared.night);
+    const inWorkers = prepared.plan.slots > 1 && prepared.provider.copyOptions !== undefined;
+    return await host.withRunner(inWorkers, (runner) => runWith(runner, host, { ...prepared, night }, run));
+  } finally {
+    await lock.release();
+  }
+}
+
+async function runWith(
+  runner: RunHost,
+  host: NightHost,
+  { night, plan, provider }: PreparedNight,
+  { rules, budgetSeconds, signal, display: displayOf }: NightRun,
+): Promise<Night> {
+  const { home, out } = host;
+  const display = displayOf(night);
+  const durations = durationsOf(host);
+  const work: NightWork = {
+    tasks: plan.tasks,
+    fits: plan.fits,
+    budgetSeconds,
+    watch: display,
+    runOne: async (task, _attempt, either) => {
+      const { cell, repeat, lab: name } = task;
+      const planned = plan.planned.get(cell.key);
+      if (planned === undefined) throw new TypeError(`${cell.key} is not planned`);
+      const { stack, scenario, settings } = planned;
+      const ownStack = host.ownStacks?.get(stack.name);
+      const spec: LabSpec = {
+        home,
+        name,
+        stack,
+        ...(ownStack && { ownStack }),
+        edition: cell.edition,
+        settings,
+        provider,
+        maxStallSeconds: night.maxStallSeconds,
+        isTemporary: true,
+      };
+      const record = await timed(durations, planned, display.progressOf(task), async (progress) => {
+        // Read again each time: the records of all cells together would take too much memory.
+        const earlier = await earlierRuns(out, stack.name, scenario.name, display.note);
+        const timing = { seed: night.seed, run: repeat, of: Math.max(repeat, cell.repeats) };
+        const options = {
+          outDirectory: out,
+          night: night.id,
+          earlier,
+          repeat: timing,
+          progress,
+          signal: either,
+        };
+        return await runUnattended(spec, scenario, options, runner);
+      });
+      return resultOf(record);
+    },
+    // The frozen state stays, so that the next night does not provision the lab again.
+    endLab: (name) =>
+      down({ provider, home, name }, { purge: false }).catch((error: unknown) => {
+        display.note(`note: lab ${name} could not be stopped: ${messageOf(error)}`);
+      }),
+    keep: (each) => keepNight(out, each),
+    confirm: (each) => confirmingTasks(out, each, rules),
+  };
+  try {
+    for (const lab of await leftRunning(host, provider)) await work.endLab(lab);
+    return await runNight(night, work, signal);
+  } catch (error) {
+    display.end();
+    host.note(`${night.id} is unfinished; 'lab nightly --resume' continues it`);
+    throw error;
+  } finally {
+    display.end();
+    durations.save();
+  }
+}
+
+/** Labs of earlier nights that a killed command left running. They would take CPU time from the measurements. */
+async function leftRunning({ listLabs }: NightHost, provider: Pick<Provider, 'name'>): Promise<string[]> {
+  return (await listLabs())
+    .filter(({ description, state }) => state === 'running' && description.provider === provider.name)
+    .map(({ description }) => description.name)
+    .filter((name) => name.startsWith(labPrefix));
+}
+
+/** Returns further repeats of cells whose result is not yet certain. */
+async function confirmingTasks(out: string, night: Night, rules: Rules): Promise<Task[]> {
+  const { sources } = await readSources(openStore(out));
+  const wanted = confirmations({ ...gatherNight(night.id, sources, rules), rules });
+  return wanted.flatMap(({ cell: key, repeats }) => {
+    const cell = night.cells.find((each) => each.key === key);
+    if (cell === undefined) return [];
+    const begun = night.attempts.flatMap((attempt) => (attempt.cell === key ? attempt.repeat : []));
+    const last = Math.max(cell.repeats, ...begun);
+    return Array.from({ length: repeats }, (_, i) => ({ cell, repeat: last + 1 + i, lab: labNameOf(cell) }));
+  });
+}
+
+/** Runs an attempt, and remembers how long it took for the estimates of later nights. */
+async function timed(
+  durations: Durations,
+  { stack, scenario }: PlannedCell,
+  progress: Progress,
+  attempt: (progress: Progress) => Promise<RunRecord>,
+): Promise<RunRecord> {
+  const steps: (StepId | undefined)[] = [];
+  let startedMs = hostClock.nowMs();
+  const noteStep = (id: StepId | undefined): void => {
+    if (steps.at(-1) === 'wait-for-lab') startedMs = hostClock.nowMs();
+    steps.push(id);
+  };
+  const record = await attempt(listening(progress, noteStep));
+  const tookMs = hostClock.nowMs() - startedMs;
+  if (cameUp(record) && record.accelerator !== 'virtual')
+    rememberTimes(durations, stack, steps, tookMs - record.durationMs);
+  else if (record.broken === null)
+    rememberTimes(durations, stack, steps, tookMs, durationKeys.virtualRun(stack.name, scenario.name));
+  return record;
+}
+
+/** Also reports the id of each step that begins. */
+function listening(progress: Progress, begins: (id: StepId | undefined) => void): Progress {
+  return {
+    note: (text) => {
+      progress.note(text);
+    },
+    step: (title, work, id) => {
+      begins(id);
+      return progress.step(title, (inner) => work(listening(inner, begins)), id);
+    },
+  };
+}
+
+/**
+ * Remembers how long an attempt took in addition to the run itself: restoring the lab, or provisioning it first.
+ * @param steps ids of its steps
+ * @param around what it took if nothing was provisioned is remembered under this key
+ */
+export function rememberTimes(
+  durations: Durations,
+  stack: Pick<Stack, 'name'>,
+  steps: readonly (StepId | undefined)[],
+  besideMs: number,
+  around = durationKeys.around(stack.name),
+): void {
+  if (!steps.includes('provision')) durations.remember(around, Math.max(0, besideMs));
+  else
+    durations.remember(
+      durationKeys.provision(stack.name),
+      Math.max(0, besideMs - (durations.expectedMs(around) ?? 0)),
+    );
+}
+
+/** What the engine needs to know of a record. */
+export function resultOf(record: RunRecord): AttemptResult {
+  const failed = record.checks.filter(({ verdict }) => verdict !== 'pass');
+  const outcome = outcomeOf({ ...record, failed });
+  const reasons = failed.filter(({ verdict }) => verdict === record.verdict);
+  const deciding =
+    outcome === 'infrastructure'
+      ? failed.find(({ name }) => name === 'measurement-sound')
+      : (reasons.find(({ name }) => name === 'no-acknowledged-write-lost') ?? reasons[0]);
+  return {
+    run: record.id,
+    outcome,
+    verdict: record.verdict,
+    stallSeconds: worstOf(record.windows)?.stallSeconds ?? record.stallSeconds,
+    hostClass: cameUp(record) ? hostClassOf(record) : null,
+    labUp: cameUp(record),
+    isLabBroken: cannotComeUp(record),
+    why: record.broken?.split('\n')[0] ?? deciding?.message ?? null,
+  };
+}

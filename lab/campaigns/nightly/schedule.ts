@@ -1,0 +1,103 @@
+import type { Night } from '../../results/night.ts';
+import { spoken } from '../../util/duration.ts';
+import type { Task } from './order.ts';
+import { groupBy } from '../../util/group-by.ts';
+
+/** Whether a run on this lab can start beside the running ones, which are named by their labs. */
+export type Fits = (lab: string, running: readonly string[]) => boolean;
+
+interface ScheduleState {
+  /** Labs that are already provisioned. */
+  ready: ReadonlySet<string>;
+  /** The lab of each run that is under way. */
+  running: readonly string[];
+  /** Undefined without a budget. */
+  leftSeconds: number | undefined;
+}
+
+/** What to do next. */
+type Step =
+  | { kind: 'start'; task: Task }
+  /** Not enough time is left for it. */
+  | { kind: 'leave'; task: Task; why: string }
+  /** Nothing can start until a running task ends, or nothing is left. */
+  | { kind: 'wait' };
+
+/**
+ * Picks the first task that has room, if possible not one that would wait for another run to provision its lab. One that would not
+ * end in time is skipped; a shorter one may still fit.
+ */
+export function nextStep(pending: readonly Task[], state: ScheduleState, fits: Fits): Step {
+  const { ready, running } = state;
+  const hasRoom = ({ lab }: Task): boolean => fits(lab, running);
+  const task =
+    pending.find((each) => (ready.has(each.lab) || !running.includes(each.lab)) && hasRoom(each)) ??
+    pending.find(hasRoom);
+  if (task === undefined) return { kind: 'wait' };
+  const needed = secondsOf(task, state.ready);
+  if (state.leftSeconds === undefined || needed <= state.leftSeconds) return { kind: 'start', task };
+  return { kind: 'leave', task, why: `it takes about ${spoken(needed)}, more than the budget had left` };
+}
+
+function secondsOf({ cell: { estimate }, lab }: Task, ready: ReadonlySet<string>): number {
+  return estimate.runSeconds + (ready.has(lab) ? 0 : estimate.provisionSeconds);
+}
+
+/** Labs that are already provisioned, according to the estimates. */
+export function readyLabs(tasks: readonly Task[]): Set<string> {
+  return new Set(tasks.filter(({ cell }) => cell.estimate.provisionSeconds === 0).map(({ lab }) => lab));
+}
+
+interface Forecast {
+  seconds: number;
+  /** In the order in which they start. */
+  starts: { task: Task; atSeconds: number }[];
+  leftOut: { task: Task; why: string }[];
+}
+
+/** Simulates a night in which everything takes as long as estimated. */
+export function forecast(
+  tasks: readonly Task[],
+  {
+    ready = readyLabs(tasks),
+    budgetSeconds,
+    fits,
+  }: { ready?: ReadonlySet<string>; budgetSeconds?: number | undefined; fits: Fits },
+): Forecast {
+  const pending = [...tasks];
+  const known = new Set(ready);
+  const running = new Map<Task, number>();
+  const result: Forecast = { seconds: 0, starts: [], leftOut: [] };
+  let now = 0;
+  for (;;) {
+    const leftSeconds = budgetSeconds === undefined ? undefined : Math.max(0, budgetSeconds - now);
+    const labs = [...running.keys()].map(({ lab }) => lab);
+    const step = nextStep(pending, { ready: known, running: labs, leftSeconds }, fits);
+    if (step.kind === 'wait') {
+      const [task, ends] = [...running].sort((a, b) => a[1] - b[1])[0] ?? [];
+      if (task === undefined || ends === undefined) return result;
+      running.delete(task);
+      known.add(task.lab);
+      now = ends;
+      result.seconds = Math.max(result.seconds, now);
+      continue;
+    }
+    pending.splice(pending.indexOf(step.task), 1);
+    if (step.kind === 'leave') {
+      result.leftOut.push({ task: step.task, why: step.why });
+      continue;
+    }
+    result.starts.push({ task: step.task, atSeconds: now });
+    running.set(step.task, now + secondsOf(step.task, known));
+  }
+}
+
+/** Counts the skipped repeats of each cell and reason. */
+export function summedUp(left: readonly { task: Task; why: string }[]): Night['leftOut'] {
+  const groups = groupBy(left, ({ task, why }) => `${task.cell.key} ${why}`);
+  return [...groups.values()].map((own) => ({
+    cell: own[0].task.cell.key,
+    repeats: own.length,
+    why: own[0].why,
+  }));
+}

@@ -1,0 +1,77 @@
+import { UsageError, inQuotes } from '../../util/errors.ts';
+import { mostShards, type Night, type NightCell } from '../../results/night.ts';
+import { typicalSeconds } from './estimate.ts';
+import { labNameOf } from './lab-name.ts';
+import { groupBy } from '../../util/group-by.ts';
+
+export type Shard = NonNullable<Night['shard']>;
+
+/** `2/3`. @throws UsageError for anything else */
+export function parseShard(text: string): Shard {
+  const [, index = 0, of = 0] = (/^(\d{1,3})\/(\d{1,3})$/.exec(text) ?? []).map(Number);
+  if (index >= 1 && index <= of && of <= mostShards) return { index, of };
+  throw new UsageError(
+    `--shard: ${inQuotes(text)} is not a part`,
+    `write e.g. 1/3 for the first of three parts; there can be up to ${mostShards}`,
+  );
+}
+
+type Splittable = Pick<NightCell, 'key' | 'stack' | 'edition' | 'label' | 'scenario' | 'repeats'>;
+
+interface Timed<T> {
+  cell: T;
+  lab: string;
+  seconds: number;
+  provisionSeconds: number;
+}
+
+/**
+ * Splits cells into parts of about the same length, with few labs in each, because every part provisions its own. Whole labs are
+ * assigned first, the longest to the part that ends soonest (longest processing time first, Graham 1969). Then single cells move
+ * out of the longest part as long as that shortens it. Uses typical times, so that every host splits a night in the same way. The
+ * cells of a part keep their order.
+ */
+export function splitCells<T extends Splittable>(cells: readonly T[], of: number): T[][] {
+  const sorted = [...cells].sort((a, b) => (a.key < b.key ? -1 : 1));
+  const timed = sorted.map((cell): Timed<T> => {
+    const { runSeconds, provisionSeconds } = typicalSeconds(cell);
+    return { cell, lab: labNameOf(cell), seconds: cell.repeats * runSeconds, provisionSeconds };
+  });
+  const labs = [...groupBy(timed, ({ lab }) => lab).values()];
+  labs.sort((a, b) => secondsOf(b) - secondsOf(a));
+  const parts = Array.from({ length: of }, (): Timed<T>[] => []);
+  for (const lab of labs) {
+    const lengths = parts.map(secondsOf);
+    parts[lengths.indexOf(Math.min(...lengths))]?.push(...lab);
+  }
+  while (moveOne(parts));
+  return parts.map((part) => {
+    const own = new Set(part.map(({ cell }) => cell));
+    return cells.filter((cell) => own.has(cell));
+  });
+}
+
+function secondsOf(part: readonly Timed<unknown>[]): number {
+  const labs = new Map(part.map(({ lab, provisionSeconds }) => [lab, provisionSeconds]));
+  const provisioning = [...labs.values()].reduce((sum, each) => sum + each, 0);
+  return part.reduce((sum, { seconds }) => sum + seconds, provisioning);
+}
+
+/** Moves the cell out of the longest part that shortens it most. @returns false if none does */
+function moveOne<T>(parts: Timed<T>[][]): boolean {
+  const lengths = parts.map(secondsOf);
+  const longest = Math.max(...lengths);
+  const from = parts[lengths.indexOf(longest)] ?? [];
+  let best: { cell: Timed<T>; to: Timed<T>[]; seconds: number } | undefined;
+  for (const cell of from)
+    for (const to of parts) {
+      if (to === from) continue;
+      const without = secondsOf(from.filter((each) => each !== cell));
+      const seconds = Math.max(without, secondsOf([...to, cell]));
+      if (seconds < (best?.seconds ?? longest)) best = { cell, to, seconds };
+    }
+  if (best === undefined) return false;
+  from.splice(from.indexOf(best.cell), 1);
+  best.to.push(best.cell);
+  return true;
+}

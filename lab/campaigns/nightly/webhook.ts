@@ -1,0 +1,124 @@
+import { counted } from '../../util/counted.ts';
+import { messageOf } from '../../util/errors.ts';
+import { pause } from '../../util/wait.ts';
+import type { Judgement } from '../../results/judgement.ts';
+import type { Night } from '../../results/night.ts';
+
+export type Notification = ReturnType<typeof notificationOf>;
+
+/**
+ * The JSON that is posted after a night. docs/files.md describes it.
+ * @param page path of the report on the host that ran the night, if there is one
+ */
+export function notificationOf(night: Night, judgement: Judgement, page: string | null) {
+  const attempts = (outcome: Night['attempts'][number]['outcome']): number =>
+    night.attempts.filter((attempt) => attempt.outcome === outcome).length;
+  return {
+    schema: 1,
+    night: night.id,
+    verdict: judgement.verdict,
+    sentence: judgement.sentence,
+    hostClass: night.hostClass,
+    startedAt: night.startedAt,
+    regressions: judgement.cells.flatMap(({ cell, findings }) =>
+      findings
+        .filter(({ weight }) => weight === 'regression')
+        .map(({ kind, message }) => ({ cell, kind, message })),
+    ),
+    counts: {
+      cells: night.cells.length,
+      measured: attempts('measured'),
+      infrastructure: attempts('infrastructure'),
+      leftOut: night.leftOut.reduce((sum, { repeats }) => sum + repeats, 0),
+    },
+    page,
+  };
+}
+
+interface NotifyOptions {
+  signal?: AbortSignal;
+  retries?: number;
+  timeoutMs?: number;
+  /** Pause before the first retry. It doubles each time. */
+  firstPauseMs?: number;
+  wait?: typeof pause;
+}
+
+/** With pauses of 1, 2 and 4 s, this takes at most 47 s, and with Retry-After at most 400 s. */
+const usual = { retries: 3, timeoutMs: 10_000, firstPauseMs: 1000, wait: pause };
+
+/** The longest pause that Retry-After can ask for. */
+const longestPauseMs = 120_000;
+
+/**
+ * Posts to a webhook. Retries without an answer, and after status 408, 429 and 5xx, not sooner than Retry-After asks for. Does
+ * not follow redirects. Never throws.
+ * @returns undefined if the server accepted it, else the problem, without the path of the URL, which may contain a secret
+ */
+export async function notify(
+  url: string,
+  body: Notification,
+  { signal, ...options }: NotifyOptions = {},
+): Promise<string | undefined> {
+  const { retries, timeoutMs, firstPauseMs, wait } = { ...usual, ...options };
+  for (let tries = 1; ; tries += 1) {
+    const failure = await post(url, JSON.stringify(body), timeoutMs, signal);
+    if (failure === undefined) return undefined;
+    const { problem, retryAfterMs } = failure;
+    if (retryAfterMs !== undefined && tries <= retries)
+      await wait(Math.max(firstPauseMs * 2 ** (tries - 1), retryAfterMs), signal).catch(() => undefined);
+    if (retryAfterMs === undefined || tries > retries || signal?.aborted === true)
+      return `cannot notify ${hostOf(url)} after ${counted(tries, 'attempt')}: ${problem}`;
+  }
+}
+
+interface Failure {
+  problem: string;
+  /** Shortest pause before the next attempt; undefined if it would fail too. */
+  retryAfterMs?: number;
+}
+
+async function post(
+  url: string,
+  body: string,
+  timeoutMs: number,
+  signal: AbortSignal | undefined,
+): Promise<Failure | undefined> {
+  const limit = AbortSignal.timeout(timeoutMs);
+  let response: Response;
+  try {
+    response = await fetch(url, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body,
+      redirect: 'manual',
+      signal: signal === undefined ? limit : AbortSignal.any([limit, signal]),
+    });
+  } catch (error) {
+    if (limit.aborted) return { problem: `no answer within ${timeoutMs / 1000} s`, retryAfterMs: 0 };
+    // fetch reports a network failure as a TypeError with a cause. Without a cause, the URL is invalid, and the message would
+    // contain it.
+    const cause = error instanceof Error ? error.cause : undefined;
+    if (cause === undefined && signal?.aborted !== true) return { problem: 'the URL is not valid' };
+    return { problem: messageOf(cause ?? error) || 'the connection failed', retryAfterMs: 0 };
+  }
+  await response.body?.cancel().catch(() => undefined);
+  if (response.ok) return undefined;
+  const { status } = response;
+  const location = status >= 300 && status < 400 ? ', a redirect, which is not followed' : '';
+  const problem = `the server answered ${status}${location}`;
+  return status === 408 || status === 429 || status >= 500
+    ? { problem, retryAfterMs: parseRetryAfter(response.headers.get('retry-after')) }
+    : { problem };
+}
+
+/** Returns the pause that a Retry-After header asks for, as seconds or a date (RFC 9110, 10.2.3), up to the limit. */
+export function parseRetryAfter(header: string | null, now = Date.now()): number {
+  if (header === null) return 0;
+  const ms = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - now;
+  return ms > 0 ? Math.min(ms, longestPauseMs) : 0;
+}
+
+function hostOf(url: string): string {
+  return URL.canParse(url) ? new URL(url).host : 'the webhook';
+}

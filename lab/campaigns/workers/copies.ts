@@ -1,0 +1,70 @@
+import { randomBytes } from 'node:crypto';
+import { constants, copyFile, link, readdir, rm } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { qemuProvider } from '../../providers/qemu.ts';
+import { labDirectory } from '../../run/lab-folder.ts';
+import { HostError, messageOf } from '../../util/errors.ts';
+import { holdLock, lockPurpose } from '../../util/file-lock.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+
+const prefix = '.workers-';
+
+/** Makes the folder in which the workers of a command have their clusters, each in a home of its own. */
+export async function openPoolFolder(home: string): Promise<{ folder: string; close: () => Promise<void> }> {
+  await makeFolder(home, { mode: 0o700 });
+  await removeOrphans(home);
+  const folder = join(home, `${prefix}${randomBytes(4).toString('hex')}`);
+  const lock = await holdLock(`${folder}.lock`, 'running scenarios side by side');
+  await makeFolder(folder, { mode: 0o700 });
+  return { folder, close: () => removePool(folder).finally(() => lock.release()) };
+}
+
+/** Removes what killed commands left of their workers. */
+export async function removeOrphans(home: string): Promise<void> {
+  const names = (await entriesOf(home)).filter((name) => name.startsWith(prefix));
+  for (const name of new Set(names.map((each) => each.split('.', 2).join('.')))) {
+    const folder = join(home, name);
+    if ((await lockPurpose(`${folder}.lock`)) === undefined) await removePool(folder);
+  }
+}
+
+async function removePool(folder: string): Promise<void> {
+  for (const entry of await entriesOf(folder)) await removeHome(join(folder, entry));
+  await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+}
+
+/** Ends the machines in a home, and deletes it. */
+export async function removeHome(home: string): Promise<void> {
+  for (const name of await entriesOf(home)) await qemuProvider({ home }).destroy(name, { purge: false });
+  await rm(home, { recursive: true, force: true, maxRetries: 3 });
+}
+
+/**
+ * Copies a frozen cluster into another home. It keeps its name, from which its addresses, keys and random numbers follow, so a run
+ * on the copy has the same digest. Frozen files never change, so hard links will do.
+ * @throws HostError, e.g. if the disk is full
+ */
+export async function copyFrozen(name: string, fromHome: string, toHome: string): Promise<void> {
+  const [from, to] = [labDirectory(fromHome, name), labDirectory(toHome, name)];
+  try {
+    const saved = await readdir(join(from, 'snapshots'), { recursive: true, withFileTypes: true });
+    const files = saved
+      .filter((each) => each.isFile())
+      .map((each) => relative(from, join(each.parentPath, each.name)));
+    for (const file of [...files, 'machines.json', 'lab.json']) {
+      const [source, target] = [join(from, file), join(to, file)];
+      await makeFolder(dirname(target), { mode: 0o700 });
+      await link(source, target).catch(() => copyFile(source, target, constants.COPYFILE_FICLONE));
+    }
+  } catch (error) {
+    throw new HostError(
+      `cannot copy cluster ${name} for a worker: ${messageOf(error)}`,
+      'free some disk space, or use --jobs 1',
+      error,
+    );
+  }
+}
+
+function entriesOf(folder: string): Promise<string[]> {
+  return readdir(folder).catch(() => []);
+}

@@ -1,0 +1,122 @@
+import { join } from 'node:path';
+import { emptyRecord } from '../../run/build-record.ts';
+import { drawFaultDelay } from '../../run/fault-delay.ts';
+import type { FinishedRun, runOnce } from '../../run/run-once.ts';
+import { down } from '../../run/run.ts';
+import { keepRecord } from '../../run/scenario-run.ts';
+import type { LabSpec } from '../../run/spec.ts';
+import type { Scenario } from '../../scenario.ts';
+import { HostError } from '../../util/errors.ts';
+import { openPoolFolder, removeHome } from './copies.ts';
+import type { Job, ScenarioSource } from './job.ts';
+import { runInWorker } from './start-worker.ts';
+
+/** Runs scenarios side by side. The caller decides how many at a time. */
+export interface Pool {
+  /** Each run has a worker and a copy of the frozen cluster. If its worker dies, the run is `unknown`. */
+  run: typeof runOnce;
+  /** No further run needs this cluster. */
+  forget: (spec: LabSpec) => Promise<void>;
+  close: () => Promise<void>;
+}
+
+export interface PoolOptions {
+  home: string;
+  /** The source file that calls `work`. */
+  program: URL;
+  sourceOf: (scenario: Scenario) => ScenarioSource;
+  /** The first run on a cluster uses its usual folder, so that it stays frozen for later commands. */
+  keepsClusters: boolean;
+}
+
+interface Cluster {
+  shared: string;
+  isShared: boolean;
+  /** Resolves when its first run has shared it, or has ended without doing so. */
+  building?: Promise<void> | undefined;
+}
+
+export async function openPool({ home, program, sourceOf, keepsClusters }: PoolOptions): Promise<Pool> {
+  const { folder, close } = await openPoolFolder(home);
+  const clusters = new Map<string, Cluster>();
+  const running = new Set<Promise<unknown>>();
+  let homes = 0;
+  const newHome = (): string => join(folder, String(++homes));
+  const keyOf = ({ name, settings }: LabSpec): string => JSON.stringify([name, settings]);
+
+  const attempt = async (
+    cluster: Cluster,
+    ...[spec, scenario, all]: Parameters<typeof runOnce>
+  ): Promise<FinishedRun> => {
+    const { progress, signal, ...options } = all;
+    const { stack, provider, ...rest } = spec;
+    const isFirst = !cluster.isShared;
+    const place = isFirst && keepsClusters ? {} : { home: newHome(), isTemporary: true };
+    const job: Job = {
+      spec: { ...rest, ...place, stack: stack.name },
+      twin: stack.twin?.(spec.settings),
+      provider: provider.copyOptions ?? {},
+      scenario: sourceOf(scenario),
+      options,
+      pool: folder,
+      shared: cluster.shared,
+      isFirst,
+    };
+    let release = (): void => undefined;
+    if (isFirst) cluster.building = new Promise((resolve) => (release = resolve));
+    const onShared = (): void => {
+      Object.assign(cluster, { isShared: true, building: undefined });
+      release();
+    };
+    try {
+      const end = await runInWorker(job, { program, progress, signal, onShared });
+      if (!('died' in end)) return end;
+      const broken = `the worker of this run ${end.died}`;
+      progress.note(broken);
+      const blow = all.repeat === undefined ? null : drawFaultDelay(spec, scenario.name, all.repeat);
+      return await keepRecord({ ...emptyRecord(spec, scenario, broken), blow, workerDied: true }, all);
+    } finally {
+      // Also after a worker that was killed.
+      const cleaning =
+        place.home === undefined
+          ? spec.isTemporary === true && down(spec, { purge: false })
+          : removeHome(place.home);
+      await Promise.allSettled([cleaning]);
+      if (isFirst && !cluster.isShared) Object.assign(cluster, { shared: newHome(), building: undefined });
+      release();
+    }
+  };
+
+  return {
+    run: async (spec, scenario, options) => {
+      const cluster = clusters.get(keyOf(spec)) ?? { shared: newHome(), isShared: false };
+      clusters.set(keyOf(spec), cluster);
+      for (;;) {
+        while (cluster.building !== undefined) {
+          const { building } = cluster;
+          await options.progress.step(
+            'wait for the cluster, which another worker prepares',
+            () => building,
+            'wait-for-lab',
+          );
+        }
+        const work = attempt(cluster, spec, scenario, options);
+        running.add(work);
+        try {
+          return await work.finally(() => running.delete(work));
+        } catch (error) {
+          // Memory or disk space may suffice once another run has ended.
+          if (!(error instanceof HostError) || running.size === 0) throw error;
+          options.progress.note(`${error.message}; trying again after another run`);
+          await Promise.race(running).catch(() => undefined);
+        }
+      }
+    },
+    forget: async (spec) => {
+      const cluster = clusters.get(keyOf(spec));
+      clusters.delete(keyOf(spec));
+      if (cluster !== undefined) await removeHome(cluster.shared);
+    },
+    close,
+  };
+}

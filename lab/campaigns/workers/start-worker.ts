@@ -1,0 +1,112 @@
+import { spawn } from 'node:child_process';
+import type { FinishedRun } from '../../run/run-once.ts';
+import { HostError, InterruptedError, InfrastructureError, UsageError, exitCode } from '../../util/errors.ts';
+import { nodeArguments } from '../../util/node-arguments.ts';
+import type { Progress } from '../../util/progress.ts';
+import { stopLimitMs, type Job, type Report, type SentError } from './job.ts';
+
+export interface WorkerOptions {
+  /** The source file that calls `work`. */
+  program: URL;
+  progress: Progress;
+  signal: AbortSignal;
+  onShared: () => void;
+}
+
+/**
+ * Runs a job in a process of its own, because a process follows the clock of only one cluster.
+ * @returns the run; or how the process ended, if it died without a result
+ * @throws what the run threw
+ */
+export async function runInWorker(
+  job: Job,
+  { program, progress, signal, onShared }: WorkerOptions,
+): Promise<FinishedRun | { died: string }> {
+  if (signal.aborted) throw new InterruptedError();
+  // In its own session it survives a signal to the whole process group, and can end its machines.
+  const child = spawn(process.execPath, nodeArguments(program), {
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+    serialization: 'advanced',
+    detached: true,
+  });
+  const steps = shownSteps(progress);
+  const said: { run?: FinishedRun; error?: SentError } = {};
+  child.on('message', (report: Report) => {
+    if (report.kind === 'shared') onShared();
+    else if (report.kind === 'finished') said.run = report.run;
+    else if (report.kind === 'failed') said.error = report.error;
+    else steps.show(report);
+  });
+  // A user's own scenario may print.
+  for (const stream of [child.stdout, child.stderr])
+    stream?.setEncoding('utf8').on('data', (text: string) => {
+      progress.note(text.trimEnd());
+    });
+  let limit: NodeJS.Timeout | undefined;
+  const stop = (): void => {
+    child.kill('SIGTERM');
+    limit = setTimeout(() => child.kill('SIGKILL'), stopLimitMs);
+  };
+  signal.addEventListener('abort', stop, { once: true });
+  const how = await new Promise<string>((resolve) => {
+    child.on('error', (error) => {
+      resolve(`could not start: ${error.message}`);
+    });
+    child.on('spawn', () => child.send(job, () => undefined));
+    child.on('close', (status, killedBy) => {
+      resolve(killedBy === null ? `ended with status ${status ?? 0}` : `was killed by ${killedBy}`);
+    });
+  });
+  signal.removeEventListener('abort', stop);
+  clearTimeout(limit);
+  await steps.end();
+  if (said.run !== undefined) return said.run;
+  if (limit !== undefined) throw new InterruptedError();
+  // Somebody told this worker alone to stop.
+  if (said.error?.exitCode === exitCode.interrupted) return { died: 'was interrupted' };
+  if (said.error !== undefined) throw errorOf(said.error);
+  return { died: how };
+}
+
+function errorOf({ message, hint, exitCode: code, stack }: SentError): Error {
+  if (code === exitCode.usage) return new UsageError(message, hint);
+  if (code === exitCode.unavailable) return new HostError(message, hint);
+  return code === exitCode.bug
+    ? Object.assign(new Error(message), { stack })
+    : new InfrastructureError(message, hint);
+}
+
+type StepReport = Extract<Report, { kind: 'step' | 'step-ended' | 'note' }>;
+
+/** Repeats the steps of a worker in this process. `end` fails those that are still open. */
+function shownSteps(progress: Progress): { show: (report: StepReport) => void; end: () => Promise<unknown> } {
+  const open = new Map<number, { inner: Progress; end: (failed: boolean) => void }>();
+  const shown: Promise<unknown>[] = [];
+  const begin = (id: number, inner: Progress): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const end = (failed: boolean): void => {
+        open.delete(id);
+        if (failed) reject(new Error('the step failed'));
+        else resolve();
+      };
+      open.set(id, { inner, end });
+    });
+  return {
+    show: (report) => {
+      if (report.kind === 'step-ended') {
+        open.get(report.id)?.end(report.failed);
+        return;
+      }
+      const outer = open.get(report.inside)?.inner ?? progress;
+      if (report.kind === 'note') outer.note(report.text);
+      else
+        shown.push(
+          outer.step(report.title, (inner) => begin(report.id, inner), report.stepId).catch(() => undefined),
+        );
+    },
+    end: () => {
+      for (const { end } of [...open.values()].reverse()) end(true);
+      return Promise.all(shown);
+    },
+  };
+}

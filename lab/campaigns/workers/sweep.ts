@@ -1,0 +1,66 @@
+import { InterruptedError, messageOf } from '../../util/errors.ts';
+import { cellName, type Cell } from '../../stack/settings-grid.ts';
+import type { Progress } from '../../util/progress.ts';
+import type { RunRecord } from '../../results/record.ts';
+import type { Repeat } from '../../run/fault-delay.ts';
+import { cannotComeUp } from '../../run/run-once.ts';
+import { sideBySide } from './side-by-side.ts';
+
+/** What a sweep does with each combination of settings. */
+export interface SweepWork {
+  cells: readonly Cell[];
+  repeat: number;
+  seed: number;
+  /** Runs at a time. */
+  jobs: number;
+  /** Runs the scenario once. The first run of a combination provisions its lab. */
+  run(cell: Cell, repeat: Repeat, progress: Progress): Promise<RunRecord>;
+  /** True if the sweep ends after this run, and its lab stays. */
+  keeps?: ((record: RunRecord) => boolean) | undefined;
+  /** Removes the lab of a combination. */
+  end(cell: Cell, progress: Progress): Promise<void>;
+}
+
+/**
+ * Runs all combinations. Run k of each combination has the same fault delay, so that only the settings differ.
+ * If the lab of a combination does not come up, the sweep continues with the next one.
+ * @returns true if the last lab was kept
+ * @throws InterruptedError when the signal fires, after the labs are removed
+ */
+export async function runSweep(work: SweepWork, progress: Progress, signal: AbortSignal): Promise<boolean> {
+  const { cells, repeat, seed, jobs } = work;
+  const labs = cells.map((cell, i) => {
+    const title = `${cellName(cell.at)} (${i + 1} of ${cells.length})`;
+    return { cell, title, toBegin: repeat, running: 0, state: 'new' };
+  });
+  const end = async (lab: (typeof labs)[number], shown: Progress): Promise<void> => {
+    lab.state = 'removed';
+    await work.end(lab.cell, shown).catch((error: unknown) => {
+      shown.note(`its lab could not be removed: ${messageOf(error)}`);
+    });
+  };
+  const isKept = (): boolean => labs.some(({ state }) => state === 'kept');
+  try {
+    await sideBySide(
+      labs.flatMap((lab) => Array.from({ length: repeat }, (_, i) => ({ lab, run: i + 1 }))),
+      { jobs, clusterOf: ({ lab }) => lab, isWanted: ({ lab }) => lab.toBegin > 0 && !isKept() },
+      async ({ lab, run }) => {
+        if (signal.aborted) throw new InterruptedError();
+        Object.assign(lab, { state: 'used', toBegin: lab.toBegin - 1, running: lab.running + 1 });
+        await progress.step(
+          repeat === 1 ? lab.title : `${lab.title}, run ${run} of ${repeat}`,
+          async (inner) => {
+            const record = await work.run(lab.cell, { seed, run, of: repeat }, inner);
+            lab.running -= 1;
+            if (cannotComeUp(record)) lab.toBegin = 0;
+            if (work.keeps?.(record) === true) lab.state = 'kept';
+            else if (lab.toBegin + lab.running === 0) await end(lab, inner);
+          },
+        );
+      },
+    );
+  } finally {
+    for (const lab of labs) if (lab.state === 'used') await end(lab, progress);
+  }
+  return isKept();
+}

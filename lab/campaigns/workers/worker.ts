@@ -1,0 +1,92 @@
+import { once } from 'node:events';
+import { dirname } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { qemuProvider } from '../../providers/qemu.ts';
+import { runOnce } from '../../run/run-once.ts';
+import type { Scenario } from '../../scenario.ts';
+import type { Stack } from '../../stack.ts';
+import { InterruptedError, LabError, exitCode, messageOf } from '../../util/errors.ts';
+import type { Progress } from '../../util/progress.ts';
+import { copyFrozen, removeOrphans } from './copies.ts';
+import { stopLimitMs, type Job, type Report } from './job.ts';
+
+type Load = (job: Job, signal: AbortSignal) => Promise<{ stack: Stack; scenario: Scenario }>;
+
+/** The life of a worker process: takes one job from the command, and runs it. It stops when the command is gone. */
+export async function work(load: Load): Promise<void> {
+  const stop = new AbortController();
+  for (const event of ['disconnect', 'SIGTERM', 'SIGINT', 'SIGHUP'])
+    process.on(event, () => {
+      stop.abort(new InterruptedError());
+    });
+  const { signal } = stop;
+  const [job] = (await once(process, 'message', { signal }).catch(() => [])) as [Job?];
+  if (job === undefined) return;
+  const overdue = once(signal, 'abort').then(() => pause(stopLimitMs / 2, undefined, { ref: false }));
+  const provider = qemuProvider({ ...job.provider, home: job.spec.home });
+  /** Until a step begins, the cluster may belong to another command, which holds its lock. */
+  let steps = 0;
+  const run = async (): Promise<void> => {
+    const { home, name } = job.spec;
+    const { stack, scenario } = await load(job, signal);
+    if (!job.isFirst) await copyFrozen(name, job.shared, home);
+    const share = async (): Promise<void> => {
+      await copyFrozen(name, home, job.shared);
+      await tell({ kind: 'shared' });
+    };
+    const options = {
+      ...job.options,
+      progress: relayed(() => ++steps),
+      signal,
+      ...(job.isFirst && { onRestored: share }),
+    };
+    await tell({ kind: 'finished', run: await runOnce({ ...job.spec, stack, provider }, scenario, options) });
+  };
+  const { isTemporary = false } = job.spec;
+  // Nobody waits for this run any more, and the next command may want its cluster.
+  const abandoned = new Promise((resolve) => isTemporary && process.on('disconnect', resolve));
+  await Promise.race([run().catch(tellFailure), overdue, abandoned]);
+  // Otherwise the command cleans up.
+  if (!process.connected) {
+    if (isTemporary && steps > 0) await provider.destroy(job.spec.name, { purge: false });
+    await removeOrphans(dirname(job.pool));
+  }
+}
+
+/** Resolves also if the command is gone. */
+function tell(report: Report): Promise<unknown> {
+  return new Promise((resolve) => process.send?.(report, resolve));
+}
+
+function tellFailure(error: unknown): Promise<unknown> {
+  const known = error instanceof LabError ? error : undefined;
+  const isInterrupted = error instanceof Error && error.name === 'AbortError';
+  return tell({
+    kind: 'failed',
+    error: {
+      message: messageOf(error),
+      hint: known?.hint,
+      exitCode: known?.exitCode ?? (isInterrupted ? exitCode.interrupted : exitCode.bug),
+      stack: error instanceof Error ? error.stack : undefined,
+    },
+  });
+}
+
+function relayed(nextId: () => number): Progress {
+  const progressOf = (inside: number): Progress => ({
+    note: (text) => void tell({ kind: 'note', inside, text }),
+    step: async (title, inner, stepId) => {
+      const id = nextId();
+      let failed = true;
+      void tell({ kind: 'step', id, inside, title, stepId });
+      try {
+        const value = await inner(progressOf(id));
+        failed = false;
+        return value;
+      } finally {
+        void tell({ kind: 'step-ended', id, failed });
+      }
+    },
+  });
+  return progressOf(0);
+}

@@ -1,0 +1,204 @@
+import { connect, type Socket } from 'node:net';
+import { join, resolve } from 'node:path';
+import type { z } from 'zod';
+import { HostError, InfrastructureError, UsageError, messageOf, type LabError } from '../../util/errors.ts';
+import type { Fabric, FabricPort } from './fabric.ts';
+import type { NetworkEvent } from './network-event.ts';
+import { lineSplitter } from '../../util/line-splitter.ts';
+import { hostClock, hostWork } from '../../util/lab-clock.ts';
+import { within } from '../../util/wait.ts';
+import { configFile, readFabricConfig } from './config.ts';
+import {
+  maxMessageLength,
+  messageSchema,
+  parseRequest,
+  resultSchema,
+  type Message,
+  type RequestBody,
+} from './protocol.ts';
+import { takePart } from './time/take-part.ts';
+
+/** A control connection to a running fabric. */
+export interface FabricConnection extends Fabric {
+  /** Settles, with the reason, when the connection ends other than by close(): the fabric died. */
+  readonly lost: Promise<InfrastructureError>;
+  /** Process and configuration of the fabric at the other end. */
+  hello(): Promise<{ pid: number; config: unknown }>;
+  /** Makes the clock of the lab that of this process, until the connection ends. Does nothing if that is the host's. */
+  takePart(): Promise<void>;
+}
+
+interface Pending {
+  resolve: (result: unknown) => void;
+  reject: (error: LabError) => void;
+}
+
+/**
+ * Connects to the fabric whose runtime folder this is. A request rejects with UsageError when it is not valid or names
+ * something unknown, with TimeoutError after timeoutMs without an answer, and with InfrastructureError when the connection is lost.
+ * An exception from an onNetworkEvent callback is not caught.
+ * @throws InfrastructureError when no fabric listens there
+ */
+export async function connectFabric(
+  directory: string,
+  { timeoutMs = 5000 }: { timeoutMs?: number } = {},
+): Promise<FabricConnection> {
+  const socket = await open(directory, timeoutMs);
+  const pending = new Map<number, Pending>();
+  const observers = new Map<number, (networkEvent: NetworkEvent) => void>();
+  let lastId = 0;
+  let ended: InfrastructureError | undefined;
+  let closing = false;
+  let clock: ReturnType<typeof takePart> | undefined;
+  let cause = 'the other end closed it';
+  let tellLost: (error: InfrastructureError) => void;
+  const lost = new Promise<InfrastructureError>((settle) => {
+    tellLost = settle;
+  });
+
+  const onLine = (line: string): void => {
+    const message = readMessage(line);
+    if (message === undefined) socket.destroy(new Error(`not a message: ${line.slice(0, 200)}`));
+    else if ('observer' in message) observers.get(message.observer)?.(message.sighting);
+    else if ('error' in message) pending.get(message.reply)?.reject(errorFrom(message.error));
+    else pending.get(message.reply)?.resolve(message.result);
+  };
+  socket.on('data', lineSplitter(onLine, maxMessageLength));
+  socket.on('error', (error) => {
+    cause = error.message;
+  });
+  socket.on('close', () => {
+    ended = closing
+      ? new InfrastructureError('the connection to the fabric was closed by its owner')
+      : new InfrastructureError(
+          `the connection to the fabric in ${directory} is lost: ${cause}`,
+          `see ${join(directory, 'fabric.log')}`,
+        );
+    for (const { reject } of pending.values()) reject(ended);
+    if (closing) return;
+    tellLost(ended);
+    clock?.lose();
+  });
+
+  const ask = async <T>(body: RequestBody, resultOf: z.ZodType<T>, limitMs = timeoutMs): Promise<T> => {
+    if (ended !== undefined) throw ended;
+    const request = parseRequest({ id: ++lastId, ...body });
+    const { id } = request;
+    const answered = new Promise<unknown>((resolve, reject) => {
+      pending.set(id, { resolve, reject });
+    });
+    socket.write(`${JSON.stringify(request)}\n`);
+    try {
+      const result =
+        limitMs === Infinity
+          ? await answered
+          : await hostWork(within(`the fabric's answer to ${body.op}`, limitMs, answered, hostClock));
+      const parsed = resultOf.safeParse(result);
+      if (parsed.success) return parsed.data;
+      throw new InfrastructureError(
+        `the fabric's answer to ${body.op} is not valid: ${JSON.stringify(result)}`,
+      );
+    } finally {
+      pending.delete(id);
+    }
+  };
+
+  const ports = (): Promise<FabricPort[]> => ask({ op: 'ports' }, resultSchema.ports);
+  return {
+    observer: 'fabric',
+    lost,
+    hello: () => ask({ op: 'hello' }, resultSchema.hello),
+    takePart: async () => {
+      const own = await ask({ op: 'takePart' }, resultSchema.takePart);
+      if (own === null || clock !== undefined) return;
+      clock = takePart(own.clockFile, {
+        sleep: async (untilMs, paced) => {
+          await ask(
+            { op: 'sleep', untilMs: untilMs === Infinity ? null : untilMs, paced },
+            resultSchema.nothing,
+            Infinity,
+          );
+        },
+        wake: async () => {
+          await ask({ op: 'wake' }, resultSchema.nothing, Infinity);
+        },
+      });
+    },
+    ports,
+    rules: () => ask({ op: 'rules' }, resultSchema.rules),
+    fencings: () => ask({ op: 'fencings' }, resultSchema.fencings),
+    addRule: (rule) => ask({ op: 'addRule', rule }, resultSchema.addRule),
+    removeRule: (rule) => ask({ op: 'removeRule', rule }, resultSchema.removeRule),
+    observe: async (filter, onNetworkEvent) => {
+      const observer = ++lastId;
+      observers.set(observer, onNetworkEvent);
+      try {
+        await ask({ op: 'observe', observer, filter }, resultSchema.nothing);
+      } catch (error) {
+        observers.delete(observer);
+        throw error;
+      }
+      return {
+        stop: async () => {
+          if (!observers.delete(observer) || ended !== undefined) return;
+          await ask({ op: 'stopObserving', observer }, resultSchema.nothing);
+        },
+      };
+    },
+    lastFrameFromMs: async (node, network) => {
+      const seen = (await ports())
+        .filter((port) => port.node === node && (network === undefined || port.network === network))
+        .flatMap((port) => port.lastFrameFromNodeMs ?? []);
+      return seen.length === 0 ? null : Math.max(...seen);
+    },
+    startCapture: (network, file) =>
+      ask({ op: 'startCapture', network, file: resolve(file) }, resultSchema.startCapture),
+    stopCapture: async (capture) =>
+      (await ask({ op: 'stopCapture', capture }, resultSchema.stopCapture)) ?? undefined,
+    close: () => {
+      closing = true;
+      socket.destroy();
+      clock?.leave();
+    },
+  };
+}
+
+async function open(directory: string, timeoutMs: number): Promise<Socket> {
+  let socket: Socket | undefined;
+  try {
+    const { controlSocket } = await readFabricConfig(join(directory, configFile));
+    const trying = connect(join(directory, controlSocket));
+    socket = trying;
+    await within(
+      'a connection to the fabric',
+      timeoutMs,
+      new Promise<void>((resolve, reject) => {
+        trying.once('connect', resolve);
+        trying.once('error', reject);
+      }),
+      hostClock,
+    );
+    trying.removeAllListeners('error');
+    return trying;
+  } catch (error) {
+    socket?.destroy();
+    throw new InfrastructureError(
+      `the fabric in ${directory} does not answer: ${messageOf(error)}`,
+      undefined,
+      error,
+    );
+  }
+}
+
+function readMessage(line: string): Message | undefined {
+  try {
+    return messageSchema.safeParse(JSON.parse(line)).data;
+  } catch {
+    return undefined;
+  }
+}
+
+function errorFrom({ kind, message, hint }: Extract<Message, { error: unknown }>['error']): LabError {
+  if (kind === 'usage') return new UsageError(message, hint);
+  return kind === 'host' ? new HostError(message, hint) : new InfrastructureError(message, hint);
+}

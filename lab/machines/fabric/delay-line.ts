@@ -1,0 +1,86 @@
+import { labClock } from '../../util/lab-clock.ts';
+import { cutOf, passesAtOnce, pathBetween, type Path } from './path.ts';
+import { maxQueueBytes, writeFrame, type Port } from './port.ts';
+
+/** Delayed frames, and the timer that releases them. Node's timers are accurate to about 1 ms. */
+export interface DelayLine {
+  readonly paths: Set<Path>;
+  cancel: () => void;
+  dueMs: number;
+}
+
+export function createDelayLine(): DelayLine {
+  return { paths: new Set(), cancel: () => undefined, dueMs: Infinity };
+}
+
+/** Copies a frame with its length prefix and delays it until releaseMs. Drops it if the receiver's queue is full. */
+export function hold(line: DelayLine, path: Path, frame: Buffer, releaseMs: number): void {
+  const { to } = path;
+  if (to.waitingBytes + (to.socket?.writableLength ?? 0) + frame.length > maxQueueBytes) {
+    to.framesDropped++;
+    return;
+  }
+  path.waiting.push({ bytes: Buffer.from(frame), releaseMs });
+  path.lastReleaseMs = releaseMs;
+  to.waitingBytes += frame.length;
+  to.segment.waiting++;
+  line.paths.add(path);
+  if (releaseMs < line.dueMs) schedule(line, releaseMs);
+}
+
+/** Releases every frame that is due, and all frames on paths without delay or rate rules. */
+export function release(line: DelayLine): void {
+  const nowMs = labClock.nowMs();
+  let nextMs = Infinity;
+  for (const path of line.paths) {
+    pathBetween(path.from, path.to);
+    const all = passesAtOnce(path);
+    const firstKept = all ? -1 : path.waiting.findIndex(({ releaseMs }) => releaseMs > nowMs);
+    const due = path.waiting.splice(0, firstKept === -1 ? path.waiting.length : firstKept);
+    send(path, due);
+    const next = path.waiting[0];
+    if (next === undefined) line.paths.delete(path);
+    else nextMs = Math.min(nextMs, next.releaseMs);
+  }
+  schedule(line, nextMs);
+}
+
+/** Drops delayed frames to a disconnected port. */
+export function discardTo(line: DelayLine, port: Port): void {
+  for (const path of line.paths) {
+    if (path.to !== port) continue;
+    account(path, path.waiting);
+    path.waiting = [];
+    line.paths.delete(path);
+  }
+}
+
+export function stopDelayLine(line: DelayLine): void {
+  line.cancel();
+  line.paths.clear();
+}
+
+function send(path: Path, frames: Path['waiting']): void {
+  const cut = cutOf(path);
+  account(path, frames);
+  if (cut !== undefined) cut.hits += frames.length;
+  else {
+    path.to.socket?.cork();
+    for (const { bytes } of frames) writeFrame(path.to, bytes);
+    path.to.socket?.uncork();
+  }
+}
+
+function account(path: Path, frames: Path['waiting']): void {
+  path.to.segment.waiting -= frames.length;
+  for (const { bytes } of frames) path.to.waitingBytes -= bytes.length;
+}
+
+function schedule(line: DelayLine, dueMs: number): void {
+  line.cancel();
+  line.dueMs = dueMs;
+  if (dueMs === Infinity) return;
+  line.cancel = labClock.after(Math.max(0, dueMs - labClock.nowMs()), () => {
+    release(line);
+  });
+}

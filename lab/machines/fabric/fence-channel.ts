@@ -1,0 +1,140 @@
+import type { Duplex } from 'node:stream';
+import { labClock } from '../../util/lab-clock.ts';
+import { UsageError, messageOf } from '../../util/errors.ts';
+import type { NetworkEvent } from './network-event.ts';
+import type { FenceAction, Fencing, PowerState } from './fencing.ts';
+import { lineSplitter } from '../../util/line-splitter.ts';
+import { maxRequestLength, parseFenceRequest, requestId, type FenceRequest } from './fence-request.ts';
+
+/** Acts on the power of a server. Returns its state afterwards, and the time at which the action was known to be done. */
+export type PressPower = (
+  node: string,
+  action: 'status' | FenceAction,
+) => Promise<{ state: PowerState; atMs: number }>;
+
+type FenceNetworkEvent = Extract<NetworkEvent, { kind: 'fencing' }>;
+
+/** The lab's power switch, as servers reach it. */
+export interface FenceRoom {
+  /** Serves the channel of a server until it is closed. Each server has its own, which identifies it. */
+  serve(asker: string, socket: Duplex): void;
+  /** What was done last to each server. */
+  fencings(): Fencing[];
+  /** @returns a function that ends it */
+  watch(report: (networkEvent: FenceNetworkEvent) => void): () => void;
+}
+
+/** Requests that may wait while another one is served. */
+const maxWaiting = 8;
+
+/**
+ * Requests are served one after the other. One that waited while its asker was itself powered off, or its
+ * machine ended, dies with it: of two servers
+ * that shoot at each other one stays.
+ */
+export function createFenceRoom(
+  servers: readonly string[],
+  log: (line: string) => void,
+  press: PressPower,
+): FenceRoom {
+  const last = new Map<string, Fencing>();
+  const watchers = new Set<(networkEvent: FenceNetworkEvent) => void>();
+  let turn = Promise.resolve();
+  let waiting = 0;
+  const isGone = (asker: string, askedMs: number): boolean => {
+    const done = last.get(asker);
+    return done !== undefined && done.action !== 'on' && done.atMs >= askedMs;
+  };
+  const perform = async (
+    asker: string,
+    { action, node }: Exclude<FenceRequest, { action: 'list' }>,
+  ): Promise<string> => {
+    if (!servers.includes(node)) throw new UsageError(`there is no server ${node} in this lab`);
+    if (action === 'status') return (await press(node, action)).state;
+    if (node === asker) throw new UsageError(`${asker} cannot fence itself`);
+    const tell = (outcome: FenceNetworkEvent['outcome'], atMs: number, reason?: string): void => {
+      log(`${asker} fences ${node} (${action}): ${outcome}${reason === undefined ? '' : `: ${reason}`}`);
+      for (const report of watchers)
+        report({
+          kind: 'fencing',
+          atMs,
+          node: asker,
+          target: node,
+          action,
+          outcome,
+          ...(reason === undefined ? {} : { reason }),
+        });
+    };
+    tell('asked', labClock.nowMs());
+    try {
+      const { state, atMs } = await press(node, action);
+      last.set(node, { atMs, by: asker, node, action, state });
+      tell('done', atMs);
+      return state;
+    } catch (error) {
+      tell('failed', labClock.nowMs(), messageOf(error));
+      throw error;
+    }
+  };
+  const answer = async (
+    asker: string,
+    request: FenceRequest,
+    askedMs: number,
+  ): Promise<string | undefined> => {
+    if (isGone(asker, askedMs)) {
+      log(`${asker} was powered off before its turn came: ${request.action} is not done`);
+      return undefined;
+    }
+    if (request.action === 'list') return servers.join(' ');
+    return await perform(asker, request);
+  };
+
+  return {
+    serve: (asker, socket) => {
+      const reply = (id: string, text: string): void => {
+        if (!socket.destroyed) socket.write(`${id} ${text.replaceAll('\n', ' ')}\n`);
+      };
+      const onLine = (line: string): void => {
+        const id = requestId(line);
+        if (id === undefined) {
+          if (line !== '')
+            log(`fence channel of ${asker}: not a request: ${JSON.stringify(line.slice(0, 60))}`);
+          return;
+        }
+        const fail = (error: unknown): void => {
+          reply(id, `error ${messageOf(error)}`);
+        };
+        let request: FenceRequest;
+        try {
+          request = parseFenceRequest(line);
+          if (waiting >= maxWaiting) throw new UsageError('too many requests are waiting');
+        } catch (error) {
+          fail(error);
+          return;
+        }
+        const askedMs = labClock.nowMs();
+        waiting++;
+        turn = turn.then(async () => {
+          try {
+            if (socket.destroyed) return;
+            const text = await answer(asker, request, askedMs);
+            if (text !== undefined) reply(id, `ok ${text}`);
+          } catch (error) {
+            fail(error);
+          } finally {
+            waiting--;
+          }
+        });
+      };
+      socket.on('data', lineSplitter(onLine, maxRequestLength + 1));
+      socket.on('error', (error) => {
+        log(`fence channel of ${asker}: ${error.message}`);
+      });
+    },
+    fencings: () => [...last.values()],
+    watch: (report) => {
+      watchers.add(report);
+      return () => void watchers.delete(report);
+    },
+  };
+}

@@ -1,0 +1,204 @@
+import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import type { Server, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { join } from 'node:path';
+import { createCommandRelay } from '../commands/relay.ts';
+import { HostError, UsageError, messageOf } from '../../util/errors.ts';
+import { clockFile, logFile, pidFile, readFabricConfig, socketsOf, type FabricConfig } from './config.ts';
+import { serveControl, type ControlRoom } from './control.ts';
+import { createFenceRoom } from './fence-channel.ts';
+import { identify, identityText, runningFabric } from './identity.ts';
+import { attachPort, listen } from './listen.ts';
+import { pressPower } from './power-switch.ts';
+import { createSerialLine } from './serial-line.ts';
+import { drawn } from '../../util/seeded-random.ts';
+import { startVirtualTime } from './time/virtual-time.ts';
+import { closeSwitch, createSwitch } from './switch.ts';
+
+/** How often the fabric checks that its folder still exists. */
+const lookEveryMs = 250;
+/** The process that starts the fabric may take this long to connect, on a busy host. */
+const firstClientMs = 30_000;
+
+async function main(configPath: string | undefined): Promise<void> {
+  if (configPath === undefined) throw new UsageError('the path of the configuration is missing');
+  const config = await readFabricConfig(configPath);
+  const { directory } = config;
+  const log = (line: string): void => {
+    appendLog(directory, line);
+  };
+  const pidText = await claim(directory);
+  const time = config.gates === undefined ? undefined : startVirtualTime(config, config.gates, log);
+  const fabric = createSwitch(config, log, time === undefined ? Math.random : repeatable());
+  const monitors = new Map(config.powerSwitch.map(({ node, monitor }) => [node, join(directory, monitor)]));
+  const fencing = createFenceRoom([...monitors.keys()], log, (node, action) =>
+    (time?.pressPower ?? pressPower)(monitors.get(node) ?? '', node, action),
+  );
+  const room: ControlRoom = { fabric, fencing, config, captures: new Map(), lastCapture: 0, time };
+  const clients = new Set<Socket>();
+  const servers: Server[] = [];
+  let ending = false;
+
+  const end = async (why: string): Promise<void> => {
+    if (ending) return;
+    ending = true;
+    log(`ends: ${why}`);
+    time?.end();
+    closeSwitch(fabric);
+    await Promise.allSettled([...room.captures.values()].map((capture) => capture.stop()));
+    // A server that closes removes its socket's path, which may be another fabric's by now.
+    if (existsSync(join(directory, pidFile)) && !owns(directory, pidText))
+      process.kill(process.pid, 'SIGKILL');
+    for (const server of servers) server.close();
+    for (const client of clients) client.destroy();
+    if (owns(directory, pidText)) await removeFiles(config);
+    process.exit(0);
+  };
+  const endBecause = (why: string): void => {
+    void end(why);
+  };
+
+  let idle: NodeJS.Timeout | undefined;
+  let idleMs = Math.max(config.idleMs, firstClientMs);
+  const count = (socket: Socket): void => {
+    ({ idleMs } = config);
+    clients.add(socket);
+    clearTimeout(idle);
+    socket.once('close', () => {
+      clients.delete(socket);
+      if (clients.size === 0) waitForClients();
+    });
+  };
+  const countGuest = config.endsWithoutClients ? () => undefined : count;
+  const waitForClients = (): void => {
+    clearTimeout(idle);
+    idle = setTimeout(() => {
+      endBecause(`nobody was connected for ${idleMs} ms`);
+    }, idleMs);
+  };
+
+  const guest = (name: string, socket: Socket): Duplex => time?.open(name, socket) ?? socket;
+  process.on('SIGTERM', endBecause);
+  process.on('SIGINT', endBecause);
+  for (const [at, port] of fabric.ports.entries()) {
+    const name = config.ports[at]?.socket ?? '';
+    servers.push(
+      await listen(join(directory, name), (socket) => {
+        countGuest(socket);
+        attachPort(fabric, port, guest(name, socket));
+      }),
+    );
+  }
+  for (const { node, channel } of config.powerSwitch)
+    servers.push(
+      await listen(join(directory, channel), (socket) => {
+        countGuest(socket);
+        fencing.serve(node, guest(channel, socket));
+      }),
+    );
+  for (const { node, guest: channel, clients: asking } of config.commands) {
+    const relay = createCommandRelay(node, log, time?.tell);
+    servers.push(
+      await listen(join(directory, channel), (socket) => {
+        countGuest(socket);
+        relay.attachGuest(guest(channel, socket));
+      }),
+      await listen(join(directory, asking), (socket) => {
+        count(socket);
+        relay.attachClient(socket);
+      }),
+    );
+  }
+  for (const sockets of config.serialLines ?? []) {
+    const line = createSerialLine(log);
+    for (const end of [0, 1] as const)
+      servers.push(
+        await listen(join(directory, sockets[end]), (socket) => {
+          countGuest(socket);
+          line.plug(end, guest(sockets[end], socket));
+        }),
+      );
+  }
+  for (const { node, socket: name } of config.gates ?? [])
+    servers.push(
+      await listen(join(directory, name), (socket) => {
+        countGuest(socket);
+        time?.attach(node, socket);
+      }),
+    );
+  servers.push(
+    await listen(join(directory, config.controlSocket), (socket) => {
+      count(socket);
+      serveControl(room, socket);
+    }),
+  );
+  setInterval(() => {
+    if (!owns(directory, pidText)) endBecause('the folder is gone or belongs to another fabric');
+  }, lookEveryMs);
+  if (clients.size === 0) waitForClients();
+  log(`pid ${process.pid} listens on ${fabric.ports.length} ports`);
+}
+
+/** Random numbers that are the same in every run. */
+function repeatable(): () => number {
+  let count = 0;
+  return () => drawn(0, String(++count));
+}
+
+/**
+ * Makes this process the folder's fabric by its pid file.
+ * @throws HostError when the folder is open to others or another fabric holds it
+ */
+async function claim(directory: string): Promise<string> {
+  const mode = statSync(directory).mode & 0o777;
+  if ((mode & 0o077) !== 0)
+    throw new HostError(
+      `${directory} is open to other users (mode ${mode.toString(8)})`,
+      `chmod 700 ${directory}`,
+    );
+  const self = identify(process.pid);
+  if (self === undefined) throw new HostError('the start time of this process cannot be read');
+  const text = identityText(self);
+  const path = join(directory, pidFile);
+  for (;;) {
+    try {
+      await writeFile(path, text, { flag: 'wx', mode: 0o600 });
+      return text;
+    } catch (error) {
+      if (!messageOf(error).includes('EEXIST')) throw error;
+    }
+    const other = await runningFabric(directory);
+    if (other !== undefined) throw new HostError(`fabric ${other.pid} already runs for ${directory}`);
+    await rm(path, { force: true });
+  }
+}
+
+function owns(directory: string, pidText: string): boolean {
+  try {
+    return readFileSync(join(directory, pidFile), 'utf8') === pidText;
+  } catch {
+    return false;
+  }
+}
+
+async function removeFiles(config: FabricConfig): Promise<void> {
+  for (const name of [...socketsOf(config), clockFile, pidFile])
+    await rm(join(config.directory, name), { force: true });
+}
+
+function appendLog(directory: string, line: string): void {
+  try {
+    appendFileSync(join(directory, logFile), `${new Date().toISOString()} ${line}\n`, { mode: 0o600 });
+  } catch {
+    // The folder is gone; the next check ends the process.
+  }
+}
+
+try {
+  await main(process.argv[2]);
+} catch (error) {
+  // Standard error is fabric.log when startFabric is the parent.
+  process.stderr.write(`${new Date().toISOString()} cannot start: ${messageOf(error)}\n`);
+  process.exit(1);
+}

@@ -1,0 +1,267 @@
+import type { Socket } from 'node:net';
+import { setImmediate as settled } from 'node:timers/promises';
+import type { LabClock } from '../../../util/lab-clock.ts';
+import { createHeap } from './heap.ts';
+import {
+  aloneUntilNs,
+  createMail,
+  createGuestClock,
+  look,
+  nextNs,
+  run,
+  type Letter,
+  type GuestClock,
+} from './guest-clock.ts';
+
+/** Those for whom time runs. */
+export interface Audience {
+  /** Until when time may run now, on the common clock; undefined while it is paused. */
+  untilNs(nowNs: number): number | undefined;
+  /** Called after each round. */
+  afterRound(nowNs: number): void;
+  /** True if time must not run faster than the host's. */
+  isPaced(): boolean;
+}
+
+/**
+ * One clock for all machines of a lab. It lets those that have something to do run for a quantum at a time. What a machine
+ * sends within a quantum reaches others only after it, so nothing arrives late. A machine without work is left alone.
+ */
+export interface ClockScheduler {
+  readonly clock: LabClock;
+  /** Takes the gate of a machine. A new one replaces it. */
+  attach(node: string, socket: Socket): void;
+  /** Sends something to a guest, which gets it after this time. */
+  send(node: string, letter: Omit<Letter, 'dueNs'>, afterNs: number): void;
+  /** Tells that the audience has changed. */
+  stir(): void;
+  end(): void;
+  readonly counts: { rounds: number; orders: number };
+}
+
+/** After a pause of this length, the machines' monitors and SSH connections are served. */
+const serveAfterMs = 5;
+/** How long they are served between two steps when the clock keeps the pace of the host. */
+const pacedServeMs = 2;
+/** How long machines run at most between two of these services. */
+const maxGrantNs = 20e6;
+/** A machine that works alone reports after this many rounds, so that a new command need not wait. */
+const maxSoloRounds = 80;
+/** Machines answer within milliseconds, also on a busy host. */
+const stuckAfterMs = 120_000;
+const lookEveryMs = 10_000;
+
+/**
+ * Returns a function to call every ten seconds with the number of the orders that machines are working on, if any. It returns true if
+ * they hang. It counts calls instead of time, because the machines also stop when this process is stopped or the host sleeps.
+ */
+export function watchOrders(): (orders: number | undefined) => boolean {
+  let last: number | undefined;
+  let looks = 0;
+  return (orders) => {
+    looks = orders !== undefined && orders === last ? looks + 1 : 0;
+    last = orders;
+    return looks * lookEveryMs >= stuckAfterMs;
+  };
+}
+
+/** Waits until the event loop has polled all sockets once more, from the start. */
+async function pollAgain(): Promise<void> {
+  await settled();
+  await settled();
+}
+
+/** @param collect handles what the guests have sent, and returns whether there was anything */
+export function startClockScheduler({
+  quantumNs,
+  audience,
+  collect,
+  log,
+}: {
+  quantumNs: number;
+  audience: Audience;
+  collect: () => Promise<boolean>;
+  log: (line: string) => void;
+}): ClockScheduler {
+  const guests = new Map<string, GuestClock>();
+  // A machine connects its NICs and serial ports before its gate.
+  const mails = new Map<string, GuestClock['mail']>();
+  const mailFor = (node: string): GuestClock['mail'] => {
+    const mail = mails.get(node) ?? createMail();
+    mails.set(node, mail);
+    return mail;
+  };
+  const timers = createHeap<{ atNs: number; act: (() => void) | undefined }>((a, b) => a.atNs - b.atNs);
+  const counts = { rounds: 0, orders: 0 };
+  let nowNs = 0;
+  let hasEnded = false;
+  /** Grows with each change of the audience and of the machines. */
+  let changes = 0;
+  let tellChange: () => void = () => undefined;
+  const stir = (): void => {
+    changes++;
+    tellChange();
+  };
+  /** Returns false if nothing has changed since then within this time. */
+  const changeSince = async (seen: number, limitMs = Infinity): Promise<boolean> => {
+    if (changes !== seen) return true;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      tellChange = resolve;
+      if (limitMs !== Infinity) timer = setTimeout(resolve, limitMs);
+    });
+    clearTimeout(timer);
+    return changes !== seen;
+  };
+  let orders = 0;
+  let areWorking = false;
+  const hang = watchOrders();
+  const watch = setInterval(() => {
+    if (!hang(areWorking ? orders : undefined)) return;
+    for (const { name, gate, isAsked } of guests.values())
+      if (isAsked) {
+        log(`${name}: its machine has been stuck for ${stuckAfterMs / 1000} s and is ended`);
+        gate.close();
+      }
+  }, lookEveryMs);
+  const whenDone = async (work: readonly Promise<void>[]): Promise<void> => {
+    orders++;
+    areWorking = true;
+    await Promise.all(work);
+    areWorking = false;
+  };
+  const playing = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'here');
+  /** `changes` at the last round, if nothing was sent and no timer rang. Otherwise the audience may be about to stop the clock. */
+  let quietAt: number | undefined;
+
+  /**
+   * Lets whoever has something to do before the end run on, by a quantum after the first of them does anything.
+   * @param paceNs no round begins after it. It depends on the host, so it must not shorten a round.
+   */
+  const step = async (endNs: number, seen: number, paceNs = Infinity): Promise<void> => {
+    for (let timer = timers.first(); timer !== undefined && timer.atNs <= nowNs; timer = timers.first()) {
+      timers.take();
+      timer.act?.();
+      quietAt = undefined;
+    }
+    const limitNs = Math.min(endNs, timers.first()?.atNs ?? Infinity);
+    const machines = playing();
+    const firstNs = Math.max(nowNs, Math.min(...machines.map(nextNs)));
+    const idleUntilNs = Math.min(limitNs, paceNs);
+    if (firstNs >= idleUntilNs) {
+      if (idleUntilNs === Infinity) await changeSince(seen);
+      else nowNs = idleUntilNs;
+      await settled();
+      return;
+    }
+    const untilNs = Math.min(firstNs + quantumNs, limitNs);
+    const busy = machines.filter((guest) => nextNs(guest) < untilNs);
+    const soloRounds = (guest: GuestClock): number => {
+      if (busy.length > 1 || quietAt !== changes || paceNs !== Infinity || guest.nowNs !== firstNs) return 0;
+      const freeNs = Math.min(limitNs, aloneUntilNs(guest, machines)) - untilNs;
+      return Math.max(0, Math.min(maxSoloRounds, Math.floor(freeNs / quantumNs)));
+    };
+    const runs = busy.map((guest) => run(guest, untilNs, soloRounds(guest)));
+    nowNs = untilNs;
+    await whenDone(runs);
+    counts.rounds++;
+    counts.orders += busy.length;
+    // What the machines sent came before their reports. The poll that found a report may have passed those sockets earlier.
+    await pollAgain();
+    quietAt = (await collect()) ? undefined : seen;
+  };
+
+  /** Brings machines that had nothing to do to the common clock. */
+  const gather = async (): Promise<void> => {
+    await whenDone(
+      playing()
+        .filter((guest) => guest.nowNs < nowNs)
+        .map((guest) => run(guest, nowNs)),
+    );
+  };
+
+  /** Lets the main loops of the machines work while the clock is paused: until something changes or the time is over. */
+  const serve = async (seen: number, limitMs = Infinity): Promise<void> => {
+    await gather();
+    const served = playing();
+    for (const { gate } of served) gate.serve();
+    await changeSince(seen, limitMs);
+    await whenDone(served.filter(({ state }) => state === 'here').map(look));
+  };
+
+  const runRounds = async (): Promise<void> => {
+    let pace: { untilNs: number; grantedMs: number } | undefined;
+    while (!hasEnded) {
+      const seen = changes;
+      const endNs = audience.untilNs(nowNs);
+      if (endNs === undefined) {
+        pace = undefined;
+        if (!(await changeSince(seen, serveAfterMs))) await serve(seen);
+        // Reads what was sent on other sockets before the change. This turn of the event loop may have polled them too early,
+        // and the same holds for a change that comes meanwhile.
+        for (let last; last !== changes;) {
+          last = changes;
+          await pollAgain();
+          await settled(); // A socket reports its close only after the turn that read its end.
+        }
+        continue;
+      }
+      if ([...guests.values()].some(({ state }) => state === 'coming')) {
+        await changeSince(seen);
+        continue;
+      }
+      if (!audience.isPaced()) {
+        pace = undefined;
+        await step(endNs, seen);
+      } else {
+        pace ??= { untilNs: nowNs, grantedMs: performance.now() };
+        if (nowNs < pace.untilNs) {
+          await step(endNs, seen, pace.untilNs);
+        } else {
+          await serve(seen, pacedServeMs);
+          const realMs = performance.now();
+          // A host that is too slow does not make up for it later.
+          const grantNs = Math.min((realMs - pace.grantedMs) * 1e6, maxGrantNs);
+          pace = { untilNs: pace.untilNs + Math.ceil(grantNs), grantedMs: realMs };
+        }
+      }
+      audience.afterRound(nowNs);
+    }
+  };
+  void runRounds();
+
+  return {
+    clock: {
+      nowMs: () => nowNs / 1e6,
+      after: (ms, act) => {
+        const timer: { atNs: number; act: (() => void) | undefined } = {
+          atNs: nowNs + Math.max(1, Math.ceil(ms * 1e6)),
+          act,
+        };
+        timers.add(timer);
+        return () => {
+          timer.act = undefined;
+        };
+      },
+    },
+    attach: (node, socket) => {
+      guests.get(node)?.gate.close();
+      const onSolo = (rounds: number): void => {
+        nowNs += rounds * quantumNs;
+      };
+      const guest = createGuestClock(node, socket, mailFor(node), () => nowNs, stir, onSolo);
+      guests.set(node, guest);
+    },
+    send: (node, letter, afterNs) => {
+      mailFor(node).add({ ...letter, dueNs: nowNs + afterNs });
+    },
+    stir,
+    end: () => {
+      hasEnded = true;
+      clearInterval(watch);
+      for (const { gate } of guests.values()) gate.close();
+      stir();
+    },
+    counts,
+  };
+}

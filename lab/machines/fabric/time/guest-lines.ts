@@ -1,0 +1,132 @@
+import type { Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import { setImmediate as settled } from 'node:timers/promises';
+import { lengthBytes } from '../switch.ts';
+import { maxQueueBytes } from '../port.ts';
+import type { ClockScheduler } from './clock-scheduler.ts';
+
+/** Where a guest is connected to the fabric: its NICs and serial ports, in the order of the plugin's arguments. */
+export interface Place {
+  node: string;
+  port: number;
+  isNic: boolean;
+}
+
+/**
+ * The connections of all guests in virtual time. What a guest sends in a round is handled after it, one guest after the other, so that
+ * it does not matter which one the host ran first. What is sent to a guest goes through its gate.
+ */
+export interface GuestLines {
+  open(place: Place, socket: Socket): Duplex;
+  /** Handles what came since the last call, and returns whether there was anything. */
+  collect(): Promise<boolean>;
+}
+
+interface Line {
+  place: Place;
+  duplex: Duplex;
+  held: Buffer[];
+}
+
+/** Data for a serial port travel in pieces, because a guest may have little room. */
+const pieceBytes = 32 * 1024;
+
+/** @param latencyNs between the round in which a frame was sent and its arrival */
+export function createGuestLines(latencyNs: number, scheduler: () => ClockScheduler): GuestLines {
+  let lines: Line[] = [];
+  return {
+    open: (place, socket) => {
+      const held: Buffer[] = [];
+      const duplex = place.isNic
+        ? nicLine(place, socket, latencyNs, scheduler)
+        : serialLine(place, socket, latencyNs, scheduler);
+      const line = { place, duplex, held };
+      lines = [...lines, line].sort((a, b) => inOrder(a.place, b.place));
+      socket.on('data', (chunk) => {
+        held.push(chunk);
+      });
+      socket.on('error', () => undefined);
+      socket.on('close', () => {
+        lines = lines.filter((each) => each !== line);
+        for (const chunk of held) duplex.push(chunk);
+        duplex.push(null);
+        duplex.destroy();
+      });
+      return duplex;
+    },
+    collect: async () => {
+      const hasAny = lines.some(({ held }) => held.length > 0);
+      let hasText = false;
+      for (const { place, duplex, held } of lines) {
+        const [first, ...more] = held.splice(0);
+        if (first === undefined) continue;
+        const bytes = more.length === 0 ? first : Buffer.concat([first, ...more]);
+        if (!place.isNic) hasText = true;
+        duplex.push(bytes);
+      }
+      // Whoever reads a serial port may have to stop the time, e.g. to switch a server off.
+      if (hasText) await settled();
+      return hasAny;
+    },
+  };
+}
+
+function inOrder(a: Place, b: Place): number {
+  return a.node === b.node ? a.port - b.port : a.node < b.node ? -1 : 1;
+}
+
+function nicLine(
+  { node, port }: Place,
+  socket: Socket,
+  latencyNs: number,
+  scheduler: () => ClockScheduler,
+): Duplex {
+  let waitingBytes = 0;
+  return new Duplex({
+    read: () => undefined,
+    write: (chunk: Buffer, _encoding, done) => {
+      for (let at = 0; at < chunk.length;) {
+        const end = at + lengthBytes + chunk.readUInt32BE(at);
+        const bytes = chunk.subarray(at + lengthBytes, end);
+        at = end;
+        // A machine that is paused does not read.
+        if (waitingBytes > maxQueueBytes) continue;
+        waitingBytes += bytes.length;
+        const taken = (): void => {
+          waitingBytes -= bytes.length;
+        };
+        scheduler().send(node, { port, bytes, taken }, latencyNs);
+      }
+      done();
+    },
+    destroy: (error, done) => {
+      socket.destroy();
+      done(error);
+    },
+  });
+}
+
+function serialLine(
+  { node, port }: Place,
+  socket: Socket,
+  latencyNs: number,
+  scheduler: () => ClockScheduler,
+): Duplex {
+  return new Duplex({
+    read: () => undefined,
+    write: (chunk: Buffer, _encoding, done) => {
+      // Once the machine has ended, it would be kept for the next one.
+      for (let at = 0; at < chunk.length && socket.readable; at += pieceBytes)
+        scheduler().send(
+          node,
+          { port, bytes: chunk.subarray(at, at + pieceBytes), taken: () => undefined },
+          latencyNs,
+        );
+      done();
+    },
+    destroy: (error, done) => {
+      socket.destroy();
+      done(error);
+    },
+  });
+}

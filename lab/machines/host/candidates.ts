@@ -1,0 +1,62 @@
+import { HostError } from '../../util/errors.ts';
+
+/** Whether a provider through Vagrant can run labs on this host. */
+export interface Candidate {
+  name: 'virtualbox' | 'libvirt';
+  usable: boolean;
+  /** Versions found on this host, e.g. `Vagrant 2.3.4`. */
+  found: readonly string[];
+  /** Why it can be used, or why not. */
+  why: string;
+  /** How to make it usable; empty if it is. */
+  hint: string;
+  /** What else it lacks, beside `why`. */
+  further?: readonly Warning[];
+  /** A machine has really started with it on this host. */
+  hasStarted?: boolean;
+  warning?: Warning | undefined;
+}
+
+/** Something on this host that may get in the way. */
+export interface Warning {
+  why: string;
+  hint: string;
+}
+
+/** One error for all that is in the way, so that the user needs only one more attempt. */
+export function errorOfAll(obstacles: readonly Warning[], before = ''): HostError {
+  const hints = new Set(obstacles.map(({ hint }) => hint));
+  return new HostError(before + obstacles.map(({ why }) => why).join('\n'), [...hints].join('\nhint: '));
+}
+
+export const kvmHint =
+  "KVM has the processor's virtualisation: run sudo modprobe -r kvm_intel kvm_amd, or use --provider qemu";
+
+export interface ProviderChoice {
+  name: string;
+  /** Where the choice comes from, e.g. `from lab.yaml`. */
+  why: string;
+}
+
+/** The default provider. On Linux for x86-64 it is QEMU, which needs no Vagrant, unless another one has proved itself here. */
+export function bestProvider(
+  candidates: readonly Candidate[],
+  platform: NodeJS.Platform = process.platform,
+  arch: string = process.arch,
+): ProviderChoice {
+  if (platform !== 'linux') return { name: 'virtualbox', why: 'default; the other providers need Linux' };
+  if (arch !== 'x64')
+    return {
+      name: candidates.find(({ usable }) => usable)?.name ?? 'libvirt',
+      why: 'default; qemu needs x86-64',
+    };
+  const proven = candidates.find(({ usable, hasStarted }) => usable && hasStarted === true);
+  if (proven !== undefined) return { name: proven.name, why: `default; found ${proven.found.join(', ')}` };
+  const untried = candidates.find(({ usable }) => usable);
+  const reasons =
+    untried === undefined
+      ? [...new Set(candidates.map(({ why }) => why))].join('; ')
+      : (untried.warning?.why ??
+        `${untried.name} has not started a machine here yet: try --provider ${untried.name}`);
+  return { name: 'qemu', why: `default; ${reasons}` };
+}

@@ -1,0 +1,161 @@
+import { appendFile, readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { HostError } from '../../util/errors.ts';
+import { holdLock } from '../../util/file-lock.ts';
+import type { Progress } from '../../util/progress.ts';
+import { lastLines, runProgram } from '../../util/run-program.ts';
+import { pause } from '../../util/wait.ts';
+import { errorOfAll, type Warning } from './candidates.ts';
+import { missingRequirements, type HostKind } from './programs.ts';
+import { debianPackages, mendCommand, packageManagerOf, type Requirement } from './requirements.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+import pRetry from 'p-retry';
+
+export interface InstallOptions {
+  host: HostKind;
+  env: NodeJS.ProcessEnv;
+  /** Folder for the lock and for the log of apt-get. */
+  folder: string;
+  progress: Progress;
+  signal: AbortSignal;
+  wanted?: readonly Requirement[];
+  /** Folder of apt's package lists; elsewhere only in tests. */
+  aptLists?: string;
+}
+
+const installTimeoutMs = 20 * 60_000;
+const busyTimeoutMs = 5 * 60_000;
+/** Package lists older than this name versions that mirrors no longer have. */
+const listsAgeMs = 24 * 3_600_000;
+
+/**
+ * Makes sure that this host has what the embedded provider needs: installs it where lab runs as root on Debian or Ubuntu,
+ * after saying which and why.
+ * @throws HostError with the command to type where it may not, or when apt-get failed
+ */
+export async function ensureHostPackages(options: InstallOptions): Promise<void> {
+  const missing = missingRequirements(options.host, options.wanted);
+  if (missing.length === 0) return;
+  if (!canInstall(options.host)) throw errorOfAll([lackOf(missing, options.host)]);
+  await makeFolder(options.folder);
+  const lock = await holdLock(join(options.folder, 'apt.lock'), 'installing host packages', {
+    waitMs: installTimeoutMs,
+    signal: options.signal,
+  });
+  try {
+    const still = missingRequirements(options.host, options.wanted);
+    if (still.length > 0) await installPackages(still, options);
+  } finally {
+    await lock.release();
+  }
+}
+
+export function canInstall({ root, osRelease, platform }: HostKind): boolean {
+  return root && packageManagerOf(osRelease, platform) === 'apt';
+}
+
+export function lackOf(missing: readonly Requirement[], host: HostKind): Warning {
+  return {
+    why: `lab needs ${missing.map((each) => each.name).join(', ')}, which this host does not have`,
+    hint: mendCommand(missing, packageManagerOf(host.osRelease, host.platform), { root: host.root }),
+  };
+}
+
+async function installPackages(missing: readonly Requirement[], options: InstallOptions): Promise<void> {
+  const packages = debianPackages(missing);
+  await options.progress.step(`install host packages: ${packages.join(' ')}`, async (progress) => {
+    for (const each of missing) progress.note(`${each.name} is missing: it ${each.why}`);
+    const apt = aptGet({ ...options, progress });
+    let updated = false;
+    if (!(await hasFreshLists(options.aptLists ?? '/var/lib/apt/lists'))) {
+      await progress.step('apt-get update', () => update(apt, options.signal));
+      updated = true;
+    }
+    const install = [
+      'install',
+      '-y',
+      '--no-install-recommends',
+      '-o',
+      'DPkg::Lock::Timeout=300',
+      ...packages,
+    ];
+    try {
+      await apt(install);
+    } catch (error) {
+      if (updated || !(error instanceof HostError)) throw error;
+      await progress.step('apt-get update', () => update(apt, options.signal));
+      await apt(install);
+    }
+  });
+  const left = missingRequirements(options.host, options.wanted);
+  if (left.length > 0)
+    throw new HostError(
+      `apt-get installed ${packages.join(' ')}, but ${left.map((each) => each.name).join(', ')} is still missing`,
+      `see ${logFileIn(options.folder)}`,
+    );
+}
+
+/** A mirror that is just being synchronised, or a name server that hiccups, is over a moment later. */
+async function update(apt: ReturnType<typeof aptGet>, signal: AbortSignal): Promise<void> {
+  await pRetry(() => apt(['update']), {
+    retries: 2,
+    minTimeout: 300,
+    shouldRetry: ({ error }) => error instanceof HostError && !signal.aborted,
+  });
+}
+
+/**
+ * Runs apt-get with its output in the log, bounded. apt itself waits for the lock of dpkg (DPkg::Lock::Timeout), but not for
+ * that of the package lists, so this waits for it.
+ */
+function aptGet(options: InstallOptions): (parameters: readonly string[]) => Promise<void> {
+  const logFile = logFileIn(options.folder);
+  return async (parameters) => {
+    const deadline = performance.now() + busyTimeoutMs;
+    for (;;) {
+      const end = await runProgram('apt-get', parameters, {
+        env: {
+          ...options.env,
+          PATH: options.host.path,
+          DEBIAN_FRONTEND: 'noninteractive',
+          LC_ALL: 'C.UTF-8',
+        },
+        timeoutMs: installTimeoutMs,
+        graceMs: 10_000,
+        signal: options.signal,
+        onLine: (line) => {
+          if (/^(Need to get|Fetched) /.test(line)) options.progress.note(line);
+        },
+      });
+      await appendFile(logFile, `$ apt-get ${parameters.join(' ')}\n${end.output}\n`);
+      if (end.succeeded) return;
+      const busy = /Could not get lock|Unable to lock/.test(end.output);
+      if (busy && performance.now() < deadline) {
+        await pause(2000, options.signal);
+        continue;
+      }
+      throw new HostError(
+        `apt-get ${parameters.join(' ')} ${end.how}:\n${lastLines(end.output, 12)}`,
+        `the full output is in ${logFile}; 'dpkg --configure -a' repairs an interrupted installation`,
+      );
+    }
+  };
+}
+
+export function logFileIn(folder: string): string {
+  return join(folder, 'apt.log');
+}
+
+async function hasFreshLists(folder: string): Promise<boolean> {
+  try {
+    const lists = (await readdir(folder)).filter(
+      (name) => name.endsWith('_Packages') || name.includes('_Packages.'),
+    );
+    const ages = await Promise.all(
+      lists.map(async (name) => Date.now() - (await stat(join(folder, name))).mtimeMs),
+    );
+    return ages.length > 0 && Math.min(...ages) < listsAgeMs;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,128 @@
+import { oldestQemu, redHatQemu } from './qemu-versions.ts';
+
+/** Something this host must have for a job of lab, and where it comes from. */
+export interface Requirement {
+  /** A program that is looked for in PATH, or a file. */
+  kind: 'program' | 'file';
+  /** Name of the program, or path of the file. */
+  name: string;
+  /** The path of a program on systems that have it under another name. */
+  elsewhere?: string;
+  why: string;
+  /** Oldest version that will do, and how to ask for it. */
+  version?: { least: string; argument: string };
+  /** Who needs it: everyone, or only who is not root. */
+  who: 'everyone' | 'not root';
+  packages: { debian: string; fedora: string | null; homebrew: string | null };
+}
+
+/**
+ * @param name of a program, or the path of a file
+ * @param packages of Debian 12 and Ubuntu 24.04, of Fedora, and of Homebrew
+ */
+function needed(
+  name: string,
+  why: string,
+  [debian, fedora, homebrew]: readonly [string, string, string?],
+  more: Partial<Requirement> = {},
+): Requirement {
+  const kind = name.startsWith('/') ? 'file' : 'program';
+  return {
+    kind,
+    name,
+    why,
+    who: 'everyone',
+    packages: { debian, fedora, homebrew: homebrew ?? null },
+    ...more,
+  };
+}
+
+const qemuVersion = { least: oldestQemu, argument: '--version' };
+const e2fsprogs = ['e2fsprogs', 'e2fsprogs', 'e2fsprogs'] as const;
+
+/** What the embedded provider needs. */
+export const requirements: readonly Requirement[] = [
+  needed('qemu-system-x86_64', 'runs the virtual machines', ['qemu-system-x86', 'qemu-kvm-core', 'qemu'], {
+    elsewhere: redHatQemu,
+    version: qemuVersion,
+  }),
+  needed('qemu-img', 'creates the disks of the virtual machines', ['qemu-utils', 'qemu-img', 'qemu'], {
+    version: qemuVersion,
+  }),
+  needed('mmdebstrap', 'builds the system image from Debian packages', ['mmdebstrap', 'mmdebstrap']),
+  needed('mke2fs', 'creates the file system of the system image', e2fsprogs, {
+    version: { least: '1.43', argument: '-V' },
+  }),
+  needed('unshare', 'isolates the build of the system image', ['util-linux', 'util-linux'], {
+    version: { least: '2.38', argument: '--version' },
+  }),
+  needed('setpriv', 'ends programs when lab is killed', ['util-linux', 'util-linux']),
+  needed('mount', 'builds the system image', ['mount', 'util-linux-core']),
+  needed('ps', 'checks whether a virtual machine is running', ['procps', 'procps-ng']),
+  needed(
+    '/usr/share/keyrings/debian-archive-keyring.gpg',
+    'verifies the Debian packages of the system image',
+    ['debian-archive-keyring', 'debian-keyring'],
+  ),
+  needed('newuidmap', 'builds the system image without root', ['uidmap', 'shadow-utils'], {
+    who: 'not root',
+  }),
+];
+
+/** What a checkout needs to build the plugin for virtual time. */
+export const compilerRequirements: readonly Requirement[] = [
+  needed('gcc', 'builds the plugin for virtual time', ['gcc', 'gcc']),
+  needed(
+    '/usr/include/pthread.h',
+    'belongs to the C library, with which the plugin for virtual time is built',
+    ['libc6-dev', 'glibc-devel'],
+  ),
+];
+
+/** What packing a Vagrant box needs: all that builds an image, and what makes a bootable disk and an archive of it. */
+export const boxRequirements: readonly Requirement[] = [
+  ...requirements.filter((each) => each.name !== 'qemu-system-x86_64'),
+  needed('debugfs', "changes the files of a box's disk without mounting it", e2fsprogs),
+  needed('e2fsck', "verifies the file system of a box's disk", e2fsprogs),
+  needed('dd', "copies the file system to a box's disk", ['coreutils', 'coreutils', 'coreutils']),
+  needed('tar', 'packs a box', ['tar', 'tar', 'gnu-tar']),
+];
+
+export type PackageManager = 'apt' | 'dnf' | 'homebrew' | 'unknown';
+
+/** @param osRelease text of /etc/os-release (os-release(5)); empty where there is none */
+export function packageManagerOf(osRelease: string, platform: NodeJS.Platform): PackageManager {
+  if (platform === 'darwin') return 'homebrew';
+  const ids = [...osRelease.matchAll(/^(?:ID|ID_LIKE)=(.*)$/gm)].flatMap((match) =>
+    (match[1] ?? '').replaceAll(/["']/g, '').split(' '),
+  );
+  if (ids.some((id) => id === 'debian' || id === 'ubuntu')) return 'apt';
+  return ids.some((id) => id === 'fedora' || id === 'rhel') ? 'dnf' : 'unknown';
+}
+
+/** The command that a person types to get what is missing. */
+export function mendCommand(
+  missing: readonly Requirement[],
+  manager: PackageManager,
+  options: { root: boolean },
+): string {
+  const sudo = options.root ? '' : 'sudo ';
+  if (manager === 'apt')
+    return `${sudo}apt-get install -y --no-install-recommends ${debianPackages(missing).join(' ')}`;
+  if (manager === 'dnf') return `${sudo}dnf install ${namesOf(missing, 'fedora').join(' ')}`;
+  if (manager === 'homebrew') {
+    const unavailable = missing.filter((each) => each.packages.homebrew === null).map((each) => each.name);
+    const note =
+      unavailable.length === 0 ? '' : ` (Homebrew has no ${unavailable.join(', ')}; use a Linux host)`;
+    return `brew install ${namesOf(missing, 'homebrew').join(' ')}${note}`;
+  }
+  return `install these packages, or what your system calls them: ${debianPackages(missing).join(', ')}`;
+}
+
+export function debianPackages(missing: readonly Requirement[]): string[] {
+  return namesOf(missing, 'debian');
+}
+
+function namesOf(missing: readonly Requirement[], system: keyof Requirement['packages']): string[] {
+  return [...new Set(missing.flatMap((each) => each.packages[system] ?? []))];
+}

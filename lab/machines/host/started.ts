@@ -1,0 +1,24 @@
+import { writeFile } from 'node:fs/promises';
+import { release } from 'node:os';
+import { join } from 'node:path';
+import { readIfExists } from '../../util/files.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+import { stateFolder } from './folders.ts';
+
+/** Remembers that a machine has really started with this provider. One that prints its version may still be unable to. */
+export async function rememberStart(provider: string, env: NodeJS.ProcessEnv): Promise<void> {
+  await makeFolder(stateFolder(env));
+  await writeFile(fileOf(provider, env), `${release()}\n`);
+}
+
+/** Returns the release of the kernel under which a machine last started; undefined if none ever did. */
+export async function kernelOfLastStart(
+  provider: string,
+  env: NodeJS.ProcessEnv,
+): Promise<string | undefined> {
+  return (await readIfExists(fileOf(provider, env)).catch(() => undefined))?.trim();
+}
+
+function fileOf(provider: string, env: NodeJS.ProcessEnv): string {
+  return join(stateFolder(env), `${provider}-started`);
+}

@@ -1,0 +1,57 @@
+import { resolve } from 'node:path';
+import { z } from 'zod';
+import { strictShape } from '../../util/strict-schema.ts';
+
+/** Server and port, perhaps a login before them and a path after them; nothing that needs quotes in the files of apt. */
+const address = String.raw`https?://([\w.~%!$&*+=:-]+@)?[A-Za-z0-9.-]+(:\d+)?(/[\w.~%+=:/-]*)?`;
+
+function matching(pattern: string, rule: string) {
+  return z
+    .string()
+    .regex(new RegExp(`^(${pattern})$`), rule)
+    .refine((text) => !text.includes('/') || (URL.canParse(text) && hasPlainLogin(text)), rule);
+}
+
+/** The files of apt have no way to write a space in a password. */
+function hasPlainLogin(url: string): boolean {
+  const { username, password } = new URL(url);
+  try {
+    return !/[\s\p{Cc}]/u.test(decodeURIComponent(username + password));
+  } catch {
+    return false;
+  }
+}
+
+/** Where the packages of the system image come from. What is absent is taken from the apt settings of this host. */
+export const PackageSource = strictShape({
+  mirror: matching(address, 'expected an address such as http://mirror.example.com/debian')
+    .optional()
+    .describe("Mirror of Debian's main archive, for the packages of the system image"),
+  proxy: matching(`none|${address}`, 'expected none or an address such as http://proxy.example.com:3128')
+    .optional()
+    .describe('HTTP proxy for these packages; none connects directly'),
+  cloudImage: z
+    .string()
+    .regex(/^[^\p{Cc}]{1,2000}$/u, 'expected an address or a path')
+    .optional()
+    .describe(
+      'For the base box of Vagrant: a mirror of https://cloud.debian.org/images/cloud, or a .qcow2 file',
+    ),
+});
+export type PackageSource = z.infer<typeof PackageSource>;
+
+/** Returns the environment variables that tell a Vagrantfile the same. A path is relative to `cwd`. */
+export function sourceVariables(
+  { mirror, proxy, cloudImage }: PackageSource,
+  cwd: string,
+): Record<string, string> {
+  const isPath = cloudImage !== undefined && !/^\w+:\/\//.test(cloudImage);
+  const proxies = ['http_proxy', 'https_proxy', 'HTTP_PROXY', 'HTTPS_PROXY'];
+  return {
+    ...(mirror === undefined ? {} : { LAB_MIRROR: mirror }),
+    ...(cloudImage === undefined ? {} : { LAB_CLOUD_IMAGE: isPath ? resolve(cwd, cloudImage) : cloudImage }),
+    ...(proxy === undefined
+      ? {}
+      : Object.fromEntries(proxies.map((name) => [name, proxy === 'none' ? '' : proxy]))),
+  };
+}

@@ -1,0 +1,36 @@
+import { z } from 'zod';
+import type { Place } from '../source.ts';
+import { oneOf, strictShape } from '../../util/strict-schema.ts';
+import { catalogue, type FindingId } from './catalogue.ts';
+import { finding, type Finding } from './finding.ts';
+
+/** An entry of `accept` in lab.yaml. */
+export const Acceptance = strictShape({
+  id: oneOf(Object.keys(catalogue) as [FindingId, ...FindingId[]]),
+  file: z.string().optional(),
+  line: z.int().positive().optional(),
+  reason: z.string().trim().min(1, 'say why it is acceptable'),
+});
+export type Acceptance = z.infer<typeof Acceptance>;
+
+export function withAccepted(
+  findings: readonly Finding[],
+  entries: (Acceptance & { at: Place })[],
+): Finding[] {
+  const fits = ({ id, file, line }: Acceptance, each: Finding): boolean =>
+    each.id === id && (file ?? each.file) === each.file && (line ?? each.line) === each.line;
+  const unused = entries.filter((entry) => !findings.some((each) => fits(entry, each)));
+  return [
+    ...findings.map((each) => {
+      const accepted = entries.find((entry) => fits(entry, each))?.reason;
+      return accepted === undefined ? each : { ...each, accepted };
+    }),
+    ...unused.map(({ id, at }) =>
+      finding('unused-accept', 'note', at, {
+        message: `This entry for ${id} fits no finding.`,
+        consequence: 'It may hide a later one.',
+        remedy: 'Remove it.',
+      }),
+    ),
+  ];
+}

@@ -1,0 +1,119 @@
+import { z } from 'zod';
+import type { Configuration, Resource } from '../../cluster.ts';
+import type { Cib } from '../../formats/cib.ts';
+import {
+  isCloned,
+  isPromotable,
+  kindOf,
+  monitorsOf,
+  movingWith,
+  resourcesOf,
+  serviceKinds,
+} from '../../resources.ts';
+import type { Tools } from '../../tools/sandbox.ts';
+import { doubtAbout, holdersOf, nodesToSimulate, stagedCib } from './staging.ts';
+import { Transition, activationsIn, type Activation } from './transition.ts';
+
+/** The cluster starts while only one node has current data. The others catch up, and then this node fails and returns. */
+export interface Rehearsal {
+  node: string;
+  /** This node has a replica, or the data is on a shared disk. */
+  isHolder: boolean;
+  start: Activation[];
+  loss: Activation[];
+  isFenced: boolean;
+  comeback: Activation[];
+}
+
+export interface Rehearsals {
+  each: Rehearsal[];
+  /** Further starts, in which the resources of DRBD have their current data on different nodes. */
+  mixed: Activation[][];
+  /** One resource of each service, and where it is started after it has failed; nowhere if `to` is undefined. */
+  failures: { resource: Resource; from: string; to: string | undefined }[];
+  /** Why the answers may not hold on the servers. */
+  doubt: string | undefined;
+}
+
+const Answer = z.object({
+  error: z.string().optional(),
+  answers: z
+    .array(
+      z.object({
+        start: Transition,
+        failure: Transition.default([]),
+        loss: Transition.default([]),
+        comeback: z.array(Transition).default([]),
+      }),
+    )
+    .default([]),
+});
+
+/** Asks crm_simulate what Pacemaker would do. */
+export async function rehearse(configuration: Configuration, cib: Cib, tools: Tools): Promise<Rehearsals> {
+  const nodes = nodesToSimulate(configuration);
+  const disks = resourcesOf(configuration, 'drbd');
+  const holders = disks.map((disk) => holdersOf(configuration, disk, nodes));
+  const watched = servicesOf(configuration).flatMap((resource) =>
+    monitorsOf(resource)
+      .slice(0, 1)
+      .map(({ seconds }) => ({ resource, id: resource.id, intervalMs: 1000 * seconds })),
+  );
+  const isHolder = (node: string): boolean =>
+    disks.length === 0 || holders.some((each) => each.includes(node));
+  const first = nodes.findIndex(isHolder);
+  const question = (node: string, currentOn: (disk: number) => string | undefined) => ({
+    node,
+    configuration: stagedCib(
+      configuration,
+      cib,
+      nodes,
+      node,
+      new Map(disks.map((disk, n) => [disk, currentOn(n)])),
+    ),
+    failures: node === nodes[first] ? watched.map(({ id, intervalMs }) => ({ id, intervalMs })) : [],
+  });
+  const questions = [
+    ...nodes.map((node) => question(node, (n) => (holders[n]?.includes(node) === true ? node : undefined))),
+    // Any two numbers differ in one of their bits.
+    ...Array.from({ length: Math.ceil(Math.log2(Math.max(1, disks.length))) }, (_, bit) =>
+      question('', (n) => holders[n]?.[(n >> bit) & 1]),
+    ),
+  ];
+  const { error, answers } = Answer.parse(await tools('ask-scheduler.py', { nodes, questions }));
+  const active = (transition: Transition): Activation[] => activationsIn(configuration, transition);
+  const each = answers.slice(0, nodes.length).map(({ start, loss, comeback }, n) => ({
+    node: nodes[n] ?? '',
+    isHolder: isHolder(nodes[n] ?? ''),
+    start: active(start),
+    loss: active(loss),
+    isFenced: loss.some(({ operation }) => operation === 'stonith'),
+    comeback: comeback.flatMap(active),
+  }));
+  const restarts = active(answers[first]?.failure ?? []);
+  const failures = watched.flatMap(({ resource }) => {
+    const nodeIn = (among: readonly Activation[] = []): string | undefined =>
+      among.find((one) => one.resource === resource)?.node;
+    const from = nodeIn(each[first]?.start);
+    return from === undefined ? [] : { resource, from, to: nodeIn(restarts) };
+  });
+  return {
+    each,
+    mixed: answers.slice(nodes.length).map(({ start }) => active(start)),
+    failures,
+    doubt: error === undefined ? doubtAbout(configuration, cib) : 'crm_simulate refuses the configuration',
+  };
+}
+
+/** Returns one resource of each service: what clients talk to, or else the last one that lab does not know. */
+export function servicesOf(configuration: Configuration): Resource[] {
+  const single = resourcesOf(configuration).filter((each) => !isCloned(each) && !isPromotable(each));
+  return [...new Set(single.map((each) => movingWith(configuration, each)))].flatMap((group) => {
+    const own = group.filter((each) => !isPromotable(each));
+    return (
+      own.find((each) => serviceKinds.includes(kindOf(each))) ??
+      own.findLast((each) => kindOf(each) === 'other') ??
+      []
+    );
+  });
+}

@@ -1,0 +1,180 @@
+import type { Configuration, Resource } from '../../cluster.ts';
+import { olderNames } from '../../formats/cib-pairs.ts';
+import type { Cib } from '../../formats/cib.ts';
+import { isAmong, membersNamed, nodeLists, ringAddresses } from '../../nodes.ts';
+import { isCloned, isPromotable, kindOf, membersOf, resourcesOf } from '../../resources.ts';
+import { isOn, valueOf } from '../../source.ts';
+import { attribute, childrenOf, descendantsOf, element, xmlOf, type Element } from '../../tools/element.ts';
+
+/** Without a list of the nodes, those of DRBD or of the constraints have to do. */
+export function nodesToSimulate(configuration: Configuration): string[] {
+  const members = membersNamed(configuration).map(({ name }) => name);
+  const mentioned = descendantsOf(configuration.cib?.configuration, 'rsc_location', 'expression').flatMap(
+    ({ attributes: { node, attribute: name, value } }) => (name === '#uname' ? value : node) ?? [],
+  );
+  const ofDrbd = nodeLists(configuration)[0]?.map(({ name }) => name) ?? [];
+  const known = [
+    members,
+    mentioned.every((name) => ofDrbd.includes(name)) ? ofDrbd : [],
+    mentioned.length === 0 ? ringAddresses(configuration) : [],
+  ].find(({ length }) => length > 1) ?? [...new Set([...members, ...mentioned])];
+  return [...known, ...['server1', 'server2'].slice(known.length)];
+}
+
+/** Returns the nodes with a replica of this resource of DRBD. If its files do not show them, those without a ban. */
+export function holdersOf(configuration: Configuration, disk: Resource, nodes: readonly string[]): string[] {
+  const hosts =
+    configuration.drbd?.resources.find(({ name }) => name === valueOf(disk.params, 'drbd_resource'))?.hosts ??
+    [];
+  const members = membersNamed(configuration);
+  const withDisk = hosts.filter(({ volumes }) => volumes.some((each) => each.disk !== 'none'));
+  const own = nodes.filter((name) => {
+    const node = members.find((each) => each.name === name) ?? { name, addresses: [], at: disk.at };
+    return withDisk.some((host) => isAmong([node], host));
+  });
+  if (own.length > 1) return own;
+  const banned = descendantsOf(configuration.cib?.configuration, 'rsc_location')
+    .filter(
+      (each) =>
+        attribute(each, 'score') === '-INFINITY' &&
+        membersOf(configuration, attribute(each, 'rsc')).includes(disk),
+    )
+    .map((each) => attribute(each, 'node'));
+  const free = nodes.filter((node) => !banned.includes(node));
+  return free.length > 1 ? free : [...nodes];
+}
+
+/** Returns the attributes that agents give a healthy node. */
+function attributesOfAgents(configuration: Configuration): Record<string, string> {
+  return Object.fromEntries(
+    resourcesOf(configuration).flatMap((resource): [string, string][] => {
+      const param = (name: string): string | undefined => valueOf(resource.params, name);
+      if (isPromotable(resource)) return [[`master-${resource.id}`, '10000']];
+      if (resource.type === 'ethmonitor')
+        return [[param('name') ?? `ethmonitor-${param('interface') ?? ''}`, '1']];
+      if (kindOf(resource) !== 'ping') return [];
+      return [
+        [
+          param('name') ?? 'pingd',
+          String(Number(param('multiplier') ?? 1) * (param('host_list')?.match(/\S+/g)?.length ?? 1)),
+        ],
+      ];
+    }),
+  );
+}
+
+export function doubtAbout(configuration: Configuration, cib: Cib): string | undefined {
+  const set = [
+    ...Object.keys(attributesOfAgents(configuration)),
+    ...descendantsOf(childrenOf(cib.configuration, 'nodes')[0], 'nvpair').map((each) =>
+      attribute(each, 'name'),
+    ),
+  ];
+  const unset = descendantsOf(childrenOf(cib.configuration, 'constraints')[0], 'expression')
+    .map((each) => attribute(each, 'attribute'))
+    .find((name) => !name.startsWith('#') && !set.includes(name));
+  if (unset !== undefined) return `a rule depends on the attribute ${unset}, and these files do not set it`;
+  if (
+    descendantsOf(cib.configuration, 'bundle', 'rsc_ticket').length > 0 ||
+    cib.resources.some(
+      ({ agent, meta }) => agent === 'ocf:pacemaker:remote' || valueOf(meta, 'remote-node') !== undefined,
+    )
+  )
+    return 'lab does not simulate bundles, tickets and remote nodes';
+  return undefined;
+}
+
+/** A stacked resource of DRBD runs where its address is, on one node of each site. */
+function isStacked(configuration: Configuration, cib: Cib, disk: Resource): boolean {
+  return cib.constraints.some(
+    ({ kind, leader, follower, hasRole }) =>
+      kind === 'colocation' &&
+      hasRole !== true &&
+      membersOf(configuration, follower).includes(disk) &&
+      membersOf(configuration, leader).every((each) => kindOf(each) === 'address'),
+  );
+}
+
+/**
+ * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with what the agents would add. For the start, all that is not
+ * tied to the data is drawn to other nodes, so that luck does not hide a missing constraint.
+ * @param currentOn for each resource of DRBD, the only node with current data; undefined if all have it
+ */
+export function stagedCib(
+  configuration: Configuration,
+  cib: Cib,
+  nodes: readonly string[],
+  node: string,
+  currentOn: ReadonlyMap<Resource, string | undefined>,
+): string {
+  const staged = structuredClone(cib.configuration);
+  const section = (tag: string): Element => childrenOf(staged, tag)[0] ?? element(tag, {});
+  let ids = 0;
+  const pairs = (prefix: string, score: string, values: Record<string, string>): Element =>
+    element(
+      'instance_attributes',
+      { id: `${prefix}-${++ids}`, score },
+      ...Object.entries(values).map(([name, value]) =>
+        element('nvpair', { id: `lab-pair-${++ids}`, name, value }),
+      ),
+    );
+  const locate = (prefix: string, { id, parents }: Resource, where: string, score: string): void => {
+    section('constraints').children.push(
+      element('rsc_location', {
+        id: `${prefix}-${++ids}`,
+        rsc: parents.at(-1)?.id ?? id,
+        node: where,
+        score,
+      }),
+    );
+  };
+  section('nodes').children = nodes.map((uname, n) => {
+    const stale = [...currentOn].filter(
+      ([disk, holder]) => (holder ?? uname) !== uname && !isStacked(configuration, cib, disk),
+    );
+    return element(
+      'node',
+      { id: String(n + 1), uname },
+      ...(section('nodes').children.find((each) => attribute(each, 'uname') === uname)?.children ?? []),
+      pairs('lab-agents', '1', attributesOfAgents(configuration)),
+      pairs('lab-first', '2', Object.fromEntries(stale.map(([{ id }]) => [`master-${id}`, '-INFINITY']))),
+    );
+  });
+  for (const disk of currentOn.keys()) {
+    const holders = holdersOf(configuration, disk, nodes);
+    for (const other of nodes.filter((each) => !holders.includes(each)))
+      locate('lab-no-disk', disk, other, '-INFINITY');
+  }
+  const single = cib.resources.filter(
+    (each) => !isCloned(each) && !isPromotable(each) && kindOf(each) !== 'fence',
+  );
+  const topOf = (each: Resource | undefined): string | undefined => each?.parents.at(-1)?.id ?? each?.id;
+  const ofKind = (...kinds: string[]): Resource | undefined =>
+    single.find((each) => kinds.includes(kindOf(each)));
+  const anchor =
+    ofKind('drbd') ??
+    (currentOn.size > 0
+      ? undefined
+      : (ofKind('volumes', 'filesystem') ?? single.find((each) => kindOf(each) !== 'address') ?? single[0]));
+  // In an asymmetric cluster, a preference would also be a permission.
+  if (node !== '' && isOn(valueOf(cib.properties, 'symmetric-cluster') ?? 'true'))
+    for (const [top, each] of new Map(single.map((one) => [topOf(one), one])))
+      if (top === topOf(anchor)) locate('lab-first', each, node, '100000');
+      else locate('lab-first', each, nodes.find((other) => other !== node) ?? node, '1');
+  for (const pair of descendantsOf(section('crm_config'), 'nvpair')) {
+    const { name = '', value } = pair.attributes;
+    const isReplaced = cib.properties.some((each) => olderNames.get(each.name) === name);
+    if (cib.properties.some((each) => each.name === name))
+      pair.attributes['name'] = isReplaced ? `lab-${name}` : (olderNames.get(name) ?? name);
+    if (name === 'no-quorum-policy' && value === 'fence') pair.attributes['value'] = 'suicide';
+  }
+  // No agent runs, and the scheduler refuses the classes that it no longer has.
+  for (const { attributes } of descendantsOf(staged, 'primitive', 'template'))
+    if (attributes['class'] === 'heartbeat') attributes['class'] = 'lsb';
+  // Without a device the scheduler would start nothing. Whether fencing works is a rule of its own.
+  if (resourcesOf(configuration, 'fence').length === 0)
+    section('resources').children.push(
+      element('primitive', { id: 'lab-fence', class: 'stonith', type: 'fence_lab' }),
+    );
+  return xmlOf(staged);
+}

@@ -1,0 +1,58 @@
+import { z } from 'zod';
+import type { Configuration, Resource } from '../../cluster.ts';
+import { isPromotable, resourceLinesOf, resourcesOf } from '../../resources.ts';
+
+/** What a cluster manager does in one go. Each action waits for those in `after`. */
+export const Transition = z.array(
+  z.object({
+    id: z.string(),
+    resource: z.string(),
+    operation: z.string(),
+    node: z.string(),
+    after: z.array(z.string()),
+  }),
+);
+export type Transition = z.infer<typeof Transition>;
+
+/** A resource begins to serve on a node: it is started, or promoted if it is promotable. */
+export interface Activation {
+  resource: Resource;
+  node: string;
+  /** All that it waits for, also indirectly. */
+  waitsFor: ReadonlySet<Resource>;
+}
+
+/** Returns them in an order in which they can happen. */
+export function activationsIn(configuration: Configuration, transition: Transition): Activation[] {
+  const resources = new Map(resourcesOf(configuration).map((each) => [each.id, each]));
+  const actions = new Map(transition.map((each) => [each.id, each]));
+  const activated = (id: string): Resource | undefined => {
+    const { resource: name = '', operation = '' } = actions.get(id) ?? {};
+    const resource = resources.get(name);
+    return resource && (isPromotable(resource) ? ['promote'] : ['start', 'migrate_from']).includes(operation)
+      ? resource
+      : undefined;
+  };
+  return transition
+    .flatMap(({ id, node, after }) => {
+      const resource = activated(id);
+      if (resource === undefined) return [];
+      const earlier = new Set(after);
+      for (const each of earlier) for (const further of actions.get(each)?.after ?? []) earlier.add(further);
+      const before = new Set([...earlier].flatMap((each) => activated(each) ?? []));
+      return { resource, node, waitsFor: before };
+    })
+    .sort((a, b) => a.waitsFor.size - b.waitsFor.size);
+}
+
+/** Returns how heartbeat or keepalived start their resources: on each node one after the other. */
+export function startOfLines(configuration: Configuration): Transition {
+  const last = new Map<string, string>();
+  return resourceLinesOf(configuration).flatMap(({ node, resources }, line) =>
+    resources.map(({ id: resource }, n) => {
+      const [id, before] = [`${line}.${n}`, last.get(node)];
+      last.set(node, id);
+      return { id, resource, operation: 'start', node, after: before === undefined ? [] : [before] };
+    }),
+  );
+}

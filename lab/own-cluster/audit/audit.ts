@@ -1,0 +1,62 @@
+import { basename } from 'node:path/posix';
+import type { Cluster } from '../cluster.ts';
+import type { Answers } from './ask/answers.ts';
+import { missingParts, unreadParts } from './coverage.ts';
+import { earlyAcknowledgement, notReplicated } from './durability.ts';
+import { fenceDelayEatsTimeout, fenceRace, noFencing, sameController, skipsFencing } from './fencing.ts';
+import { notRead, serversDiffer } from './files.ts';
+import { severities, type Finding, type Rule } from './finding.ts';
+import { forcedPromotion, stopKeepsDisk, weightWithoutPreemption } from './keepalived.ts';
+import { ignoredFile, unknownNode } from './membership.ts';
+import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
+import { addressElsewhere, notTiedToData, unknownNeeds } from './placement.ts';
+import { clientsUnwatched, ignoresQuorum, oneLink, votes } from './quorum.ts';
+import { rejectedByAgent, rejectedByCorosync, rejectedByPacemaker } from './rejected.ts';
+import {
+  handlerOfOtherVersion,
+  needsDrbd9,
+  protection,
+  riskyOptions,
+  hangingHandler,
+} from './replication.ts';
+import { sbdWithoutMajority, watchdogBeforeVote, watchdogWithoutSbd } from './sbd.ts';
+import { neverPromoted, promotedTwice, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
+import { failsBack, noTakeover, notRestarted, unwatched } from './takeover.ts';
+import { unknownOption } from './unknown-option.ts';
+
+const rules: readonly Rule[] = [
+  ...[noFencing, sameController, skipsFencing, fenceDelayEatsTimeout, fenceRace],
+  ...[forcedPromotion, stopKeepsDisk, weightWithoutPreemption],
+  ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogBeforeVote],
+  ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientsUnwatched],
+  ...[twoPrimaries, promotedTwice, protection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
+  ...[earlyAcknowledgement, notReplicated, hangingHandler],
+  ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
+  ...[noTakeover, failsBack, notRestarted, unwatched],
+  ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
+  ...[unknownOption, rejectedByPacemaker, rejectedByAgent, rejectedByCorosync, missingParts, unknownNeeds],
+];
+
+/**
+ * Returns what is wrong with a cluster, the most serious first. What both servers have is reported once.
+ * @param answers for each configuration; without them, the rules that ask Pacemaker or Corosync find nothing
+ */
+export function audit(cluster: Cluster, answers: readonly Answers[] = []): Finding[] {
+  const seen = new Map<string, Finding[]>();
+  const isNew = (each: Finding): boolean => {
+    const key = [each.id, basename(each.file), each.line, each.remedy].join('\n');
+    const similar = seen.get(key) ?? [];
+    seen.set(key, [...similar, each]);
+    return !similar.some((other) => other.file !== each.file || other.message === each.message);
+  };
+  return [
+    ...unreadParts(cluster),
+    ...cluster.configurations.flatMap((configuration, n) =>
+      rules.flatMap((rule) => rule(configuration, answers[n] ?? {})),
+    ),
+    ...serversDiffer(cluster),
+    ...notRead(cluster),
+  ]
+    .filter(isNew)
+    .sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+}

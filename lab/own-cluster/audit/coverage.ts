@@ -1,0 +1,120 @@
+import type { Cluster, Configuration } from '../cluster.ts';
+import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
+import { include } from '../formats/keepalived-includes.ts';
+import { collectHint } from '../input/collect.ts';
+import { exportsOf, kindOf, managerOf, resourcesOf } from '../resources.ts';
+import { valueOf, type Line } from '../source.ts';
+import { listed } from '../../util/counted.ts';
+import { asSentence } from '../../util/sentence.ts';
+import type { Answers } from './ask/answers.ts';
+import { finding, type Finding } from './finding.ts';
+import { deviceOf, isDrbdDevice, replicatedName, selfReplicating } from './needs.ts';
+
+const collect = `Add the missing files; ${collectHint}.`;
+const checkByHand = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
+
+function gap({ text, at }: Line, remedy = collect): Finding {
+  return finding('not-checked', 'warning', at, {
+    message: asSentence(text),
+    consequence: 'A fault there would go unnoticed.',
+    remedy,
+  });
+}
+
+/** Returns what could not be read. */
+export function unreadParts({ unread, unchecked, placeholders }: Cluster): Finding[] {
+  const firsts = placeholders.filter(
+    ({ at }, n) => placeholders.findIndex((other) => other.at.file === at.file) === n,
+  );
+  return [
+    ...unread.map(({ at, reason, hint }) => gap({ text: reason, at }, asSentence(hint ?? ''))),
+    ...unchecked.map((each) => gap(each, `Use what the servers really have; ${collectHint}.`)),
+    ...firsts.map(({ at }) => {
+      const all = [
+        ...new Set(placeholders.filter((each) => each.at.file === at.file).map(({ text }) => text)),
+      ];
+      return finding('placeholder', 'warning', at, {
+        message: `${listed(all)} ${all.length === 1 ? 'is a placeholder' : 'are placeholders'}.`,
+        consequence: 'The rest of the file was checked with made-up values.',
+        remedy: `Fill in the values, or use the file from a server; ${collectHint}.`,
+      });
+    }),
+  ];
+}
+
+/** Returns the parts of a cluster that its files leave out. */
+export function missingParts(configuration: Configuration, { rehearsals }: Answers): Finding[] {
+  const { haCf, corosync, cib, drbd, keepalived, sources } = configuration;
+  const manager = managerOf(configuration);
+  const resources = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
+  const at = { file: cib?.source.file ?? resources[0]?.at.file ?? sources[0]?.file ?? '.', line: 1 };
+  const ofManager =
+    corosync !== undefined || startsPacemaker(haCf)
+      ? 'the configuration of Pacemaker'
+      : haCf === undefined
+        ? 'haresources, keepalived.conf or the configuration of Pacemaker'
+        : 'haresources';
+  const uses = resources.flatMap((each) => {
+    const device = deviceOf(each);
+    const name =
+      kindOf(each) === 'drbd'
+        ? valueOf(each.params, 'drbd_resource')
+        : isDrbdDevice(device)
+          ? (replicatedName(configuration, device) ?? device)
+          : undefined;
+    return name === undefined || name === 'all' ? [] : { name, at: each.at };
+  });
+  const undefinedOne = uses.find(({ name }) => drbd?.resources.some((each) => each.name === name) !== true);
+  const [unused] =
+    resources.length === 0 || uses.length + resourcesOf(configuration, 'drbd').length > 0
+      ? []
+      : (drbd?.resources ?? []);
+  const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
+  const [nfs] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
+  // lab collect writes the host name, and has looked for the files of a pattern without braces.
+  const isCollected = sources.some(({ kind }) => kind === 'hostname');
+  const lines: (Line | false)[] = [
+    manager === undefined && { text: `Nothing says what the cluster runs: ${ofManager} is missing`, at },
+    manager !== undefined &&
+      resources.length === 0 && { text: 'These files have no resource that serves clients', at },
+    manager === 'heartbeat' &&
+      wordsOf(haCf, 'node').length === 0 && {
+        text: 'ha.cf is missing or names no node, so nodes and fencing are unknown',
+        at,
+      },
+    manager === 'pacemaker' &&
+      corosync === undefined &&
+      haCf === undefined &&
+      !isSetUpByPcs && { text: 'corosync.conf is missing, so quorum and links are unknown', at },
+    undefinedOne !== undefined && {
+      text: `No file of DRBD that could be read defines ${undefinedOne.name}`,
+      at: undefinedOne.at,
+    },
+    unused !== undefined && {
+      text: `Nothing in these files promotes or uses the DRBD resource ${unused.name}`,
+      at: unused.at,
+    },
+    nfs !== undefined && {
+      text: `Nothing says what ${nfs.id} exports: /etc/exports is missing or empty`,
+      at: nfs.at,
+    },
+    rehearsals?.doubt !== undefined && {
+      text: `The scheduler's answers are not certain: ${rehearsals.doubt}`,
+      at,
+    },
+    ...(keepalived?.scripts ?? []).map(
+      ({ text, at: place, source }) =>
+        source === undefined && { text: `The script ${text} is not among the files`, at: place },
+    ),
+    ...(keepalived?.lines ?? [])
+      .filter(({ text }) => include.test(text) && !(isCollected && /^[^{]*\*[^{]*$/.test(text)))
+      .map((each) => ({ ...each, text: `'${each.text.trim()}' finds none of these files` })),
+    ...resourcesOf(configuration, 'filesystem')
+      .filter((each) => manager === 'keepalived' && deviceOf(each) === undefined)
+      .map((each) => ({ text: `/etc/fstab is missing, or does not have ${each.id}`, at: each.at })),
+  ];
+  const ownData = selfReplicating(configuration).map(({ id, at: place }) =>
+    gap({ text: `lab does not check how ${id} replicates its data`, at: place }, checkByHand),
+  );
+  return [...lines.flatMap((each) => (each === false ? [] : gap(each))), ...ownData];
+}

@@ -1,0 +1,121 @@
+import type { Configuration } from '../cluster.ts';
+import type { Host } from '../formats/drbd.ts';
+import { isAmong, membersNamed } from '../nodes.ts';
+import { exportsOf, isBelow, isCloned, isPromotable, metaOf, resourcesOf } from '../resources.ts';
+import { optionOf, valueOf } from '../source.ts';
+import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+import { deviceOf, isUnknownStorage } from './needs.ts';
+import { optionSets } from './replication.ts';
+
+const areNodes = (configuration: Configuration, hosts: readonly Host[]): boolean =>
+  hosts.length > 0 && hosts.every((host) => isAmong(membersNamed(configuration), host));
+
+const writableExports = (configuration: Configuration) =>
+  exportsOf(configuration).filter(({ options }) => options.findLast((each) => /^r[ow]$/.test(each)) === 'rw');
+
+/** Finds settings that acknowledge a write before it is safely stored on both servers. */
+export const earlyAcknowledgement: Rule = (configuration) => [
+  ...writableExports(configuration)
+    .filter(({ options }) => options.findLast((each) => /^a?sync$/.test(each)) === 'async')
+    .map(({ directory, at }) =>
+      finding('async-export', 'serious', at, {
+        message: `${directory} is exported with async.`,
+        consequence:
+          'The server acknowledges writes that are only in its memory, even after fsync. A crash loses them.',
+        remedy: 'Export it with sync.',
+      }),
+    ),
+  ...optionSets(configuration).flatMap((options, n) => {
+    const protocol = optionOf(options, 'protocol');
+    if (protocol === undefined || !/^[AB]$/i.test(protocol.value)) return [];
+    // It is the usual choice for a distant replica, which is no node of the cluster.
+    const { hosts = [] } = configuration.drbd?.resources[n] ?? {};
+    const isSure = configuration.keepalived !== undefined || areNodes(configuration, hosts);
+    return finding('async-replication', seriousIf(isSure), protocol.at, {
+      message: `DRBD uses protocol ${protocol.value}, so it does not wait for the disk of its peer.`,
+      consequence: `${isSure ? 'The' : 'Unless the peer is only a backup, the'} last acknowledged writes can be lost if ${/A/i.test(protocol.value) ? 'the active server crashes' : 'both servers lose power'}.`,
+      remedy: 'Use protocol C between servers that take over from each other.',
+      about: [protocol.value.toUpperCase()],
+      set: ['drbd.protocol=C'],
+    });
+  }),
+  ...optionSets(configuration).flatMap((options) => {
+    const off = options.find(
+      ({ name }) => /^(?:disk|md)-flushes$/.test(name) && valueOf(options, name) === 'no',
+    );
+    if (off === undefined) return [];
+    return finding('no-flushes', 'warning', off.at, {
+      message: `${off.name} is off.`,
+      consequence:
+        'Unless the cache of each disk survives a power cut, a replica can then lack writes although DRBD calls it up to date.',
+      remedy: 'Switch it on.',
+    });
+  }),
+];
+
+/** Data that the other server never gets. */
+export const notReplicated: Rule = (configuration) => [
+  ...pastDrbd(configuration),
+  ...oneReplica(configuration),
+  ...outsideMounts(configuration),
+];
+
+function pastDrbd(configuration: Configuration): Finding[] {
+  return resourcesOf(configuration, 'filesystem', 'lun').flatMap((user) => {
+    const device = deviceOf(user) ?? 'none';
+    const owner = configuration.drbd?.resources.find(({ hosts }) =>
+      hosts.some(({ volumes }) => volumes.some(({ disk }) => disk === device)),
+    );
+    if (owner === undefined || !device.startsWith('/dev/')) return [];
+    return finding('not-replicated', 'serious', user.at, {
+      message: `${user.id} uses ${device}, which is the disk below the DRBD resource ${owner.name}.`,
+      consequence: 'It cannot start while DRBD holds that disk. Otherwise its writes stay on one server.',
+      remedy: `Use the device of ${owner.name}.`,
+    });
+  });
+}
+
+function oneReplica(configuration: Configuration): Finding[] {
+  return resourcesOf(configuration, 'drbd').flatMap((disk) => {
+    const most = metaOf(configuration, disk, 'clone-max');
+    const { hosts = [] } =
+      configuration.drbd?.resources.find(({ name }) => name === valueOf(disk.params, 'drbd_resource')) ?? {};
+    // One instance is right if its peer is at another site.
+    if (most?.value !== '1' || hosts.length < 2 || !areNodes(configuration, hosts)) return [];
+    return finding('not-replicated', 'serious', most.at, {
+      message: `${disk.id} has clone-max=1, so DRBD runs on only one server.`,
+      consequence: 'The other server gets no write. It cannot take over, or does so with old data.',
+      remedy: `Set clone-max=${hosts.length}.`,
+    });
+  });
+}
+
+/** Only a warning, because the files do not show links and the mounts of fstab. */
+function outsideMounts(configuration: Configuration): Finding[] {
+  const all = resourcesOf(configuration);
+  const mounts = resourcesOf(configuration, 'filesystem').flatMap(
+    ({ params }) => valueOf(params, 'directory') ?? [],
+  );
+  if (mounts.length === 0 || all.some(isUnknownStorage) || configuration.cib?.isPartial === true) return [];
+  const moving = [...mounts, ...all.flatMap(({ params }) => valueOf(params, 'link') ?? [])];
+  return (
+    [
+      ...writableExports(configuration).map(({ directory, at }) => ({ value: directory, at })),
+      ...resourcesOf(configuration, 'mariadb', 'postgresql')
+        .filter((each) => !isCloned(each) && !isPromotable(each))
+        .flatMap(({ params }) => optionOf(params, 'datadir', 'pgdata') ?? []),
+    ]
+      // The root of NFSv4 may be above the mounts.
+      .filter(
+        ({ value }) =>
+          value.startsWith('/') && !moving.some((each) => isBelow(value, each) || isBelow(each, value)),
+      )
+      .map(({ value, at }) =>
+        finding('not-replicated', 'warning', at, {
+          message: `${value} is on none of the file systems that the cluster mounts.`,
+          consequence: 'Unless it is a link to one, its data stays behind at a failover.',
+          remedy: `Move it below ${mounts[0] ?? ''}.`,
+        }),
+      )
+  );
+}

@@ -1,0 +1,213 @@
+import type { Configuration } from '../cluster.ts';
+import {
+  devicesAgainst,
+  isFencingOff,
+  isMakeshift,
+  quorumDeviceOf,
+  sbdOf,
+  watchdogWaitOf,
+} from '../fencing.ts';
+import { propertyOf } from '../formats/cib-pairs.ts';
+import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
+import { isMadeUp } from '../input/placeholders.ts';
+import { membersNamed } from '../nodes.ts';
+import { kindOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
+import { isOff, isOn, optionOf, secondsOf, valueOf, type Place } from '../source.ts';
+import { isOlderThan, versionsOf } from '../versions.ts';
+import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+import { deviceOf, mayKeepData } from './needs.ts';
+import { quorumOf } from './replication.ts';
+
+/** Returns how severe a split brain is for this cluster, and why. That does not depend on its manager. */
+function splitBrainOf(configuration: Configuration): Pick<Finding, 'severity' | 'consequence'> {
+  const { resources: replicated = [] } = configuration.drbd ?? {};
+  const all = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
+  const hasQuorum = replicated.every(({ options }) =>
+    /^(?:majority|all)$/.test(quorumOf(options)?.value ?? ''),
+  );
+  const isGrave = replicated.length > 0 ? !hasQuorum : all.length === 0 || all.some(mayKeepData);
+  const harm = isGrave
+    ? 'become active, and the writes to one of them are lost'
+    : `can have the address. No data is harmed, unless it is outside ${replicated.length > 0 ? 'DRBD and its quorum' : 'these resources'}`;
+  return { severity: seriousIf(isGrave), consequence: `When the servers lose each other, both ${harm}.` };
+}
+
+/** Returns the nodes that no other one can fence, although the cluster relies on it. */
+export function unfenceable(configuration: Configuration): string[] {
+  const { cib, haCf = [] } = configuration;
+  const nodes = membersNamed(configuration).flatMap(({ name }) => (isMadeUp(name) ? [] : name));
+  if (cib !== undefined)
+    return nodes.length < 2 || watchdogWaitOf(configuration) !== undefined
+      ? []
+      : nodes.filter((node) => devicesAgainst(configuration, node, nodes).length === 0);
+  const users = haCf.flatMap(({ name, value }) => {
+    const [from = '', type = ''] = (name === 'stonith' ? `* ${value}` : value).toLowerCase().split(' ');
+    return /^stonith(?:_host)?$/.test(name) && !isMakeshift(type) ? from : [];
+  });
+  return nodes.filter(
+    (node) =>
+      !users.includes('*') && !nodes.some((other) => other !== node && users.includes(other.toLowerCase())),
+  );
+}
+
+export const noFencing: Rule = (configuration, { rehearsals }) => {
+  const { cib, haCf } = configuration;
+  const { severity, consequence } = splitBrainOf(configuration);
+  const split = (at: Place, message: string, remedy: string, more?: { set: string[] }): Finding[] => [
+    finding('no-fencing', severity, at, { message, consequence, remedy, ...more }),
+  ];
+  const [data] = resourcesOf(configuration).filter((each) => kindOf(each) === 'drbd' || deviceOf(each));
+  const replaceIt = 'Use Pacemaker with a fence device, or accept the risk in lab.yaml.';
+  if (managerOf(configuration) === 'keepalived')
+    return data ? split(data.at, `keepalived moves ${data.id} without fencing.`, replaceIt) : [];
+  const about = unfenceable(configuration);
+  const unfenced = `No real device can fence ${about.join(' and ')}.`;
+  const realDevice =
+    'Give each server a device that works while the server hangs, such as IPMI, and name the server as the cluster does.';
+  if (cib === undefined) {
+    const [[node], device] = [wordsOf(haCf, 'node'), optionOf(haCf, 'stonith', 'stonith_host')];
+    if (node === undefined || startsPacemaker(haCf) || about.length === 0) return [];
+    const addOne =
+      'Add stonith_host for each server. Until then, send heartbeats over two independent paths.';
+    return device === undefined
+      ? split(node.at, 'heartbeat has no fence device.', addOne)
+      : split(device.at, unfenced, realDevice);
+  }
+  const enabled = propertyOf(cib.properties, 'fencing-enabled');
+  const remedy = `Configure a fence device for each server, and set ${enabled?.name ?? 'stonith-enabled'}=true.`;
+  const at = enabled?.at ?? { file: cib.source.file, line: 1 };
+  if (enabled !== undefined && isOff(enabled.value))
+    return split(at, `Fencing is off (${enabled.name}=${enabled.value}).`, remedy, {
+      set: [`property.${enabled.name}=true`],
+    });
+  const [device] = resourcesOf(configuration, 'fence');
+  const stuck = (words: Parameters<typeof finding>[3]): Finding[] => [
+    finding('no-fencing', seriousIf(!cib.isPartial), device?.at ?? at, words),
+  ];
+  // 'pcs resource config' never shows them.
+  if (device === undefined && cib.source.kind === 'pcs-config' && cib.isPartial) return [];
+  if (device === undefined && watchdogWaitOf(configuration) === undefined)
+    return stuck({
+      message: 'Fencing is on, but there is no fence device.',
+      consequence: 'If this is the whole configuration, Pacemaker starts no resource.',
+      remedy,
+    });
+  const waits = 'When it fails, the others wait for its fencing, and nothing takes over.';
+  if (about.length > 0) return stuck({ message: unfenced, consequence: waits, remedy: realDevice, about });
+  const spared = rehearsals?.each.find(
+    ({ isFenced, loss }) => !isFenced && loss.some(({ resource }) => !resource.agent.startsWith('stonith:')),
+  );
+  if (spared === undefined) return [];
+  const message = `Pacemaker would take over from ${spared.node} without fencing it.`;
+  return split(at, message, 'Look for a rule that switches fencing off.');
+};
+
+const fences = (configuration: Configuration): boolean =>
+  configuration.cib !== undefined && !isFencingOff(configuration);
+
+/** A management controller switches only its own server. Only a warning, because people replace addresses before they share files. */
+export const sameController: Rule = (configuration) => {
+  const nodes = fences(configuration) ? membersNamed(configuration).map(({ name }) => name) : [];
+  const owners = new Map<string, string>();
+  return nodes.flatMap((node) =>
+    devicesAgainst(configuration, node, nodes)
+      .filter(({ type }) => /^(?:fence_(?:ipmilan(?:plus)?|ilo\d?|idrac|imm)|external\/ipmi)$/.test(type))
+      .flatMap(({ params }) => {
+        const address = optionOf(params, 'ip', 'ipaddr');
+        const aim = valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname');
+        if (address === undefined || aim === undefined || [address.value, aim].some(isMadeUp)) return [];
+        const controller = [address.value, valueOf(params, 'ipport'), valueOf(params, 'target')].join();
+        const owner = owners.get(controller) ?? node;
+        owners.set(controller, owner);
+        if (owner === node) return [];
+        return finding('no-fencing', 'warning', address.at, {
+          message: `${owner} and ${node} are both fenced through the controller at ${address.value}.`,
+          consequence:
+            'Unless the address is made up, it belongs to one of them. When the other one fails, the wrong server is switched off.',
+          remedy: 'Give each device the address of its own server.',
+          isLostInTwin: true,
+        });
+      }),
+  );
+};
+
+export const skipsFencing: Rule = (configuration) =>
+  [
+    ...(configuration.cib?.properties ?? []).filter(
+      ({ name, value }) => name === 'startup-fencing' && !isOn(value),
+    ),
+    ...resourcesOf(configuration, 'drbd', 'volumes', 'filesystem', 'lun')
+      .flatMap((each) => metaOf(configuration, each, 'requires') ?? [])
+      .filter(({ value }) => value === 'quorum' || value === 'nothing'),
+  ]
+    .filter(() => fences(configuration))
+    .map(({ name, value, at }) =>
+      finding('no-fencing', 'warning', at, {
+        message: `With ${name}=${value}, Pacemaker can use the data before a missing server is fenced.`,
+        consequence: 'If that server still runs, both write, unless DRBD or the disk prevents it.',
+        remedy: `Remove ${name}.`,
+      }),
+    );
+
+export const fenceRace: Rule = (configuration) => {
+  const [devices, { cib }] = [resourcesOf(configuration, 'fence'), configuration];
+  const real = devices.filter(({ type }) => !isMakeshift(type));
+  // One device may serve both. A reservation of a disk has only one winner.
+  const [shared] =
+    unfenceable(configuration).length > 0 ? [] : real.filter(({ type }) => !/scsi|mpath/.test(type));
+  const second = real[1] ?? shared;
+  const bothAct = isOn(valueOf(configuration.corosync?.options, 'quorum.two_node'));
+  const hasDelay = [...devices.flatMap(({ params }) => params), ...(cib?.properties ?? [])].some(
+    ({ name, value }) =>
+      /^(?:delay|pcmk_delay_\w+|priority-fencing-delay)$/.test(name) && /[1-9]/.test(value),
+  );
+  if (second === undefined || !bothAct || hasDelay || !fences(configuration) || quorumDeviceOf(configuration))
+    return [];
+  const delay = real.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
+  return [
+    finding('fence-race', 'warning', second.at, {
+      message: 'Each server fences the other without a delay.',
+      consequence: 'When they lose each other, both can be switched off at once.',
+      remedy: `Set ${delay} on one device, or priority-fencing-delay.`,
+      set: [`${second.id}.${delay}=5s`],
+    }),
+  ];
+};
+
+export const fenceDelayEatsTimeout: Rule = (configuration) => {
+  const properties = configuration.cib?.properties ?? [];
+  if (!fences(configuration)) return [];
+  const isKnown = valueOf(versionsOf(configuration), 'Pacemaker') !== undefined;
+  const isFixed = (release: string): boolean => isKnown && !isOlderThan(configuration, 'Pacemaker', release);
+  const nodes = membersNamed(configuration).map(({ name }) => name);
+  return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
+    const own = optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout');
+    const timeout = own ?? propertyOf(properties, 'fencing-timeout');
+    const seconds = secondsOf(timeout?.value ?? '60');
+    // Pacemaker waits a fifth longer for the whole operation than for the agent.
+    const delays = [
+      { option: optionOf(params, 'delay'), most: seconds, before: '' },
+      { option: type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined, most: seconds, before: '' },
+      {
+        option: isFixed('2.1.6') ? undefined : optionOf(properties, 'priority-fencing-delay'),
+        most: 1.2 * seconds,
+        before: ' before Pacemaker 2.1.6',
+      },
+    ];
+    return delays.flatMap(({ option, most, before }) =>
+      option !== undefined && secondsOf(option.value) >= most
+        ? finding('fence-delay-eats-timeout', 'serious', option.at, {
+            message: `${option.name}=${option.value} counts towards the fencing timeout of ${seconds} s${before}.`,
+            consequence: 'Fencing times out before it is done, and nothing takes over.',
+            remedy: `Make ${timeout?.name ?? 'stonith-timeout'} longer than the delay and the device together.`,
+            about: nodes.filter((node) =>
+              devicesAgainst(configuration, node, nodes).some((each) => each.id === id),
+            ),
+            set: [
+              `${own ? id : 'property'}.${timeout?.name ?? 'stonith-timeout'}=${secondsOf(option.value) + 60}s`,
+            ],
+          })
+        : [],
+    );
+  });
+};

@@ -1,0 +1,54 @@
+import type { Configuration } from '../cluster.ts';
+import { withoutMadeUp } from '../input/placeholders.ts';
+import type { Place } from '../source.ts';
+import type { Answers } from './ask/answers.ts';
+import type { FindingId } from './catalogue.ts';
+
+/**
+ * `serious`: nothing runs, nothing takes over, or writes are lost, whatever the manager. If that depends on something that the files do not
+ * show, the finding names it, and is less severe. `warning`: clients or operators will notice. `note`: good to know.
+ */
+export const severities = ['serious', 'warning', 'note'] as const;
+
+export const seriousIf = (isSure = false): Finding['severity'] => (isSure ? 'serious' : 'warning');
+
+export interface Finding extends Place {
+  id: FindingId;
+  severity: (typeof severities)[number];
+  message: string;
+  consequence: string;
+  remedy: string;
+  /** Shows the consequence in the twin. */
+  command?: string;
+  /** The twin leaves out the cause, so it would pass. This is not printed. */
+  isLostInTwin?: boolean;
+  /** The servers, resources or values that a run must show to confirm it. This is not printed. */
+  about?: string[];
+  /** The remedy as arguments of `--set` for the twin, the decisive one first. This is not printed. */
+  set?: string[];
+  /** The reason that lab.yaml gives. Such a finding does not count for the exit code. */
+  accepted?: string;
+}
+
+export type Rule = (configuration: Configuration, answers: Answers) => Finding[];
+
+export function finding(
+  id: FindingId,
+  severity: Finding['severity'],
+  { file, line }: Place,
+  words: Pick<Finding, 'message' | 'consequence' | 'remedy' | 'isLostInTwin' | 'about' | 'set'>,
+): Finding {
+  const [message, remedy] = [withoutMadeUp(words.message), withoutMadeUp(words.remedy)];
+  return { id, severity, file, line, ...words, message, remedy };
+}
+
+/** Tells whether the cluster does not start at all with it. */
+export function keepsFromStarting({ id, severity, consequence }: Finding): boolean {
+  const fatal = ['unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
+  return severity === 'serious' && (fatal.includes(id) || consequence === 'It does not start.');
+}
+
+/** Tells whether it says that something could not be checked. */
+export function isGap({ id }: Finding): boolean {
+  return id === 'not-checked' || id === 'placeholder';
+}

@@ -1,0 +1,46 @@
+import { weightedChecks } from '../formats/keepalived.ts';
+import { managerOf, resourcesOf } from '../resources.ts';
+import { optionOf, valueOf } from '../source.ts';
+import { finding, type Rule } from './finding.ts';
+
+export const forcedPromotion: Rule = (configuration) =>
+  resourcesOf(configuration, 'drbd')
+    .filter(({ agent, params }) => agent.startsWith('script:') && valueOf(params, 'force') !== undefined)
+    .map(({ id, at }) =>
+      finding('forced-promotion', 'serious', at, {
+        message: `${id} is promoted by force, without fencing.`,
+        consequence: 'A replica with old or half-copied data becomes active too.',
+        remedy: 'Remove --force, and try again for a while if DRBD refuses.',
+      }),
+    );
+
+/** A check with a weight only changes the priority, which a standby with nopreempt ignores. Some checks stop keepalived themselves. */
+export const weightWithoutPreemption: Rule = ({ keepalived }) =>
+  (keepalived?.instances ?? [])
+    .filter(({ options }) => optionOf(options, 'nopreempt') && valueOf(options, 'state') !== 'MASTER')
+    .flatMap(({ options }) => weightedChecks(keepalived, options))
+    .filter(({ text }) => !/(?:stop|kill).*keepalived|keepalived +stop/.test(text))
+    .map(({ name, isMissing, at }) =>
+      finding('no-takeover', isMissing ? 'warning' : 'serious', at, {
+        message: `The check ${name} has a weight, so it only changes the priority, and nopreempt ignores that.`,
+        consequence: 'When the check fails, nothing takes over.',
+        remedy: 'Remove the weight, so that the server gives up the address.',
+        isLostInTwin: true,
+      }),
+    );
+
+export const stopKeepsDisk: Rule = (configuration) => {
+  const { keepalived } = configuration;
+  const [disk] = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : [];
+  if (disk === undefined || keepalived?.lines.some(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text)))
+    return [];
+  const { at } = optionOf(keepalived?.instances[0]?.options, 'notify_stop') ?? disk;
+  return [
+    finding('stop-keeps-disk', 'warning', at, {
+      message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,
+      consequence:
+        'Unless its unit has KillMode=process, systemd kills a notify script. The other server then gets the address, but not the disk.',
+      remedy: 'Demote it in a shutdown_script of global_defs.',
+    }),
+  ];
+};

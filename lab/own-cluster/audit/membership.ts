@@ -1,0 +1,95 @@
+import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
+import { isMadeUp } from '../input/placeholders.ts';
+import { corosyncNodes, isAmong, isSameNode, membersNamed, shortName } from '../nodes.ts';
+import { optionOf, placeText, startOf } from '../source.ts';
+import { drbdVersionsOf } from '../versions.ts';
+import { finding, seriousIf, type Rule } from './finding.ts';
+
+export const unknownNode: Rule = (configuration) => {
+  const { haCf, haresources = [], drbd, cib, corosync, sources } = configuration;
+  const nodes = wordsOf(haCf, 'node').map(({ value }) => value.toLowerCase());
+  const members = membersNamed(configuration);
+  if ([...members.map(({ name }) => name), ...haresources.map(({ node }) => node)].some(isMadeUp)) return [];
+  const ofCorosync = corosyncNodes(corosync).map(({ name }) => name);
+  const replicas = (drbd?.resources ?? []).flatMap(({ hosts }) => hosts);
+  const own = sources.find(({ kind }) => kind === 'hostname');
+  const hostName = own?.text.replace(/#.*/g, '').trim() ?? '';
+  // DRBD 9 ignores capitals, and a domain that only one of the names has.
+  const plain = (name: string, other: string) => (other.includes('.') ? name.toLowerCase() : shortName(name));
+  const fitsIn9 = replicas.some(({ name }) => plain(name, hostName) === plain(hostName, name));
+  const isSpared = fitsIn9 && drbdVersionsOf(configuration).includes('9');
+  const ofDrbd = isSpared && !drbdVersionsOf(configuration).includes('8.4') ? [] : replicas;
+  const hasHostNames = haCf !== undefined || replicas.some((host) => isAmong(members, host));
+  const remedy = 'Use the names that uname -n prints, in all files.';
+  return [
+    ...(nodes.length === 0 || startsPacemaker(haCf) ? [] : haresources)
+      .filter(({ node }) => !nodes.includes(node.toLowerCase()))
+      .map(({ node, at }) =>
+        finding('unknown-node', 'serious', at, {
+          message: `haresources names ${node}, but the nodes of ha.cf are ${nodes.join(' and ')}.`,
+          consequence: 'heartbeat reports a bad node name and does not start.',
+          remedy,
+        }),
+      ),
+    ...(ofCorosync.length < 2 ? [] : (cib?.nodes ?? []))
+      .filter(({ name }) => !ofCorosync.some((each) => isSameNode(each, name)))
+      .map(({ name, at }, _, unknown) =>
+        // A node that has left for good may still be listed.
+        finding('unknown-node', unknown.length === cib?.nodes.length ? 'serious' : 'warning', at, {
+          message: `Pacemaker has the node ${name}, but Corosync has only ${ofCorosync.join(' and ')}.`,
+          consequence:
+            'This node never joins, and the constraints and fence devices that name it have no effect.',
+          remedy,
+        }),
+      ),
+    // A third host of DRBD may be a tiebreaker outside of the cluster.
+    ...(members.length === 0 ? [] : (drbd?.resources ?? []))
+      .flatMap(({ hosts }) => (hosts.length === 2 ? hosts : []))
+      .filter((host) => host.name !== '' && !isMadeUp(host.name) && !isAmong(members, host))
+      .map(({ name, at }) =>
+        // The nodes of Corosync need not have their host names.
+        finding('unknown-node', seriousIf(hasHostNames), at, {
+          message: `DRBD replicates to ${name}, but the cluster has only ${members.map((each) => each.name).join(' and ')}.`,
+          consequence:
+            'Unless that is another name of the same machine, the service cannot move to this replica.',
+          remedy,
+        }),
+      ),
+    ...[
+      { program: 'heartbeat', names: nodes, own: hostName.toLowerCase(), isSure: true },
+      { program: 'DRBD', names: ofDrbd.map(({ name }) => name), own: hostName, isSure: !isSpared },
+    ]
+      .filter(({ names, own: name }) => !names.includes(name) && names.some((each) => isSameNode(each, name)))
+      .map(({ program, names, isSure }) =>
+        finding('unknown-node', seriousIf(isSure), startOf(own?.file), {
+          message: `The host name is ${hostName}, but ${program} knows only ${[...new Set(names)].join(' and ')}.`,
+          consequence: `${isSure ? '' : 'Unless it has version 9, '}${program} does not find this server in its file, and does not start.`,
+          remedy,
+        }),
+      ),
+  ];
+};
+
+export const ignoredFile: Rule = ({ haCf, haresources, cib, drbd, sources }) => {
+  const crm = startsPacemaker(haCf) ? optionOf(haCf, 'crm', 'pacemaker') : undefined;
+  const why = crm === undefined ? cib?.source.file : `${crm.name} ${crm.value}, ${placeText(crm.at)}`;
+  const included = [...(drbd?.files.values() ?? [])];
+  return [
+    ...(why === undefined ? [] : (haresources ?? []).slice(0, 1)).map(({ at }) =>
+      finding('ignored-file', cib === undefined ? 'serious' : 'warning', at, {
+        message: `haresources is ignored, because Pacemaker manages the resources (${why ?? ''}).`,
+        consequence: 'Nothing in this file is started.',
+        remedy: 'Move its resources to Pacemaker and delete it, or turn crm off in ha.cf.',
+      }),
+    ),
+    ...sources
+      .filter((source) => source.kind === 'drbd' && !included.includes(source))
+      .map(({ file }) =>
+        finding('ignored-file', 'warning', startOf(file), {
+          message: 'drbd.conf does not include this file.',
+          consequence: 'Its options have no effect.',
+          remedy: 'Include it or delete it.',
+        }),
+      ),
+  ];
+};

@@ -1,0 +1,142 @@
+import type { Configuration, Resource } from '../cluster.ts';
+import {
+  isBelow,
+  isCloned,
+  isPromotable,
+  kindOf,
+  minorOf,
+  resourcesOf,
+  serviceKinds,
+  type ResourceKind,
+} from '../resources.ts';
+import { valueOf } from '../source.ts';
+
+/** A resource only works where one of these runs. */
+export interface Need {
+  anyOf: Resource[];
+  /** Its parameters show that; otherwise it is only likely. */
+  isSure: boolean;
+}
+
+/** Where services keep their data, unless a parameter says otherwise. */
+const usualFolders: Partial<Record<ResourceKind, string[]>> = {
+  nfs: ['/var/lib/nfs'],
+  mariadb: ['/var/lib/mysql'],
+  postgresql: ['/var/lib/pgsql/data', '/var/lib/postgresql'],
+  apache: ['/var/www/html'],
+};
+
+/** Tells whether it provides a disk or a file system whose path its parameters do not show. */
+export function isUnknownStorage({ type }: Resource): boolean {
+  return /^(?:zfs|Raid1|mdraid|crypt|iscsi|rbd|.*\.mount)$/i.test(type);
+}
+
+/** Agents for networks, locks, monitoring and notices, and the part of an iSCSI target that has no disk. */
+export const withoutData =
+  /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
+
+/** Tells whether it may take writes. A web server only does so on a file system, which is a resource of its own. */
+export function mayKeepData(resource: Resource): boolean {
+  return (
+    !['address', 'ping', 'fence', 'apache', 'nginx'].includes(kindOf(resource)) &&
+    !withoutData.test(resource.type)
+  );
+}
+
+/** Returns the services with roles, and the databases without any storage of the cluster. They have to replicate their data themselves. */
+export function selfReplicating(configuration: Configuration): Resource[] {
+  const all = resourcesOf(configuration).filter((each) => kindOf(each) !== 'drbd' && mayKeepData(each));
+  const hasStorage = all.some((each) => kindOf(each) === 'filesystem' || isUnknownStorage(each));
+  const database = /^(?:mysqld?|mariadb|galera|pgsql|postgres|patroni|redis|mongo)/;
+  return all.filter((each) => isPromotable(each) || (!hasStorage && database.test(each.type)));
+}
+
+/** A volume group may have a name such as drbdvg. */
+export function isDrbdDevice(path = ''): boolean {
+  return /^\/dev\/drbd(?:[\d_][^/]*$|\/by-)/.test(path);
+}
+
+/** Returns the device that a file system or a LUN is on. */
+export function deviceOf(resource: Resource): string | undefined {
+  return ['filesystem', 'lun'].includes(kindOf(resource))
+    ? valueOf(resource.params, 'device', 'path')
+    : undefined;
+}
+
+/** Returns the name of the resource of DRBD that has this device, as far as the files tell. */
+export function replicatedName(configuration: Configuration, device = ''): string | undefined {
+  const minor = minorOf(configuration, device);
+  const owner = configuration.drbd?.resources.find(({ hosts }) =>
+    hosts[0]?.volumes.some((each) => each.minor === minor),
+  );
+  return owner?.name ?? /^\/dev\/drbd\/by-res\/([^/]+)/.exec(device)?.[1];
+}
+
+/** Returns what each resource needs for its data. It follows from their parameters, not from any constraint. */
+export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
+  const all = resourcesOf(configuration);
+  const [disks = [], groups = [], mounts = []] = (['drbd', 'volumes', 'filesystem'] as const).map((kind) =>
+    resourcesOf(configuration, kind),
+  );
+  const directory = ({ params }: Resource): string => valueOf(params, 'directory') ?? '/';
+  const disksUnder = (device = ''): Resource[] => {
+    const name = replicatedName(configuration, device);
+    // drbddisk without an argument promotes all.
+    return disks.filter(({ params }) =>
+      name === undefined
+        ? isDrbdDevice(device)
+        : [name, 'all'].includes(valueOf(params, 'drbd_resource') ?? 'all'),
+    );
+  };
+  const groupsUnder = (device = ''): Resource[] =>
+    groups.filter(({ params }) => {
+      const name = valueOf(params, 'volgrpname', 'vgname') ?? '';
+      return (
+        device.startsWith(`/dev/${name}/`) || device.startsWith(`/dev/mapper/${name.replaceAll('-', '--')}-`)
+      );
+    });
+  const used = new Set(
+    all.map(deviceOf).flatMap((device) => [...disksUnder(device), ...groupsUnder(device)]),
+  );
+  const spare = disks.filter((each) => !used.has(each));
+  const needs = (resource: Resource): Need[] => {
+    const [kind, device] = [kindOf(resource), deviceOf(resource)];
+    if (
+      kind === 'drbd' ||
+      kind === 'fence' ||
+      isPromotable(resource) ||
+      (isCloned(resource) && device === undefined)
+    )
+      return [];
+    const paths = [
+      ...resource.params.flatMap(({ value }) => (value.startsWith('/') ? value : [])),
+      ...(resource.params.length > 0 ? [] : (usualFolders[kind] ?? [])),
+      ...(kind === 'nfs' ? configuration.exports.map((each) => each.directory) : []),
+    ];
+    const above = mounts.filter(
+      (each) =>
+        directory(each) !== '/' &&
+        !(kind === 'filesystem' && directory(each) === directory(resource)) &&
+        paths.some((path) => isBelow(path, directory(each))),
+    );
+    const sure = [
+      disksUnder(device),
+      groupsUnder(device),
+      kind === 'volumes' && used.has(resource) ? spare : [],
+      ...[...new Set(above.map(directory))].map((folder) =>
+        above.filter((each) => directory(each) === folder),
+      ),
+    ].filter(({ length }) => length > 0);
+    if (sure.length > 0) return sure.map((anyOf) => ({ anyOf, isSure: true }));
+    const likely =
+      device === undefined
+        ? serviceKinds.includes(kind) && kind !== 'export' && kind !== 'target'
+          ? mounts.filter((each) => !isCloned(each))
+          : []
+        : /^(?:\/dev\/|-[LU]|LABEL|UUID)/.test(device)
+          ? spare
+          : [];
+    return likely.length === 0 ? [] : [{ anyOf: likely, isSure: false }];
+  };
+  return new Map(all.map((each) => [each, needs(each)]));
+}

@@ -1,0 +1,156 @@
+import type { Configuration, Resource } from '../cluster.ts';
+import { isBelow, isCloned, kindOf, movingWith, resourcesOf } from '../resources.ts';
+import { isOn, optionOf, valueOf } from '../source.ts';
+import { finding, type Rule } from './finding.ts';
+import { certainly, startsOf } from './placement.ts';
+
+export const waitsForLease: Rule = (configuration) => {
+  const args = resourcesOf(configuration, 'nfs').map(({ params }) => valueOf(params, 'nfsd_args') ?? '');
+  const lease = Number(
+    /(?:-L|--lease-time)[ =]*(\d+)/.exec(args.join(' '))?.[1] ??
+      valueOf(configuration.nfsConf, 'nfsd.lease-time') ??
+      90,
+  );
+  const waiting = resourcesOf(configuration, 'export').flatMap(({ id, params }) => {
+    const option = optionOf(params, 'wait_for_leasetime_on_stop');
+    return option !== undefined && isOn(option.value) ? [{ id, at: option.at }] : [];
+  });
+  const total = waiting.length > 1 ? `, up to ${waiting.length * lease} s for all ${waiting.length}` : '';
+  return waiting.map(({ id, at }) =>
+    finding('waits-for-lease', 'warning', at, {
+      message: `${id} waits for the NFSv4 lease when it stops.`,
+      consequence: `A planned move takes ${lease} s longer for each such export${total}. With a shorter stop timeout, the stop fails.`,
+      remedy: 'Let the NFS server move with its state, and remove wait_for_leasetime_on_stop.',
+      about: [id],
+      set: [`${id}.wait_for_leasetime_on_stop=false`],
+    }),
+  );
+};
+
+export const stateStaysBehind: Rule = (configuration) => {
+  const consequence = 'The other server does not know the clients, so they lose their locks at a failover.';
+  const ganesha = resourcesOf(configuration).filter(({ type }) => /^nfs-ganesha|^ganesha-nfs/.test(type));
+  return [
+    ...resourcesOf(configuration, 'nfs')
+      .filter(
+        (server) =>
+          isCloned(server) || !movesState(configuration, valueOf(server.params, 'nfs_shared_infodir')),
+      )
+      .map((server) =>
+        finding('state-stays-behind', 'warning', server.at, {
+          message: isCloned(server)
+            ? `${server.id} runs on both servers, and each keeps its own NFS state.`
+            : `These files do not put the NFS state of ${server.id} on the replicated disk.`,
+          consequence,
+          remedy:
+            configuration.cib === undefined
+              ? 'Link /var/lib/nfs to a folder on the replicated disk. If it is such a link, add it to these files.'
+              : 'Start ocf:heartbeat:nfsserver after the file system, with nfs_shared_infodir on it.',
+          set: sharedState(configuration, server),
+        }),
+      ),
+    ...(movesState(configuration, undefined) ? [] : ganesha).map(({ id, at }) =>
+      finding('state-stays-behind', 'warning', at, {
+        message: `These files do not share the recovery state of NFS-Ganesha (${id}); lab does not read ganesha.conf.`,
+        consequence,
+        remedy: 'Keep /var/lib/nfs/ganesha on shared storage, or use a shared RecoveryBackend.',
+      }),
+    ),
+  ];
+};
+
+/** Only a note, because the files do not show the version of the clients, and may lack a drop-in of systemd that sets the scope. */
+export const serverScope: Rule = (configuration) =>
+  resourcesOf(configuration, 'nfs')
+    .filter(
+      ({ params }) =>
+        configuration.cib !== undefined &&
+        !configuration.sources.some(
+          ({ file, text }) => file.includes('nfs-server.service.d/') && /unshare|--scope/.test(text),
+        ) &&
+        movesState(configuration, valueOf(params, 'nfs_shared_infodir')) &&
+        (valueOf(params, 'nfs_server_scope') ?? valueOf(configuration.nfsConf, 'nfsd.scope')) === undefined &&
+        isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y'),
+    )
+    .map(({ id, agent, at }) =>
+      finding('server-scope', 'note', at, {
+        message: `${id} has no scope of its own, so each server reports its own host name as the scope.`,
+        consequence:
+          'Clients with NFSv4.1 or later then lose their locks at a failover, although the NFS state moves.',
+        remedy:
+          'Set nfs_server_scope, or scope in [nfsd] of nfs.conf, to any one name, unless nfs-server.service does that already.',
+        set: agent.startsWith('ocf:') ? [`${id}.nfs_server_scope=nfs`] : [],
+      }),
+    );
+
+/** Returns the settings that put the state of an NFS server on its file system, if its agent can do that. */
+function sharedState(configuration: Configuration, server: Resource): string[] {
+  const { id, agent, params } = server;
+  const mount = movingWith(configuration, server).find((each) => kindOf(each) === 'filesystem');
+  if (!mount || isCloned(server) || !agent.startsWith('ocf:') || optionOf(params, 'nfs_shared_infodir'))
+    return [];
+  return [
+    `${id}.nfs_shared_infodir=${valueOf(mount.params, 'directory') ?? ''}/nfsinfo`,
+    `${id}.nfs_server_scope=nfs`,
+  ];
+}
+
+function movesState(configuration: Configuration, infoFolder: string | undefined): boolean {
+  const mounts = resourcesOf(configuration, 'filesystem').map(({ params }) => valueOf(params, 'directory'));
+  const chosen = [
+    infoFolder,
+    configuration.sources.find(({ kind }) => kind === 'nfs-state')?.text,
+    ...resourcesOf(configuration).flatMap(({ type, params }) =>
+      type === 'symlink' && isBelow(valueOf(params, 'link') ?? '/', '/var/lib/nfs')
+        ? valueOf(params, 'target')
+        : [],
+    ),
+    valueOf(configuration.nfsConf, 'nfsdcld.storagedir', 'statd.state-directory-path'),
+  ].flatMap((folder) => folder ?? []);
+  // An excerpt without its file system does not show where the folder is.
+  if (mounts.length === 0) return chosen.some((folder) => !isBelow(folder, '/var/lib/nfs'));
+  return [...chosen, '/var/lib/nfs'].some((folder) => mounts.some((mount) => isBelow(folder, mount)));
+}
+
+/** Only the agent exportfs adds exports while the server runs. Those of /etc/exports are there before it answers. */
+export const addressBeforeExport: Rule = (configuration, answers) => {
+  const start =
+    startsOf(configuration, answers).find((each) =>
+      each.some(({ resource }) => kindOf(resource) === 'export'),
+    ) ?? [];
+  const waits = new Map(start.map(({ resource, waitsFor }) => [resource, waitsFor]));
+  const isFor = (action: string, { params }: Resource): boolean =>
+    valueOf(params, 'action') === action &&
+    (valueOf(params, 'portno') ?? '').split(',').some((range) => {
+      const [low = NaN, high = low] = range.replace(/^nfs$/, '2049').split(/[:-]/).map(Number);
+      return low <= 2049 && high >= 2049;
+    });
+  const services = new Set(
+    resourcesOf(configuration, 'export').map((each) => movingWith(configuration, each)),
+  );
+  return [...services].flatMap((group) => {
+    const [addresses = [], exports = [], gates = []] = (['address', 'export', 'portblock'] as const).map(
+      (kind) => group.filter((each) => kindOf(each) === kind && waits.has(each)),
+    );
+    const lateFor = (opener: Resource): Resource | undefined =>
+      exports.find((each) => waits.get(opener)?.has(each) !== true);
+    if (
+      gates.some((each) => isFor('block', each)) &&
+      gates.some((each) => isFor('unblock', each) && lateFor(each) === undefined)
+    )
+      return [];
+    // If one address waits, NFS probably does not use the others.
+    const hasSafeOne = addresses.some((each) => lateFor(each) === undefined);
+    return addresses.flatMap((address) => {
+      const late = lateFor(address);
+      if (late === undefined) return [];
+      const severity = hasSafeOne ? 'note' : certainly(configuration, answers);
+      return finding('address-before-export', severity, (address.parents[0] ?? address).at, {
+        message: `The address ${address.id} can start before the export ${late.id}, and stop after it.`,
+        consequence: `${hasSafeOne ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
+        remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is there.',
+        about: exports.map(({ id }) => id),
+      });
+    });
+  });
+};

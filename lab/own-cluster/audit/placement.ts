@@ -1,0 +1,143 @@
+import type { Configuration, Resource } from '../cluster.ts';
+import { isCloned, isPromotable, kindOf, movingWith, serviceKinds } from '../resources.ts';
+import { valueOf } from '../source.ts';
+import { listed } from '../../util/counted.ts';
+import type { Answers } from './ask/answers.ts';
+import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
+import { finding, type Finding, type Rule } from './finding.ts';
+import { isUnknownStorage, needsOf, withoutData } from './needs.ts';
+
+/** Returns the ways in which the manager may start the whole cluster. */
+export function startsOf(configuration: Configuration, { rehearsals }: Answers): Activation[][] {
+  return configuration.cib === undefined
+    ? [activationsIn(configuration, startOfLines(configuration))]
+    : [...(rehearsals?.each ?? []).map(({ start }) => start), ...(rehearsals?.mixed ?? [])];
+}
+
+/** What follows from the absence of a constraint is only certain if all of them were read and simulated. */
+export function certainly({ cib }: Configuration, { rehearsals }: Answers): Finding['severity'] {
+  return cib?.isPartial === true || rehearsals?.doubt !== undefined ? 'warning' : 'serious';
+}
+
+export const wholeOf = ({ id, parents }: Resource): string => parents.at(-1)?.id ?? id;
+
+export const notTiedToData: Rule = (configuration, answers) => {
+  const needs = needsOf(configuration);
+  const faults = startsOf(configuration, answers).flatMap((start) =>
+    start.flatMap(({ resource, node, waitsFor }) =>
+      (needs.get(resource) ?? []).flatMap(({ anyOf, isSure }) => {
+        const here = anyOf.filter((data) =>
+          start.some((each) => each.resource === data && each.node === node),
+        );
+        return here.some((data) => waitsFor.has(data))
+          ? []
+          : { resource, node, anyOf, isSure, isApart: here.length === 0 };
+      }),
+    ),
+  );
+  // One finding for each group, about its worst fault.
+  const worst = new Map(
+    faults
+      .toReversed()
+      .sort((a, b) => Number(a.isSure) - Number(b.isSure) || Number(a.isApart) - Number(b.isApart))
+      .map((each) => [wholeOf(each.resource), each]),
+  );
+  return [...worst.values()].flatMap(({ resource, node, anyOf, isSure, isApart }) => {
+    const [data] = anyOf;
+    // The finding never-promoted says why.
+    if (
+      data === undefined ||
+      (kindOf(data) === 'drbd' && data.agent.startsWith('ocf:') && !isPromotable(data))
+    )
+      return [];
+    const [names, state] = [
+      listed(anyOf.map(({ id }) => id)),
+      kindOf(data) === 'drbd' ? 'promoted' : 'started',
+    ];
+    const leader = isPromotable(data) ? `the promoted role of ${wholeOf(data)}` : data.id;
+    return finding('not-tied-to-data', isSure ? certainly(configuration, answers) : 'warning', resource.at, {
+      message: isApart
+        ? `${resource.id} can start on ${node} while ${names} is not ${state} there.`
+        : `${resource.id} does not wait until ${names} is ${state}.`,
+      consequence: `${isSure ? 'Its' : 'Unless its data is elsewhere, its'} start can fail${kindOf(data) === 'filesystem' ? ', or it writes to the local disk instead' : ', and the service stays down'}.`,
+      remedy:
+        configuration.cib === undefined
+          ? `Start it after ${data.id}, in the same line or script.`
+          : `Colocate it with ${leader} with the score INFINITY, and order it after the ${isPromotable(data) ? 'promotion' : 'start'} of that.`,
+      about: ['drbd', 'filesystem'].includes(kindOf(data)) && !isPromotable(resource) ? [resource.id] : [],
+    });
+  });
+};
+
+/** If nothing shows which data a resource needs, it has to wait for some. Otherwise only its owner can tell. */
+export const unknownNeeds: Rule = (configuration, answers) => {
+  const needs = needsOf(configuration);
+  const all = [...needs.keys()];
+  const used = new Set([...needs.values()].flat().flatMap(({ anyOf }) => anyOf));
+  const mounts = all.filter((each) => kindOf(each) === 'filesystem');
+  const disks = all.filter((each) => ['drbd', 'volumes'].includes(kindOf(each)));
+  const unknown = all.filter(isUnknownStorage);
+  const forServices = [
+    ...mounts,
+    ...(unknown.length > 0 ? unknown : disks.filter((each) => !used.has(each))),
+  ];
+  const mayHaveData = (each: Resource): boolean =>
+    needs.get(each)?.length === 0 &&
+    !isCloned(each) &&
+    !isPromotable(each) &&
+    !withoutData.test(each.type) &&
+    ['other', ...serviceKinds].includes(kindOf(each)) &&
+    // The finding not-replicated has such exports.
+    (kindOf(each) !== 'export' || mounts.length === 0);
+  const loose = startsOf(configuration, answers).flatMap((start) =>
+    start.flatMap(({ resource, node, waitsFor }) => {
+      if (!mayHaveData(resource)) return [];
+      const data = isUnknownStorage(resource) ? disks.filter((each) => kindOf(each) === 'drbd') : forServices;
+      const started = start.filter((each) => data.includes(each.resource));
+      const isTied = started.some((each) => each.node === node && waitsFor.has(each.resource));
+      return isTied || started.length === 0 ? [] : { resource, data };
+    }),
+  );
+  return [...new Map(loose.toReversed().map((each) => [wholeOf(each.resource), each])).values()].map(
+    ({ resource, data }) =>
+      finding('not-checked', 'warning', resource.at, {
+        message: `${resource.id} can start without ${listed(data.map(({ id }) => id))}, and lab does not know where ${resource.type} keeps its data.`,
+        consequence: 'If its data is there, it fails or writes to the local disk.',
+        remedy:
+          'Start it after its data, on the same server. If it has none there, accept this line in lab.yaml.',
+      }),
+  );
+};
+
+export const addressElsewhere: Rule = (configuration, answers) => {
+  const serves = ({ resource }: Activation): boolean =>
+    !isCloned(resource) &&
+    (isPromotable(resource) || ['filesystem', 'other', ...serviceKinds].includes(kindOf(resource)));
+  const found = startsOf(configuration, answers).flatMap((start) => {
+    const services = start.filter(serves);
+    const addresses = start.filter(({ resource }) => kindOf(resource) === 'address' && !isCloned(resource));
+    const runs = new Set(start.map(({ resource }) => resource));
+    // If a part of its service does not start at all, the finding no-takeover says so.
+    const stray = addresses.filter(
+      ({ resource, node }) =>
+        services.every((each) => each.node !== node) &&
+        movingWith(configuration, resource).every((each) => runs.has(each)),
+    );
+    const service =
+      services.findLast(({ resource }) => serviceKinds.includes(kindOf(resource))) ?? services.at(-1);
+    if (service === undefined) return [];
+    const isSure =
+      stray.length === addresses.length && services.some(({ resource }) => kindOf(resource) !== 'other');
+    return stray.map(({ resource, node }) =>
+      finding('address-elsewhere', isSure ? certainly(configuration, answers) : 'warning', resource.at, {
+        message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,
+        consequence: 'Clients of this address then reach a server without the service.',
+        remedy: 'Put it into the group of the service, or colocate it with that with the score INFINITY.',
+        about: [valueOf(resource.params, 'ip') ?? ''],
+      }),
+    );
+  });
+  return found
+    .filter((each, n) => found.findIndex(({ line, file }) => line === each.line && file === each.file) === n)
+    .slice(0, 5);
+};

@@ -1,0 +1,163 @@
+import type { Configuration } from '../cluster.ts';
+import { isFencingOff } from '../fencing.ts';
+import { sectionsOf } from '../formats/corosync.ts';
+import { nodeLists } from '../nodes.ts';
+import { kindOf, managerOf, resourcesOf } from '../resources.ts';
+import { isOn, optionOf, valueOf } from '../source.ts';
+import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+
+/** Undefined without the quorum section of Corosync 2 or 3. */
+export function votesOf(configuration: Configuration) {
+  const { corosync } = configuration;
+  const [quorum] = sectionsOf(corosync, 'quorum');
+  if (quorum === undefined) return undefined;
+  const listed = sectionsOf(corosync, 'nodelist.node');
+  const on = (name: string) => [optionOf(quorum.options, name)].find((each) => isOn(each?.value));
+  const expected = optionOf(quorum.options, 'expected_votes');
+  const [device] = sectionsOf(corosync, 'quorum.device');
+  const nodes = listed.length || (nodeLists(configuration).at(-1)?.length ?? Number(expected?.value));
+  const extra = listed.reduce(
+    (sum, { options }) => sum + Number(valueOf(options, 'quorum_votes') ?? 1) - 1,
+    0,
+  );
+  const ofDevice = device === undefined ? 0 : Number(valueOf(device.options, 'votes') ?? nodes - 1);
+  const total = nodes + extra + ofDevice;
+  const heavy = listed.find(
+    ({ options }) => 2 * Number(valueOf(options, 'quorum_votes') ?? 1) >= total && total > 2,
+  );
+  return {
+    quorum,
+    total,
+    expected,
+    ofDevice,
+    heavy,
+    twoNode: on('two_node'),
+    tieBreaker: on('auto_tie_breaker'),
+  };
+}
+
+export const votes: Rule = (configuration) => {
+  const found: Finding[] = [];
+  const counted = votesOf(configuration);
+  if (counted === undefined || Number.isNaN(counted.total)) return found;
+  const { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker } = counted;
+  const { cib } = configuration;
+  const ignores = valueOf(cib?.properties, 'no-quorum-policy') === 'ignore';
+  if (expected !== undefined && Number(expected.value) !== total)
+    found.push(
+      // pcs cluster setup writes its own corosync.conf.
+      finding('votes', seriousIf(cib?.source.kind !== 'pcs' || cib.nodes.length === 0), expected.at, {
+        message: `expected_votes is ${expected.value}, but there are ${total} votes.`,
+        consequence:
+          'Quorum may be calculated for another cluster: a minority can get it, or a majority can lack it.',
+        remedy: 'List all nodes in nodelist, and remove expected_votes.',
+      }),
+    );
+  // With a quorum device, Corosync itself refuses it.
+  if (twoNode !== undefined && total > 2 && ofDevice === 0)
+    found.push(
+      finding('votes', 'serious', twoNode.at, {
+        message: `two_node is on, but there are ${total} votes.`,
+        consequence: 'A node that is cut off keeps quorum, and can fence the majority or write beside it.',
+        remedy: 'Remove two_node.',
+        isLostInTwin: true,
+      }),
+    );
+  if (heavy !== undefined && twoNode === undefined && !ignores)
+    found.push(
+      finding('votes', 'serious', heavy.at, {
+        message: `This node has at least half of the ${total} votes.`,
+        consequence: 'When it fails, the others have no quorum.',
+        remedy: 'Give each node one vote.',
+      }),
+    );
+  const { at } = tieBreaker ?? optionOf(quorum.options, 'two_node') ?? expected ?? quorum;
+  if (total === 2 && (twoNode === undefined || tieBreaker !== undefined))
+    found.push(
+      finding('votes', seriousIf(!ignores), at, {
+        message: `The cluster has two votes, and ${tieBreaker === undefined ? 'two_node is off' : 'auto_tie_breaker prefers one node'}.`,
+        consequence: ignores
+          ? 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service, even with old data unless DRBD prevents it.'
+          : `When ${tieBreaker === undefined ? 'one server' : 'that node'} fails, the other loses quorum and stops the service.`,
+        remedy: `${tieBreaker === undefined ? 'Set' : 'Replace it with'} two_node: 1 in quorum, or add a quorum device.`,
+        set: ['two_node=1', ...(tieBreaker === undefined ? [] : ['auto_tie_breaker=0'])],
+      }),
+    );
+  return found;
+};
+
+/** Two nodes with heartbeat or Corosync 1 have no other way, and with two_node off the finding votes says it. */
+export const ignoresQuorum: Rule = (configuration) => {
+  const policy = optionOf(configuration.cib?.properties, 'no-quorum-policy');
+  const counted = votesOf(configuration);
+  const total = counted?.total ?? Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
+  if (policy?.value !== 'ignore' || (total <= 2 && counted?.twoNode === undefined)) return [];
+  return [
+    finding('ignores-quorum', 'warning', policy.at, {
+      message: `Pacemaker ignores quorum, although ${total > 2 ? `there are ${total} votes` : 'two_node lets one server keep it'}.`,
+      consequence: 'A server that is cut off, or boots alone, fences the others and starts the service.',
+      remedy: 'Remove no-quorum-policy=ignore.',
+      set: ['property.no-quorum-policy=stop'],
+    }),
+  ];
+};
+
+/** Returns how many ways the heartbeats take; undefined if the files do not say. */
+export function linksOf({ haCf, corosync }: Configuration): number | undefined {
+  const paths = (haCf ?? []).flatMap(({ name, value }) =>
+    /^(?:bcast|serial|udp)$/.test(name)
+      ? value.split(' ')
+      : /^[mu]cast6?$/.test(name)
+        ? value.split(' ').slice(0, 1)
+        : [],
+  );
+  const rings = (corosync?.options ?? [])
+    .filter(({ name }) => /\.ring\d_addr$/.test(name))
+    .map(({ name }) => name);
+  return (
+    Math.max(new Set(paths).size, new Set(rings).size, sectionsOf(corosync, 'totem.interface').length) ||
+    undefined
+  );
+}
+
+export const oneLink: Rule = (configuration) => {
+  const { haCf, corosync } = configuration;
+  const link = optionOf(
+    [...(haCf ?? []), ...(corosync?.options ?? [])].toReversed(),
+    'bcast',
+    'ucast',
+    'mcast',
+    'serial',
+    'nodelist.node.ring0_addr',
+    'totem.interface.bindnetaddr',
+  );
+  if (link === undefined || linksOf(configuration) !== 1 || /^(?:bond|team)/.test(link.value)) return [];
+  const isFenced =
+    managerOf(configuration) === 'heartbeat'
+      ? optionOf(haCf, 'stonith', 'stonith_host') !== undefined
+      : !isFencingOff(configuration);
+  return [
+    finding('one-link', isFenced ? 'note' : 'warning', link.at, {
+      message: 'The servers hear each other over one link only.',
+      consequence: `Unless it is a bond, one cable or switch that fails ${isFenced ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
+      remedy: `Add ${corosync === undefined ? 'a second ucast or bcast' : 'ring1_addr'} on another network.`,
+    }),
+  ];
+};
+
+/** Only a note, because the files seldom show whether that link is a bond. */
+export const clientsUnwatched: Rule = (configuration) => {
+  const [address] = resourcesOf(configuration, 'address');
+  const isWatched =
+    optionOf(configuration.haCf, 'ping', 'ping_group') !== undefined ||
+    resourcesOf(configuration).some((each) => kindOf(each) === 'ping' || each.type === 'ethmonitor');
+  if (address === undefined || isWatched || (linksOf(configuration) ?? 0) < 2) return [];
+  return [
+    finding('clients-unwatched', 'note', address.at, {
+      message: 'Nothing checks that the active server can reach its clients.',
+      consequence:
+        'Unless it is a bond, that link can fail while the servers still hear each other, and nothing takes over.',
+      remedy: `Use a bond, or ${configuration.cib === undefined ? 'ping and ipfail in ha.cf' : 'ocf:pacemaker:ping with a location rule'}.`,
+    }),
+  ];
+};

@@ -1,0 +1,111 @@
+import { sectionsOf } from '../formats/corosync.ts';
+import { isMadeUp } from '../input/placeholders.ts';
+import { membersOf, metaOf } from '../resources.ts';
+import { linesOf, placeText, valueOf, type Place } from '../source.ts';
+import { isOlderThan, versionsOf } from '../versions.ts';
+import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+import { neverPromoted, runsTwice } from './storage.ts';
+
+/** Other releases accept other things, so then an error only leaves the question open. */
+export const rejectedByPacemaker: Rule = (configuration) => {
+  const { cib } = configuration;
+  const own = valueOf(versionsOf(configuration), 'Pacemaker');
+  const hasPolicy =
+    valueOf(cib?.properties, 'no-quorum-policy') === 'fence' &&
+    !isOlderThan(configuration, 'Pacemaker', '2.1.9');
+  const hasOldClass = cib?.resources.some(({ agent }) => agent.startsWith('heartbeat:')) === true;
+  const isSure = cib?.isPartial === false && (own?.startsWith('2.') ?? !hasOldClass);
+  return (cib?.errors ?? [])
+    .filter(({ text }) => !(hasPolicy && text.includes('no-quorum-policy')))
+    .map(({ text, at }) =>
+      finding(isSure ? 'rejected' : 'not-checked', isSure ? 'serious' : 'warning', at, {
+        message: `crm_verify reports: ${text.replace(/\.$/, '')}.`,
+        consequence: `Pacemaker 2.1 ignores this part, or refuses the configuration${isSure ? '' : '; on your servers it may be valid'}.`,
+        remedy: "Correct it; 'crm_verify --live-check -V' shows what your version says.",
+      }),
+    );
+};
+
+export const rejectedByAgent: Rule = (configuration, answers) => {
+  const { cib } = configuration;
+  const versions = versionsOf(configuration);
+  const own = valueOf(versions, 'resource-agents');
+  // These rules say it better.
+  const told = [runsTwice, neverPromoted].flatMap((rule) => rule(configuration, answers).map(placeText));
+  return (cib?.refusals ?? []).flatMap(({ id, said, since }) => {
+    const [resource] = membersOf(configuration, id);
+    if (resource === undefined || told.includes(placeText((resource.parents.at(-1) ?? resource).at)))
+      return [];
+    const { type, params, at } = resource;
+    const isOld = isOlderThan(configuration, 'resource-agents', since ?? '4');
+    if (params.some(({ value }) => isMadeUp(value)) || (since !== undefined && own !== undefined && !isOld))
+      return [];
+    const message = `${type} refuses ${id}: ${said.replace(/[.!]$/, '')}.`;
+    // Red Hat and SUSE add changes of later releases to their agents.
+    const isOfDebian = own === '4.12.0' || (isOld && /Debian|Ubuntu/.test(valueOf(versions, 'system') ?? ''));
+    if (since !== undefined && !isOfDebian)
+      return finding('rejected', 'warning', at, {
+        message,
+        consequence: `It does not start unless your agent is that of resource-agents ${since} or later.`,
+        remedy: 'Add the parameter; every version accepts it.',
+      });
+    const isSure =
+      cib?.isPartial === false &&
+      (since !== undefined || !(isOld || isOlderThan(configuration, 'Pacemaker', '2'))) &&
+      !/^stopped$/i.test(metaOf(configuration, resource, 'target-role')?.value ?? '');
+    return finding(isSure ? 'rejected' : 'not-checked', seriousIf(isSure), at, {
+      message,
+      consequence: isSure ? 'It does not start.' : 'It may not start.',
+      remedy: `Correct it; 'crm_resource --validate --resource ${id}' asks your own agent.`,
+    });
+  });
+};
+
+/** The sandbox has neither the key nor the addresses of the servers. */
+const ofServer = /authkey|local host|No valid (?:name|address)|local node|bindnet|No interfaces/i;
+
+export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) => {
+  const { corosync, sources } = configuration;
+  const source = sources.find(({ kind }) => kind === 'corosync');
+  const [quorum] = sectionsOf(corosync, 'quorum');
+  const [, ofQuorum] = /for reason 'configuration error: (.*?)!?'/.exec(corosyncSaid) ?? [];
+  const refusal = (severity: 'serious' | 'note', at: Place, reason: string, remedy: string): Finding[] => [
+    finding('rejected', severity, at, {
+      message: `Corosync reports: ${reason.replace(/\.?\s*$/, '')}.`,
+      consequence:
+        severity === 'serious'
+          ? 'It does not start.'
+          : 'Corosync 3 does not start with this file; older releases may.',
+      remedy,
+    }),
+  ];
+  // Corosync 2 refuses the same quorum options.
+  if (quorum !== undefined && ofQuorum !== undefined) {
+    const { at } = quorum.options.find(({ name }) => ofQuorum.includes(name)) ?? quorum;
+    return refusal('serious', at, ofQuorum, "See votequorum(5); 'corosync -t' does not notice this.");
+  }
+  const [, line, reason] =
+    /parser? error(?: in config)?: (?:\/tmp\/corosync\.conf:(\d+): )?(.*)/.exec(corosyncSaid) ?? [];
+  // The finding unknown-option has the lines without a colon.
+  if (
+    source === undefined ||
+    reason === undefined ||
+    ofServer.test(reason) ||
+    corosync?.stray.some(({ at }) => at.line === Number(line)) === true
+  )
+    return [];
+  const text = linesOf(source)[Number(line) - 1]?.text ?? '';
+  const own = valueOf(versionsOf(configuration), 'Corosync');
+  const is3 =
+    own?.startsWith('3') ??
+    corosync?.options.some(({ name, value }) => /knet|linknumber/.test(`${name} ${value}`));
+  // Corosync 2 refuses such a number too.
+  const isSure =
+    !/unknown-\d|198\.18\.255/.test(source.text) &&
+    (reason.includes('expected to be integer') ? own?.startsWith('1') !== true : is3 === true);
+  if (!isSure && own !== undefined) return [];
+  const remedy = text.includes('#')
+    ? 'Give the comment a line of its own.'
+    : "Correct it; 'corosync -t' tests the file.";
+  return refusal(isSure ? 'serious' : 'note', { file: source.file, line: Number(line ?? 1) }, reason, remedy);
+};

@@ -1,0 +1,169 @@
+import type { Configuration } from '../cluster.ts';
+import { managerOf, resourcesOf } from '../resources.ts';
+import { optionOf, valueOf, type Option } from '../source.ts';
+import { drbdVersionsOf, versionsOf } from '../versions.ts';
+import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+
+/** The options of each resource; those of `common` if no resource was given. */
+export function optionSets({ drbd }: Configuration): Option[][] {
+  if (drbd === undefined) return [];
+  return drbd.resources.length === 0 ? [drbd.common] : drbd.resources.map(({ options }) => options);
+}
+
+export function quorumOf(options: readonly Option[]): Option | undefined {
+  return [optionOf(options, 'quorum')].find((each) => each?.value !== 'off');
+}
+
+/** What keeps a standby with old data from taking over: a fencing policy with its handler, or quorum. */
+export const protection: Rule = (configuration) =>
+  optionSets(configuration).flatMap((options, n): Finding | [] => {
+    const resource = configuration.drbd?.resources[n];
+    const [handler, quorum] = [optionOf(options, 'fence-peer', 'outdate-peer'), quorumOf(options)];
+    const policy = [optionOf(options, 'fencing')].find((each) => each?.value !== 'dont-care');
+    const consequence = 'A standby with old data can take over, and acknowledged writes are lost.';
+    const addPolicy =
+      "'fencing resource-and-stonith;', or resource-only without a fence device: in disk for DRBD 8.4, in net for DRBD 9";
+    const script =
+      managerOf(configuration) === 'heartbeat'
+        ? 'drbd-peer-outdater, with dopd in ha.cf'
+        : 'crm-fence-peer.sh, or crm-fence-peer.9.sh for DRBD 9';
+    const settable = (setting: string): string[] =>
+      configuration.cib === undefined ? [] : [`drbd.${setting}`];
+    const set = settable('fencing=resource-only');
+    // A file that was not given may have what these lack.
+    const isWhole = configuration.drbd?.missing.length === 0;
+    if (quorum !== undefined && quorum.value !== '1' && resource?.hosts.length === 2)
+      return finding('quorum-of-two', 'serious', quorum.at, {
+        message: `${resource.name} needs quorum, and has only two replicas.`,
+        consequence: 'When one server fails, the other has no majority, and cannot be promoted or write.',
+        remedy: 'Add a third node without a disk, or use a fencing policy instead.',
+      });
+    if (policy !== undefined && handler === undefined)
+      return finding('policy-without-handler', seriousIf(isWhole), policy.at, {
+        message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler.`,
+        consequence:
+          'It cannot make sure that a lost peer is out of date, so it refuses the promotion or holds all writes.',
+        remedy: `Add the handler ${script}.`,
+        about: resourcesOf(configuration, 'drbd').flatMap(({ id, type }) => [id, type]),
+        set: ['fence-peer', 'unfence-peer'].flatMap((name) =>
+          settable(`${name}=/usr/lib/drbd/crm-${name}.sh`),
+        ),
+      });
+    if (policy === undefined && handler !== undefined)
+      return finding('handler-never-called', quorum === undefined ? seriousIf(isWhole) : 'note', handler.at, {
+        message: 'DRBD has a fence-peer handler, but no fencing policy, so it never calls it.',
+        consequence: quorum === undefined ? consequence : 'Its quorum protects the data without it.',
+        remedy: quorum === undefined ? `Add ${addPolicy}.` : 'Remove the handler.',
+        set,
+      });
+    // keepalived has no handler, and no-fencing says so.
+    if (
+      resource === undefined ||
+      (policy ?? quorum) !== undefined ||
+      managerOf(configuration) === 'keepalived'
+    )
+      return [];
+    return finding(
+      'stale-takeover',
+      seriousIf(isWhole && managerOf(configuration) !== undefined),
+      resource.at,
+      {
+        message: `${resource.name} has neither a fencing policy nor quorum.`,
+        consequence: `If replication fails first, ${consequence.toLowerCase()}`,
+        remedy: `Add ${addPolicy}. Use the handler ${script}.`,
+        set,
+      },
+    );
+  });
+
+const discarding = /^(?:discard-(?!zero)|violently|call-pri-lost)/;
+
+export const riskyOptions: Rule = (configuration) =>
+  optionSets(configuration).flatMap((options) => {
+    const [discards, unfence, wait] = [
+      ['0', '1', '2']
+        .map((n) => optionOf(options, `after-sb-${n}pri`))
+        .find((each) => discarding.test(each?.value ?? '')),
+      optionOf(options, 'after-resync-target'),
+      optionOf(options, 'wfc-timeout'),
+    ];
+    const isGuarded = (valueOf(options, 'fencing') ?? 'dont-care') !== 'dont-care';
+    return [
+      discards &&
+        finding('discards-writes', 'warning', discards.at, {
+          message: `${discards.name} is ${discards.value}.`,
+          consequence:
+            'Unless fencing prevents every split brain, DRBD can discard acknowledged writes before anybody has seen them.',
+          remedy: 'Use disconnect or consensus, with after-sb-0pri discard-zero-changes, and decide by hand.',
+          set: [`drbd.${discards.name}=disconnect`],
+        }),
+      unfence?.value.includes('unfence-peer') === true &&
+        finding('racy-unfencing', 'note', unfence.at, {
+          message: 'after-resync-target lifts the fence.',
+          consequence: 'It can run before all volumes are in sync, or after the link has failed again.',
+          remedy: 'Call the script from unfence-peer instead, which DRBD has since 8.4.7.',
+        }),
+      wait !== undefined &&
+        Number(wait.value) > 0 &&
+        managerOf(configuration) === 'heartbeat' &&
+        finding('boots-alone', seriousIf(!isGuarded), wait.at, {
+          message: `DRBD waits only ${wait.value} s for its peer at boot.`,
+          consequence: `${isGuarded ? 'Unless the fence-peer handler prevents it, a' : 'A'} server that boots alone then becomes active, even with old data.`,
+          remedy: 'Remove wfc-timeout, and let an operator decide.',
+          set: ['drbd.wfc-timeout=0'],
+        }),
+    ].filter((each) => typeof each === 'object');
+  });
+
+export const handlerOfOtherVersion: Rule = (configuration) => {
+  const possible = drbdVersionsOf(configuration);
+  return optionSets(configuration)
+    .flat()
+    .flatMap(({ value, at }) => {
+      const [script, stem = '', nine] = /(crm-(?:un)?fence-peer)(\.9)?\.sh/.exec(value) ?? [];
+      const [meant, other] = nine === undefined ? ['8.4', '9'] : ['9', '8.4'];
+      if (script === undefined || !possible.includes(other)) return [];
+      const isSure = possible.length === 1;
+      // With DRBD 8.4, the script for 9 does set its constraint when replication is cut.
+      const severity = !isSure ? 'note' : other === '8.4' ? 'warning' : 'serious';
+      return finding('handler-of-other-version', severity, at, {
+        message: `${script} is for DRBD ${meant}, ${isSure ? `but these files are for DRBD ${other}` : 'and these files do not say which version you run'}.`,
+        consequence:
+          other === '9'
+            ? 'With DRBD 9, it can leave a constraint that forbids every takeover, or set none.'
+            : 'It expects values that only DRBD 9 passes to its handlers.',
+        remedy: `If /proc/drbd shows version ${other}, use ${stem}${nine === undefined ? '.9' : ''}.sh.`,
+      });
+    });
+};
+
+export const needsDrbd9: Rule = (configuration) => {
+  const refusal = configuration.drbd?.onlyIn9;
+  const installed = valueOf(versionsOf(configuration), 'DRBD');
+  if (refusal === undefined || installed?.startsWith('9') === true) return [];
+  return [
+    finding('needs-drbd-9', installed === undefined ? 'note' : 'serious', refusal.at, {
+      message: 'Only DRBD 9 understands this line.',
+      consequence:
+        'With the DRBD 8.4 of the Linux kernel, drbdadm reports a parse error, even if drbd-utils has version 9.',
+      remedy: "Check the version in /proc/drbd, and install LINBIT's module if it is 8.4.",
+    }),
+  ];
+};
+
+export const hangingHandler: Rule = (configuration) =>
+  optionSets(configuration).flatMap((options) => {
+    const handler = optionOf(options, 'pri-on-incon-degr');
+    const stop = handler?.value
+      .split(/[;&|]/)
+      .map((each) => each.trim())
+      .find((each) => /sysrq-trigger|^(?:\S*\/|systemctl +)?(?:halt|reboot|poweroff|sync)(?: |$)/.test(each));
+    if (handler === undefined || stop === undefined || /sysrq-trigger| -[a-z]*n|--no-sync/.test(stop))
+      return [];
+    return finding('handler-hangs', 'warning', handler.at, {
+      message: `pri-on-incon-degr runs '${stop}', which waits until all disks are synced.`,
+      consequence:
+        'DRBD holds writes until its handler returns. So a server that has lost its disk and its peer hangs, and keeps the service.',
+      remedy: "Stop the server without a sync, e.g. with 'halt -f -f -n'.",
+    });
+  });

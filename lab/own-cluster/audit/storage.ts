@@ -1,0 +1,132 @@
+import { isCloned, isPromotable, kindOf, managerOf, metaOf, minorOf, resourcesOf } from '../resources.ts';
+import { isOn, optionOf, placeText, valueOf } from '../source.ts';
+import { drbdVersionsOf } from '../versions.ts';
+import type { Activation } from './ask/transition.ts';
+import { finding, seriousIf, type Rule } from './finding.ts';
+import { deviceOf, isDrbdDevice, needsOf, replicatedName } from './needs.ts';
+import { optionSets } from './replication.ts';
+import type { Resource } from '../cluster.ts';
+
+export const clusterFileSystems = ['gfs', 'gfs2', 'ocfs2'];
+
+export const twoPrimaries: Rule = (configuration) =>
+  optionSets(configuration).flatMap((options, n) => {
+    const allowed = optionOf(options, 'allow-two-primaries');
+    if (allowed === undefined || !isOn(allowed.value)) return [];
+    const name = configuration.drbd?.resources[n]?.name;
+    const needs = needsOf(configuration);
+    const under = (each: Resource): Resource[] => (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
+    const mounts = resourcesOf(configuration, 'filesystem').filter((each) =>
+      minorOf(configuration, deviceOf(each)) === undefined
+        ? [
+            ...under(each),
+            ...under(each)
+              .filter((one) => kindOf(one) === 'volumes')
+              .flatMap(under),
+          ].some(({ params }) => valueOf(params, 'drbd_resource') === name)
+        : name === undefined || replicatedName(configuration, deviceOf(each)) === name,
+    );
+    const single = mounts.find(({ params }) => !clusterFileSystems.includes(valueOf(params, 'fstype') ?? ''));
+    if (single === undefined && mounts.length > 0) return [];
+    return finding('two-primaries', single === undefined ? 'warning' : 'serious', allowed.at, {
+      message:
+        single === undefined
+          ? 'DRBD allows two primaries, and these files do not say what is on the device.'
+          : `DRBD allows two primaries, but only one machine may mount ${valueOf(single.params, 'fstype') ?? 'its file system'} (${placeText(single.at)}).`,
+      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${single === undefined ? 'a file system unless it is made for that' : 'ext4 or XFS'}.`,
+      remedy:
+        "Remove allow-two-primaries and 'become-primary-on both', unless you use GFS2, OCFS2 or live migration.",
+    });
+  });
+
+export const neverPromoted: Rule = (configuration) => {
+  const disks = resourcesOf(configuration, 'drbd');
+  const needs = needsOf(configuration);
+  const versions = drbdVersionsOf(configuration);
+  const has84 = !versions.includes('9') || managerOf(configuration) === 'heartbeat';
+  const unpromoted = resourcesOf(configuration).filter(
+    (each) =>
+      isDrbdDevice(deviceOf(each)) &&
+      !needs.get(each)?.some(({ anyOf }) => anyOf.some((one) => disks.includes(one))),
+  );
+  const isWhole = configuration.cib?.isPartial !== true;
+  return [
+    ...disks
+      .filter((each) => each.agent.startsWith('ocf:') && !isPromotable(each))
+      .map((resource) =>
+        finding('never-promoted', seriousIf(isWhole), (resource.parents.at(-1) ?? resource).at, {
+          message: `${resource.id} is ${isCloned(resource) ? 'a plain clone' : 'not a promotable clone'}.`,
+          consequence: 'Pacemaker never makes DRBD primary, so nothing that waits for it starts.',
+          remedy:
+            'Make it a clone with promotable=true and notify=true; older versions call this ms or master.',
+        }),
+      ),
+    ...(versions.includes('8.4') ? unpromoted : []).map((each) =>
+      finding('never-promoted', seriousIf(has84 && isWhole), each.at, {
+        message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
+        consequence: 'Unless DRBD has version 9, which promotes itself, the start fails.',
+        remedy:
+          'Let the cluster manager promote DRBD, or add /proc/drbd to these files if it shows version 9.',
+      }),
+    ),
+  ];
+};
+
+export const withoutNotify: Rule = (configuration) =>
+  resourcesOf(configuration, 'drbd')
+    .filter((each) => each.agent === 'ocf:linbit:drbd' && isPromotable(each))
+    .filter(
+      (each) =>
+        !isOn(metaOf(configuration, each, 'notify')?.value) &&
+        !isOn(valueOf(each.params, 'ignore_missing_notifications')),
+    )
+    .map((each) =>
+      finding('without-notify', seriousIf(!configuration.cib?.isPartial), (each.parents.at(-1) ?? each).at, {
+        message: `The clone of ${each.id} does not have notify=true.`,
+        consequence: 'The agent of DRBD refuses to start.',
+        remedy: 'Add the meta attribute notify=true to the clone.',
+      }),
+    );
+
+export const promotedTwice: Rule = (configuration) =>
+  resourcesOf(configuration, 'drbd').flatMap((disk) => {
+    const most = metaOf(configuration, disk, 'promoted-max') ?? metaOf(configuration, disk, 'master-max');
+    const own = configuration.drbd?.resources.find(
+      ({ name }) => name === valueOf(disk.params, 'drbd_resource'),
+    );
+    if (most?.value !== '2' || own === undefined || isOn(valueOf(own.options, 'allow-two-primaries')))
+      return [];
+    return finding('two-primaries', 'warning', most.at, {
+      message: `Pacemaker promotes ${disk.id} on two servers, but DRBD allows one primary.`,
+      consequence: 'The second promotion fails while the replicas are connected.',
+      remedy: `Set ${most.name}=1.`,
+    });
+  });
+
+const timesIn = (start: readonly Activation[], one: Resource): number =>
+  start.filter(({ resource }) => resource === one).length;
+
+export const runsTwice: Rule = (configuration, { rehearsals }) =>
+  resourcesOf(configuration, 'address', 'filesystem')
+    .filter((each) => isCloned(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')
+    // A constraint can tie a clone to one node.
+    .filter((each) => rehearsals?.each.some(({ start }) => timesIn(start, each) > 1) ?? true)
+    .filter((each) =>
+      kindOf(each) === 'filesystem'
+        ? /^(?:ext\d|xfs|btrfs)$/.test(valueOf(each.params, 'fstype') ?? '') &&
+          !/(?:^|,)(?:ro|bind)(?:,|$)/.test(valueOf(each.params, 'options') ?? '')
+        : each.type.startsWith('IPaddr') &&
+          // CLUSTERIP shares an address on purpose, and so do the real servers of LVS.
+          !isOn(metaOf(configuration, each, 'globally-unique')?.value) &&
+          valueOf(each.params, 'nic') !== 'lo',
+    )
+    .map((each) =>
+      finding('runs-twice', 'serious', (each.parents.at(-1) ?? each).at, {
+        message: `${each.id} is cloned, so it runs on every server.`,
+        consequence:
+          kindOf(each) === 'address'
+            ? 'Clients reach whichever server answers first, also one without the service.'
+            : 'Two mounts of one disk destroy its file system, so the agent refuses to start without force_clones.',
+        remedy: 'Put it into the group of the service instead.',
+      }),
+    );

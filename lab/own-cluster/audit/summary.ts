@@ -1,0 +1,180 @@
+import type { Answers } from './ask/answers.ts';
+import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
+import { unfenceable } from './fencing.ts';
+import { keepsFromStarting, type Finding } from './finding.ts';
+import { words } from './known-options.ts';
+import { isDrbdDevice } from './needs.ts';
+import { linksOf, votesOf } from './quorum.ts';
+import { quorumOf } from './replication.ts';
+import { outcomeOf } from './takeover.ts';
+import type { Configuration, Resource } from '../cluster.ts';
+import { isFencingOff, sbdOf, watchdogWaitOf } from '../fencing.ts';
+import { withoutMadeUp } from '../input/placeholders.ts';
+import { membersNamed, nodeLists, ringAddresses } from '../nodes.ts';
+import { isCloned, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
+import { valueOf } from '../source.ts';
+import { counted, listed } from '../../util/counted.ts';
+
+/** A label and its text. */
+export type Row = readonly [string, string];
+
+const unknown = 'unknown';
+const printed = ([label, text]: Row): Row => [withoutMadeUp(label), withoutMadeUp(text)];
+const idsOf = (resources: readonly Resource[]): string =>
+  listed(
+    resources.map(({ id }) => id),
+    6,
+  );
+
+/** Returns what was understood of a cluster, for its owner to check. */
+export function understood(configuration: Configuration, { rehearsals }: Answers): Row[] {
+  const manager = managerOf(configuration);
+  const nodes =
+    [membersNamed(configuration), ...nodeLists(configuration)].find(({ length }) => length > 0) ?? [];
+  const links = linksOf(configuration);
+  const starts = [
+    activationsIn(configuration, startOfLines(configuration)),
+    ...(rehearsals?.each ?? []).map(({ start }) => start),
+  ];
+  const [start = []] = starts.toSorted((a, b) => b.length - a.length);
+  const rows: Row[] = [
+    [
+      'nodes',
+      `${nodes.map(({ name }) => name).join(', ') || ringAddresses(configuration).join(', ') || unknown}; ${manager === undefined ? 'no cluster manager' : manager.replace('pace', 'Pace')}${links === undefined ? '' : `, ${counted(links, 'link')}`}`,
+    ],
+    ['quorum', quorumText(configuration)],
+    ['fencing', fencingText(configuration)],
+    ...replicationTexts(configuration).map((text): Row => ['replication', text]),
+    ...serviceTexts(configuration, start).map((text): Row => ['service', text]),
+  ];
+  return rows.map(printed);
+}
+
+function quorumText(configuration: Configuration): string {
+  const votes = votesOf(configuration);
+  const policy = valueOf(configuration.cib?.properties, 'no-quorum-policy');
+  const manager = managerOf(configuration);
+  if (manager === 'heartbeat' || manager === 'keepalived') return 'none';
+  const ofPcs = configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0;
+  const withoutFile = ofPcs ? 'as pcs cluster setup makes it' : unknown;
+  const unsaid = configuration.corosync === undefined ? withoutFile : 'no section in corosync.conf';
+  return [
+    votes === undefined ? unsaid : Number.isNaN(votes.total) ? unknown : counted(votes.total, 'vote'),
+    votes?.ofDevice && `${votes.ofDevice === 1 ? 'one' : votes.ofDevice} from a quorum device`,
+    votes?.twoNode && 'two_node',
+    votes?.tieBreaker && 'auto_tie_breaker',
+    policy && `no-quorum-policy=${policy}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function fencingText(configuration: Configuration): string {
+  const { cib, haCf } = configuration;
+  if (isFencingOff(configuration)) return 'off';
+  const sbd = sbdOf(configuration);
+  const devices = [
+    ...resourcesOf(configuration, 'fence').map(({ id, type }) => `${id} (${type})`),
+    ...(sbd === undefined
+      ? []
+      : [sbd.disks.length > 0 ? `SBD with ${counted(sbd.disks.length, 'disk')}` : 'SBD without a disk']),
+    ...new Set(
+      (haCf ?? []).flatMap(({ name, value }) =>
+        name.startsWith('stonith') ? (value.split(' ')[Number(name !== 'stonith')] ?? []) : [],
+      ),
+    ),
+  ];
+  const lacking = unfenceable(configuration);
+  if (devices.length === 0)
+    return (cib?.isPartial ?? (haCf === undefined && managerOf(configuration) !== 'keepalived'))
+      ? unknown
+      : 'no device';
+  return `${listed(devices, 5)}${lacking.length === 0 ? '' : `; none for ${lacking.join(' and ')}`}`;
+}
+
+function replicationTexts(configuration: Configuration): string[] {
+  const texts = (configuration.drbd?.resources ?? []).map(({ name, hosts, options }) => {
+    const quorum = quorumOf(options);
+    return [
+      `DRBD ${name} on ${hosts.map((host) => `${host.name || host.address}${host.volumes.every(({ disk }) => disk === 'none') ? ' (no disk)' : ''}`).join(', ')}`,
+      `protocol ${valueOf(options, 'protocol') ?? 'C'}`,
+      `fencing ${valueOf(options, 'fencing') ?? 'dont-care'}`,
+      ...(quorum === undefined ? [] : [`quorum ${quorum.value}`]),
+    ].join('; ');
+  });
+  const mentions = resourcesOf(configuration).some(
+    (each) => kindOf(each) === 'drbd' || each.params.some(({ value }) => isDrbdDevice(value)),
+  );
+  return texts.length > 0 ? atMost(texts) : [mentions ? 'DRBD, without its files' : 'none in these files'];
+}
+
+/** Each line has what moves together, in the order of its start. */
+function serviceTexts(configuration: Configuration, start: readonly Activation[]): string[] {
+  const rank = new Map(start.map(({ resource }, n) => [resource, n]));
+  const clones = resourcesOf(configuration).filter((each) => isCloned(each) && kindOf(each) !== 'fence');
+  const groups = new Set(
+    resourcesOf(configuration)
+      .filter((each) => kindOf(each) !== 'fence')
+      .map((each) => (isCloned(each) ? clones : movingWith(configuration, each))),
+  );
+  const name = ({ id, type }: Resource): string => (id.includes(type) ? id : `${id} (${type})`);
+  const texts = [...groups].map(
+    (group) =>
+      (group === clones ? 'cloned: ' : '') +
+      listed(group.toSorted((a, b) => (rank.get(a) ?? rank.size) - (rank.get(b) ?? rank.size)).map(name), 12),
+  );
+  return texts.length > 0 ? atMost(texts) : [unknown];
+}
+
+function atMost(texts: readonly string[]): string[] {
+  return texts.length <= 8 ? [...texts] : [...texts.slice(0, 7), `and ${texts.length - 7} more`];
+}
+
+/** Returns what Pacemaker's scheduler would do after each failure. It takes for granted that quorum, fencing and the agents work. */
+export function consequences(
+  configuration: Configuration,
+  { rehearsals }: Answers,
+  findings: readonly Finding[],
+): Row[] {
+  // The scheduler was given a device, so that it starts anything at all.
+  const lacksDevice =
+    resourcesOf(configuration, 'fence').length === 0 && watchdogWaitOf(configuration) === undefined;
+  if ((lacksDevice && !isFencingOff(configuration)) || findings.some(keepsFromStarting)) return [];
+  const obstacles = words(`
+    votes sbd-without-majority watchdog-before-vote fence-delay-eats-timeout quorum-of-two policy-without-handler without-notify
+    no-fencing not-tied-to-data not-replicated rejected`);
+  const serious = findings.flatMap(({ id, severity }) => (severity === 'serious' ? id : []));
+  const doubts = [...new Set(serious)].filter((id) => obstacles.includes(id));
+  const rows = [
+    ...(rehearsals?.each ?? []).map((each): Row => {
+      const { moved, down, back } = outcomeOf(each);
+      const targets = [...new Set(moved.map(({ node }) => node))];
+      const parts = [
+        each.isFenced ? 'it is fenced' : 'it is not fenced',
+        ...targets.map(
+          (node) =>
+            `${node} takes over ${idsOf(moved.filter((one) => one.node === node).map(({ resource }) => resource))}`,
+        ),
+        ...(down.length > 0 ? [`no node takes over ${idsOf(down)}`] : []),
+        ...(moved.length + down.length === 0 ? ['nothing has to move'] : []),
+        ...(moved.length === 0
+          ? []
+          : [`${back.length > 0 ? `it takes ${idsOf(back)} back` : 'nothing moves'} when it returns`]),
+      ];
+      return [each.node, parts.join('; ')];
+    }),
+    ...(rehearsals?.failures ?? [])
+      .slice(0, 8)
+      .map(({ resource, from, to }): Row => [
+        resource.id,
+        to === undefined
+          ? 'it stays down'
+          : to === from
+            ? 'it is restarted on the same node'
+            : 'it moves to another node',
+      ]),
+  ].map(printed);
+  return rows.length === 0 || doubts.length === 0
+    ? rows
+    : [...rows, ['but', `the scheduler does not know all that is found below; see ${doubts.join(', ')}`]];
+}

@@ -1,0 +1,281 @@
+import type { Configuration, Resource } from '../cluster.ts';
+import { wordsOf } from '../formats/heartbeat.ts';
+import {
+  isCloned,
+  isPromotable,
+  kindOf,
+  managerOf,
+  membersOf,
+  metaOf,
+  monitorsOf,
+  resourcesOf,
+  serviceKinds,
+} from '../resources.ts';
+import { isOff, isOn, optionOf, valueOf, wordPattern, linesOf, type Line } from '../source.ts';
+import { attribute, descendantsOf } from '../tools/element.ts';
+import { listed } from '../../util/counted.ts';
+import { servicesOf, type Rehearsal } from './ask/scheduler.ts';
+import type { Activation } from './ask/transition.ts';
+import { finding, type Finding, type Rule } from './finding.ts';
+import { certainly, wholeOf } from './placement.ts';
+import { neverPromoted } from './storage.ts';
+
+/** What is promoted on both servers does not move either. */
+const moves = (resource: Resource): boolean =>
+  !isCloned(resource) &&
+  kindOf(resource) !== 'fence' &&
+  !resource.parents.some(({ meta }) => Number(valueOf(meta, 'promoted-max', 'master-max')) > 1);
+const resourcesIn = (activations: readonly Activation[]): Resource[] =>
+  [...new Set(activations.map(({ resource }) => resource))].filter(moves);
+
+/** Returns what ran on the failed node: what another one has taken over, what is down, and what later moves back. */
+export function outcomeOf({ node, start, loss, comeback }: Rehearsal): {
+  moved: Activation[];
+  down: Resource[];
+  back: Resource[];
+} {
+  const own = resourcesIn(start.filter((each) => each.node === node));
+  const runs = new Set(resourcesIn([...start.filter((each) => each.node !== node), ...loss]));
+  const moved = loss.filter(({ resource }) => own.includes(resource));
+  return {
+    moved,
+    down: own.filter((each) => !runs.has(each)),
+    back: resourcesIn(
+      comeback.filter(
+        (each) => each.node === node && moved.some(({ resource }) => resource === each.resource),
+      ),
+    ),
+  };
+}
+
+export const noTakeover: Rule = (configuration, answers) => {
+  const { each: rehearsals = [] } = answers.rehearsals ?? {};
+  if (
+    rehearsals.length === 0 ||
+    neverPromoted(configuration, answers).some(({ severity }) => severity === 'serious')
+  )
+    return [];
+  const all = resourcesOf(configuration).filter(moves);
+  const started = new Set(rehearsals.flatMap(({ start, loss }) => resourcesIn([...start, ...loss])));
+  const lacking = ({ start }: Rehearsal): Resource[] =>
+    [...started].filter((one) => !start.some(({ resource }) => resource === one));
+  // A node that runs all of it once the others are gone is only kept from it by where they have put a part.
+  const copesAlone = (holder: Rehearsal): boolean =>
+    lacking(holder).every((one) =>
+      rehearsals.some(({ loss }) =>
+        loss.some(({ resource, node }) => resource === one && node === holder.node),
+      ),
+    );
+  const troubles: { down: Resource[]; when: string; isMild?: boolean; failed?: string }[] = [
+    { down: all.filter((each) => !started.has(each)), when: 'Pacemaker never starts' },
+    ...rehearsals.map((each) => ({
+      down: outcomeOf(each).down,
+      when: `If ${each.node} fails, no other node starts`,
+      failed: each.node,
+    })),
+    ...rehearsals
+      .filter(({ isHolder }) => isHolder)
+      .map((each) => ({
+        down: lacking(each),
+        when: `If only ${each.node} has current data, Pacemaker may not start`,
+        isMild: copesAlone(each),
+      })),
+  ];
+  const told = new Set<Resource>();
+  return troubles.flatMap(({ down: every, when, isMild, failed }): Finding[] => {
+    const down = every.filter((each) => !told.has(each));
+    const [first] = down;
+    if (first === undefined) return [];
+    for (const each of down) told.add(each);
+    const reversed = reversedColocation(configuration, certainly(configuration, answers));
+    if (reversed.length > 0) return reversed;
+    const cause = causeOf(configuration, down);
+    const matters =
+      cause?.isMeant !== true &&
+      isMild !== true &&
+      down.some((each) => kindOf(each) !== 'other' || down.length === all.length);
+    return [
+      finding('no-takeover', matters ? certainly(configuration, answers) : 'warning', cause?.at ?? first.at, {
+        message: `${when} ${listed(
+          down.map((each) => (isPromotable(each) ? `${each.id} as promoted` : each.id)),
+          5,
+        )}.`,
+        consequence: `${matters ? 'It' : 'Unless that is intended, it'} stays down until somebody steps in.`,
+        remedy:
+          cause === undefined
+            ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
+            : `The likely cause is ${cause.text}.`,
+        about: matters && failed !== undefined ? [failed] : [],
+        isLostInTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
+      }),
+    ];
+  });
+};
+
+/** The scheduler does not say why. */
+function causeOf(
+  configuration: Configuration,
+  down: readonly Resource[],
+): (Line & { isMeant?: boolean }) | undefined {
+  const { cib } = configuration;
+  const metas = (name: string) => down.flatMap((each) => metaOf(configuration, each, name) ?? []);
+  const stopped = metas('target-role').find(({ value }) => /^stopped$/i.test(value));
+  const setting = [
+    ...[
+      ...(cib?.properties ?? []).filter(({ name }) => /^(?:maintenance-mode|stop-all-resources)$/.test(name)),
+      ...metas('maintenance'),
+    ].filter(({ value }) => isOn(value)),
+    ...metas('is-managed').filter(({ value }) => !isOn(value)),
+    ...(stopped === undefined ? [] : [stopped]),
+  ][0];
+  if (setting !== undefined)
+    return { text: `${setting.name}=${setting.value}`, at: setting.at, isMeant: setting === stopped };
+  const lineWith = (text: string, ...words: string[]): Line | undefined => {
+    const at =
+      (cib === undefined ? [] : linesOf(cib.source)).find((line) =>
+        words.every((word) => new RegExp(wordPattern(word)).test(line.text)),
+      )?.at ?? down[0]?.at;
+    return at && { text, at };
+  };
+  const resting = descendantsOf(cib?.configuration, 'node').find((node) =>
+    descendantsOf(node, 'nvpair').some(
+      ({ attributes: { name = '', value } }) => /^(?:standby|maintenance)$/.test(name) && isOn(value),
+    ),
+  );
+  if (resting !== undefined)
+    return lineWith(`that ${attribute(resting, 'uname')} is in standby or maintenance`, 'standby');
+  const ban = descendantsOf(cib?.configuration, 'rsc_location').find(
+    (each) =>
+      [each, ...each.children].some((part) => attribute(part, 'score') === '-INFINITY') &&
+      membersOf(configuration, attribute(each, 'rsc')).some((one) => down.includes(one)),
+  );
+  return ban && lineWith(`the constraint ${attribute(ban, 'id')}`, attribute(ban, 'id'));
+}
+
+function reversedColocation(configuration: Configuration, severity: Finding['severity']): Finding[] {
+  const isStorage = (id: string): boolean =>
+    membersOf(configuration, id).some((each) => kindOf(each) === 'drbd');
+  return (configuration.cib?.constraints ?? [])
+    .filter(
+      ({ kind, leader, follower }) =>
+        kind === 'colocation' &&
+        isStorage(follower) &&
+        !isStorage(leader) &&
+        membersOf(configuration, leader).some(moves),
+    )
+    .map(({ leader, follower, at }) =>
+      finding('storage-follows-service', severity, at, {
+        message: `${follower} is placed where ${leader} runs, instead of the other way round.`,
+        consequence:
+          'Pacemaker can choose a server on which DRBD cannot be promoted, and the service stays down.',
+        remedy: `Swap them: colocate ${leader} with the promoted role of ${follower}.`,
+      }),
+    );
+}
+
+export const failsBack: Rule = (configuration, { rehearsals }) => {
+  const { haCf, haresources } = configuration;
+  const consequence = 'Clients wait a second time, at a moment that nobody chose.';
+  const option = optionOf(haCf, 'auto_failback', 'nice_failback');
+  const at = (option ?? wordsOf(haCf, 'node')[0])?.at;
+  const stays = (option?.name === 'nice_failback' ? isOn : isOff)(option?.value);
+  if (managerOf(configuration) === 'heartbeat' && at !== undefined && !stays)
+    return [
+      finding('fails-back', 'warning', at, {
+        message: `The service moves back when ${haresources?.[0]?.node ?? ''} returns.`,
+        consequence,
+        remedy: 'Set auto_failback off.',
+        set: ['autoFailback=off'],
+      }),
+    ];
+  const outcomes = (rehearsals?.each ?? [])
+    .map((each) => ({ node: each.node, ...outcomeOf(each) }))
+    .filter(({ down }) => down.length === 0);
+  const [resource] = outcomes.flatMap(({ back }) => back);
+  if (resource === undefined) return [];
+  const nodes = outcomes.flatMap(({ node, back }) => (back.includes(resource) ? node : []));
+  return [
+    finding('fails-back', 'warning', resource.at, {
+      message: `${wholeOf(resource)} moves back when ${nodes.join(' or ')} returns.`,
+      consequence,
+      remedy:
+        'Set a resource-stickiness above the scores of its preferences, and clear those that a manual move has left.',
+      set: stickier(configuration, resource),
+    }),
+  ];
+};
+
+/** Returns the setting that makes a resource stickier than all preferences together. */
+function stickier({ cib }: Configuration, resource: Resource): string[] {
+  const score = descendantsOf(cib?.configuration, 'rsc_location')
+    .flatMap((each) => [each, ...each.children])
+    .reduce(
+      (sum, each) => sum + (Math.abs(Number(attribute(each, 'score').replace(/^\+?INFINITY/, '1e6'))) || 0),
+      100,
+    );
+  const owner = [resource, ...resource.parents].find(({ meta }) => optionOf(meta, 'resource-stickiness'));
+  return [`${owner?.id ?? 'rsc_defaults'}.resource-stickiness=${score < 1e6 ? score : 'INFINITY'}`];
+}
+
+export const notRestarted: Rule = (_, { rehearsals }) =>
+  (rehearsals?.failures ?? [])
+    .filter(({ to }) => to === undefined)
+    .map(({ resource: { id, at } }) =>
+      finding('not-restarted', 'warning', at, {
+        message: `If ${id} fails, Pacemaker does not start it again.`,
+        consequence: 'Unless that is intended, it stays down until somebody steps in.',
+        remedy: 'Remove on-fail from its monitor, or set it to restart.',
+        about: [id],
+        set: [`${id}.monitor.on-fail=restart`],
+      }),
+    );
+
+export const unwatched: Rule = (configuration) => {
+  const consequence = 'If it dies on a healthy server, nothing restarts or moves it.';
+  const manager = managerOf(configuration);
+  const services = servicesOf(configuration).filter(
+    (each) => serviceKinds.includes(kindOf(each)) || each.agent.startsWith('systemd:'),
+  );
+  if (manager !== 'pacemaker') {
+    const tracks = configuration.keepalived?.instances.some(
+      ({ options }) => valueOf(options, 'track_script', 'track_process') !== undefined,
+    );
+    const isWatched =
+      tracks === true || resourcesOf(configuration).some(({ type }) => /^mon(?:it)?$/.test(type));
+    return services.slice(0, isWatched ? 0 : 1).map(({ id, at }) =>
+      finding('unwatched', 'note', at, {
+        message: `${manager ?? ''} watches the servers, but not ${id}.`,
+        consequence: `Unless another program watches it, nothing restarts or moves it if it dies.`,
+        remedy:
+          manager === 'heartbeat' ? 'Let mon or monit watch it, or use Pacemaker.' : 'Add a track_script.',
+        about: [id],
+      }),
+    );
+  }
+  return [
+    ...services
+      .filter((each) => monitorsOf(each).length === 0)
+      .map(({ id, at }) =>
+        finding('unwatched', 'warning', at, {
+          message: `${id} has no monitor.`,
+          consequence,
+          remedy: 'Add: op monitor interval=20s.',
+          about: [id],
+          set: [`${id}.monitor.interval=20s`],
+        }),
+      ),
+    ...resourcesOf(configuration, 'drbd')
+      .filter(
+        (each) =>
+          isPromotable(each) && !monitorsOf(each).some(({ role }) => /^(?:Master|Promoted)$/i.test(role)),
+      )
+      .map(({ id, at }) =>
+        finding('unwatched', 'warning', at, {
+          message: `${id} has no monitor for its promoted role.`,
+          consequence: 'Pacemaker does not notice when the active replica loses its disk or its role.',
+          remedy:
+            'Add a monitor with role=Promoted, or Master before Pacemaker 2.1, and an interval of its own.',
+        }),
+      ),
+  ];
+};

@@ -1,0 +1,75 @@
+import { closest, distance } from 'fastest-levenshtein';
+import { kindOf } from '../resources.ts';
+import type { Option } from '../source.ts';
+import { finding, type Finding, type Rule } from './finding.ts';
+import {
+  corosyncKeys,
+  fenceParameters,
+  haCfDirectives,
+  metaAttributes,
+  operationAttributes,
+  otherProperties,
+} from './known-options.ts';
+import { isMadeUp } from '../input/placeholders.ts';
+
+/** Other versions have other options, and people may add their own, so a name counts only if it is close to a known one. */
+export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
+  const resources = cib?.resources ?? [];
+  const keys = [
+    ...(corosync?.options ?? []),
+    ...(corosync?.sections ?? []).map(({ path, at }) => ({ name: path, at })),
+  ].map(({ name, at }) => ({ name: name.replace(/.*\./, ''), at }));
+  return [
+    ...misspelt(haCf, haCfDirectives, 'heartbeat').map((each): Finding => ({
+      ...each,
+      severity: 'serious',
+      consequence: 'heartbeat does not start.',
+    })),
+    ...misspelt(keys, corosyncKeys, 'Corosync'),
+    ...(corosync?.stray ?? []).map(({ text, at }) =>
+      finding('unknown-option', 'warning', at, {
+        message: `'${text}' is no option, because it has no colon.`,
+        consequence: 'Corosync 1 and 2 skip the line; Corosync 3 does not start.',
+        remedy: `Did you mean '${text.replace(/^[\w-]+\s*=?\s*/, (name) => `${closest(name, corosyncKeys)}: `)}'?`,
+      }),
+    ),
+    ...misspelt(cib?.properties ?? [], [...(cib?.knownProperties ?? []), ...otherProperties], 'Pacemaker'),
+    ...misspelt(
+      [
+        ...(cib?.defaults ?? []),
+        ...resources.flatMap((each) => [each, ...each.parents]).flatMap(({ meta }) => meta),
+      ],
+      metaAttributes,
+      'Pacemaker',
+    ),
+    ...misspelt(
+      [...(cib?.operationDefaults ?? []), ...resources.flatMap(({ operations }) => operations.flat())],
+      operationAttributes,
+      'Pacemaker',
+    ),
+    ...resources.flatMap((each) =>
+      misspelt(
+        each.params,
+        kindOf(each) === 'fence' ? fenceParameters : (cib?.knownParams[each.agent] ?? []),
+        each.type,
+      ),
+    ),
+  ];
+};
+
+function misspelt(
+  options: readonly Pick<Option, 'name' | 'at'>[],
+  known: readonly string[],
+  reader: string,
+): Finding[] {
+  return options.flatMap(({ name, at }) => {
+    if (known.length === 0 || known.includes(name) || isMadeUp(name)) return [];
+    const meant = closest(name.toLowerCase(), known);
+    if (distance(name.toLowerCase(), meant) > (name.length < 5 ? 1 : 2)) return [];
+    return finding('unknown-option', 'warning', at, {
+      message: `${reader} has no option ${name}; did you mean ${meant}?`,
+      consequence: 'It is ignored without a message, and the default applies.',
+      remedy: `Write ${meant}.`,
+    });
+  });
+}

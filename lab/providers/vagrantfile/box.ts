@@ -1,0 +1,35 @@
+import { baseBox, type Platform } from '../../machines/platforms/platform.ts';
+import type { VagrantfileRequest } from './request.ts';
+import { rubyComment, rubyString } from './ruby.ts';
+
+/** Machines answer within seconds on hardware; emulated ones take minutes to boot. */
+export const defaultBootTimeoutSeconds = 600;
+
+/** Returns the lines that say which version of a box to use, and where to get it. */
+export function boxSource({ box: { version, url, checksum } }: VagrantfileRequest): string[] {
+  const settings = {
+    version,
+    url,
+    download_checksum_type: checksum?.type,
+    download_checksum: checksum?.value,
+  };
+  return Object.entries(settings).flatMap(([name, value]) =>
+    value === undefined ? [] : [`config.vm.box_${name} = ${rubyString(value)}`],
+  );
+}
+
+/** Returns the lines that make the base box, if the request names that one. */
+export function boxMaking({ box, platform, options }: VagrantfileRequest): string[] {
+  if (box.name !== baseBox(platform)?.name || box.url !== undefined) return [];
+  return [
+    ...rubyComment('The first "vagrant up" on a host makes this box from Debian\'s cloud image.'),
+    ...Object.entries(options?.sources ?? {}).map(
+      ([name, value]) => `ENV[${rubyString(name)}] ||= ${rubyString(value)}`,
+    ),
+    `Lab::BaseBox.provide(config, ${rubyString(box.name)}, ${releaseOf(platform)})`,
+  ];
+}
+
+function releaseOf({ name, image }: Platform): string {
+  return `system: ${rubyString(name)}, suite: ${rubyString(image?.suite ?? '')}`;
+}

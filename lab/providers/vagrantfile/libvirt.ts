@@ -1,0 +1,129 @@
+import type { Disk, Node } from '../../machines/topology.ts';
+import { reconnectEachSecond } from '../../machines/host/qemu-versions.ts';
+import type { Dialect } from './dialect.ts';
+import { block, indented } from './lines.ts';
+import { addressing, consoleFile, ownSize, sharedSize } from './machine.ts';
+import { machineName, networkName, plain, serialEnd } from './names.ts';
+import type { VagrantfileRequest } from './request.ts';
+import { rubyComment, rubyString } from './ruby.ts';
+
+export const defaultManagementCidr = '192.168.124.0/24';
+
+export const libvirt: Dialect = {
+  receiver: 'libvirt',
+  devices,
+
+  shared: (request, chosen) => [
+    ...xmlPreamble(request),
+    ...(chosen === undefined ? segment : []),
+    ...reconnect(request),
+    ...block('config.vm.provider "libvirt" do |libvirt|', [
+      `libvirt.default_prefix = ${rubyString(machineName(request.lab, ''))}`,
+      ...processor(request.options?.accelerator),
+      ...sharedSize(request.topology, 'libvirt', chosen),
+      `libvirt.nic_model_type = ${rubyString(request.platform.nicModel ?? 'virtio')}`,
+      `libvirt.disk_bus = ${rubyString(request.platform.diskBus ?? 'virtio')}`,
+      "# Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.",
+      'libvirt.disk_driver cache: "unsafe"',
+      `libvirt.graphics_type = ${chosen === undefined ? '' : `${chosen.hasScreen} ? "vnc" : `}"none"`,
+      ...(chosen === undefined ? ['libvirt.video_type = "none"'] : []),
+      'libvirt.usb_controller model: "none"',
+      'libvirt.random model: "random"',
+      ...management(request),
+    ]),
+  ],
+
+  nic: ({ lab }, nic) => [
+    'node.vm.network "private_network",',
+    `                ${addressing(nic)},`,
+    `                libvirt__network_name: ${rubyString(networkName(lab, nic.network))}, **isolated`,
+  ],
+
+  machine: (request, node) => {
+    const own = [...ownSize(request.topology, node, 'libvirt'), ...devices(request, node)];
+    return own.length === 0 ? [] : block('node.vm.provider "libvirt" do |libvirt|', own);
+  },
+};
+
+function devices(request: VagrantfileRequest, node: Node): string[] {
+  return [
+    ...(node.disks ?? []).map((disk) => storage(request, disk)),
+    ...console(request, node),
+    ...cable(request, node),
+  ];
+}
+
+/** One Ethernet segment for each network: a bridge of its own, over which promiscuous NICs get everything anyway. */
+const segment = [
+  '# Without the host in them, labs can use the same addresses. Spanning tree would block a new cable for seconds.',
+  'isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }',
+];
+
+function processor(accelerator: 'kvm' | 'tcg' | undefined): string[] {
+  const kvm = ['libvirt.driver, libvirt.cpu_mode = "kvm", "host-passthrough"'];
+  const emulated = ['libvirt.driver, libvirt.cpu_mode, libvirt.cpu_model = "qemu", "custom", "qemu64"'];
+  if (accelerator !== undefined) return accelerator === 'kvm' ? kvm : emulated;
+  return ['if Lab::Host.kvm?', ...indented(kvm), 'else', ...indented(emulated), 'end'];
+}
+
+/** eth0, over which Vagrant reaches the machines. */
+function management({ options }: VagrantfileRequest): string[] {
+  if (options?.internet !== false) return [];
+  return [
+    '# The host can reach the machines; they cannot reach other networks.',
+    'libvirt.management_network_name = "lab-management"',
+    `libvirt.management_network_address = ${rubyString(options.managementCidr ?? defaultManagementCidr)}`,
+    'libvirt.management_network_mode = "none"',
+    'libvirt.management_network_guest_ipv6 = "no"',
+  ];
+}
+
+function storage({ platform }: VagrantfileRequest, disk: Disk): string {
+  const bus = rubyString(platform.diskBus ?? 'virtio');
+  const serial = rubyString(plain(disk.name));
+  return `libvirt.storage :file, size: "${disk.sizeMib}M", bus: ${bus}, serial: ${serial}, cache: "unsafe"`;
+}
+
+function console(request: VagrantfileRequest, node: Node): string[] {
+  const file = consoleFile(request, node);
+  if (file === undefined) return [];
+  return [
+    '# ttyS0, the console',
+    `console = ${file}`,
+    'libvirt.serial type: "file", source: { path: CGI.escapeHTML(console) }',
+  ];
+}
+
+/** The plugin writes the path of a console into libvirt's XML as it is (0.11.2, templates/domain.xml.erb). */
+function xmlPreamble({ options }: VagrantfileRequest): string[] {
+  if (options?.consoleDirectory === undefined) return [];
+  return ['# The plugin does not escape paths in XML.', 'require "cgi"', ''];
+}
+
+/**
+ * The plugin's own serial ports have no end to listen at. TCP, because libvirt's AppArmor profile allows QEMU neither datagrams
+ * nor sockets in the lab's folder; the far end is looked for again after its machine lost power.
+ */
+function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
+  const end = serialEnd(lab, topology, node);
+  if (end === undefined) return [];
+  const socket = `socket,id=cable,host=127.0.0.1,port=${end.port},`;
+  return [
+    ...rubyComment(`ttyS1, a null-modem cable to ${end.peer}: port ${end.port} of the host`),
+    'libvirt.qemuargs value: "-chardev"',
+    `libvirt.qemuargs value: ${end.first ? rubyString(`${socket}server=on,wait=off`) : `${rubyString(socket)} + reconnect`}`,
+    'libvirt.qemuargs value: "-device"',
+    'libvirt.qemuargs value: "isa-serial,chardev=cable,index=1"',
+  ];
+}
+
+/** The host on which Vagrant runs may have another QEMU than the one where the file is written. */
+function reconnect({ topology }: VagrantfileRequest): string[] {
+  if ((topology.serialLines ?? []).length === 0) return [];
+  const { renamedIn, before, since } = reconnectEachSecond;
+  return [
+    `# QEMU ${renamedIn} renamed the option that connects a serial cable again.`,
+    `reconnect = Lab::Host.qemu_at_least?(${rubyString(renamedIn)}) ? ${rubyString(since)} : ${rubyString(before)}`,
+    '',
+  ];
+}

@@ -1,0 +1,70 @@
+import { posix, win32 } from 'node:path';
+import { UsageError } from '../../util/errors.ts';
+import { addressOf, prefixOf, type Nic, type Node, type Topology } from '../../machines/topology.ts';
+import { plain } from './names.ts';
+import type { VagrantfileRequest } from './request.ts';
+import { rubyString } from './ruby.ts';
+import type { ChosenHardware } from './dialect.ts';
+
+/**
+ * A node's NICs in the order in which its machine gets them, eth1 first: a guest numbers them as it finds them.
+ * @throws UsageError when a number is missing between them
+ */
+export function nicsInOrder(node: Node): Nic[] {
+  const nics = [...node.nics].sort((a, b) => (a.name < b.name ? -1 : 1));
+  nics.forEach((nic, i) => {
+    const expected = `eth${i + 1}`;
+    if (nic.name !== expected)
+      throw new UsageError(
+        `${node.name} has a NIC ${nic.name}, but no ${expected}`,
+        'name the network interfaces eth1, eth2 and so on, without a gap',
+      );
+  });
+  return nics;
+}
+
+/** The keywords of a network that give a NIC its address; a NIC without one, or one that the plan renames, is left to the guest. */
+export function addressing(nic: Nic): string {
+  if (nic.address === undefined || nic.guestName !== undefined) return 'auto_config: false';
+  return `ip: ${rubyString(addressOf(nic.address))}, netmask: ${rubyString(netmaskOf(prefixOf(nic.address)))}`;
+}
+
+/** 24 -> 255.255.255.0 */
+export function netmaskOf(prefix: number): string {
+  const bits = prefix === 0 ? 0 : (0xffffffff << (32 - prefix)) >>> 0;
+  return [24, 16, 8, 0].map((shift) => String((bits >>> shift) & 0xff)).join('.');
+}
+
+/** Returns memory and processors for all machines if they are the same; otherwise each machine sets its own. */
+export function sharedSize(topology: Topology, receiver: string, chosen?: ChosenHardware): string[] {
+  if (chosen !== undefined)
+    return [`${receiver}.memory = ${chosen.memory}`, `${receiver}.cpus = ${chosen.cpus}`];
+  const [first] = topology.nodes;
+  return first !== undefined && isUniform(topology) ? size(first, receiver) : [];
+}
+
+export function ownSize(topology: Topology, node: Node, receiver: string): string[] {
+  return isUniform(topology) ? [] : size(node, receiver);
+}
+
+function size(node: Node, receiver: string): string[] {
+  return [`${receiver}.memory = ${node.memoryMib}`, `${receiver}.cpus = ${node.cpus}`];
+}
+
+function isUniform(topology: Topology): boolean {
+  const sizes = topology.nodes.map((node) => `${node.memoryMib} ${node.cpus}`);
+  return new Set(sizes).size === 1;
+}
+
+/** Returns a Ruby expression for the console file of a node; undefined if there is none. */
+export function consoleFile(request: VagrantfileRequest, node: Node): string | undefined {
+  const directory = request.options?.consoleDirectory;
+  if (directory === undefined) return undefined;
+  const path = `${directory}/${plain(node.name)}/console.log`;
+  return isAbsolute(path) ? rubyString(path) : `File.join(__dir__, ${rubyString(path)})`;
+}
+
+/** Accepts the paths of all systems, because the Vagrantfile may be used on another host. */
+function isAbsolute(path: string): boolean {
+  return posix.isAbsolute(path) || win32.isAbsolute(path);
+}

@@ -1,0 +1,158 @@
+import { createHash } from 'node:crypto';
+import { fenceDevice } from '../../machines/fabric/fencing.ts';
+import { addressOf, clientsOf, serversOf, type Node } from '../../machines/topology.ts';
+import type { Plan } from '../../stack/plans/plan.ts';
+import { baseBox } from '../../machines/platforms/platform.ts';
+import type { Secrets } from '../../stack.ts';
+import type { Anatomy } from '../../stack/fault-targets.ts';
+import { boxMaking, boxSource, defaultBootTimeoutSeconds } from './box.ts';
+import { dialects } from './dialects.ts';
+import { block, indented } from './lines.ts';
+import { networkName } from './names.ts';
+import { oldSshPreamble, oldSshSettings } from './old-ssh.ts';
+import type { VagrantfileRequest } from './request.ts';
+import { asFolder, asOneFile, fixedFile, type VagrantFolderFile } from './ruby-files.ts';
+import { rubyComment, rubyString, rubyStrings } from './ruby.ts';
+import { hooksOf, withLifeCycle } from './standalone/life-cycle.ts';
+import {
+  diskCreation,
+  diskDefinitions,
+  loopDisksOf,
+  withDiskPlaceholders,
+  type LoopDisk,
+} from './standalone/loop-disks.ts';
+import { machineDefinitions } from './standalone/machines.ts';
+import { withRealDisks } from './standalone/real-disks.ts';
+import { scriptsOf } from './standalone/scripts.ts';
+import { stagesOf, type Stage } from './standalone/stages.ts';
+import { variablesOf, withPlaceholders, type Variable } from './standalone/variables.ts';
+
+export interface StandaloneCluster {
+  plan: (secrets: Secrets) => Plan;
+  secretNames: readonly string[];
+  anatomy: Anatomy | undefined;
+  /** Defaults of the variables, by name. */
+  chosen?: Readonly<Record<string, string | undefined>>;
+  /** Disks instead of loop devices. */
+  realDisks?: boolean;
+  /** Everything goes into the Vagrantfile. */
+  oneFile?: boolean;
+}
+
+/**
+ * Returns a Vagrantfile and the files beside it, with which `vagrant up` builds a cluster without `lab`. They hold no secrets: the
+ * Vagrantfile makes its own.
+ * @throws UsageError for a choice that is invalid for this cluster
+ */
+export function standaloneFolder(
+  machines: VagrantfileRequest,
+  cluster: StandaloneCluster,
+): VagrantFolderFile[] {
+  const { anatomy, secretNames } = cluster;
+  const markers = secretNames.map((name) => [name, markerOf(name)] as const);
+  const original = withLifeCycle(cluster.plan(Object.fromEntries(markers)), anatomy);
+  const { plan, topology } =
+    cluster.realDisks === true ? withRealDisks(original, machines.topology) : { ...machines, plan: original };
+  const request = { ...machines, topology };
+  const stages = stagesOf(plan);
+  const creation = diskCreation(plan);
+  const disks = creation === undefined ? [] : loopDisksOf(creation);
+  const variables = variablesOf(request, plan, cluster.chosen ?? {});
+  const scripts = Object.entries(scriptsOf([...stages, ...hooksOf(plan, anatomy)], plan.nodes)).map(
+    ([name, script]): [string, string] => [
+      `scripts/${name}`,
+      markers.reduce(
+        (text, [secret, marker]) => text.replaceAll(marker, `{{${secret}}}`),
+        withPlaceholders(withDiskPlaceholders(script, disks), topology),
+      ),
+    ],
+  );
+  const oldSsh = oldSshPreamble(request.platform).slice(1);
+  const draft = {
+    heading: rubyComment(`${plan.title}. "vagrant up" builds it.`, 118),
+    body: configuration(request, variables, disks),
+    requires: oldSsh.length === 0 ? [] : ['old_ssh'],
+    generated: {
+      'lib/plan.rb': planFile(request, cluster, variables, stages),
+      ...(oldSsh.length === 0 ? {} : { 'lib/old_ssh.rb': `${oldSsh.join('\n')}\n` }),
+      ...Object.fromEntries(scripts),
+      ...(anatomy?.fences === true ? { 'scripts/fence.rb': fixedFile('scripts/fence.rb') } : {}),
+    },
+  };
+  return cluster.oneFile === true ? [{ path: 'Vagrantfile', text: asOneFile(draft) }] : asFolder(draft);
+}
+
+/** Looks like a secret, so that a plan accepts it. */
+function markerOf(name: string): string {
+  return createHash('sha256').update(name).digest('hex').slice(0, 32);
+}
+
+/** Returns lib/plan.rb: what the other Ruby files need to know of this cluster. */
+function planFile(
+  { lab, topology, platform }: VagrantfileRequest,
+  { anatomy, secretNames }: StandaloneCluster,
+  variables: readonly Variable[],
+  stages: readonly Stage[],
+): string {
+  const addresses = topology.serviceAddresses.map(({ address }) => addressOf(address)).join(' and ');
+  const names = (nodes: readonly Node[]): string => rubyStrings(nodes.map(({ name }) => name));
+  const rule = ({ name, pattern, expected }: Variable): string =>
+    `${rubyString(name)} => [/${pattern}/, ${rubyString(expected)}],`;
+  const constants = {
+    READY_MESSAGE: rubyString(withPlaceholders(`The cluster is ready. It serves at ${addresses}.`, topology)),
+    SECRETS: rubyStrings(secretNames),
+    DOMAIN: rubyString(topology.domain),
+    CLIENT_NETWORK: rubyString(networkName(lab, clientsOf(topology)[0]?.nics[0]?.network ?? '')),
+    BASE_BOX: rubyString(baseBox(platform)?.name ?? ''),
+    FENCE_DEVICE: anatomy?.fences === true ? rubyString(fenceDevice) : 'nil',
+  };
+  const lines = block('module Lab', [
+    '# Functions of the scripts, in order. All machines finish a stage before the next one begins.',
+    ...['STAGES = %w[', ...indented(stages.map(({ name }) => name)), '].freeze', ''],
+    '# The values that each setting can have.',
+    ...['RULES = {', ...indented(variables.map(rule)), '}.freeze', ''],
+    '# The machines, unless settings name them.',
+    `SERVERS = ${names(serversOf(topology))}`,
+    `CLIENTS = ${names(clientsOf(topology))}`,
+    '',
+    ...Object.entries(constants).map(([name, value]) => `${name} = ${value}`),
+  ]);
+  return `${lines.join('\n')}\n`;
+}
+
+function configuration(
+  request: VagrantfileRequest,
+  variables: readonly Variable[],
+  disks: readonly LoopDisk[],
+): string[] {
+  const { box, provider, platform } = request;
+  const source = boxSource(request);
+  const setting = ({ name, value, expected }: Variable): string =>
+    `${`${name}: ${/^\d+$/.test(value) ? value : rubyString(value)},`.padEnd(27)} # ${expected}`;
+  return block('Vagrant.configure("2") do |config|', [
+    '# Change a default here, or in the environment: LAB_MEMORY=1024 vagrant up. That lasts until "vagrant destroy".',
+    ...['cluster = Lab::Cluster.new(', ...indented(['config, __dir__,', ...variables.map(setting)]), ')'],
+    '',
+    'config.vm.box = cluster[:box]',
+    ...(source.length === 0 ? [] : block(`if cluster[:box] == ${rubyString(box.name)}`, source)),
+    ...boxMaking(request),
+    'config.vm.box_check_update = false',
+    `config.vm.boot_timeout = ${defaultBootTimeoutSeconds}`,
+    ...(provider === 'libvirt'
+      ? [
+          '# Otherwise the plugin answers "vagrant halt -f" with the power button instead of a power cut.',
+          'config.vm.graceful_halt_timeout = 0 if ARGV.include?("-f") || ARGV.include?("--force")',
+        ]
+      : []),
+    'config.vm.synced_folder ".", "/vagrant", disabled: true',
+    ...oldSshSettings(platform),
+    ...dialects[provider].shared(request, {
+      memory: 'cluster[:memory].to_i',
+      cpus: 'cluster[:cpus].to_i',
+      hasScreen: 'cluster[:console] == "on"',
+    }),
+    '',
+    ...diskDefinitions(disks),
+    ...machineDefinitions(request),
+  ]);
+}

@@ -1,0 +1,120 @@
+import type { FileStep, Plan, PlanStep } from '../../../stack/plans/plan.ts';
+import { guestProgram } from '../../../util/guest-program.ts';
+import { shellQuote } from '../../../util/shell-quote.ts';
+import { rubyComment } from '../ruby.ts';
+import type { Stage } from './stages.ts';
+
+type Nodes = Plan['nodes'];
+
+const headings = {
+  common: [
+    '# Functions for all machines. The Vagrantfile fills in the {{values}} and calls the stages as root, with set -e.',
+  ],
+  server: ['# Stages of the servers. The helpers are in common.sh.'],
+  client: ['# Stages of the clients. The helpers are in common.sh.'],
+};
+
+/** Returns the shell scripts by file name: one for each role, and one with the helpers and the stages of both roles. */
+export function scriptsOf(stages: readonly Stage[], nodes: Nodes): Record<string, string> {
+  const script = (role: keyof typeof headings, helpers: readonly string[] = []): string => {
+    const machines = nodes.filter((node) => role === 'common' || node.role === role);
+    const functions = stages
+      .filter((stage) => roleOf(stage, nodes) === role)
+      .map((stage) => shellFunction(stage, machines));
+    return `${[...headings[role], ...helpers, ...functions].join('\n\n')}\n`;
+  };
+  return {
+    'common.sh': script('common', [guestProgram(new URL('helpers.sh', import.meta.url)).trimEnd()]),
+    'server.sh': script('server'),
+    'client.sh': script('client'),
+  };
+}
+
+function roleOf({ steps }: Stage, nodes: Nodes): keyof typeof headings {
+  const taking = nodes.filter(({ name }) => steps.some((step) => step.nodes.includes(name)));
+  const [role = 'common', other] = new Set(taking.map((node) => node.role));
+  return other === undefined && role !== 'helper' ? role : 'common';
+}
+
+/** Commands that run under a condition; an empty one is always met. Only the first line of a command may be indented. */
+interface Branch {
+  condition: string;
+  commands: string[];
+}
+
+function shellFunction({ name, steps }: Stage, machines: Nodes): string {
+  const branches: Branch[] = [];
+  for (const branch of steps.flatMap((step) => branchesOf(step, machines))) {
+    const last = branches.at(-1);
+    if (last?.condition === branch.condition) last.commands.push(...branch.commands);
+    else branches.push(branch);
+  }
+  const body = branches.flatMap(({ condition, commands }) =>
+    condition === '' ? commands : [`if ${condition}; then`, ...commands.map(indent), 'fi'],
+  );
+  return [`${name}() {`, ...body.map(indent), '}'].join('\n');
+}
+
+const indent = (command: string): string => `  ${command}`;
+
+function branchesOf(step: PlanStep, machines: Nodes): Branch[] {
+  const branch = (commands: readonly string[], ...conditions: string[]): Branch => ({
+    condition: [...conditions, ...machineCondition(step, machines)].join(' && '),
+    commands: [...commands],
+  });
+  const commands = [...(step.why === undefined ? [] : rubyComment(step.why, 130)), ...commandsOf(step)];
+  const instead = step.onReplacement ?? (isForOneServer(step, machines) ? [] : undefined);
+  if (instead === undefined || (step.kind === 'run' && instead.join() === step.commands.join()))
+    return [branch(commands)];
+  return [
+    branch(commands, 'new_cluster'),
+    ...(instead.length === 0 ? [] : [branch(instead, '! new_cluster')]),
+  ];
+}
+
+function isForOneServer({ kind, nodes }: PlanStep, machines: Nodes): boolean {
+  const servers = machines.filter(({ name, role }) => role === 'server' && nodes.includes(name));
+  return (kind === 'run' || kind === 'wait') && servers.length === 1;
+}
+
+/** Clients that the plan does not know do what its last client does, so such a condition names the other machines. */
+function machineCondition({ nodes }: PlanStep, machines: Nodes): string[] {
+  const others = machines.map(({ name }) => name).filter((name) => !nodes.includes(name));
+  if (others.length === 0) return [];
+  const lastClient = machines.findLast(({ role }) => role === 'client')?.name ?? '';
+  const on = (names: readonly string[]): string => `on ${names.map(shellQuote).join(' ')}`;
+  return [nodes.length > 1 && nodes.includes(lastClient) ? `! ${on(others)}` : on(nodes)];
+}
+
+function commandsOf(step: PlanStep): readonly string[] {
+  switch (step.kind) {
+    case 'packages':
+      return [`install_packages ${step.packages.map(shellQuote).join(' ')}`];
+    case 'file':
+      return [writeCommand(step)];
+    case 'run': {
+      const text = step.commands.join('\n');
+      // Indentation would change a here-document.
+      const commands = text.includes('<<') ? [text] : step.commands;
+      const changesShell = /(?:^|[\s;])(?:cd|umask|exit|exec|trap|set|export)(?:\s|$)/.test(text);
+      return changesShell ? ['(', ...commands.map(indent), ')'] : commands;
+    }
+    case 'wait':
+      return [`wait_for ${quoted(step.awaited)} ${Math.ceil(step.timeoutMs / 1000)} ${quoted(step.until)}`];
+  }
+}
+
+function writeCommand({ path, mode, content }: FileStep): string {
+  const write = `write ${shellQuote(path)}${mode === 0o644 ? '' : ` ${mode.toString(8)}`}`;
+  if (!content.endsWith('\n')) return `printf %s ${quoted(content)} | ${write}`;
+  const lines = content.slice(0, -1).split('\n');
+  if (lines.length <= 2) return `printf '%s\\n' ${lines.map(quoted).join(' ')} | ${write}`;
+  let end = 'EOF';
+  while (lines.includes(end)) end += '_';
+  return `${write} <<'${end}'\n${content}${end}`;
+}
+
+/** Uses double quotes where they are easier to read. */
+function quoted(text: string): string {
+  return text.includes("'") && !/["$`\\]/.test(text) ? `"${text}"` : shellQuote(text);
+}

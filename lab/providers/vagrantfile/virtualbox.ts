@@ -1,0 +1,99 @@
+import type { Node } from '../../machines/topology.ts';
+import type { Dialect } from './dialect.ts';
+import { block } from './lines.ts';
+import { addressing, consoleFile, nicsInOrder, ownSize, sharedSize } from './machine.ts';
+import { machineName, networkName, plain, serialEnd } from './names.ts';
+import type { VagrantfileRequest } from './request.ts';
+import { rubyComment, rubyString } from './ruby.ts';
+
+/** VirtualBox calls Intel's 82540EM, QEMU's e1000, by its own name. */
+const nicTypes = { virtio: 'virtio', e1000: '82540EM' } as const;
+
+export const virtualbox: Dialect = {
+  receiver: 'vb',
+  devices,
+
+  shared: ({ platform, topology }, chosen) =>
+    block('config.vm.provider "virtualbox" do |vb|', [
+      '# The machines share the disk of the box; each stores only its changes.',
+      'vb.linked_clone = true',
+      ...sharedSize(topology, 'vb', chosen),
+      ...(chosen === undefined ? [] : [`vb.gui = ${chosen.hasScreen}`]),
+      `vb.default_nic_type = ${rubyString(nicTypes[platform.nicModel ?? 'virtio'])}`,
+      '# That does not reach the first adapter. With two drivers, eth0 would be whichever loads first.',
+      customize('--nictype1', rubyString(nicTypes[platform.nicModel ?? 'virtio'])),
+      '# Guest additions are only needed for shared folders.',
+      'vb.check_guest_additions = false',
+    ]),
+
+  nic: ({ lab }, nic) => [
+    'node.vm.network "private_network",',
+    `                ${addressing(nic)},`,
+    `                virtualbox__intnet: ${rubyString(networkName(lab, nic.network))}`,
+  ],
+
+  machine: (request, node) =>
+    block('node.vm.provider "virtualbox" do |vb|', [
+      `vb.name = ${rubyString(machineName(request.lab, node.name))}`,
+      ...ownSize(request.topology, node, 'vb'),
+      ...devices(request, node, rubyString(node.name)),
+    ]),
+};
+
+function devices(request: VagrantfileRequest, node: Node, name: string): string[] {
+  return [...disks(node, name), ...promiscuity(node), ...console(request, node), ...cable(request, node)];
+}
+
+function disks({ name: node, disks = [] }: Node, name: string): string[] {
+  if (disks.length === 0) return [];
+  const files = disks.map((disk) => `${rubyString(plain(`${node}-${disk.name}.vdi`))} => ${disk.sizeMib}`);
+  return [`Lab::VirtualboxDisks.attach(vb, __dir__, ${name}, ${files.join(', ')}) # MiB`];
+}
+
+/** Adapter 1 is Vagrant's own, so eth1 is adapter 2. */
+function promiscuity(node: Node): string[] {
+  return nicsInOrder(node).flatMap((nic, i) =>
+    nic.promiscuous === true
+      ? [
+          ...rubyComment(`${nic.name} also receives frames for other machines.`),
+          customize(`--nicpromisc${i + 2}`, '"allow-all"'),
+        ]
+      : [],
+  );
+}
+
+function console(request: VagrantfileRequest, node: Node): string[] {
+  const file = consoleFile(request, node);
+  if (file === undefined) return [];
+  return [
+    '# ttyS0, the console',
+    `console = ${file}`,
+    customize('--uart1', '"0x3F8"', '"4"', '"--uartmode1"', '"file"', 'console'),
+  ];
+}
+
+/** On Windows a named pipe, elsewhere a socket beside the Vagrantfile, if its path fits into the 103 bytes of macOS. */
+function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
+  const end = serialEnd(lab, topology, node);
+  if (end === undefined) return [];
+  const pipe = rubyString(`\\\\.\\pipe\\${networkName(lab, end.cable)}`);
+  return [
+    ...rubyComment(
+      `ttyS1, a null-modem cable to ${end.peer}${end.first ? '' : ', which must be started first'}`,
+    ),
+    `cable = File.join(__dir__, ${rubyString(`${end.cable}.serial`)})`,
+    `cable = File.join(Vagrant.user_data_path, ${rubyString(`${networkName(lab, end.cable)}.serial`)}) if cable.bytesize > 103`,
+    `cable = ${pipe} if Vagrant::Util::Platform.windows?`,
+    customize('--uart2', '"0x2F8"', '"3"', '"--uartmode2"', end.first ? '"server"' : '"client"', 'cable'),
+  ];
+}
+
+/** Sets something of the machine before it starts; values are Ruby expressions. */
+function customize(option: string, ...values: string[]): string {
+  return manage('modifyvm', ':id', rubyString(option), ...values);
+}
+
+/** A call of VBoxManage before the machine starts; values are Ruby expressions. */
+function manage(command: string, ...values: string[]): string {
+  return `vb.customize [${[rubyString(command), ...values].join(', ')}]`;
+}

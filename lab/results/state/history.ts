@@ -1,0 +1,91 @@
+import type { RunRecord } from '../record.ts';
+import type { Stall } from '../stall.ts';
+import type { TimelineEvent } from '../timeline.ts';
+import { couldServe, initialState, isBehind, serversThat, type ClusterState } from './cluster-state.ts';
+import { nextState } from './next-state.ts';
+
+/** An event that changed the state of the cluster, with the states around it. */
+export interface StateChange {
+  event: TimelineEvent;
+  before: ClusterState;
+  state: ClusterState;
+}
+
+/** Returns every change of state in a run; none if its stack does not report the roles of DRBD. */
+export function historyOf({ events }: Pick<RunRecord, 'events'>): StateChange[] {
+  const servers = events.flatMap(({ kind, node }) =>
+    kind === 'promoted' || kind === 'demoted' ? (node ?? []) : [],
+  );
+  let state = initialState([...new Set(servers)].sort());
+  return events.flatMap((event) => {
+    const before = state;
+    state = nextState(before, event);
+    return state === before ? [] : [{ event, before, state }];
+  });
+}
+
+/** A time in which the state did not change. */
+export interface Period {
+  fromMs: number;
+  toMs: number;
+  state: ClusterState;
+  /** What ended it; undefined for the last one. */
+  until: StateChange | undefined;
+}
+
+export function periodsOf(history: readonly StateChange[], startMs: number, endMs: number): Period[] {
+  const during = history.filter(({ event }) => event.atMs > startMs && event.atMs < endMs);
+  const first = history.findLast(({ event }) => event.atMs <= startMs)?.state ?? history[0]?.before;
+  if (first === undefined) return [];
+  return [first, ...during.map(({ state }) => state)].map((state, n) => ({
+    fromMs: during[n - 1]?.event.atMs ?? startMs,
+    toMs: during[n]?.event.atMs ?? endMs,
+    state,
+    until: during[n],
+  }));
+}
+
+/** Monitors start within this time after a boot. */
+const monitorsStartMs = 2000;
+
+/** Returns the periods in which a server ran without its monitors, so that nobody knows what it did. */
+export function blindPeriods(periods: readonly Period[]): Period[] {
+  const isBlind = ({ state }: Period): boolean => serversThat(state, ({ watched }) => !watched).length > 0;
+  return periods.filter((period, n) => {
+    const fromMs = periods.slice(0, n).findLast((each) => !isBlind(each))?.toMs ?? periods[0]?.fromMs ?? 0;
+    const toMs = periods.slice(n).find((each) => !isBlind(each))?.fromMs ?? periods.at(-1)?.toMs ?? 0;
+    return isBlind(period) && toMs - fromMs > monitorsStartMs;
+  });
+}
+
+/**
+ * Returns for how long no running server had every acknowledged write, or had to wait for its peer to know that. The cluster is not to
+ * blame for that part of a stall. It is to blame for a split brain, after which no replica has them all.
+ */
+export function secondsWithoutSafeServer(
+  history: readonly StateChange[],
+  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
+): number {
+  const periods = periodsOf(history, startMs, endMs);
+  if (blindPeriods(periods).length > 0) return 0;
+  const waitsForPeer = (name: string, from: number): boolean =>
+    periods[from]?.state.servers[name]?.joining === 'alone' &&
+    periods.slice(from).find(({ until }) => until?.state.servers[name]?.joining !== 'alone')?.until?.event
+      .kind === 'peer-active';
+  const unsafe = periods.filter(
+    ({ state }, n) =>
+      serversThat(state, (server) => couldServe(server, startMs)).every((name) => waitsForPeer(name, n)) &&
+      Object.values(state.servers).some((server) => !isBehind(server, startMs)),
+  );
+  return Math.round(unsafe.reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0)) / 1000;
+}
+
+/** Returns true if a server becomes primary although it lacks writes, and cannot get them from a peer. */
+export function promotesOldData({ event: { kind, node = '', atMs }, before }: StateChange): boolean {
+  const server = before.servers[node];
+  if (kind !== 'promoted' || server === undefined || !isBehind(server, atMs)) return false;
+  const connected = serversThat(before, ({ replicas }) =>
+    Object.values(replicas).some(({ connection }) => connection === 'Connected'),
+  );
+  return connected.every((name) => name === node);
+}

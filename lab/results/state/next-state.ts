@@ -1,0 +1,200 @@
+import type { TimelineEvent } from '../timeline.ts';
+import {
+  afterPowerLoss,
+  hasFault,
+  hasUsableDisk,
+  isInSync,
+  type ClusterState,
+  type ReplicaState,
+  type ServerState,
+} from './cluster-state.ts';
+
+type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) => void;
+
+/** Returns the state after an event: the same object if the event is about no server's state. Pure. */
+export function nextState(before: ClusterState, event: TimelineEvent): ClusterState {
+  const { kind, node = '', subject = '', source } = event;
+  const [own, other] = [ofNode[kind], ofSubject[kind]];
+  const isOfVolume = source === 'drbd' || kind === 'promoted' || kind === 'demoted';
+  if (own === undefined && other === undefined && !isOfVolume) return before;
+  const state = structuredClone(before);
+  const named = (name: string): ServerState | undefined =>
+    Object.hasOwn(state.servers, name) ? state.servers[name] : undefined;
+  const [server, about] = [named(node), named(subject)];
+  if (server === undefined && about === undefined) return before;
+  // The monitor of addresses reports at once. DRBD is silent after a boot, until the cluster manager starts it.
+  if (server !== undefined && (isOfVolume || (kind.startsWith('address-') && source === 'kernel'))) {
+    // A server that reboots still logs after its last frame.
+    if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
+    if (isOfVolume) noteVolume(server, event);
+    server.watched = true;
+  }
+  if (server !== undefined) own?.(server, event, state);
+  if (about !== undefined && about !== server) other?.(about, event, state);
+  noteWhoIsBehind(state, event.atMs);
+  return JSON.stringify(state) === JSON.stringify(before) ? before : state;
+}
+
+function losePower(server: ServerState, power: 'down' | 'booting'): void {
+  Object.assign(server, afterPowerLoss(), { power });
+  for (const replica of Object.values(server.replicas))
+    Object.assign(replica, { primary: false, connection: 'Off', volumes: {} });
+}
+
+/** The last fault takes the server down. After some, it boots by itself. */
+function goDown(server: ServerState): void {
+  server.downBy = server.faults.at(-1) ?? null;
+  losePower(server, server.downBy === 'reset' || server.downBy === 'reboot' ? 'booting' : 'down');
+}
+
+const without = (names: readonly string[], name = ''): string[] => names.filter((each) => each !== name);
+
+const begin: Change = (server, { subject = '' }) => {
+  server.busy = [...without(server.busy, subject), subject];
+  server.started = true;
+};
+const finish: Change = (server, { subject, kind }) => {
+  server.busy = without(server.busy, subject);
+  server.failed ||= kind === 'resource-failed';
+};
+const serve: Change = (server) => {
+  if (server.power === 'booting') server.power = 'up';
+  if (server.power === 'up') Object.assign(server, { serves: true, joining: null, started: true });
+};
+
+/** What an event says about the server on which it happened. Events of faults have the name of the fault as their subject. */
+const ofNode: Partial<Record<string, Change>> = {
+  'fault-injected': (server, { subject = '' }) => {
+    server.faults.push(subject);
+    if (subject === 'freeze') server.power = 'frozen';
+    else if (subject === 'power-off' || subject === 'reset') goDown(server);
+  },
+  // The last frame of a quiet server comes before its fault, so the proof counts instead.
+  'node-lost': (server, { source }) => {
+    if (source === 'console') losePower(server, 'down');
+    else if (server.power === 'up' && hasFault(server)) goDown(server);
+  },
+  'fault-proven': (server) => {
+    if (server.power === 'up' && hasFault(server) && ['halt', 'reboot'].includes(server.faults.at(-1) ?? ''))
+      goDown(server);
+  },
+  'fault-lifted': (server, { subject }) => {
+    if (server.power === 'frozen' && subject === 'freeze') server.power = 'up';
+    else if (server.power === 'down' && subject === server.downBy) server.power = 'booting';
+  },
+  'fault-healed': (server, { subject }) => {
+    server.faults = without(server.faults, subject);
+    if (server.downBy === subject) server.downBy = null;
+    if (server.power === 'booting') server.power = 'up';
+  },
+  'reset-itself': (server) => {
+    losePower(server, 'booting');
+  },
+  'quorum-lost': (server) => (server.lostQuorum = true),
+  'quorum-acquired': (server) => (server.lostQuorum = false),
+  'became-master': (server) => Object.assign(server, { started: true, joining: null }),
+  'became-backup': (server) => (server.joining = null),
+  'monitor-ended': (server) => (server.watched = false),
+  'takeover-begun': (server) => Object.assign(server, { busy: ['takeover'], started: true, joining: null }),
+  // heartbeat does not report the end of each script, nor that of a release.
+  'takeover-complete': (server, _event, { servers }) => {
+    for (const each of Object.values(servers)) each.busy = [];
+    Object.assign(server, { started: true, joining: null });
+  },
+  'resource-starting': begin,
+  'resource-stopping': begin,
+  'resource-started': finish,
+  'resource-stopped': finish,
+  'resource-failed': finish,
+  mounted: (server, { subject = '' }) => (server.mounted ||= subject.startsWith('drbd')),
+  unmounted: (server, { subject = '' }) =>
+    subject.startsWith('drbd') && Object.assign(server, { mounted: false, serves: false }),
+  'address-added': (server, { subject = '' }) =>
+    (server.addresses = [...without(server.addresses, subject), subject]),
+  'address-removed': (server, { subject }) => {
+    server.serves &&= !server.addresses.includes(subject ?? '');
+    server.addresses = without(server.addresses, subject);
+  },
+  serving: serve,
+  'vm-serving': serve,
+  'service-holder': serve,
+  'connection-accepted': serve,
+};
+
+/** What an event says about another server, which is its subject. */
+const ofSubject: Partial<Record<string, Change>> = {
+  'peer-dead': (server) => (server.declaredDead = true),
+  'peer-active': (server, { node = '' }, { servers }) => {
+    Object.assign(server, {
+      declaredDead: false,
+      fencing: null,
+      power: server.power === 'booting' ? 'up' : server.power,
+    });
+    const both = [server, servers[node] ?? server];
+    const isRunning = both.some(({ joining }) => joining === null);
+    for (const each of both) if (each.power === 'up') each.joining = isRunning ? null : 'met';
+  },
+  'fence-asked': (server) => (server.fencing ??= 'asked'),
+  'fence-confirmed': (server) => (server.fencing = null),
+  'fence-failed': (server) => {
+    server.fenceFailures += 1;
+    // The server may have come back meanwhile.
+    server.fencing = server.declaredDead ? 'failed' : null;
+  },
+  fenced: (server, { action }) => {
+    Object.assign(server, { fencing: null, declaredDead: true });
+    losePower(server, action === 'off' || server.faults.includes('power-off') ? 'down' : 'booting');
+  },
+  'powered-on': (server) =>
+    server.power === 'down' && !server.faults.includes('power-off') && (server.power = 'booting'),
+};
+
+function noteVolume(server: ServerState, { source, kind, subject = '', drbd = {} }: TimelineEvent): void {
+  if (server.power === 'down') return;
+  const { change, object, connection, volume, disk, 'peer-disk': peerDisk, replication } = drbd;
+  const known = Object.hasOwn(server.replicas, subject) ? server.replicas[subject] : undefined;
+  const replica: ReplicaState = known ?? {
+    primary: false,
+    connection: 'Connected',
+    volumes: {},
+    behindSinceMs: null,
+  };
+  server.replicas = { ...server.replicas, [subject]: replica };
+  if (kind === 'promoted') Object.assign(server, { joining: null, started: true });
+  if (kind === 'promoted' || kind === 'demoted') replica.primary = kind === 'promoted';
+  if (kind === 'demoted' && !Object.values(server.replicas).some(({ primary }) => primary))
+    server.serves = false;
+  // A shared disk has no peer to lose.
+  if (source === 'kernel') replica.connection = 'Connected';
+  if (object === 'connection')
+    replica.connection = change === 'destroy' ? 'Off' : (connection ?? replica.connection);
+  if (volume === undefined || !/^\d+$/.test(volume)) return;
+  // DRBD drops its disk whenever it is stopped. The data stays, as it does without power.
+  if (change === 'destroy' && object === 'device') replica.volumes[volume] = {};
+  replica.volumes[volume] = {
+    ...replica.volumes[volume],
+    ...(disk !== undefined && { disk }),
+    ...(peerDisk !== undefined && { peerDisk }),
+    ...(replication !== undefined && { replication }),
+  };
+}
+
+/** A replica falls behind when a primary can write without it, and is current again after a resync. */
+function noteWhoIsBehind({ servers }: ClusterState, atMs: number): void {
+  const all = Object.values(servers).flatMap(({ replicas }) => Object.entries(replicas));
+  for (const [resource, replica] of all) {
+    const primaries = all.flatMap(([name, each]) => (name === resource && each.primary ? [each] : []));
+    const isLeftOut = primaries.some((each) => each !== replica && each.connection !== 'Connected');
+    const isCompared = Object.values(replica.volumes).some(
+      ({ replication }) => replication === 'Established',
+    );
+    // A server may not have noticed yet that its peer has given it up.
+    const hasPeer = all.some(
+      ([name, each]) => name === resource && each !== replica && each.connection === 'Connected',
+    );
+    const takesWrites =
+      primaries.length > 0 && all.some(([name, each]) => name === resource && hasUsableDisk(each));
+    if (isLeftOut || (takesWrites && !hasUsableDisk(replica))) replica.behindSinceMs ??= atMs;
+    else if (isCompared && isInSync(replica) && hasPeer) replica.behindSinceMs = null;
+  }
+}

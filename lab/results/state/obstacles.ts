@@ -1,0 +1,158 @@
+import type { PhaseName } from '../phases.ts';
+import type { Stall } from '../stall.ts';
+import type { TimelineEvent } from '../timeline.ts';
+import {
+  couldServe,
+  isPrimary,
+  reachesData,
+  serversThat,
+  type ClusterState,
+  type ServerState,
+} from './cluster-state.ts';
+import { blindPeriods, periodsOf, type Period, type StateChange } from './history.ts';
+
+/** A part of a stall. Without an obstacle, the cluster is at its usual work: a takeover, or waiting for a fault to end. */
+export interface Stretch {
+  obstacle: PhaseName | undefined;
+  startMs: number;
+  endMs: number;
+  /** The state at its end, and the event that ended it; the last stretch has none. */
+  state: ClusterState;
+  until: TimelineEvent | undefined;
+}
+
+/** A shorter stall is not cut by the state of the cluster. */
+const shortestMs = 1000;
+
+/** Cuts a stall wherever the service lacked something that no usual takeover lacks, and wherever a takeover was undone. */
+export function stretchesOf(
+  stall: Pick<Stall, 'startMs' | 'endMs'>,
+  history: readonly StateChange[],
+): Stretch[] {
+  const { startMs, endMs } = stall;
+  if (endMs - startMs < shortestMs) return [];
+  const periods = periodsOf(history, startMs, endMs);
+  const fencedMs = periods.find(({ until }) => until?.event.kind === 'fenced')?.toMs ?? startMs;
+  const blind = blindPeriods(periods);
+  const failures = periods
+    .filter(({ until }) => until?.event.kind === 'fence-failed')
+    .map(({ toMs }) => toMs);
+  const stretches: Stretch[] = [];
+  const promoted = new Set<string>();
+  let [isRecovering, isUndone] = [false, false];
+  for (const period of periods) {
+    const { state, toMs, until } = period;
+    // Until its last attempt has failed, the manager waits for fencing, even if the server is back.
+    const isRetrying =
+      failures.some((ms) => ms <= period.fromMs) &&
+      failures.some((ms) => ms >= toMs) &&
+      serversThat(state, isPrimary).length === 0;
+    const lacking = obstacleIn(state, startMs, isRecovering, period.fromMs >= fencedMs);
+    const obstacle: PhaseName | undefined = isRetrying
+      ? 'fence-failed'
+      : lacking && blind.includes(period)
+        ? 'unexplained'
+        : lacking;
+    // With quorum, a usual takeover goes on.
+    isRecovering = obstacle !== undefined && obstacle !== 'no-quorum';
+    const last = stretches.at(-1);
+    const hasPrimary = (each: ClusterState): boolean => serversThat(each, isPrimary).length > 0;
+    // Once a primary without data is gone, a usual takeover may follow.
+    const isNew =
+      obstacle === undefined ? isUndone : last !== undefined && hasPrimary(last.state) !== hasPrimary(state);
+    const goesOn = last !== undefined && last.obstacle === obstacle && !isNew;
+    if (goesOn) stretches.pop();
+    stretches.push({
+      obstacle,
+      startMs: goesOn ? last.startMs : period.fromMs,
+      endMs: toMs,
+      state,
+      until: until?.event,
+    });
+    isUndone = undoes(period, promoted);
+  }
+  return inHindsight(stretches);
+}
+
+/** Returns true if a period ends because a server that was promoted during the stall is no longer primary. */
+function undoes({ until }: Period, promoted: Set<string>): boolean {
+  if (until?.event.kind === 'promoted') promoted.add(until.event.node ?? '');
+  const lost = Object.entries(until?.state.servers ?? {}).filter(
+    ([name, server]) => promoted.has(name) && !isPrimary(server),
+  );
+  for (const [name] of lost) promoted.delete(name);
+  return lost.length > 0;
+}
+
+/**
+ * Returns the first thing that the service lacks.
+ * @param isRecovering there was an obstacle just before, so that the usual phases of a takeover do not apply
+ * @param isFenced no fencing is still to come
+ */
+function obstacleIn(
+  { servers }: ClusterState,
+  stallMs: number,
+  isRecovering: boolean,
+  isFenced: boolean,
+): PhaseName | undefined {
+  const all = Object.values(servers);
+  const up = all.filter(({ power }) => power === 'up');
+  if (up.length === 0) {
+    if (all.some(({ power }) => power === 'frozen')) return undefined;
+    return all.some(({ power }) => power === 'booting') ? 'server-boot' : 'no-server';
+  }
+  const primaries = up.filter(isPrimary);
+  if (primaries.length > 0)
+    return primaries.some(({ replicas }) => Object.values(replicas).every(reachesData))
+      ? undefined
+      : 'no-data';
+  if (up.every(({ lostQuorum }) => lostQuorum)) return 'no-quorum';
+  if (all.some(({ fencing }) => fencing === 'failed')) return 'fence-failed';
+  const current = up.filter((server) => couldServe(server, stallMs));
+  const isFormed = up.some(({ joining }) => joining === null);
+  if (isFormed && current.length === 0) {
+    const isNoticed = isFenced && all.every(({ power, declaredDead }) => power === 'up' || declaredDead);
+    return isRecovering || isNoticed ? 'no-data' : undefined;
+  }
+  const isUndetected = all.some(({ power, declaredDead }) => power === 'down' && !declaredDead);
+  return isFormed && (!isRecovering || isUndetected)
+    ? undefined
+    : stepOfStart(current.length > 0 ? current : up);
+}
+
+/** Returns how far the servers that could serve have got after a boot. */
+function stepOfStart(servers: readonly ServerState[]): PhaseName | undefined {
+  if (!servers.some(({ started }) => started))
+    return servers.every(({ joining }) => joining === 'alone') ? 'wait-for-peer' : 'form';
+  if (servers.some(({ busy }) => busy.includes('takeover'))) return undefined;
+  const isConnected = servers.some(({ replicas }) =>
+    Object.values(replicas).some(({ connection }) => connection === 'Connected'),
+  );
+  return isConnected ? 'promote' : 'connect';
+}
+
+/** Only the end of a stretch shows whether the cluster was waiting for what it lacked. */
+function inHindsight(stretches: readonly Stretch[]): Stretch[] {
+  const merged: Stretch[] = [];
+  let wasDropped = false;
+  for (const stretch of stretches) {
+    const obstacle = awaited(stretch);
+    const last = merged.at(-1);
+    const isDropped = obstacle === undefined && stretch.obstacle !== undefined;
+    const joins =
+      last !== undefined && last.obstacle === obstacle && (obstacle !== undefined || isDropped || wasDropped);
+    if (joins) merged.pop();
+    merged.push({ ...stretch, obstacle, startMs: joins ? last.startMs : stretch.startMs });
+    wasDropped = isDropped;
+  }
+  return merged;
+}
+
+function awaited({ obstacle, state, until }: Stretch): PhaseName | undefined {
+  // A server with old data took over regardless.
+  if (obstacle === 'no-data' && until?.kind === 'promoted' && serversThat(state, isPrimary).length === 0)
+    return undefined;
+  if (obstacle === 'connect' && until?.kind === 'promoted') return 'promote';
+  if ((obstacle === 'connect' || obstacle === 'promote') && until?.kind === 'takeover-begun') return 'decide';
+  return obstacle;
+}

@@ -1,0 +1,138 @@
+import type { TimelineEvent } from '../../timeline.ts';
+import { reasonOf } from '../../log-lines.ts';
+import { listed } from '../../../util/counted.ts';
+import { before, lastMs, nextMs, triggers, work, isServed, hadService, after } from './find-events.ts';
+import { longMs, type Happening, type Run, type Teller } from './happening.ts';
+import { settingOf, linesWith, together, timersAsLongAs } from './name-settings.ts';
+import { metaOf, restartedMs } from './resources.ts';
+
+/** The scheduler logs all actions of a decision within this time. */
+const sameMs = 50;
+
+const resourcesIn = (lines: readonly TimelineEvent[]): string[] => [
+  ...new Set(lines.flatMap(({ resource }) => resource ?? [])),
+];
+
+/** Tells of a decision to stop or restart resources that have not failed. Each of its actions is a line of the log. */
+const decided: Teller = ({ atMs, shows, text }, run) => {
+  const all = run.events.filter((each) => each.shows === shows && Math.abs(each.atMs - atMs) < sameMs);
+  if (all[0]?.text !== text) return [];
+  return all.some(({ action }) => action === 'restart') ? restarted(all, run) : stopped(all, run);
+};
+
+function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
+  const restarts = all.filter(({ action }) => action === 'restart');
+  const [first] = restarts;
+  if (
+    first === undefined ||
+    before(run, first.atMs - sameMs, work, { text: first.text })?.text === first.text
+  )
+    return [];
+  const isRecovery = all.some(({ action }) => action === 'recover');
+  const text = `Pacemaker ${isRecovery ? 'also ' : ''}decides to restart ${listed(resourcesIn(restarts))}`;
+  const setting =
+    first.value && linesWith(run, new RegExp(`\\b(?:group|order)\\b.* ${first.value}(?![\\w-])`));
+  return [
+    { atMs: first.atMs, text, weight: 'step', setting, quotes: [reasonOf(first)], stopsService: !isRecovery },
+  ];
+}
+
+function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
+  const others = resourcesIn(all.filter(({ action }) => action !== 'stop' && action !== 'demote'));
+  const stops = all.filter(({ resource = '' }) => !others.includes(resource));
+  const [first] = stops;
+  if (first === undefined) return [];
+  const { atMs, shows } = first;
+  // A decision may only concern a standby, or repeat the one that has stopped the service.
+  const isNews = isServed(run, atMs)
+    ? hadService(run, after(run, atMs, { kind: 'resource-stopping' })?.node ?? '', atMs)
+    : before(run, atMs - sameMs, { shows, action: 'stop' }, { kind: 'peer-dead' })?.shows !== shows;
+  if (!isNews) return [];
+  const toMs = Math.min(...resourcesIn(stops).map((each) => restartedMs(each, atMs, run)));
+  const fromMs = Math.max(
+    atMs,
+    lastMs(run, toMs, { kind: ['resource-stopped', 'resource-failed', 'fence-confirmed'] }),
+  );
+  // While others move, a stop only matters if the address waits for its end.
+  const matters =
+    others.length === 0 || (toMs < Infinity && nextMs(run, atMs, { kind: 'address-added' }) > toMs);
+  if (!matters || toMs - fromMs < longMs || isServed(run, toMs)) return [];
+  const text = 'Pacemaker stops the service, and plans no start on another server';
+  const setting = bansOf(run, resourcesIn(stops)) ?? timersAsLongAs(run, toMs - atMs);
+  const waits = [{ fromMs, toMs, because: text, isRough: true }];
+  return [
+    {
+      atMs,
+      text,
+      weight: 'trouble',
+      setting,
+      quotes: [reasonOf(first)],
+      waits,
+    },
+  ];
+}
+
+/** Cites the constraints that keep these resources, or their group, off a server. */
+function bansOf(run: Run, resources: readonly string[]): string | undefined {
+  const groups = (run.twin?.statements ?? []).flatMap(({ text }) => {
+    const [word, id = '', ...members] = text.split(' ');
+    return word === 'group' && members.some((each) => resources.includes(each)) ? id : [];
+  });
+  const ids = [...resources, ...groups].filter((id) => /^[\w-]+$/.test(id)).join('|');
+  return linesWith(run, new RegExp(`location.*[ "](?:${ids})[ "](?!rule).*(?:-inf|avoids)`, 'i'));
+}
+
+/** Tells of a node attribute, such as that of a ping resource, if Pacemaker next acts without another reason. */
+const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = '' }, run) => {
+  const next = after(run, atMs, work, triggers, { shows: 'monitor-failed' });
+  // The resources of a server that stops clear their attributes.
+  if (next?.action === undefined || next.kind === 'log' || lastMs(run, atMs, work) > atMs - 1000) return [];
+  const setting = together(linesWith(run, resource), settingOf(run, ['property.node-health-strategy']));
+  const text = `the attribute ${resource} of ${server} becomes ${value}`;
+  const stopsService = next.kind === 'resource-stopping' && hadService(run, server, atMs);
+  return [{ text, weight: stopsService ? 'trouble' : 'step', setting, stopsService }];
+};
+
+/** Pacemaker logs this only for a promoted resource, but with each decision. */
+const unmanaged: Teller = ({ atMs, shows, resource = '' }, run) => {
+  if (before(run, atMs, work, { shows })?.shows === shows) return [];
+  const text = `Pacemaker leaves ${resource} unmanaged`;
+  const toMs = nextMs(run, atMs, work, { shows: 'monitor-failed' });
+  const setting = 'maintenance-mode, maintenance or is-managed';
+  const because = `${text}, and reacts to no failure`;
+  return [{ text, weight: 'step', setting, waits: [{ fromMs: atMs, toMs, because, isRough: true }] }];
+};
+
+/** Tells that Pacemaker keeps a resource off a server, until an operator or failure-timeout clears its failures. */
+const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
+  const failure = before(
+    run,
+    atMs,
+    { shows: 'monitor-failed', server },
+    { kind: 'resource-failed', node: server },
+  );
+  if (failure === undefined || failure.action === 'stop' || failure.action === 'demote') return [];
+  if (before(run, atMs, { shows, server, resource }) !== undefined) return [];
+  const setting =
+    failure.action === 'start'
+      ? settingOf(run, ['property.start-failure-is-fatal'], 'true')
+      : metaOf(run, resource, 'migration-threshold');
+  const text = `Pacemaker bans ${resource} from ${server} after its failure`;
+  const waits = [{ fromMs: atMs, toMs: restartedMs(resource, atMs, run), because: text }];
+  return [{ text, weight: 'trouble', setting, waits }];
+};
+
+/** What Pacemaker decided, and on what grounds. */
+export const ofDecisions: Record<string, Teller> = {
+  decided,
+  'attribute-changed': attributeChanged,
+  unmanaged,
+  barred,
+  'failure-expired': ({ resource = '', server = '' }, run) => [
+    {
+      text: `the failure of ${resource} on ${server} expires`,
+      weight: 'step',
+      setting: metaOf(run, resource, 'failure-timeout'),
+    },
+  ],
+};

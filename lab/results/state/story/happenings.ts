@@ -1,0 +1,48 @@
+import type { RunRecord } from '../../record.ts';
+import { historyOf } from '../history.ts';
+import { ofAddresses } from './addresses.ts';
+import type { Happening, Run, Teller } from './happening.ts';
+import { ofDecisions } from './decisions.ts';
+import { drbdChange, ofReplicas } from './replicas.ts';
+import { ofResources } from './resources.ts';
+import { ofServers } from './servers.ts';
+
+const tellers = new Map<string, Teller>(
+  Object.entries({ ...ofServers, ...ofResources, ...ofDecisions, ...ofReplicas, ...ofAddresses }),
+);
+
+type Told = Run & { happenings: Happening[] };
+
+/** Many sentences of a report need the same result. */
+const known = new WeakMap<object, Told>();
+
+/** Returns what happened in a run, in order of time, and what that follows from. */
+export function happeningsOf(record: RunRecord): Told {
+  const told = known.get(record) ?? tell(record);
+  known.set(record, told);
+  return told;
+}
+
+function tell(record: RunRecord): Told {
+  const events = [...record.events, ...(record.logs ?? [])].sort((a, b) => a.atMs - b.atMs);
+  const run = { ...record, events, history: historyOf(record) };
+  const ofEvents = events.flatMap((event) => {
+    const { kind, shows = '', node = 'a server', subject = 'a resource', atMs } = event;
+    const teller = tellers.get(shows) ?? tellers.get(kind) ?? (event.drbd && drbdChange);
+    return (teller?.({ ...event, node, subject }, run) ?? []).map((each) => ({ atMs, ...each }));
+  });
+  const boots = run.history.flatMap(({ event: { atMs }, before, state }) =>
+    Object.entries(state.servers)
+      .filter(([name, { power }]) => power === 'up' && before.servers[name]?.power === 'booting')
+      .map(([name]): Happening => ({ atMs, text: `${name} has booted`, weight: 'detail' })),
+  );
+  const all = [...ofEvents, ...boots].sort((a, b) => a.atMs - b.atMs);
+  // Several observers may report the same thing.
+  const happenings = all.filter(
+    (each, n) =>
+      !all
+        .slice(Math.max(0, n - 10), n)
+        .some(({ text, atMs }) => text === each.text && each.atMs - atMs < 500),
+  );
+  return { ...run, happenings };
+}

@@ -1,0 +1,102 @@
+import type { RunRecord } from '../../record.ts';
+
+type Settled = Pick<RunRecord, 'settings' | 'twin'>;
+
+/** Only a cluster with that manager has its timer. */
+export function managerOf({ settings }: Settled): 'pacemaker' | 'heartbeat' | undefined {
+  return 'token' in settings ? 'pacemaker' : 'deadtime' in settings ? 'heartbeat' : undefined;
+}
+
+/** Returns how long the timers of a cluster can take to find a silent server, with some room; undefined if that is not known. */
+export function detectionMs(settings: Settled['settings']): number | undefined {
+  const factors = { deadtime: 1000, advert_int: 4000, token: 3, consensus: 1, 'qdevice.sync_timeout': 1 };
+  const ms = Object.entries(factors).reduce(
+    (all, [name, factor]) => all + factor * Number(settings[name] ?? 0),
+    0,
+  );
+  return ms > 0 ? ms + 2000 : undefined;
+}
+
+/**
+ * Names a setting, e.g. `token=3000 (corosync.conf:7)`: the first of these that the user's files have, or else that the run has.
+ * @param usual its default, which only counts for a twin, because the settings of other stacks do not list everything that they set
+ */
+export function settingOf(
+  { settings, twin }: Settled,
+  names: readonly string[],
+  usual?: string,
+): string | undefined {
+  const name = names.find((each) => twin?.lines[each]) ?? names.find((each) => each in settings);
+  if (name === undefined) return twin && usual && `${names.at(-1) ?? ''}=${usual} (default)`;
+  const [value, line] = [settings[name], twin?.lines[name]];
+  const isSet = twin?.set?.some((each) => each.startsWith(`${name}=`)) === true;
+  // Older records do not say what was set.
+  const unwritten = twin?.findings === undefined ? 'not in your files' : 'default';
+  const place =
+    twin && ` (${isSet ? '--set' : line === undefined ? unwritten : `${line.file}:${line.line}`})`;
+  return `${name}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value)}${place ?? ''}`;
+}
+
+/** Joins the notes that are known. */
+export const together = (...notes: (string | undefined)[]): string | undefined =>
+  notes.filter(Boolean).join(', ') || undefined;
+
+/** Names all of these settings that the run has. */
+export const settingsOf = (run: Settled, names: readonly string[]): string | undefined =>
+  together(...names.map((name) => settingOf(run, [name])));
+
+/** Returns the names of the settings that begin and end like this. */
+export const namesLike = ({ settings }: Settled, start: string, end: string): string[] =>
+  Object.keys(settings).filter((name) => name.startsWith(start) && name.endsWith(end));
+
+/** Cites the lines of the user's files that have a word, from the files of this server if each has its own. */
+export function linesWith({ twin }: Settled, word: RegExp | string, server = ''): string | undefined {
+  const all = (twin?.statements ?? []).filter(({ text }) =>
+    typeof word === 'string' ? text.split(/[\s="]+/).includes(word) : word.test(text),
+  );
+  const own = all.filter(({ file }) => file.startsWith(`${server}/`));
+  const cited = (own.length > 0 ? own : all).slice(0, 3);
+  return together(...cited.map(({ text, file, line }) => `${text.replace(/ ?[{;]$/, '')} (${file}:${line})`));
+}
+
+const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, sec: 1000, m: 60_000, min: 60_000 };
+
+/** Reads the value of a timer; NaN if it is none. */
+export function msOf(name: string, value: unknown): number {
+  const [, amount, unit = ''] = /^([\d.]+) ?([a-z]*)$/.exec(String(value)) ?? [];
+  // DRBD counts these in tenths of a second.
+  const usualMs = /(?:^drbd\.|disk-|ping-)timeout$/.test(name) ? 100 : 1000;
+  return Number(amount) * (unitMs[unit] ?? usualMs);
+}
+
+/** Timers that end a wait without a word. */
+const silentTimer = /time|delay|dampen|initdead|recheck|limit$|sleep/i;
+/** The timers of clients, and those that the cluster names when they end. */
+const otherTimer =
+  /^(?:client\.|op_defaults|deadtime|warntime|timeout$)|fenc|stonith|pcmk_|_timeout$|\.(?:monitor|start|stop|promote|demote)[^.]*\.timeout$/;
+
+/** Names the timers that are as long as a wait. That proves nothing, but it is where an expert would look first. */
+export function timersAsLongAs(run: Settled, waitMs: number, server?: string): string | undefined {
+  const fits = ([name = '', value]: readonly [string | undefined, unknown]): boolean => {
+    const ms = msOf(name, value);
+    return (
+      ms >= 10_000 &&
+      waitMs > ms - 1000 &&
+      waitMs < ms + Math.max(1500, 0.04 * ms) &&
+      silentTimer.test(name) &&
+      !otherTimer.test(name)
+    );
+  };
+  const written = (run.twin?.statements ?? []).flatMap(({ text, file, line }) =>
+    [...text.matchAll(/([\w-]+)[ =:]+"?(\d+[a-z]*)/g)]
+      .filter(([, name, value]) => fits([name, value]))
+      .map(([words]) => ({ file, cited: `${words} (${file}:${line})` })),
+  );
+  const names = Object.entries(run.settings)
+    .filter(fits)
+    .map(([name]) => name);
+  const timers =
+    settingsOf(run, names) ??
+    (written.find(({ file }) => file.startsWith(`${server ?? ''}/`)) ?? written[0])?.cited;
+  return timers && `about as long as ${timers}`;
+}

@@ -1,0 +1,281 @@
+import { phaseFacts } from '../../phases.ts';
+import type { Phase, RunRecord, Window } from '../../record.ts';
+import type { Stall } from '../../stall.ts';
+import { unnoticedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
+import { stretchesOf } from '../obstacles.ts';
+import { before } from './find-events.ts';
+import { isTrouble, longMs, type Happening, type Run, type Wait } from './happening.ts';
+import { happeningsOf } from './happenings.ts';
+import { silentWait } from './silent-waits.ts';
+import { detectionMs } from './name-settings.ts';
+
+/** A time in which the clients of one service got no write acknowledged, however many windows it touches. */
+export interface Outage extends Stall {
+  /** The client that waited longest. */
+  client: string;
+  /** Its service, if there are several. */
+  service: string | undefined;
+  /** The windows that measured it. */
+  windows: Window[];
+  /** What led to it, what happened in it, and what went wrong afterwards. */
+  story: Happening[];
+  /** What the scenario did just before; undefined if it did nothing. */
+  trigger: Happening | undefined;
+  /** Why it began or lasted, as clauses that can follow "because"; empty if that is not known. */
+  causes: string[];
+  unexplainedSeconds: number;
+  /** One fault and the usual phases tell all of it. */
+  isClean: boolean;
+}
+
+/** Shorter stalls get no story. */
+const shortestMs = 1000;
+
+/** The end of a wait may be logged this much later than the write that it lets through. */
+const lateMs = 100;
+
+const known = new WeakMap<object, Outage[]>();
+
+/** Returns the outages of a run in order of time. */
+export function outagesOf(record: RunRecord): Outage[] {
+  const outages = known.get(record) ?? stallsOf(record).map((gap, _, all) => outageOf(gap, all, record));
+  known.set(record, outages);
+  return outages;
+}
+
+/** Returns `, because …` for the longest outage in a time; empty if its cause is not known. */
+export function becauseIn(record: RunRecord, fromMs = 0, toMs = Infinity): string {
+  const [longest] = outagesOf(record).toSorted(
+    (a, b) => overlapMs(b, fromMs, toMs) - overlapMs(a, fromMs, toMs),
+  );
+  const isKnown = longest !== undefined && longest.causes.length > 0 && overlapMs(longest, fromMs, toMs) > 0;
+  return isKnown ? `, because ${longest.causes.join(', and ')}` : '';
+}
+
+const isOfScenario = ({ weight }: Happening): boolean => weight === 'trigger' || weight === 'repair';
+
+type Gap = Stall & Pick<Outage, 'client' | 'service'>;
+
+const overlapMs = (a: Pick<Stall, 'startMs' | 'endMs'>, fromMs: number, toMs: number): number =>
+  Math.max(0, Math.min(a.endMs, toMs) - Math.max(a.startMs, fromMs));
+
+/** Returns the share of a time that passes a test, to half a percent. */
+function shareOf(
+  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
+  test: (ms: number) => boolean,
+): number {
+  return (
+    Array.from({ length: 200 }, (_, n) => startMs + ((n + 0.5) / 200) * (endMs - startMs)).filter(test)
+      .length / 200
+  );
+}
+
+/** Of stalls of the same service that overlap, the longest stands for all. */
+function stallsOf({ clients, windows }: RunRecord): Gap[] {
+  const counts = (gap: Gap): boolean => {
+    const { client, startMs, open, seconds } = gap;
+    const isBroken = windows.some(
+      (each) => each.without === client && overlapMs(gap, each.startMs, each.endMs) > 0,
+    );
+    const isMeasured = windows.some(({ stalls }) =>
+      stalls.some((each) => each.client === client && Math.abs(each.startMs - startMs) < 1),
+    );
+    return !isBroken && (isMeasured || open || seconds > unnoticedSeconds);
+  };
+  const untilMs = Math.max(0, ...windows.map(({ endMs }) => endMs));
+  const all = clients
+    .flatMap((each) =>
+      gapsOf(each, windows[0]?.startMs, untilMs).map((gap) => ({
+        ...gap,
+        client: each.name,
+        service: each.service,
+      })),
+    )
+    .filter(counts);
+  const longest: Gap[] = [];
+  for (const gap of all.sort((a, b) => b.seconds - a.seconds))
+    if (!longest.some((each) => each.service === gap.service && overlapMs(each, gap.startMs, gap.endMs) > 0))
+      longest.push(gap);
+  return longest.sort((a, b) => a.startMs - b.startMs);
+}
+
+function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
+  const run = happeningsOf(record);
+  const { startMs, endMs, open } = gap;
+  const windows = record.windows.filter(({ stalls, worst }) =>
+    stalls.some(
+      (stall) =>
+        stall.client === worst &&
+        record.clients.find(({ name }) => name === worst)?.service === gap.service &&
+        overlapMs(gap, stall.startMs, stall.endMs) >= shortestMs,
+    ),
+  );
+  const phases = (windows.at(-1)?.phases ?? []).filter(
+    ({ name, seconds }) => name !== 'open' && (seconds ?? 0) > 0,
+  );
+  const own = all.filter(({ service }) => service === gap.service);
+  const [previous, next] = [own[own.indexOf(gap) - 1], own[own.indexOf(gap) + 1]];
+  // What goes wrong after an outage belongs to it, until the scenario does something new.
+  const borderAfter = (one: Gap, other: Gap | undefined): number =>
+    Math.min(
+      run.happenings.find(({ atMs, weight }) => atMs > one.endMs && weight === 'trigger' && other)?.atMs ??
+        Infinity,
+      Math.max(one.endMs, (other?.startMs ?? Infinity) - longMs),
+    );
+  const [fromMs, toMs] = [previous ? borderAfter(previous, gap) : 0, borderAfter(gap, next)];
+  // An earlier fault or command may still have an effect.
+  const earlier = run.happenings.filter((each) => each.atMs < fromMs && isOfScenario(each)).slice(-3);
+  const isAwaited = ({ waits = [] }: Happening): boolean =>
+    waits.some((each) => overlapMs(gap, each.fromMs, each.toMs) > 0 && each.toMs <= endMs);
+  const near = run.happenings.filter(
+    (each) => earlier.includes(each) || isAwaited(each) || (each.atMs >= fromMs && each.atMs < toMs),
+  );
+  const lastTroubleMs = near.findLast(isTrouble)?.atMs ?? 0;
+  const told = near.filter(({ atMs, weight }) =>
+    atMs > endMs
+      ? atMs <= lastTroubleMs && weight !== 'detail'
+      : atMs > startMs - longMs || weight !== 'detail',
+  );
+  const waits = waitsIn(gap, run, phases);
+  const last = phases.at(-1);
+  const holder = before(run, endMs + 1, { kind: 'service-holder' })?.node;
+  const end: Happening = {
+    atMs: endMs,
+    text: open
+      ? 'the run ends, and the clients still wait'
+      : `the clients write again${holder === undefined || gap.service !== undefined ? '' : `, to ${holder}`}`,
+    weight: 'step',
+    setting: !open && (last?.seconds ?? 0) > 1 ? last?.governedBy : undefined,
+  };
+  const { story, unexplainedMs } = withLongWaits(
+    withPhaseEnds([...told, end], phases),
+    gap,
+    waits,
+    phases,
+    run,
+  );
+  const actions = told.filter((each) => isOfScenario(each) && each.atMs > startMs - longMs);
+  const isInterrupted = actions.some(
+    ({ weight, atMs }) => weight === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
+  );
+  // Nothing shows in which outage writes were lost, so the first one gets a story.
+  const isLost = previous === undefined && record.clients.some(({ lost }) => (lost ?? 0) > 0);
+  return {
+    ...gap,
+    windows,
+    story,
+    trigger: actions.findLast(({ atMs }) => atMs <= startMs + shortestMs),
+    causes: causesOf(gap, told, [
+      ...waits,
+      ...story.flatMap((each) => (each.isUnnoticed && each.waits) || []),
+    ]),
+    unexplainedSeconds: Math.round(unexplainedMs) / 1000,
+    isClean: !isLost && windows.length === 1 && !isInterrupted && !story.some(isTrouble),
+  };
+}
+
+/** Returns what the clients waited for: what the happenings show, and then what the state of the cluster lacked. */
+function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: readonly Phase[]): Wait[] {
+  const ofState = stretchesOf(gap, run.history).flatMap(({ obstacle = '', startMs, endMs }): Wait[] => {
+    const { because } = phaseFacts(obstacle) ?? {};
+    return because === undefined ? [] : [{ fromMs: startMs, toMs: endMs, because }];
+  });
+  const ofPhases = phases.flatMap(({ name, startMs, endMs }): Wait[] => {
+    const { because } = phaseFacts(name) ?? {};
+    return because === undefined ? [] : [{ fromMs: startMs ?? 0, toMs: endMs ?? 0, because }];
+  });
+  const ofHappenings = run.happenings
+    .flatMap(({ waits = [] }) => waits)
+    .filter(({ client = gap.client }) => client === gap.client)
+    .sort((a, b) => Number(a.isRough ?? false) - Number(b.isRough ?? false));
+  // The service came back without what took longer than the outage, so it did not need that.
+  return [
+    ...ofHappenings.filter(({ toMs }) => gap.open || toMs <= gap.endMs + lateMs),
+    ...ofState,
+    ...ofPhases,
+  ].filter(({ fromMs, toMs }) => overlapMs(gap, fromMs, toMs) > 0);
+}
+
+/** Returns what stopped the service, if the cluster did, and the waits that each account for over a quarter of the outage. */
+function causesOf(gap: Gap, told: readonly Happening[], waits: readonly Wait[]): string[] {
+  // Where waits overlap, the first one is the more exact.
+  const becauseAt = (ms: number): string | undefined =>
+    waits.find(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs)?.because;
+  const longest = [...new Set(waits.toSorted((a, b) => a.fromMs - b.fromMs).map(({ because }) => because))]
+    .map((because) => ({ because, share: shareOf(gap, (ms) => becauseAt(ms) === because) }))
+    .filter(({ share }) => share > 0.25)
+    .map(({ because }) => because);
+  // What begins the outage may take a while to stop the service, or may only be noticed in it.
+  const sinceMs = told.findLast((each) => isOfScenario(each) && each.atMs < gap.startMs - longMs)?.atMs ?? 0;
+  const first = told.find(
+    ({ atMs, stopsService, waits: [wait] = [] }) =>
+      stopsService === true &&
+      atMs > Math.max(sinceMs, gap.startMs - 6 * longMs) &&
+      Math.min(atMs, wait?.fromMs ?? atMs) < gap.startMs + 1000 &&
+      atMs < gap.endMs,
+  );
+  const opening = first === undefined ? [] : [first.text];
+  return [...opening.filter((text) => !longest.some((each) => each.startsWith(text))), ...longest];
+}
+
+/** Names what governs each long phase, in the line at its end. It adds that line if there is none. */
+function withPhaseEnds(told: readonly Happening[], phases: readonly Phase[]): Happening[] {
+  const lines = [...told];
+  for (const { name, seconds, endMs, governedBy } of phases) {
+    if (endMs === null || ['held-up', 'trouble', 'outage'].includes(name) || 1000 * (seconds ?? 0) < longMs)
+      continue;
+    const { ends = [], endsWhen = `${name} ends` } = phaseFacts(name) ?? {};
+    const near = lines.filter(({ atMs }) => Math.abs(atMs - endMs) < 300);
+    const [step] = near
+      .filter(({ weight }) => weight === 'step')
+      .sort((a, b) => Math.abs(a.atMs - endMs) - Math.abs(b.atMs - endMs));
+    if (near.length === 0 && (ends.length > 0 || governedBy !== undefined))
+      lines.push({ atMs: endMs, text: endsWhen, weight: 'step', setting: governedBy });
+    else if (step !== undefined && near.every(({ setting }) => setting === undefined))
+      lines[lines.indexOf(step)] = { ...step, setting: governedBy };
+  }
+  return lines;
+}
+
+/** Says so where nothing explains a long time between two lines, and quotes what the servers logged meanwhile. */
+function withLongWaits(
+  lines: readonly Happening[],
+  gap: Gap,
+  waits: readonly Wait[],
+  phases: readonly Phase[],
+  run: Run,
+): { story: Happening[]; unexplainedMs: number } {
+  const named = phases.filter(({ name }) => name !== 'unexplained' && name !== 'write');
+  const explained = [
+    ...waits,
+    ...named.map(({ startMs, endMs }) => ({ fromMs: startMs ?? 0, toMs: endMs ?? 0 })),
+  ];
+  const inOrder = lines.toSorted((a, b) => a.atMs - b.atMs);
+  let unexplainedMs = 0;
+  const story = inOrder.flatMap((line, n): Happening[] => {
+    const time = { startMs: Math.max(inOrder[n - 1]?.atMs ?? 0, gap.startMs), endMs: line.atMs };
+    const lengthMs = Math.max(0, time.endMs - time.startMs);
+    const restMs =
+      lengthMs * shareOf(time, (ms) => !explained.some(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs));
+    // A timer of the cluster that ends a wait explains it, unless the phases have found it too short for that.
+    const isDoubted = phases.some(
+      (each) =>
+        each.name === 'unexplained' &&
+        overlapMs(time, each.startMs ?? 0, each.endMs ?? 0) > (detectionMs(run.settings) ?? longMs),
+    );
+    // What follows from that timer may be logged a moment before it.
+    const isTimed =
+      !isDoubted &&
+      inOrder
+        .slice(n)
+        .some(
+          ({ setting, weight, atMs }) =>
+            setting !== undefined && weight === 'step' && atMs < gap.endMs && atMs - line.atMs < lateMs,
+        );
+    if (restMs < longMs || line.atMs > gap.endMs || isTimed) return [line];
+    const silent = silentWait(run, gap.client, time, restMs);
+    if (silent.waits === undefined) unexplainedMs += restMs;
+    return [silent, line];
+  });
+  return { story, unexplainedMs };
+}

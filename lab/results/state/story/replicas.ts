@@ -1,0 +1,203 @@
+import type { TimelineEvent } from '../../timeline.ts';
+import { hasUsableDisk, isPrimary, serversThat, type ReplicaState } from '../cluster-state.ts';
+import { promotesOldData } from '../history.ts';
+import { stretchesOf } from '../obstacles.ts';
+import { after, downAfter, lastMs, nextMs, quotesOf, serverAt, stateAt, matches } from './find-events.ts';
+import { longMs, type Teller } from './happening.ts';
+import { settingOf, settingsOf, linesWith, namesLike } from './name-settings.ts';
+
+/** Events of the two servers within this time are about the same connection. */
+const sameMs = 1000;
+
+const replicationLost: Teller = (event, run) => {
+  const { node, subject, atMs, drbd, kind } = event;
+  const replicaOf = (each: TimelineEvent): ReplicaState | undefined =>
+    serverAt(run, each.node ?? '', each.atMs)?.replicas[subject];
+  const own = replicaOf(event);
+  if (own?.connection !== 'Connected') return [];
+  const near = run.events.filter((each) => Math.abs(each.atMs - atMs) < sameMs);
+  if (!own.primary && near.some((each) => each.kind === kind && replicaOf(each)?.primary === true)) return [];
+  const isSlow = drbd?.['connection'] === 'Timeout';
+  const isSilent = near.some((each) => each.kind === 'replication-silent' && each.node === node);
+  if (!own.primary || !(isSlow || isSilent))
+    return [{ text: `DRBD on ${node} is disconnected`, weight: 'detail' }];
+  const value = (name: string, usual: number): number => Number(run.settings[`drbd.${name}`] ?? usual);
+  const timers = isSlow ? { 'ko-count': 7, timeout: 60 } : { 'ping-int': 10 };
+  const names = Object.entries(timers).map(
+    ([name, usual]) => settingOf(run, [`drbd.${name}`], String(usual)) ?? `${name} of DRBD`,
+  );
+  // DRBD looks at its requests once in each `timeout`, which is in tenths of a second.
+  const limitMs = isSlow
+    ? 100 * value('timeout', 60) * (value('ko-count', 7) + 1)
+    : 1000 * (value('ping-int', 10) + 1) + 100 * (value('ping-timeout', 5) - 5);
+  const fromMs = Math.max(atMs - limitMs, lastMs(run, atMs, { kind, node }));
+  const because = `DRBD on ${node} waits for its peer, which ${isSlow ? 'does not complete a write' : 'is silent'}`;
+  return [
+    {
+      text: `DRBD on ${node} gives up its peer`,
+      weight: isSlow ? 'trouble' : 'step',
+      setting: [names.join(' × '), isSlow ? [] : (settingOf(run, ['drbd.ping-timeout']) ?? [])]
+        .flat()
+        .join(' + '),
+      quotes: quotesOf(run, node, [atMs - 100, atMs + 100]),
+      waits: [{ fromMs, toMs: atMs, because, ...(isSlow && { phase: 'replica' }) }],
+    },
+  ];
+};
+
+const diskFailed: Teller = ({ node, subject, atMs }, run) => {
+  // DRBD also drops its disk when it is stopped.
+  const isStop = (each: TimelineEvent): boolean =>
+    each.node === node && each.subject === subject && each.drbd?.['change'] === 'destroy';
+  if (nextMs(run, atMs, isStop) - atMs < sameMs) return [];
+  const text = `DRBD on ${node} loses its disk`;
+  // Clients wait for that only while no other server has the data.
+  const waits = stretchesOf({ startMs: atMs, endMs: run.events.at(-1)?.atMs ?? atMs }, run.history).flatMap(
+    ({ obstacle, startMs, endMs }) => {
+      const replica = serverAt(run, node, startMs + 1)?.replicas[subject];
+      if (obstacle !== 'no-data' || replica === undefined || hasUsableDisk(replica)) return [];
+      const then = replica.primary ? 'then its peer' : 'no other server has current data';
+      return { fromMs: startMs, toMs: endMs, because: `${text}, and ${then}` };
+    },
+  );
+  const setting = settingsOf(run, ['drbd.on-io-error', 'drbd.disk-timeout']);
+  return [
+    { text, weight: 'trouble', setting, quotes: quotesOf(run, node, [atMs - sameMs, atMs + 100]), waits },
+  ];
+};
+
+/** Tells of a disk that fails, and of writes that DRBD holds back. Neither has a kind of event. */
+export const drbdChange: Teller = (event, run) => {
+  const { node, subject, atMs, drbd = {} } = event;
+  if (drbd['disk'] === 'Failed') return diskFailed(event, run);
+  const reason = drbd['suspended'] ?? 'no';
+  if (reason === 'no') return [];
+  const toMs = nextMs(
+    run,
+    atMs,
+    (each) => each.node === node && each.subject === subject && each.drbd?.['suspended'] === 'no',
+  );
+  if (toMs - atMs < longMs) return [];
+  const isFencing = reason.includes('fencing');
+  const text = `DRBD on ${node} suspends writes ${isFencing ? 'until its peer is fenced' : `(${reason})`}`;
+  const setting = settingOf(run, [isFencing ? 'drbd.fencing' : 'drbd.on-no-data-accessible']);
+  const quotes = quotesOf(run, node, [atMs + 100, toMs]);
+  return [{ text, weight: 'step', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
+};
+
+/** Tells of a resync that breaks off, or that keeps its target from taking over. */
+const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
+  const isNewState = ({ drbd: { replication = 'SyncTarget' } = {}, ...each }: TimelineEvent): boolean =>
+    each.node === node && each.subject === subject && !replication.includes('Sync');
+  const end = after(run, atMs, isNewState);
+  if (drbd?.['replication'] !== 'SyncTarget' || end === undefined) return [];
+  const setting = settingsOf(run, ['drbd.resync-rate', 'drbd.c-max-rate', 'drbd.c-min-rate']);
+  const begins = { text: `a resync to ${node} begins`, weight: 'step', setting } as const;
+  if (end.drbd?.['replication'] !== 'Established')
+    return [
+      begins,
+      { atMs: end.atMs, text: `the resync breaks off, and leaves ${node} inconsistent`, weight: 'step' },
+    ];
+  const isAwaited =
+    serversThat(stateAt(run, end.atMs), isPrimary).length === 0 &&
+    nextMs(run, end.atMs, { kind: 'promoted', node }) < end.atMs + 2 * longMs;
+  if (!isAwaited || end.atMs - atMs < longMs) return [];
+  const waits = [
+    { fromMs: atMs, toMs: end.atMs, because: `${node} only takes over when its resync has ended` },
+  ];
+  return [
+    { ...begins, waits },
+    { atMs: end.atMs, text: 'the resync ends', weight: 'step' },
+  ];
+};
+
+/** Without DRBD, the subject is the mount point of a shared disk, or the address of a service without data. */
+const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
+  const change = run.history.find((each) => each.event.atMs === atMs && each.event.kind === 'promoted');
+  if (change === undefined || drbd?.['change'] === 'exists') return [];
+  const [other] = Object.entries(change.before.servers).filter(
+    ([name, server]) => name !== node && server.replicas[subject]?.primary === true,
+  );
+  if (source === 'kernel') {
+    const what = subject.startsWith('/') ? `mounts ${subject}` : `takes ${subject}`;
+    if (other !== undefined)
+      return [{ text: `${node} ${what} while ${other[0]} still has it`, weight: 'trouble', risksData: true }];
+    return subject.startsWith('/') && change.before.servers[node]?.replicas[subject] !== undefined
+      ? [{ text: `${node} ${what}`, weight: 'step' }]
+      : [];
+  }
+  const text = `DRBD on ${node} becomes primary`;
+  const behindMs = change.before.servers[node]?.replicas[subject]?.behindSinceMs ?? Infinity;
+  const isOld =
+    promotesOldData(change) &&
+    run.clients.some(({ samples }) =>
+      samples.endMs.some((ms, n) => samples.error[n] === null && ms > behindMs && ms < atMs),
+    );
+  if (other === undefined && !isOld) return [{ text, weight: 'step' }];
+  const how = other === undefined ? 'with old data' : `while ${other[0]} is still primary`;
+  const isUnfenced =
+    other !== undefined && /^(?:false|no|off|0)$/i.test(String(run.settings['property.stonith-enabled']));
+  const setting = settingOf(run, [isUnfenced ? 'property.stonith-enabled' : 'drbd.fencing'], 'dont-care');
+  return [{ text: `${text} ${how}`, weight: 'trouble', setting, risksData: true }];
+};
+
+const splitBrain: Teller = ({ node, atMs, shows }, run) => {
+  if (atMs - lastMs(run, atMs, { shows }) < longMs) return [];
+  const text = 'the replicas refuse each other after a split brain';
+  const setting = settingOf(run, ['drbd.after-sb-1pri'], 'disconnect');
+  return [{ text, weight: 'trouble', setting, quotes: quotesOf(run, node, [atMs, atMs]) }];
+};
+
+const handlerCalled: Teller = ({ node, resource = '', atMs }, run) => {
+  // Both lines may have the same time.
+  const endedMs = nextMs(run, atMs - 1, { shows: 'handler-ended', node, resource });
+  const toMs = Math.min(endedMs, downAfter(run, node, atMs));
+  if (Math.min(toMs, run.events.at(-1)?.atMs ?? 0) - atMs < 2 * longMs) return [];
+  const text = `DRBD on ${node} runs its handler ${resource}, which ${toMs < Infinity && toMs === endedMs ? 'is slow' : 'does not return'}`;
+  const quotes = quotesOf(run, node, [atMs, toMs], { resource });
+  const setting = linesWith(run, resource, node) ?? `${resource} in the handlers of DRBD`;
+  return [{ text, weight: 'trouble', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
+};
+
+/** Clients wait for the constraint only while its server runs without serving. */
+const constraintPlaced: Teller = ({ node, atMs }, run) => {
+  const text = `the fence-peer handler of DRBD allows a promotion only on ${node}`;
+  const fromMs = nextMs(run, atMs, { kind: 'demoted', node });
+  const toMs = Math.min(
+    nextMs(run, atMs, { shows: 'constraint-removed' }),
+    nextMs(run, fromMs, { kind: 'promoted' }),
+  );
+  const waits = toMs - fromMs > longMs ? [{ fromMs, toMs, because: text }] : [];
+  return [{ text, weight: 'step', setting: settingOf(run, ['drbd.fencing']), waits }];
+};
+
+/** What happened to the replicas. */
+export const ofReplicas: Record<string, Teller> = {
+  'replication-lost': replicationLost,
+  'replication-connected': () => [{ text: 'the replicas connect', weight: 'detail' }],
+  'resync-started': resync,
+  promoted,
+  // Only the end of a takeover that was undone is worth a line.
+  demoted: ({ node, subject, atMs, source }, run) => {
+    const promotedMs = lastMs(
+      run,
+      atMs,
+      (each) => matches(each, { kind: 'promoted', node, subject }) && each.drbd?.['change'] !== 'exists',
+    );
+    return source !== 'kernel' && atMs - promotedMs < longMs
+      ? [{ text: `DRBD on ${node} becomes secondary again`, weight: 'step' }]
+      : [];
+  },
+  'split-brain': splitBrain,
+  'split-brain-solved': ({ node }, run) => [
+    {
+      text: `DRBD ends a split brain by discarding what ${node} has written`,
+      weight: 'trouble',
+      setting: settingsOf(run, namesLike(run, 'drbd.after-sb-', '')),
+      risksData: true,
+    },
+  ],
+  'handler-called': handlerCalled,
+  'constraint-placed': constraintPlaced,
+  'handler-hung': ({ node }) => [{ text: `a handler of DRBD hangs on ${node}`, weight: 'trouble' }],
+};

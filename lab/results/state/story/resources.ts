@@ -1,0 +1,201 @@
+import { isOf } from '../../log-lines.ts';
+import type { TimelineEvent } from '../../timeline.ts';
+import { isPrimary } from '../cluster-state.ts';
+import {
+  after,
+  before,
+  downAfter,
+  lastMs,
+  matches,
+  nextMs,
+  quotesOf,
+  serverAt,
+  triggers,
+  type Pattern,
+} from './find-events.ts';
+import { longMs, type Run, type Teller, type Wait } from './happening.ts';
+import {
+  managerOf,
+  namesLike,
+  settingOf,
+  settingsOf,
+  timersAsLongAs,
+  together,
+  msOf,
+} from './name-settings.ts';
+
+/** An action that succeeds after this time is no part of a clean takeover, even on emulated machines. */
+const verySlowMs = 30_000;
+
+const hasFailed = ({ kind, shows }: TimelineEvent): boolean =>
+  kind === 'resource-failed' || shows === 'script-failed';
+
+/** Returns the event that ends an action. heartbeat reports only failures, so there the next thing that it does counts. */
+function endOf({ atMs, node, subject }: TimelineEvent, run: Run): TimelineEvent | undefined {
+  const ends: Pattern[] =
+    managerOf(run) === 'heartbeat'
+      ? [
+          { kind: 'takeover-begun' },
+          (each) => each.node === node && /^(?:resource-|takeover-|release-|serving)/.test(each.kind),
+        ]
+      : [{ node, subject, kind: ['resource-started', 'resource-stopped', 'resource-failed'] }];
+  return after(run, atMs, ...ends, { node, resource: subject, shows: 'script-failed' });
+}
+
+/** Returns when a resource next began a start or promotion that worked, on any server. */
+export function restartedMs(subject: string, sinceMs: number, run: Run, action?: string): number {
+  return nextMs(run, sinceMs, (event) => {
+    if (!matches(event, { kind: 'resource-starting', subject, action: action ?? event.action })) return false;
+    const end = endOf(event, run);
+    return end === undefined || !hasFailed(end);
+  });
+}
+
+/** Names the time limit of an operation of Pacemaker. */
+function limitOf(run: Run, resource: string, action: string, ms: number | undefined): string | undefined {
+  const own = namesLike(run, `${resource}.${action}`, '.timeout');
+  const logged = ms === undefined ? undefined : `timeout=${ms / 1000}s of the operation`;
+  return (
+    (own.length > 1 ? undefined : settingOf(run, own.length > 0 ? own : ['op_defaults.timeout'])) ?? logged
+  );
+}
+
+/** Names what the files say about a failure of an operation. */
+const onFailOf = (run: Run, resource: string, action: string): string | undefined =>
+  settingOf(run, [...namesLike(run, `${resource}.${action}`, '.on-fail'), 'op_defaults.on-fail']);
+
+/** Names a meta attribute of a resource: its own, or else that of a group, a clone or rsc_defaults. */
+export function metaOf(run: Run, resource: string, name: string): string | undefined {
+  const isResource = (id: string): boolean =>
+    run.events.some(({ subject }) => subject === id) || namesLike(run, `${id}.monitor`, '').length > 0;
+  const inherited = namesLike(run, '', `.${name}`).filter(
+    (each) => !isResource(each.slice(0, -name.length - 1)),
+  );
+  return settingOf(run, [`${resource}.${name}`, ...inherited]);
+}
+
+/** Returns the place of a resource in the user's files, as far as its settings show it. */
+function placeOf({ twin }: Run, resource: string): string | undefined {
+  const [first] = Object.entries(twin?.lines ?? {})
+    .flatMap(([name, place]) => (name.startsWith(`${resource}.`) ? place : []))
+    .sort((a, b) => a.line - b.line);
+  return first && `${resource} (${first.file}:${first.line})`;
+}
+
+/** Tells of a start, stop, promotion or demotion that was slow, failed or never ended. */
+const action: Teller = (begun, run) => {
+  const { node, subject, atMs, kind, action = kind === 'resource-starting' ? 'start' : 'stop' } = begun;
+  const isStop = kind === 'resource-stopping';
+  const downMs = downAfter(run, node, atMs);
+  const end = [endOf(begun, run)].find((each) => each !== undefined && each.atMs <= downMs);
+  const endMs = end?.atMs ?? Math.min(downMs, run.events.at(-1)?.atMs ?? atMs);
+  const [isFailed, isSlow] = [end !== undefined && hasFailed(end), endMs - atMs >= longMs];
+  if (!isFailed && !isSlow) return [];
+  // The last script of heartbeat has no visible end, but its effect has.
+  const server = serverAt(run, node, endMs);
+  if (!isFailed && managerOf(run) === 'heartbeat' && server && (isStop ? !isPrimary(server) : server.serves))
+    return [];
+
+  const what = `the ${action.replace(/ote$/, 'otion')} of ${subject} on ${node}`;
+  const quotes = quotesOf(run, node, [atMs, endMs + 100], { resource: subject });
+  const [first] = quotes.filter(
+    (each) => isOf(subject, each.program, each.text) && (isSlow || each.isTrouble),
+  );
+  const reason = first === undefined ? '' : ` (“${first.text}”)`;
+  const start = { text: `${node} begins to ${action} ${subject}`, quotes, setting: placeOf(run, subject) };
+  if (!isFailed) {
+    const took = end === undefined ? 'does not end' : `takes ${((endMs - atMs) / 1000).toFixed(1)} s`;
+    const waits = [{ fromMs: atMs, toMs: end ? endMs : downMs, because: `${what} ${took}${reason}` }];
+    const weight = endMs - atMs >= verySlowMs || end === undefined ? 'trouble' : 'step';
+    const setting = timersAsLongAs(run, endMs - atMs, node);
+    return [
+      { ...start, weight, waits },
+      ...(end ? [{ atMs: endMs, text: `${what} ends`, weight: 'step' as const, setting }] : []),
+    ];
+  }
+  const text = `${what} ${end?.timedOut === true ? 'times out' : 'fails'}`;
+  const because = text + reason;
+  // Pacemaker starts nothing until the server that cannot stop is fenced.
+  const fencedMs = nextMs(run, endMs, { kind: 'fence-confirmed', subject: node });
+  const isFenced = isStop && fencedMs < Infinity && fencedMs <= restartedMs(subject, atMs, run);
+  const waits: Wait[] = [
+    { fromMs: atMs, toMs: endMs, because, phase: isStop ? 'failed-stop' : 'failed-start' },
+    isFenced
+      ? { fromMs: endMs, toMs: fencedMs, because, phase: 'fence' }
+      : { fromMs: endMs, toMs: restartedMs(subject, atMs, run, isStop ? undefined : action), because },
+  ];
+  const setting = together(
+    end?.timedOut === true ? limitOf(run, subject, action, end.ms) : undefined,
+    onFailOf(run, subject, action) ??
+      (isStop && !isFenced ? settingOf(run, ['property.stonith-enabled']) : undefined),
+  );
+  const failure = { atMs: endMs, text, weight: isStop ? 'serious' : 'trouble', waits } as const;
+  return isSlow
+    ? [
+        { ...start, weight: 'step' },
+        { ...failure, setting },
+      ]
+    : [{ ...failure, quotes, setting: setting ?? start.setting }];
+};
+
+/** Tells when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
+const monitor: Teller = ({ resource = '', server = '', timedOut, ms = 0, atMs, text: line }, run) => {
+  if (before(run, atMs, { text: line }) !== undefined) return [];
+  const text =
+    timedOut === true
+      ? `the monitor of ${resource} on ${server} times out`
+      : `the resource ${resource} has failed on ${server}, which only its next monitor finds`;
+  const intervals = namesLike(run, `${resource}.monitor`, '.interval');
+  const timer = timedOut === true ? limitOf(run, resource, 'monitor', ms) : settingsOf(run, intervals);
+  // Until Pacemaker reacts to anything else, clients wait for the monitor.
+  const reactedMs = lastMs(run, atMs, ({ kind }) =>
+    /^(?:resource-|token-lost|peer-dead|fence|replication-lost)/.test(kind),
+  );
+  const sinceMs = Math.max(0, lastMs(run, atMs, triggers));
+  const quotes = quotesOf(run, server, [Math.max(sinceMs, atMs - 60_000 - ms), atMs], { resource });
+  const longestMs = Math.max(...intervals.map((name) => msOf(name, run.settings[name])));
+  const fromMs = Math.max(sinceMs, longestMs > 0 ? atMs - longestMs - ms - longMs : 0);
+  const waits: Wait[] = reactedMs < sinceMs ? [{ fromMs, toMs: atMs, because: text, phase: 'monitor' }] : [];
+  const setting = together(timer, onFailOf(run, resource, 'monitor'));
+  const failure = { text, weight: 'trouble', setting, quotes, stopsService: true, waits } as const;
+  const again = after(run, atMs, { kind: 'resource-starting', subject: resource });
+  const isInPlace =
+    again?.node === server &&
+    serverAt(run, server, again.atMs)?.failed === false &&
+    nextMs(run, atMs, { kind: 'fenced' }, { kind: 'order' }) >= again.atMs;
+  if (!isInPlace) return [failure];
+  const restart = `Pacemaker restarts ${resource} on the same server`;
+  return [
+    failure,
+    {
+      atMs: again.atMs,
+      text: restart,
+      weight: 'step',
+      setting: metaOf(run, resource, 'migration-threshold'),
+    },
+  ];
+};
+
+/** Tells of the first error of a file system. Its replica has the same errors. */
+const fileSystem: Teller = ({ node, resource = '', atMs, shows }, run) => {
+  if (before(run, atMs, { shows }) !== undefined) return [];
+  if (shows === 'fs-errors' && nextMs(run, atMs - 1000, { shows: 'fs-stopped' }) < atMs + 1000) return [];
+  const quotes = quotesOf(run, node, [atMs - 1000, atMs + 1000], { program: /^(?:EXT4|XFS)/ });
+  if (shows === 'fs-errors')
+    return [{ text: `the file system on ${resource} of ${node} has errors`, weight: 'serious', quotes }];
+  const text = `the file system on ${resource} of ${node} refuses writes after an error`;
+  const toMs = nextMs(run, atMs, { kind: ['unmounted', 'mounted'] });
+  const isUnnoticed = managerOf(run) === 'pacemaker' && nextMs(run, atMs, { shows: 'monitor-failed' }) > toMs;
+  const setting = isUnnoticed ? 'a monitor only tests writes with OCF_CHECK_LEVEL=20' : undefined;
+  return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
+};
+
+/** What resources and their agents did, by the kind of an event or by what it shows. */
+export const ofResources: Record<string, Teller> = {
+  'resource-starting': action,
+  'resource-stopping': action,
+  'monitor-failed': monitor,
+  'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, weight: 'trouble' }],
+  'fs-errors': fileSystem,
+  'fs-stopped': fileSystem,
+};

@@ -1,0 +1,212 @@
+import { withoutSecrets } from '../../../util/secrets.ts';
+import { hasFault, isActive, serversThat } from '../cluster-state.ts';
+import {
+  after,
+  before,
+  lastMs,
+  nextMs,
+  quotesOf,
+  serverAt,
+  stateAt,
+  triggers,
+  work,
+  isServed,
+  hadService,
+} from './find-events.ts';
+import { longMs, type Run, type Teller } from './happening.ts';
+import { managerOf, namesLike, settingOf, settingsOf, together, timersAsLongAs } from './name-settings.ts';
+
+const faultWords: Readonly<Partial<Record<string, readonly [injected: string, healed?: string]>>> = {
+  'power-off': ['loses power', 'has power again'],
+  halt: ['is halted', 'is switched on again'],
+  reset: ['is reset'],
+  reboot: ['reboots'],
+  freeze: ['is paused', 'resumes'],
+};
+
+const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
+  const known = Object.hasOwn(faultWords, subject) ? faultWords[subject] : undefined;
+  const isInjected = kind === 'fault-injected';
+  const words = known?.[isInjected ? 0 : 1];
+  if (shows === 'ended-by-cluster' || (known !== undefined && words === undefined)) return [];
+  const other = isInjected
+    ? `“${text}” begins`
+    : `“${before(run, atMs, { kind: 'fault-injected', node, subject })?.text ?? subject}” ends`;
+  return [
+    {
+      text: words === undefined ? `the fault ${other}` : `${node} ${words}`,
+      weight: isInjected ? 'trigger' : 'repair',
+    },
+  ];
+};
+
+/** The event of a command marks its end, and the step with the same text its beginning. */
+const order: Teller = ({ node, title = '', command = '', text, atMs: endMs }, run) => {
+  const line = `# ${withoutSecrets(command).replace(/\s+/g, ' ')}`;
+  const quotes = [{ node, program: '', text: line, isTrouble: false, times: 1 }];
+  const atMs = before(run, endMs, { kind: 'step', text })?.atMs ?? endMs;
+  const next = after(run, atMs, work);
+  const isAwaited =
+    (next?.kind === 'resource-starting' || next?.kind === 'takeover-begun') && next.atMs - atMs < longMs;
+  const fromMs = before(run, atMs, work)?.atMs ?? atMs;
+  const waits = isAwaited
+    ? [{ fromMs, toMs: atMs, because: 'the cluster starts nothing until an operator acts', isRough: true }]
+    : [];
+  return [{ atMs, text: title, weight: 'trigger', quotes, waits }];
+};
+
+/** Returns since when a server has been silent: its last fault or fencing, or else the beginning of the run. */
+const silentSince = (run: Run, atMs: number): number =>
+  Math.max(0, lastMs(run, atMs, triggers, { kind: ['fenced', 'reset-itself'] }));
+
+const peerDead: Teller = ({ node, subject, atMs }, run) => {
+  const peer = serverAt(run, subject, atMs);
+  if (subject === node || peer === undefined || peer.declaredDead) return [];
+  const fromMs = silentSince(run, atMs);
+  const isTimeout = managerOf(run) === 'heartbeat' || lastMs(run, atMs, { kind: 'token-lost' }) > fromMs;
+  if (!isTimeout) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
+  // Other timers count for a peer that was never heard.
+  const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
+  const isNew =
+    serverAt(run, node, atMs)?.joining === 'alone' || serverAt(run, subject, begunMs)?.power === 'down';
+  const setting = settingsOf(run, isNew ? [] : ['deadtime', 'token', 'consensus']);
+  const isAlive = peer.power === 'up' && !before(run, atMs, { kind: 'shutdown-begun', node: subject });
+  return [
+    {
+      text: `${node} declares ${subject} dead${isAlive ? `, although ${subject} runs` : ''}`,
+      weight: 'step',
+      setting,
+      stopsService: isAlive && isActive(peer),
+      quotes: isAlive ? quotesOf(run, node, [fromMs, atMs]) : [],
+    },
+  ];
+};
+
+/** Tells of a cluster manager that has just started, if it is a long time until a server takes over. A boot has its own phases. */
+const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
+  const toMs = nextMs(run, atMs, {
+    kind: ['peer-dead', 'takeover-begun', 'became-master', 'resource-starting'],
+  });
+  const hasBooted = serverAt(run, node, atMs)?.joining !== null && resource !== 'keepalived';
+  if (hasBooted || toMs === Infinity || toMs - atMs < 2 * longMs || isServed(run, toMs)) return [];
+  const text = `${resource} on ${node} has just started, and takes nothing over for ${((toMs - atMs) / 1000).toFixed(1)} s`;
+  const waits = [{ fromMs: atMs, toMs, because: text, isRough: true }];
+  return [{ text, weight: 'trouble', setting: timersAsLongAs(run, toMs - atMs, node), waits }];
+};
+
+/** Names the delays of the fence device that acted on a server, and its slowness. */
+function delayOf(run: Run, server: string, atMs: number): string | undefined {
+  const device = before(run, atMs, { shows: 'fence-delayed', server })?.resource;
+  const delays = [`${device}.pcmk_delay_base`, `${device}.pcmk_delay_max`, 'property.priority-fencing-delay'];
+  const isSlow = Number(run.settings['fence.actSeconds']) > 0;
+  return settingsOf(run, [...(device === undefined ? [] : delays), ...(isSlow ? ['fence.actSeconds'] : [])]);
+}
+
+const fenced: Teller = ({ node, subject, atMs }, run) => {
+  const state = stateAt(run, atMs);
+  const victim = state.servers[subject];
+  // A fault on another running server, or a command, may be a cut between the two.
+  const isHealthy =
+    victim?.power === 'up' &&
+    !victim.failed &&
+    serversThat(state, hasFault).length === 0 &&
+    !before(run, atMs, { kind: 'order' });
+  const decided = before(run, atMs, { shows: 'to-be-fenced', server: subject });
+  const fromMs = decided?.atMs ?? atMs;
+  const because = `fencing of ${subject} takes ${((atMs - fromMs) / 1000).toFixed(1)} s`;
+  return [
+    {
+      text: `${node} fences ${subject}${isHealthy ? ', which has no fault' : ''}`,
+      weight: isHealthy ? 'serious' : 'step',
+      setting: delayOf(run, subject, atMs),
+      quotes: victim?.power === 'up' ? quotesOf(run, decided?.node ?? node, [fromMs, fromMs]) : [],
+      stopsService: victim?.power === 'up' && isActive(victim),
+      waits: [{ fromMs, toMs: atMs, because }],
+    },
+  ];
+};
+
+const fenceFailed: Teller = ({ node, subject, atMs, timedOut }, run) => {
+  const text = `fencing of ${subject} ${timedOut === true ? 'times out' : 'fails'}`;
+  const fromMs = before(run, atMs, { shows: 'to-be-fenced', server: subject })?.atMs ?? atMs;
+  const toMs = nextMs(run, atMs, { kind: ['fence-confirmed', 'peer-active'], subject });
+  const limits = ['reboot', 'off'].flatMap((action) => namesLike(run, '', `.pcmk_${action}_timeout`));
+  const limit =
+    timedOut === true ? settingOf(run, [...limits, 'property.stonith-timeout'], '60s') : undefined;
+  const setting = together(limit, delayOf(run, subject, atMs));
+  const quotes = quotesOf(run, node, [fromMs + 1, atMs], { program: /fence|stonith/i });
+  return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs, toMs, because: text }] }];
+};
+
+/** With SBD, no power switch reports the fencing, so only this event shows it. */
+const fenceConfirmed: Teller = ({ subject, atMs }, run) => {
+  const last = before(run, atMs, { kind: ['fenced', 'fence-confirmed'], subject });
+  if (last !== undefined && atMs - last.atMs < 1000) return [];
+  if (last?.kind === 'fenced')
+    return [{ text: `Pacemaker confirms the fencing of ${subject}`, weight: 'detail' }];
+  const setting = settingOf(run, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
+  return [{ text: `the cluster takes ${subject} for fenced`, weight: 'step', setting }];
+};
+
+/** Tells of a server that ends its own work, with its last words. */
+const ended =
+  (words: (node: string) => string): Teller =>
+  ({ node, atMs, kind }, run) => {
+    if (kind === 'kernel-crashed' && before(run, atMs, { kind, node })) return [];
+    const setting = kind === 'reset-itself' ? settingOf(run, ['sbd.watchdogTimeout']) : undefined;
+    const quotes = quotesOf(run, node, [kind === 'log' ? atMs : silentSince(run, atMs), atMs]);
+    return [
+      { text: words(node), weight: 'serious', setting, quotes, stopsService: hadService(run, node, atMs) },
+    ];
+  };
+
+const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
+  const acquired = { kind: 'quorum-acquired', node } as const;
+  const toMs = nextMs(run, atMs, acquired);
+  const waitsForAll = shows === 'waits-for-all';
+  if (toMs - atMs < longMs || (waitsForAll && before(run, atMs, { node, shows }, acquired)?.shows === shows))
+    return [];
+  // Pacemaker may take a while to report the quorum that a server has with its running peer.
+  if (waitsForAll && toMs - atMs < 6 * longMs && isServed(run, atMs)) return [];
+  const isPair =
+    Object.keys(stateAt(run, atMs).servers).length === 2 && namesLike(run, 'qdevice.', '').length === 0;
+  const implied = settingOf(run, ['two_node']);
+  const setting = waitsForAll
+    ? (settingOf(run, ['wait_for_all']) ??
+      (implied === undefined ? 'wait_for_all of Corosync' : `${implied} implies wait_for_all`))
+    : together(
+        isPair ? settingOf(run, ['two_node'], '0') : undefined,
+        settingOf(run, ['property.no-quorum-policy'], 'stop'),
+      );
+  const text = waitsForAll
+    ? `${node} has no quorum until it has seen every other server`
+    : `${node} loses quorum`;
+  const waits = [{ fromMs: atMs, toMs, because: text }];
+  const quotes = quotesOf(run, node, [atMs, atMs + 1]);
+  return [{ text, weight: 'trouble', setting, quotes, stopsService: hadService(run, node, atMs), waits }];
+};
+
+/** What the scenario did to the servers, and how their membership changed. */
+export const ofServers: Record<string, Teller> = {
+  'fault-injected': fault,
+  'fault-lifted': fault,
+  order,
+  'manager-begun': managerBegun,
+  'peer-dead': peerDead,
+  fenced,
+  'fence-failed': fenceFailed,
+  'fence-confirmed': fenceConfirmed,
+  'kernel-crashed': ended((node) => `the kernel of ${node} crashes`),
+  'halted-itself': ended((node) => `${node} halts itself`),
+  'reset-itself': ended((node) => `${node} resets itself`),
+  'heard-of-own-fencing': ended((node) => `Pacemaker on ${node} hears of its own fencing, and exits`),
+  'manager-restarting': ({ node, atMs }, run) => [
+    {
+      text: `heartbeat on ${node} restarts itself`,
+      weight: 'trouble',
+      quotes: quotesOf(run, node, [atMs - 30_000, atMs], { program: /^heartbeat/ }),
+    },
+  ],
+  'quorum-lost': withoutQuorum,
+  'waits-for-all': withoutQuorum,
+};

@@ -1,0 +1,55 @@
+import { join } from 'node:path';
+import { Baseline } from '../baseline.ts';
+import { HostError, messageOf } from '../../util/errors.ts';
+import { withIndexLock } from './open-store.ts';
+import { readIfExists, replaceFile } from '../../util/files.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+
+const baselineFile = 'baseline.json';
+
+export const emptyBaseline: Baseline = { schema: 1, cells: {} };
+
+/** Reads baseline.json; empty if there is none. @throws HostError if it cannot be read */
+export async function readBaseline(folder: string): Promise<Baseline> {
+  const file = join(folder, baselineFile);
+  try {
+    const text = await readIfExists(file);
+    return text === undefined ? emptyBaseline : Baseline.parse(JSON.parse(text));
+  } catch (error) {
+    throw unreadable(file, error);
+  }
+}
+
+function unreadable(file: string, error: unknown): HostError {
+  return new HostError(
+    `cannot read the accepted runs from ${file}: ${messageOf(error).replaceAll(/\s+/g, ' ').slice(0, 300)}`,
+    "repair the file, or move it away and accept a night with 'lab baseline accept'",
+    error,
+  );
+}
+
+/**
+ * Changes baseline.json under the lock of the index, so that concurrent changes do not overwrite each other.
+ * @param change must not read or save runs, which takes the same lock
+ * @throws HostError if the file cannot be read or written; it is unchanged then
+ */
+export async function changeBaseline(
+  folder: string,
+  change: (baseline: Baseline) => Baseline,
+): Promise<Baseline> {
+  const file = join(folder, baselineFile);
+  await makeFolder(folder);
+  return await withIndexLock(folder, 'changing the accepted runs', async () => {
+    const changed = change(await readBaseline(folder));
+    try {
+      await replaceFile(file, `${JSON.stringify(changed, null, 2)}\n`);
+    } catch (error) {
+      throw new HostError(
+        `cannot write ${file}: ${messageOf(error)}`,
+        'free some disk space and try again; nothing has changed',
+        error,
+      );
+    }
+    return changed;
+  });
+}

@@ -1,0 +1,97 @@
+import { randomBytes } from 'node:crypto';
+import { mkdir, open, readFile, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { HostError, UsageError, messageOf } from '../../util/errors.ts';
+import { renameWhenFree } from '../../util/files.ts';
+import { recordFile, samplesFile } from './record-files.ts';
+import { keepingPrefix, summaryFile } from './run-folder.ts';
+
+/** Paths in the folder of a run. Folders come before their content. */
+export interface RunFiles {
+  folders: string[];
+  files: string[];
+}
+
+/**
+ * Lists the files of a run that have to be copied: all except unfinished ones and its summary, which is created again.
+ * @throws UsageError for a link or a device
+ */
+export async function filesOfRun(directory: string): Promise<RunFiles> {
+  const found: RunFiles = { folders: [], files: [] };
+  const look = async (inside: string): Promise<void> => {
+    for (const entry of await readdir(join(directory, inside), { withFileTypes: true })) {
+      const path = join(inside, entry.name);
+      if (entry.isDirectory()) {
+        found.folders.push(path);
+        await look(path);
+      } else if (!entry.isFile())
+        throw new UsageError(
+          `${join(directory, path)} is neither a file nor a folder`,
+          'nothing was copied; remove it and try again',
+        );
+      else if (path !== summaryFile && !path.endsWith('.new')) found.files.push(path);
+    }
+  };
+  await look('');
+  return found;
+}
+
+/** Compares record and samples of two runs. Reports may differ. */
+export async function sameRun(a: string, b: string): Promise<boolean> {
+  for (const name of [recordFile, samplesFile]) {
+    const [one, other] = await Promise.all([a, b].map((directory) => bytesOf(join(directory, name))));
+    if (one === undefined || other === undefined ? one !== other : !one.equals(other)) return false;
+  }
+  return true;
+}
+
+async function bytesOf(file: string): Promise<Buffer | undefined> {
+  try {
+    return await readFile(file);
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Copies a run completely or not at all. Never replaces another run.
+ * @param summary the text of its summary.json; undefined if its record cannot be read
+ * @throws HostError if it cannot be written
+ */
+export async function copyRun(
+  from: string,
+  into: string,
+  run: string,
+  { folders, files }: RunFiles,
+  summary: string | undefined,
+): Promise<void> {
+  const making = join(into, `${keepingPrefix}${run}-${randomBytes(4).toString('hex')}`);
+  try {
+    await mkdir(making);
+    for (const folder of folders) await mkdir(join(making, folder));
+    for (const file of files) await copyToDisk(join(from, run, file), join(making, file));
+    if (summary !== undefined) await writeFile(join(making, summaryFile), summary);
+    if (await stat(join(into, run)).catch(() => undefined))
+      throw new Error('a run with this id already exists');
+    await renameWhenFree(making, join(into, run));
+  } catch (error) {
+    await rm(making, { recursive: true, force: true }).catch(() => undefined);
+    throw new HostError(
+      `cannot copy run ${run} to ${into}: ${messageOf(error)}`,
+      'run the same command again when the problem is solved; runs that are already copied are skipped',
+      error,
+    );
+  }
+}
+
+/** Copies a file and waits until it is on disk. Windows only flushes a file through a handle that may write. */
+async function copyToDisk(from: string, to: string): Promise<void> {
+  const source = await open(from);
+  try {
+    const { mode } = await source.stat();
+    await writeFile(to, source.createReadStream(), { flush: true, mode });
+  } finally {
+    await source.close();
+  }
+}

@@ -1,0 +1,41 @@
+import { join } from 'node:path';
+import { messageOf } from '../../util/errors.ts';
+import type { RunRecord } from '../record.ts';
+import type { Store } from '../store.ts';
+import { openStore } from './open-store.ts';
+import { sweepsIn } from './sweep-folders.ts';
+
+/** More records hardly improve a prediction, and reading them takes time. */
+const mostRecords = 40;
+
+/**
+ * Returns the newest records of a scenario on a stack in a results folder, its sweeps included. Records that cannot be read are
+ * skipped.
+ * @param note gets a line for each skipped record
+ */
+export async function earlierRuns(
+  results: string,
+  stack: string,
+  scenario: string,
+  note: (text: string) => void,
+): Promise<RunRecord[]> {
+  const folders = [results, ...(await sweepsIn(results)).map((name) => join(results, name))];
+  const found: { store: Store; id: string }[] = [];
+  const skip = (id: string, problem: string): void => {
+    note(`note: ${id} is not used for predictions: ${problem.split('\n')[0] ?? ''}`);
+  };
+  for (const store of folders.map(openStore)) {
+    const { runs, setAside } = await store.read();
+    const fitting = runs.filter((run) => run.stack === stack && run.scenario === scenario);
+    found.push(...fitting.slice(-mostRecords).map(({ id }) => ({ store, id })));
+    for (const { run, problem } of setAside) if (run.includes(`-${stack}-${scenario}-`)) skip(run, problem);
+  }
+  const records: RunRecord[] = [];
+  for (const { store, id } of found.sort((a, b) => (a.id < b.id ? -1 : 1)).slice(-mostRecords))
+    try {
+      records.push(await store.readRecord(id));
+    } catch (error) {
+      skip(id, messageOf(error));
+    }
+  return records;
+}

@@ -1,0 +1,103 @@
+import { open, rename, truncate } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { z } from 'zod';
+import { HostError, messageOf } from '../../util/errors.ts';
+import { RunSummary } from '../run-summary.ts';
+import { readIfExists, replaceFile } from '../../util/files.ts';
+
+export const indexFile = 'index.jsonl';
+/** After this many lines, other work gets a turn: a measurement may run in this process. */
+const linesPerTurn = 250;
+
+/** A line of the index. The sequence, not the clock, gives the order of runs. */
+export const IndexEntry = z.strictObject({ sequence: z.int().positive(), ...RunSummary.shape });
+export type IndexEntry = z.infer<typeof IndexEntry>;
+
+interface IndexText {
+  /** By run. The last line of a run counts. */
+  entries: Map<string, IndexEntry>;
+  /** True if the index is missing or has an invalid line, and has to be rewritten. */
+  damaged: boolean;
+}
+
+export function summaryFrom({ sequence: _sequence, ...summary }: IndexEntry): RunSummary {
+  return summary;
+}
+
+/** Reads the index without invalid lines. @throws HostError if the file cannot be read */
+export async function readIndex(folder: string): Promise<IndexText> {
+  const file = join(folder, indexFile);
+  const text = await readIfExists(file).catch((error: unknown) => {
+    throw new HostError(`cannot read the index ${file}: ${messageOf(error)}`, undefined, error);
+  });
+  if (text === undefined) return { entries: new Map(), damaged: true };
+  const lines = text.split('\n');
+  const entries = new Map<string, IndexEntry>();
+  // Text after the last newline is an unfinished line.
+  let damaged = lines.pop() !== '';
+  for (const [i, line] of lines.entries()) {
+    if (i % linesPerTurn === linesPerTurn - 1) await setImmediate();
+    const entry = parseLine(line);
+    if (entry === undefined) damaged = true;
+    else entries.set(entry.id, entry);
+  }
+  return { entries, damaged };
+}
+
+function parseLine(line: string): IndexEntry | undefined {
+  try {
+    return IndexEntry.safeParse(JSON.parse(line)).data;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Appends to the index, after removing an unfinished line. Requires its lock. */
+export async function appendToIndex(folder: string, entries: readonly IndexEntry[]): Promise<void> {
+  if (entries.length === 0) return;
+  const path = join(folder, indexFile);
+  const file = await open(path, 'a+');
+  try {
+    const whole = await wholeLength(file);
+    // By its path, because Windows does not truncate through a handle that appends.
+    if (whole !== (await file.stat()).size) await truncate(path, whole);
+    try {
+      await file.writeFile(linesOf(entries));
+      await file.sync();
+    } catch (error) {
+      await truncate(path, whole).catch(() => undefined);
+      throw error;
+    }
+  } finally {
+    await file.close();
+  }
+}
+
+type FileHandle = Awaited<ReturnType<typeof open>>;
+
+/** Returns the end of the last complete line. */
+async function wholeLength(file: FileHandle): Promise<number> {
+  let end = (await file.stat()).size;
+  const chunk = Buffer.alloc(65_536);
+  while (end > 0) {
+    const from = Math.max(0, end - chunk.length);
+    const { bytesRead } = await file.read(chunk, 0, end - from, from);
+    const newline = chunk.subarray(0, bytesRead).lastIndexOf(10);
+    if (newline !== -1) return from + newline + 1;
+    end = from;
+  }
+  return 0;
+}
+
+/** Replaces the index. Requires its lock. A file without any entry may be the user's own, and is kept as index.jsonl.old. */
+export async function writeIndex(folder: string, entries: readonly IndexEntry[]): Promise<void> {
+  const file = join(folder, indexFile);
+  const present = (await readIfExists(file)) ?? '';
+  if (present !== '' && !present.includes('"sequence":')) await rename(file, `${file}.old`);
+  await replaceFile(file, linesOf(entries));
+}
+
+function linesOf(entries: readonly IndexEntry[]): string {
+  return entries.map((entry) => `${JSON.stringify(entry)}\n`).join('');
+}

@@ -1,0 +1,211 @@
+import { realpath, stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { UsageError } from '../../util/errors.ts';
+import type { Night } from '../night.ts';
+import { joinShards, nightsOfShards } from '../night-shards.ts';
+import type { RunSummary } from '../run-summary.ts';
+import type { SetAside, Store } from '../store.ts';
+import { copyRun, filesOfRun, sameRun, type RunFiles } from './copy-run.ts';
+import { readIndex, summaryFrom } from './index-file.ts';
+import { linkLatest } from './latest-link.ts';
+import { keepNight, readNights } from './night-files.ts';
+import { openStore } from './open-store.ts';
+import { reconcile } from './reconcile.ts';
+import { besideRecord, recordBytes } from './run-folder.ts';
+
+export interface Merged {
+  /** Runs that were copied, and those that already existed. */
+  copied: string[];
+  present: string[];
+  /** Nights that were joined from shards. */
+  joined: Night[];
+  /** Other nights. */
+  nights: Night[];
+  /** Unreadable records, which are copied, and unreadable nights, which are not. */
+  setAside: (SetAside & { folder: string })[];
+}
+
+interface Run {
+  id: string;
+  from: string;
+  files: RunFiles;
+  /** undefined if its record cannot be read. */
+  summary: RunSummary | undefined;
+  /** True if the target already has it. */
+  present: boolean;
+}
+
+interface Source {
+  folder: string;
+  /** In the order of the history. */
+  runs: Run[];
+  nights: Night[];
+  setAside: SetAside[];
+}
+
+/**
+ * Copies the runs of several results folders into one and joins the shards of each night. Everything is checked before anything is
+ * copied. Merging twice has no further effect.
+ * @throws UsageError if a different run or night would be overwritten; HostError if the target cannot be written
+ */
+export async function mergeFolders(into: string, folders: readonly string[]): Promise<Merged> {
+  const sources: Source[] = [];
+  for (const folder of folders) sources.push(await readSource(into, folder));
+  const { joined, nights } = mergedNights(
+    sources.flatMap((source) => source.nights),
+    (await readNights(into)).nights,
+  );
+  const runs = await distinctRuns(into, sources);
+  const every = [...joined, ...nights];
+  const nightOf = new Map(every.flatMap(({ id, attempts }) => attempts.map(({ run }) => [run, id])));
+
+  const store = openStore(into);
+  await store.makeReady();
+  // Its own runs come first, also if its index has to be made again.
+  await store.read();
+  for (const night of every) await keepNight(into, night);
+  const merged: Merged = { copied: [], present: [], joined, nights, setAside: [] };
+  for (const { folder, setAside } of sources)
+    merged.setAside.push(...setAside.map((each) => ({ ...each, folder })));
+  for (const [i, run] of inOrderOfNights(runs, every).entries())
+    if (run.present) merged.present.push(run.id);
+    else {
+      await copyRun(run.from, into, run.id, run.files, besideCopy(run, i + 1, nightOf.get(run.id)));
+      merged.copied.push(run.id);
+    }
+  await updateNights(store, nightOf);
+  if (merged.copied.length > 0) await linkLatest(into, (await store.summaries()).at(-1)?.id);
+  return merged;
+}
+
+/** Reads a folder without writing to it. @throws UsageError if it is missing, empty or the target */
+async function readSource(into: string, folder: string): Promise<Source> {
+  const found = await stat(folder).catch(() => undefined);
+  if (found?.isDirectory() !== true) throw new UsageError(`there is no folder ${folder}`);
+  if ((await realpath(folder)) === (await realpath(into).catch(() => resolve(into))))
+    throw new UsageError(`${folder} cannot be merged into itself`, 'name another target with --out');
+  const { entries, setAside } = await reconcile(folder, (await readIndex(folder)).entries, {
+    trusted: false,
+  });
+  const runs: Run[] = [];
+  for (const [id, summary] of [
+    ...entries.map((entry) => [entry.id, summaryFrom(entry)] as const),
+    ...setAside.map(({ run }) => [run, undefined] as const),
+  ]) {
+    if (!isCopiable(id))
+      throw new UsageError(`${JSON.stringify(join(folder, id))} is not a valid name of a run`);
+    runs.push({ id, from: folder, files: await filesOfRun(join(folder, id)), summary, present: false });
+  }
+  const { nights, setAside: broken } = await readNights(folder);
+  if (runs.length + nights.length + broken.length === 0)
+    throw new UsageError(`there are no runs or nights in ${folder}`, 'name the results folders themselves');
+  return {
+    folder,
+    runs,
+    nights,
+    setAside: [...setAside, ...broken.map(({ night, problem }) => ({ run: `nights/${night}`, problem }))],
+  };
+}
+
+/** Rejects names that other files of a results folder have. */
+function isCopiable(run: string): boolean {
+  return /^[a-z0-9][\w.-]*$/i.test(run) && !/^(?:index|baseline)\./i.test(run);
+}
+
+/** @throws UsageError for shards that do not belong together, or a night that would overwrite another one */
+function mergedNights(
+  found: readonly Night[],
+  there: readonly Night[],
+): { joined: Night[]; nights: Night[] } {
+  const byId = fullest(found);
+  const shards = [...byId.values()].filter(({ shard }) => shard !== null);
+  const joined = fullest(nightsOfShards(shards).map((group) => asCalledThere(joinShards(group), there)));
+  const nights = fullest([...byId.values()].filter(({ shard }) => shard === null));
+  for (const id of joined.keys())
+    if (nights.has(id))
+      throw new UsageError(`${id} exists both as a complete night and as shards`, 'merge only one of them');
+  const kept = (map: ReadonlyMap<string, Night>): Night[] =>
+    [...map.values()].map(
+      (night) => fullest([...there.filter(({ id }) => id === night.id), night]).get(night.id) ?? night,
+    );
+  return { joined: kept(joined), nights: kept(nights) };
+}
+
+/** Keeps the id that the night got when other shards were merged earlier. */
+function asCalledThere(night: Night, there: readonly Night[]): Night {
+  const runs = new Set(night.attempts.map(({ run }) => run));
+  const before = there.find(
+    ({ shard, attempts }) => shard === null && attempts.some(({ run }) => runs.has(run)),
+  );
+  return before === undefined ? night : { ...night, id: before.id };
+}
+
+/** Chooses the most complete state of each night. @throws UsageError if none has all runs of the others */
+function fullest(states: readonly Night[]): Map<string, Night> {
+  const nights = new Map<string, Night>();
+  for (const state of states) {
+    const other = nights.get(state.id);
+    if (other === undefined || isWithin(other, state)) nights.set(state.id, state);
+    else if (!isWithin(state, other))
+      throw new UsageError(
+        `there are two different nights called ${state.id}`,
+        'if they are shards of one night, merge all of their folders at once into a new folder',
+      );
+  }
+  return nights;
+}
+
+function isWithin(a: Night, b: Night): boolean {
+  const runs = new Set(b.attempts.map(({ run }) => run));
+  return a.attempts.every(({ run }) => runs.has(run));
+}
+
+/** Returns each run once. @throws UsageError for different runs with the same id */
+async function distinctRuns(into: string, sources: readonly Source[]): Promise<Run[]> {
+  const runs = new Map<string, Run>();
+  for (const run of sources.flatMap((source) => source.runs)) {
+    const other = runs.get(run.id);
+    const present = (await stat(join(into, run.id)).catch(() => undefined)) !== undefined;
+    const rivals = [...(other === undefined ? [] : [other.from]), ...(present ? [into] : [])];
+    for (const rival of rivals)
+      if (!(await sameRun(join(run.from, run.id), join(rival, run.id))))
+        throw new UsageError(
+          `${join(run.from, run.id)} and ${join(rival, run.id)} are different runs with the same id`,
+          'nothing was copied; move one of them to another folder',
+        );
+    if (other === undefined) runs.set(run.id, { ...run, present });
+  }
+  return [...runs.values()];
+}
+
+/** Keeps the runs of a night together, in the order of its attempts. */
+function inOrderOfNights(runs: readonly Run[], nights: readonly Night[]): Run[] {
+  const byId = new Map(runs.map((run) => [run.id, run]));
+  const attemptsOf = new Map(nights.flatMap(({ attempts }) => attempts.map(({ run }) => [run, attempts])));
+  const ordered = new Set<Run>();
+  for (const run of runs) {
+    for (const attempt of attemptsOf.get(run.id) ?? []) {
+      const sibling = byId.get(attempt.run);
+      if (sibling !== undefined) ordered.add(sibling);
+    }
+    ordered.add(run);
+  }
+  return [...ordered];
+}
+
+function besideCopy(
+  { id, from, summary }: Run,
+  sequence: number,
+  night: string | undefined,
+): string | undefined {
+  if (summary === undefined) return undefined;
+  return besideRecord({ sequence, ...summary, night: night ?? summary.night }, recordBytes(from, id) ?? 0);
+}
+
+/** Updates the night of each run in the index. */
+async function updateNights(store: Store, nightOf: ReadonlyMap<string, string>): Promise<void> {
+  for (const { id, night } of await store.summaries()) {
+    const now = nightOf.get(id);
+    if (now !== undefined && now !== night) await store.add(await store.readRecord(id), now);
+  }
+}

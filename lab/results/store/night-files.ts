@@ -1,0 +1,68 @@
+import { readFile, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { didYouMean } from '../../util/did-you-mean.ts';
+import { HostError, UsageError, inQuotes, messageOf } from '../../util/errors.ts';
+import { Night } from '../night.ts';
+import { reasonOf } from '../../util/strict-schema.ts';
+import { replaceFile } from '../../util/files.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+
+const nightFile = 'night.json';
+
+/** The folder of a night in a results folder. */
+export function nightDirectory(folder: string, id: string): string {
+  return join(folder, 'nights', id);
+}
+
+/** Writes night.json atomically and waits until it is on disk. @throws HostError if it cannot be written */
+export async function keepNight(folder: string, night: Night): Promise<void> {
+  const directory = nightDirectory(folder, night.id);
+  try {
+    await makeFolder(directory);
+    await replaceFile(join(directory, nightFile), `${JSON.stringify(night, null, 2)}\n`);
+  } catch (error) {
+    throw new HostError(
+      `cannot write ${join(directory, nightFile)}: ${messageOf(error)}`,
+      "free some disk space, then continue with 'lab nightly --resume'; all finished runs are saved",
+      error,
+    );
+  }
+}
+
+/** Finds a night by its id. @throws UsageError that suggests similar ids */
+export function nightNamed(id: string, nights: readonly Night[]): Night {
+  const found = nights.find((night) => night.id === id);
+  if (found !== undefined) return found;
+  const newest = nights.slice(-30).map((night) => night.id);
+  throw new UsageError(
+    `unknown night ${inQuotes(id)}`,
+    newest.length === 0 ? "there are no nights yet; 'lab nightly' runs one" : didYouMean(id, newest),
+  );
+}
+
+/** Reads the nights of a results folder, sorted by id. `setAside` has those that cannot be read. */
+export async function readNights(
+  folder: string,
+): Promise<{ nights: Night[]; setAside: { night: string; problem: string }[] }> {
+  const nights: Night[] = [];
+  const setAside: { night: string; problem: string }[] = [];
+  const names = (await readdir(join(folder, 'nights'), { withFileTypes: true }).catch(() => []))
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name)
+    .sort();
+  for (const name of names)
+    try {
+      const night = Night.parse(
+        JSON.parse(await readFile(join(nightDirectory(folder, name), nightFile), 'utf8')),
+      );
+      if (night.id === name) nights.push(night);
+      else
+        setAside.push({
+          night: name,
+          problem: `it contains ${night.id}, which does not match the name of the folder`,
+        });
+    } catch (error) {
+      setAside.push({ night: name, problem: reasonOf(error) });
+    }
+  return { nights, setAside };
+}

@@ -1,0 +1,130 @@
+import { readFile, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { z } from 'zod';
+import { messageOf } from '../../util/errors.ts';
+import type { RunSummary } from '../run-summary.ts';
+import type { SetAside } from '../store.ts';
+import { summaryOf } from '../summarise.ts';
+import type { IndexEntry } from './index-file.ts';
+import { readRecordFile, recordFile } from './record-files.ts';
+import { readBesideRecord, recordBytes, runFolders } from './run-folder.ts';
+
+/** After this many folders, other work gets a turn: a measurement may run in this process. */
+const foldersPerTurn = 100;
+
+export interface Reconciled {
+  /** Sorted by sequence. */
+  entries: IndexEntry[];
+  /** Entries whose summary.json is missing or has another sequence. */
+  unsaid: IndexEntry[];
+  /** Entries that the index lacks. */
+  fresh: IndexEntry[];
+  setAside: SetAside[];
+}
+
+interface Found {
+  summary: RunSummary;
+  /** The sequence in summary.json. */
+  own: number | undefined;
+  /** Whether summary.json is valid. */
+  said: boolean;
+}
+
+/** Results by folder: a run, the reason why its record cannot be read, or undefined without a record. */
+export type Looks = Map<string, Found | string | undefined>;
+
+/**
+ * Compares the index with the folders of runs. Runs that the index lacks are added at the end: first those without a sequence in
+ * summary.json, sorted by id, then the others by sequence. So a lost index is restored in its old order, independent of clocks.
+ * @param known entries of the index, by run
+ * @param trusted skip the folders of runs that the index has
+ * @param except a run to ignore
+ * @param looks results of an earlier call, which are used again
+ */
+export async function reconcile(
+  folder: string,
+  known: ReadonlyMap<string, IndexEntry>,
+  { trusted, except, looks = new Map() }: { trusted: boolean; except?: string; looks?: Looks },
+): Promise<Reconciled> {
+  const entries: IndexEntry[] = [];
+  const unsaid: IndexEntry[] = [];
+  const fresh: IndexEntry[] = [];
+  const setAside: SetAside[] = [];
+  const unknown: Found[] = [];
+  const nightOf = lazily(() => nightsOfRuns(folder));
+  let looked = 0;
+  for (const run of await runFolders(folder)) {
+    if (run === except) continue;
+    const entry = known.get(run);
+    if (entry !== undefined && trusted) {
+      entries.push(entry);
+      continue;
+    }
+    if (!looks.has(run)) {
+      if (++looked % foldersPerTurn === 0) await setImmediate();
+      const night = async (): Promise<string | null> => (await nightOf()).get(run) ?? entry?.night ?? null;
+      looks.set(run, await look(folder, run, night));
+    }
+    const found = looks.get(run);
+    if (found === undefined) continue;
+    if (typeof found === 'string') setAside.push({ run, problem: found });
+    else if (entry === undefined) unknown.push(found);
+    else {
+      const now = { ...found.summary, sequence: entry.sequence };
+      entries.push(now);
+      if (!found.said || found.own !== entry.sequence) unsaid.push(now);
+    }
+  }
+  entries.sort((a, b) => a.sequence - b.sequence);
+  unknown.sort((a, b) => (a.own ?? 0) - (b.own ?? 0) || (a.summary.id < b.summary.id ? -1 : 1));
+  let last = entries.at(-1)?.sequence ?? 0;
+  for (const { summary, own, said } of unknown) {
+    last = Math.max(last + 1, own ?? 0);
+    const entry = { sequence: last, ...summary };
+    entries.push(entry);
+    fresh.push(entry);
+    if (!said || own !== last) unsaid.push(entry);
+  }
+  return { entries, unsaid, fresh, setAside };
+}
+
+async function look(
+  folder: string,
+  run: string,
+  nightOf: () => Promise<string | null>,
+): Promise<Found | string | undefined> {
+  const bytes = recordBytes(folder, run);
+  if (bytes === undefined) return undefined;
+  const { sequence: own, summary } = readBesideRecord(folder, run, bytes);
+  if (summary !== undefined) return { summary, own, said: true };
+  try {
+    const record = await readRecordFile(join(folder, run, recordFile));
+    if (record.id !== run)
+      return `it contains the record of ${record.id}, which does not match the name of the folder`;
+    return { summary: summaryOf(record, await nightOf()), own, said: false };
+  } catch (error) {
+    return messageOf(error).split('\n')[0] ?? '';
+  }
+}
+
+const NightOfRuns = z.looseObject({ id: z.string(), attempts: z.array(z.looseObject({ run: z.string() })) });
+
+/** Returns the night of each run. Unreadable nights are ignored. */
+export async function nightsOfRuns(folder: string): Promise<Map<string, string>> {
+  const runs = new Map<string, string>();
+  for (const night of (await readdir(join(folder, 'nights')).catch(() => [])).sort())
+    try {
+      const text = await readFile(join(folder, 'nights', night, 'night.json'), 'utf8');
+      const { id, attempts } = NightOfRuns.parse(JSON.parse(text));
+      for (const { run } of attempts) runs.set(run, id);
+    } catch {
+      continue;
+    }
+  return runs;
+}
+
+function lazily<T>(make: () => Promise<T>): () => Promise<T> {
+  let made: Promise<T> | undefined;
+  return () => (made ??= make());
+}

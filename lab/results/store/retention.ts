@@ -1,0 +1,66 @@
+import type { RunSummary } from '../run-summary.ts';
+import type { Retention } from '../store.ts';
+
+const dayMs = 86_400_000;
+
+export interface Protection {
+  /** Runs that nights are compared with. */
+  accepted: ReadonlySet<string>;
+  nightOf: ReadonlyMap<string, string>;
+}
+
+interface Chosen {
+  remove: { run: string; why: string }[];
+  protected: { run: string; why: string }[];
+}
+
+/**
+ * Chooses the runs to delete: those that meet all conditions, except accepted ones and those of the newest nights. The order of the
+ * history counts, not the clock: a run is never considered older than the runs before it, and times in the future are ignored.
+ * @param runs in the order of the history
+ */
+export function chooseRuns(
+  runs: readonly RunSummary[],
+  { accepted, nightOf }: Protection,
+  { olderThanDays, keep, keepNights }: Retention,
+  now: Date,
+): Chosen {
+  const chosen: Chosen = { remove: [], protected: [] };
+  if (olderThanDays === undefined && keep === undefined) return chosen;
+  const recent = newestNights(runs, nightOf, keepNights);
+  let newestMs = -Infinity;
+  for (const [i, { id, startedAt }] of runs.entries()) {
+    const startedMs = Date.parse(startedAt);
+    if (startedMs <= now.getTime()) newestMs = Math.max(newestMs, startedMs);
+    const ageDays = (now.getTime() - newestMs) / dayMs;
+    const newer = runs.length - 1 - i;
+    const reasons: string[] = [];
+    if (olderThanDays !== undefined) {
+      if (!Number.isFinite(ageDays) || ageDays <= olderThanDays) continue;
+      reasons.push(`${Math.floor(ageDays)} days old`);
+    }
+    if (keep !== undefined) {
+      if (newer < keep) continue;
+      reasons.push(`${newer} newer ${newer === 1 ? 'run' : 'runs'}`);
+    }
+    const night = nightOf.get(id);
+    if (accepted.has(id)) chosen.protected.push({ run: id, why: 'accepted (see: lab baseline show)' });
+    else if (night !== undefined && recent.has(night))
+      chosen.protected.push({ run: id, why: `of ${night}, one of the ${keepNights} newest nights` });
+    else chosen.remove.push({ run: id, why: reasons.join(', ') });
+  }
+  return chosen;
+}
+
+function newestNights(
+  runs: readonly RunSummary[],
+  nightOf: ReadonlyMap<string, string>,
+  count: number,
+): ReadonlySet<string> {
+  const nights = new Set<string>();
+  for (const { id } of [...runs].reverse()) {
+    const night = nightOf.get(id);
+    if (nights.size < count && night !== undefined) nights.add(night);
+  }
+  return nights;
+}

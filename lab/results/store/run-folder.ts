@@ -1,0 +1,108 @@
+import { readFileSync, statSync } from 'node:fs';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { HostError, messageOf } from '../../util/errors.ts';
+import { worstOf, type RunRecord } from '../record.ts';
+import { RunSummary } from '../run-summary.ts';
+import type { IndexEntry } from './index-file.ts';
+import { recordFile, writeRecord } from './record-files.ts';
+import { renameWhenFree, replaceFile } from '../../util/files.ts';
+import { makeFolder } from '../../util/make-folder.ts';
+
+export const summaryFile = 'summary.json';
+/** Prefix of the folder while a run is being written. */
+export const keepingPrefix = '.keeping-';
+
+/** summary.json, from which an index can be restored without reading every record. */
+const SummaryBesideRecord = z.looseObject({
+  /** Position in the order in which runs were added. */
+  sequence: z.int().positive(),
+  /** Size of the record that was summarised. The summary is invalid for another size. */
+  recordBytes: z.int().nonnegative(),
+  summary: z.unknown(),
+});
+
+interface BesideRecord {
+  sequence: number | undefined;
+  /** undefined if missing, of another release, or of another record. */
+  summary: RunSummary | undefined;
+}
+
+/** Writes the folder of a run and renames it when it is complete. @throws HostError; then nothing is left of it */
+export async function writeRun(
+  folder: string,
+  record: RunRecord,
+  files: ReadonlyMap<string, string>,
+): Promise<string> {
+  const making = join(folder, `${keepingPrefix}${record.id}`);
+  const directory = join(folder, record.id);
+  let made = false;
+  try {
+    if (!/^[a-z0-9][\w.-]*$/i.test(record.id)) throw new Error('its id cannot be the name of a folder');
+    await makeFolder(folder);
+    await mkdir(making);
+    made = true;
+    for (const [name, text] of files) {
+      await makeFolder(dirname(join(making, name)));
+      await writeFile(join(making, name), text);
+    }
+    await writeRecord(making, record);
+    await renameWhenFree(making, directory);
+    return directory;
+  } catch (error) {
+    if (made) await rm(making, { recursive: true, force: true }).catch(() => undefined);
+    throw new HostError(
+      `cannot save run ${record.id} (${resultOf(record)}) in ${folder}: ${messageOf(error)}`,
+      'free some disk space, or name another directory with --out',
+      error,
+    );
+  }
+}
+
+function resultOf({ verdict, windows }: RunRecord): string {
+  const seconds = worstOf(windows)?.stallSeconds ?? null;
+  return seconds === null ? verdict : `${verdict}, worst stall ${seconds.toFixed(1)} s`;
+}
+
+/** Names of folders that can be runs, without sweeps, nights and unfinished ones. */
+export async function runFolders(folder: string): Promise<string[]> {
+  const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
+  return entries
+    .filter((entry) => entry.isDirectory() && isRunName(entry.name))
+    .map((entry) => entry.name)
+    .sort();
+}
+
+function isRunName(name: string): boolean {
+  return !name.startsWith('.') && !name.startsWith('sweep-') && name !== 'nights';
+}
+
+/** Size of a run's record; undefined if there is none. */
+export function recordBytes(folder: string, run: string): number | undefined {
+  const found = statSync(join(folder, run, recordFile), { throwIfNoEntry: false });
+  return found?.isFile() === true ? found.size : undefined;
+}
+
+export function readBesideRecord(folder: string, run: string, bytes: number): BesideRecord {
+  let json: unknown;
+  try {
+    json = JSON.parse(readFileSync(join(folder, run, summaryFile), 'utf8'));
+  } catch {
+    return { sequence: undefined, summary: undefined };
+  }
+  const beside = SummaryBesideRecord.safeParse(json).data;
+  const summary = beside?.recordBytes === bytes ? RunSummary.safeParse(beside.summary).data : undefined;
+  return { sequence: beside?.sequence, summary: summary?.id === run ? summary : undefined };
+}
+
+/** Writes summary.json. Does not wait for the disk, since the file can be restored. */
+export async function writeBesideRecord(folder: string, entry: IndexEntry): Promise<void> {
+  const text = besideRecord(entry, recordBytes(folder, entry.id) ?? 0);
+  await replaceFile(join(folder, entry.id, summaryFile), text, { flush: false });
+}
+
+/** The text of summary.json. @param bytes size of the record */
+export function besideRecord({ sequence, ...summary }: IndexEntry, bytes: number): string {
+  return `${JSON.stringify({ sequence, recordBytes: bytes, summary })}\n`;
+}

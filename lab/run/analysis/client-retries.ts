@@ -1,0 +1,103 @@
+import type { Window } from '../../results/record.ts';
+import type { Stall } from '../../results/stall.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import { retryKinds } from '../../results/client-timers.ts';
+
+/** Segments that follow each other within this time belong to the same retry. */
+const sameRetryMs = 100;
+/** A shorter stall is over before a client retries. */
+const shortestStallMs = 1000;
+/** Earlier retries are only counted. */
+const mostListed = 12;
+
+/**
+ * Explains the phase `reconnect` of a window by the client's retries: clients do not notice that the service is back until their next
+ * one.
+ * @returns the window, and an event for each client that retried
+ */
+export function explainByRetries<W extends Pick<Window, 'stalls' | 'worst' | 'phases'>>(
+  window: W,
+  events: readonly TimelineEvent[],
+): { window: W; retries: TimelineEvent[] } {
+  const reconnect = window.phases.findLast((phase) => phase.name === 'reconnect' && phase.startMs !== null);
+  // If the phase includes others, the time at which the service was back is unknown.
+  const serviceMs = reconnect?.includes.length === 0 ? reconnect.startMs : null;
+  const retries = window.stalls.flatMap((stall) => retriesOf(stall.client, stall, serviceMs, events) ?? []);
+  const own = retries.find((event) => event.node === window.worst);
+  const phases = window.phases.map((phase) =>
+    phase === reconnect && own !== undefined
+      ? { ...phase, evidence: `${phase.evidence}; ${own.text} (${own.source})` }
+      : phase,
+  );
+  return { window: { ...window, phases }, retries };
+}
+
+/**
+ * Returns an event about the retries of a client during a stall, at the time of the retry that ended it; undefined if there were none.
+ * @param serviceMs when the service was back, if known
+ */
+export function retriesOf(
+  client: string,
+  stall: Stall,
+  serviceMs: number | null,
+  events: readonly TimelineEvent[],
+): TimelineEvent | undefined {
+  if (stall.endMs - stall.startMs < shortestStallMs) return undefined;
+  const seen = events
+    .filter(
+      (event) =>
+        retryKinds.has(event.kind) &&
+        event.node === client &&
+        event.atMs > stall.startMs &&
+        event.atMs <= stall.endMs,
+    )
+    .sort((a, b) => a.atMs - b.atMs);
+  const retries = seen.filter((event, i) => event.atMs - (seen[i - 1]?.atMs ?? -Infinity) > sameRetryMs);
+  const last = retries.at(-1);
+  if (last === undefined) return undefined;
+  const afterMs = retries.map((event) => event.atMs - stall.startMs);
+  const next =
+    serviceMs === null || serviceMs <= stall.startMs
+      ? undefined
+      : retries.find((event) => event.atMs >= serviceMs);
+  const deciding = next ?? last;
+  const before = retries[retries.indexOf(deciding) - 1]?.atMs ?? stall.startMs;
+  return {
+    atMs: deciding.atMs,
+    uncertaintyMs: deciding.uncertaintyMs,
+    source: deciding.source,
+    node: client,
+    kind: 'client-tries',
+    text:
+      `${client} retried ${listTimes(afterMs)} s into its stall${rhythmOf(afterMs)}` +
+      (next === undefined || serviceMs === null
+        ? ''
+        : `; the service was back after ${seconds(serviceMs - stall.startMs)} s, and the next retry came ${seconds(next.atMs - serviceMs)} s later, ` +
+          `${seconds(next.atMs - before)} s after ${before === stall.startMs ? 'the stall began' : 'the previous one'}`),
+  };
+}
+
+function listTimes(afterMs: readonly number[]): string {
+  const listed = afterMs.slice(-mostListed).map(seconds);
+  const more = afterMs.length > mostListed ? `${afterMs.length} times, the last ` : '';
+  return listed.length < 2
+    ? listed.join('')
+    : `${more}${listed.slice(0, -1).join(', ')} and ${listed.at(-1) ?? ''}`;
+}
+
+/** Describes the pauses between retries if they double, or are all the same. */
+function rhythmOf(afterMs: readonly number[]): string {
+  const pauses = afterMs.slice(1).map((ms, i) => ms - (afterMs[i] ?? 0));
+  if (pauses.length < 2) return '';
+  const ratios = pauses.slice(1).map((ms, i) => ms / (pauses[i] ?? ms));
+  const middle = [...pauses].sort((a, b) => a - b)[Math.floor(pauses.length / 2)] ?? 0;
+  const end = ratios.findIndex((ratio) => ratio < 1.6 || ratio > 2.5);
+  const doubling = end < 0 ? ratios.length : end;
+  if (doubling === ratios.length) return ', each pause about twice as long as the previous one';
+  if (doubling >= 2) return `, with pauses that first doubled, up to ${seconds(pauses[doubling] ?? 0)} s`;
+  return pauses.every((ms) => Math.abs(ms - middle) < 0.15 * middle) ? `, every ${seconds(middle)} s` : '';
+}
+
+function seconds(ms: number): string {
+  return (ms / 1000).toFixed(1);
+}

@@ -1,0 +1,163 @@
+import { phaseFacts } from '../../results/phases.ts';
+import type { Phase } from '../../results/record.ts';
+import type { PhaseMarker } from '../../stack.ts';
+import type { Stall } from '../../results/stall.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+
+/** The time at which one phase ends and the next one begins. */
+interface Boundary {
+  /** Whole milliseconds since the start of the stall. */
+  offsetMs: number;
+  atMs: number;
+  uncertaintyMs: number;
+}
+
+/** How a phase ended. Without a boundary, its end was not observed. */
+interface Ending {
+  boundary: Boundary | null;
+  evidence: string;
+}
+
+/**
+ * Cuts a stall into phases at the events that the markers match. Observed phases have whole milliseconds that add up to the stall.
+ *
+ * The first phase begins with the stall. Each one ends at the first matching event after the previous phase. If there is none:
+ * - The event came earlier, during a previous phase: the phase took 0 s.
+ * - The event came after the stall, so the client did not wait for it: the phase is not observed.
+ * - There was no event: the phase is not observed. Its time is part of the next observed phase, which lists it in `includes`.
+ *
+ * The last phase ends with the stall. It is called `open` if the clients were still blocked at the end of the window. Otherwise it is
+ * the last marker if that ends with a write, or else `reconnect`, or `write` if there are no markers.
+ * @param stall of one client, whose name is passed to the markers
+ * @param events those of the window, in any order
+ */
+export function cutIntoPhases(
+  stall: Stall & { client?: string },
+  markers: readonly PhaseMarker[],
+  events: readonly TimelineEvent[],
+): Phase[] {
+  const inOrder = [...events].sort((a, b) => a.atMs - b.atMs);
+  const phases: Phase[] = [];
+  let from: Boundary = { offsetMs: 0, atMs: stall.startMs, uncertaintyMs: 0 };
+  let includes: string[] = [];
+
+  const close = (marker: Omit<PhaseMarker, 'matches'>, { boundary, evidence }: Ending): void => {
+    const common = { name: marker.name, evidence, ...facts(marker) };
+    if (boundary === null) {
+      includes.push(marker.name);
+      phases.push({
+        ...common,
+        seconds: null,
+        observed: false,
+        startMs: null,
+        endMs: null,
+        includes: [],
+        uncertaintyMs: 0,
+      });
+      return;
+    }
+    phases.push({
+      ...common,
+      seconds: (boundary.offsetMs - from.offsetMs) / 1000,
+      observed: true,
+      startMs: from.atMs,
+      endMs: boundary.atMs,
+      includes,
+      uncertaintyMs: from.uncertaintyMs + boundary.uncertaintyMs,
+    });
+    from = boundary;
+    includes = [];
+  };
+
+  const named = markers.at(-1);
+  const last = named !== undefined && endsWithStall(named.name) ? named : undefined;
+  for (const marker of markers) {
+    if (marker !== last) close(marker, endingOf(marker, inOrder, from, stall));
+  }
+  const end = endOf(stall);
+  if (stall.open) {
+    close({ name: 'open' }, { boundary: end, evidence: 'no acknowledged write until the end of the window' });
+  } else {
+    const rest = { name: markers.length === 0 ? 'write' : 'reconnect' };
+    close(last === undefined ? rest : { name: last.name, ...facts(last) }, {
+      boundary: end,
+      evidence: 'first acknowledgement (probe)',
+    });
+  }
+  return phases;
+}
+
+/** Returns true for phases that end with the client's next write. */
+function endsWithStall(name: string): boolean {
+  const known = phaseFacts(name);
+  return known !== undefined && known.ends === undefined;
+}
+
+function facts({
+  governedBy,
+  setting,
+  timer,
+  shorten,
+}: Omit<PhaseMarker, 'matches'>): Omit<PhaseMarker, 'name' | 'matches'> {
+  return {
+    ...(governedBy === undefined ? {} : { governedBy }),
+    ...(setting !== undefined && { setting }),
+    ...(timer && { timer }),
+    ...(shorten === undefined ? {} : { shorten }),
+  };
+}
+
+function endOf(stall: Stall): Boundary {
+  return { offsetMs: Math.round(stall.seconds * 1000), atMs: stall.endMs, uncertaintyMs: 0 };
+}
+
+function endingOf(
+  marker: PhaseMarker,
+  events: readonly TimelineEvent[],
+  from: Boundary,
+  stall: Stall & { client?: string },
+): Ending {
+  const seen = events.filter((event) => marker.matches(event, stall.client));
+  const first = seen[0];
+  if (first === undefined) return { boundary: null, evidence: 'its end was not observed' };
+  const earlier = seen.findLast((event) => event.atMs < from.atMs);
+  const next = seen.find((event) => event.atMs >= from.atMs);
+
+  if (next !== undefined && next.atMs <= stall.endMs) {
+    const again = earlier === undefined ? '' : `; also seen ${lag(from.atMs - first.atMs)} earlier`;
+    return { boundary: boundaryAt(next, stall), evidence: told(next) + again };
+  }
+  if (earlier !== undefined) {
+    const since =
+      from.offsetMs === 0
+        ? `${lag(from.atMs - earlier.atMs)} before the stall began`
+        : `${lag(from.atMs - earlier.atMs)} before the previous phase ended, so the order was unusual`;
+    return {
+      boundary: { ...from, uncertaintyMs: Math.max(from.uncertaintyMs, earlier.uncertaintyMs) },
+      evidence: `${told(earlier)}, ${since}`,
+    };
+  }
+  if (first.atMs - first.uncertaintyMs <= stall.endMs)
+    return {
+      boundary: { ...endOf(stall), uncertaintyMs: first.uncertaintyMs },
+      evidence: `${told(first)}, at the same time as the acknowledged write, within its uncertainty`,
+    };
+  return {
+    boundary: null,
+    evidence: `${told(first)}, but ${lag(first.atMs - stall.endMs)} after the stall`,
+  };
+}
+
+function boundaryAt(event: TimelineEvent, stall: Stall): Boundary {
+  const offsetMs = Math.min(Math.round(event.atMs - stall.startMs), endOf(stall).offsetMs);
+  return { offsetMs, atMs: event.atMs, uncertaintyMs: event.uncertaintyMs };
+}
+
+export function told(event: TimelineEvent): string {
+  const observer = event.node === undefined ? event.source : `${event.source} on ${event.node}`;
+  return `${event.text} (${observer}, ±${event.uncertaintyMs.toFixed(1)} ms)`;
+}
+
+function lag(ms: number): string {
+  return `${(ms / 1000).toFixed(3)} s`;
+}

@@ -1,0 +1,58 @@
+import { clientTimers, retryKinds } from '../../results/client-timers.ts';
+import type { Window } from '../../results/record.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+
+const segmentKinds = new Set([...retryKinds, 'connection-refused']);
+/** Segments that follow each other within this time have the same cause. */
+const sameCauseMs = 100;
+
+/**
+ * A stack only knows which timers can end the wait of an NFS client. This names the one that did, from the segments of the client
+ * that waited longest. Without such segments, the phase stays as it is.
+ */
+export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'phases'>>(
+  window: W,
+  events: readonly TimelineEvent[],
+  mountTimeo = 600,
+): W {
+  const stall = window.stalls.find(({ client }) => client === window.worst);
+  if (stall === undefined) return window;
+  const phases = window.phases.map((phase) => {
+    const { endMs, timer } = phase;
+    if (endMs === null || (timer !== 'timeo' && timer !== 'reset')) return phase;
+    const segments = events.filter(
+      ({ kind, subject, atMs }) =>
+        segmentKinds.has(kind) && subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
+    );
+    const first = segments.findLastIndex(
+      ({ atMs }, i) => atMs - (segments[i - 1]?.atMs ?? -Infinity) > sameCauseMs,
+    );
+    const cause = segments[first];
+    // The client was connected before the service was back.
+    if (cause === undefined || cause.atMs < (phase.startMs ?? Infinity)) return phase;
+    const governedBy = timerOf(
+      cause,
+      segments[first - 1],
+      timer === 'timeo' ? String(mountTimeo) : undefined,
+    );
+    return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
+  });
+  return { ...window, phases };
+}
+
+/** @param timeo undefined if the cluster has portblock */
+function timerOf(
+  cause: TimelineEvent,
+  before: TimelineEvent | undefined,
+  timeo: string | undefined,
+): string | undefined {
+  if (cause.kind === 'retransmission')
+    return timeo === undefined ? clientTimers.notReset : clientTimers.retransmission;
+  if (cause.kind === 'connection-attempt') {
+    if (before?.kind === 'connection-refused') return clientTimers.refused;
+    if (before?.kind === 'connection-attempt') return clientTimers.connecting;
+    return before === undefined || timeo === undefined ? undefined : clientTimers.gaveUp(timeo);
+  }
+  // A reset out of nowhere answers a keep-alive of TCP, which the client sends after timeo and which is not recorded.
+  return timeo === undefined ? undefined : clientTimers.silence(timeo);
+}

@@ -1,0 +1,151 @@
+import { phaseFacts } from '../../results/phases.ts';
+import type { Phase } from '../../results/record.ts';
+import type { Stall } from '../../results/stall.ts';
+import { unnoticedSeconds } from '../../results/stalls-outside-windows.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import type { PhaseMarker } from '../../stack.ts';
+import type { ClusterState } from '../../results/state/cluster-state.ts';
+import type { StateChange } from '../../results/state/history.ts';
+import { cutIntoPhases, told } from './cut-into-phases.ts';
+import { withFailedResource } from './failed-resource.ts';
+import { stretchesOf, type Stretch } from '../../results/state/obstacles.ts';
+
+/** A part of a stall in which the cluster is at its usual work. It is `open` if no write ends it. */
+export interface Episode extends Stall {
+  client: string;
+  isFirst: boolean;
+  /** The state at its end; undefined if nothing is known about it. */
+  state: ClusterState | undefined;
+}
+
+export interface Evidence {
+  events: readonly TimelineEvent[];
+  history: readonly StateChange[];
+  /** Returns the phases that the cluster went through in an episode. */
+  markersOf: (episode: Episode) => readonly PhaseMarker[];
+  /** The settings behind obstacles, by phase. */
+  governedBy: Readonly<Partial<Record<string, string>>>;
+}
+
+/** Gives each moment of a stall to what the service lacked then. The phases add up to the stall, to the millisecond. */
+export function explainStall(stall: Stall & { client: string }, evidence: Evidence): Phase[] {
+  const stretches = stretchesOf(stall, evidence.history);
+  const [only, ...more] = stretches;
+  if (more.length === 0 && only?.obstacle === undefined)
+    return withUnexplained(
+      cutEpisode({ ...stall, isFirst: true, state: only?.state }, evidence),
+      only?.state,
+    );
+  const offsetMs = (atMs: number): number =>
+    atMs >= stall.endMs ? Math.round(stall.seconds * 1000) : Math.round(atMs - stall.startMs);
+  const phases = stretches.flatMap((stretch, n): Phase[] => {
+    const { obstacle, startMs, endMs, state, until } = stretch;
+    const seconds = (offsetMs(endMs) - offsetMs(startMs)) / 1000;
+    if (obstacle !== undefined) return obstaclePhases(obstacle, stretch, seconds, stall.open, evidence);
+    const open = until !== undefined || stall.open;
+    const cut = cutEpisode(
+      { client: stall.client, startMs, endMs, seconds, open, isFirst: n === 0, state },
+      evidence,
+    );
+    return until === undefined ? withUnexplained(cut, state) : interrupted(cut, until);
+  });
+  return joined(phases);
+}
+
+function cutEpisode(episode: Episode, { events, markersOf }: Evidence): Phase[] {
+  const { isFirst, open, startMs, endMs, client } = episode;
+  const markers = isFirst ? withFailedResource(markersOf(episode), episode, events) : markersOf(episode);
+  const own = events.filter(({ atMs }) => (isFirst || atMs > startMs) && (!open || atMs <= endMs));
+  if (isFirst) return cutIntoPhases(episode, markers, own);
+  // What a takeover begins with has happened before, or was not needed.
+  const first = markers.findIndex(
+    (marker) =>
+      marker.name === 'unexplained' ||
+      phaseFacts(marker.name)?.ofClient === true ||
+      own.some((event) => event.atMs <= endMs && marker.matches(event, client)),
+  );
+  return cutIntoPhases(episode, markers.slice(Math.max(0, first)), own);
+}
+
+function obstaclePhases(
+  name: string,
+  { startMs, endMs, until }: Stretch,
+  seconds: number,
+  isOpen: boolean,
+  evidence: Evidence,
+): Phase[] {
+  // The timers of a start take longer than this. A shorter wait was ended by something else.
+  const governedBy = seconds > unnoticedSeconds ? evidence.governedBy[name] : undefined;
+  const common = {
+    observed: true,
+    startMs,
+    endMs,
+    seconds,
+    includes: [],
+    uncertaintyMs: until?.uncertaintyMs ?? 0,
+  };
+  const phase = { ...common, name, ...(governedBy !== undefined && { governedBy }) };
+  if (until !== undefined) return [{ ...phase, evidence: told(until) }];
+  if (!isOpen)
+    return [
+      {
+        ...common,
+        name: 'unexplained',
+        evidence: 'a write was acknowledged, although no server was seen to serve',
+      },
+    ];
+  const rest = 'no acknowledged write until the end of the window';
+  return [
+    { ...phase, evidence: rest },
+    { ...common, name: 'open', startMs: endMs, seconds: 0, evidence: rest },
+  ];
+}
+
+/** The rest of an interrupted episode belongs to the phase that was under way. */
+function interrupted(phases: readonly Phase[], by: TimelineEvent): Phase[] {
+  const rest = phases.at(-1);
+  if (rest === undefined) return [];
+  const underWay = phases.find(({ name }) => name === rest.includes[0]);
+  const isBrief = (rest.seconds ?? 0) < 1;
+  const name = underWay?.name ?? (phases.length > 1 ? 'reconnect' : isBrief ? 'write' : 'unexplained');
+  return [
+    ...phases.slice(0, -1).filter(({ observed }) => observed),
+    { ...underWay, ...rest, name, includes: [], evidence: `interrupted: ${told(by)}` },
+  ];
+}
+
+/** A client's phase must not take the blame for a time in which the cluster was not seen to do what it should. */
+function withUnexplained(phases: readonly Phase[], state: ClusterState | undefined): Phase[] {
+  const isOfCluster = (name: string): boolean => phaseFacts(name)?.ofClient !== true;
+  const expected = phases.filter(({ name }) => isOfCluster(name)).length;
+  const isFaulty = Object.values(state?.servers ?? {}).some(({ faults }) => faults.length > 0);
+  return phases.map((phase) => {
+    const { name, seconds, observed, startMs, endMs, includes, evidence, uncertaintyMs } = phase;
+    const missed = includes.filter(isOfCluster).length;
+    const isUnexplained =
+      name === 'write'
+        ? state !== undefined && !isFaulty && (seconds ?? 0) > unnoticedSeconds
+        : !isOfCluster(name) && (seconds ?? 0) >= 1 && missed > 0 && missed >= Math.min(2, expected);
+    return isUnexplained
+      ? { name: 'unexplained', seconds, observed, startMs, endMs, includes, evidence, uncertaintyMs }
+      : phase;
+  });
+}
+
+/** Joins a phase that goes on across two stretches, and leaves out obstacles that took no time. */
+function joined(phases: readonly Phase[]): Phase[] {
+  const all: Phase[] = [];
+  for (const phase of phases) {
+    const last = all.at(-1);
+    if (phase.seconds === 0 && phase !== phases.at(-1) && phase.includes.length === 0) continue;
+    if (last?.name !== phase.name || last.seconds === null || phase.seconds === null) all.push(phase);
+    else
+      all[all.length - 1] = {
+        ...last,
+        ...phase,
+        startMs: last.startMs,
+        seconds: Math.round(1000 * (last.seconds + phase.seconds)) / 1000,
+      };
+  }
+  return all;
+}

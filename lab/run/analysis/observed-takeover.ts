@@ -1,0 +1,78 @@
+import type { WindowRequest } from '../../scenario.ts';
+import type { Takeover } from '../../stack.ts';
+import type { Stall } from '../../results/stall.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import type { EventKind } from '../../results/event-kinds.ts';
+
+/** Events that mark the start of a takeover, in any cluster manager. */
+const arrivals: ReadonlySet<EventKind> = new Set([
+  'promoted',
+  'mounted',
+  'serving',
+  'address-holder',
+  'service-holder',
+]);
+
+/**
+ * Returns the takeover that a stall was part of. It is not always the one that the scenario expected: the service may have moved
+ * although it should stay, restarted in place, or stayed although it should move.
+ * @param events those of the window
+ * @param expected the takeover that the window expects, or from the active server to its peer if it expects none
+ * @param servers all that may take over
+ * @returns undefined if the service stayed. For an open stall it is the expected takeover, which may have failed to start.
+ */
+export function takeoverSeen(
+  events: readonly TimelineEvent[],
+  stall: Pick<Stall, 'startMs' | 'endMs' | 'open'>,
+  cause: WindowRequest['cause'],
+  expected: Takeover,
+  servers: readonly string[] = [],
+): Takeover | undefined {
+  const seen = moveSeen(events, stall, cause, expected, [expected.from, expected.to, ...servers]);
+  if (seen === undefined) return undefined;
+  const during = events.filter(
+    ({ node, atMs }) => node === seen.to && atMs >= stall.startMs && atMs <= stall.endMs,
+  );
+  // In a partition, the peer begins to take over while the active server waits for its replica, and then answers after all.
+  const hasOnlyWaited =
+    seen.to === expected.from &&
+    during.some(({ kind }) => kind === 'replication-silent') &&
+    !during.some(({ kind }) => started.has(kind));
+  if (hasOnlyWaited && !stall.open) return undefined;
+  const restarts = seen.cause === 'planned' && during.some(({ kind }) => kind === 'manager-restarting');
+  const failure = during.findLast(({ kind }) => kind === 'takeover-failed');
+  const failed =
+    failure !== undefined && !during.some(({ kind, atMs }) => started.has(kind) && atMs > failure.atMs);
+  return { ...seen, ...(restarts ? { restarts } : {}), ...(failed ? { failed } : {}) };
+}
+
+/** Events that show that a takeover continued after a failure. */
+const started: ReadonlySet<EventKind> = new Set(['promoted', 'mounted', 'serving']);
+
+function moveSeen(
+  events: readonly TimelineEvent[],
+  { startMs, endMs, open }: Pick<Stall, 'startMs' | 'endMs' | 'open'>,
+  cause: WindowRequest['cause'],
+  guessed: Takeover,
+  servers: readonly string[],
+): Takeover | undefined {
+  const last = events
+    .filter(({ kind, node = '' }) => arrivals.has(kind) && servers.includes(node))
+    .filter(({ atMs, uncertaintyMs }) => atMs + uncertaintyMs >= startMs && atMs <= endMs)
+    .sort((a, b) => a.atMs - b.atMs)
+    .at(-1)?.node;
+  const expected = last === undefined || last === guessed.from ? guessed : { ...guessed, to: last };
+  const { from, to } = expected;
+  const lost = events.some(({ kind, node }) => kind === 'peer-dead' && node === to);
+  if (last === to) return cause === 'none' && lost ? { ...expected, cause: 'node-lost' } : expected;
+  if (cause === 'node-lost' && open) return expected;
+  if (last === undefined) return cause === 'planned' && open ? expected : undefined;
+  // The service may have moved earlier in the window, and then have lost its new server.
+  const isLostAgain =
+    events.findLast(({ kind, atMs }) => kind === 'promoted' && atMs < startMs)?.node === to &&
+    events.some(
+      ({ kind, node, atMs }) => kind === 'peer-dead' && node === from && atMs >= startMs && atMs <= endMs,
+    );
+  if (cause === 'node-lost' && !isLostAgain) return expected;
+  return { ...expected, cause: isLostAgain ? 'node-lost' : 'planned', from: to, to: from };
+}

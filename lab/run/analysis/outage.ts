@@ -1,0 +1,109 @@
+import type { Window } from '../../results/record.ts';
+import type { ServiceStays } from '../../scenario.ts';
+import type { PhaseMarker } from '../../stack.ts';
+import { phase } from '../../stack/phase-marker.ts';
+import type { Stall } from '../../results/stall.ts';
+import { unnoticedSeconds } from '../../results/stalls-outside-windows.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import type { EventKind } from '../../results/event-kinds.ts';
+
+type Outage = Pick<ServiceStays, 'outageMs' | 'outageEnds' | 'waitsFor'>;
+
+/** Returns the phases of an outage during which the service does not move. */
+export function outagePhases({ outageMs, outageEnds = 'fault-lifted', waitsFor }: Outage): PhaseMarker[] {
+  if (outageMs === undefined) return [];
+  const until: Record<NonNullable<Outage['outageEnds']>, PhaseMarker[]> = {
+    'fault-lifted': [outageUntil('fault-lifted')],
+    'replication-lost': [outageUntil('replication-lost')],
+    'service-started': [phase('server-boot'), phase('form', { governedBy: waitsFor }), phase('start')],
+    'service-restarted': [phase('restart')],
+  };
+  return [...until[outageEnds], phase('reconnect', { governedBy: 'the back-off of TCP', timer: 'retry' })];
+}
+
+/** Returns the phases of a stall that lasted until the server stopped waiting for its peer's replica; none for other stalls. */
+export function replicationOutage(
+  events: readonly TimelineEvent[],
+  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
+): PhaseMarker[] {
+  const during = events.some(
+    ({ kind, atMs }) => kind === 'replication-lost' && atMs >= startMs && atMs <= endMs,
+  );
+  return during ? outagePhases({ outageMs: 0, outageEnds: 'replication-lost' }) : [];
+}
+
+/** Returns the phase of a stall during which a resync ran; none if there was no resync. */
+export function resyncPhases(
+  events: readonly TimelineEvent[],
+  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
+): PhaseMarker[] {
+  const steps = events
+    .filter(({ kind, atMs }) => resyncSteps.has(kind) && atMs <= endMs)
+    .sort((a, b) => a.atMs - b.atMs);
+  const before = steps.findLast(({ atMs }) => atMs <= startMs);
+  const ran = before?.kind === 'resync-started' || steps.some(({ atMs }) => atMs > startMs);
+  return ran ? [phase('resync')] : [];
+}
+
+const resyncSteps: ReadonlySet<EventKind> = new Set(['resync-started', 'resync-finished']);
+
+function outageUntil(until: 'fault-lifted' | 'replication-lost'): PhaseMarker {
+  return phase('outage', { ends: [[until]], governedBy: outageTerms[until] });
+}
+
+/** What determines the length of an outage. */
+const outageTerms = {
+  'fault-lifted': 'the fault itself',
+  'replication-lost': 'timeouts of the replication, until it continues without its peer',
+  'service-started': 'allowance for a boot, the wait for the other server, and the start of the service',
+  'service-restarted': 'allowance for the restart of the service, which is the repair',
+} as const;
+
+/** What may happen until servers without power serve again. */
+const startPhases =
+  'detect fence no-server no-data server-boot wait-for-peer form connect decide promote mount address start serve export'.split(
+    ' ',
+  );
+
+/** Returns the longest stall that is acceptable if the service stays where it is. */
+export function undisturbedBudget({ outageMs, outageEnds = 'fault-lifted' }: Outage): Window['budget'] {
+  const outageSeconds = (outageMs ?? 0) / 1000;
+  const outage =
+    outageMs === undefined
+      ? []
+      : [
+          {
+            name: 'outage',
+            seconds: outageSeconds,
+            from: outageTerms[outageEnds],
+            phases:
+              outageEnds === 'service-started'
+                ? startPhases
+                : [outageEnds === 'service-restarted' ? 'restart' : 'outage'],
+          },
+          // After `replication-lost` the server answers at once: it kept the connections of its clients.
+          ...(outageEnds === 'replication-lost' ? [] : [retransmission(outageSeconds)]),
+        ];
+  const terms = [
+    ...outage,
+    {
+      name: 'no takeover',
+      seconds: unnoticedSeconds,
+      from: 'allowance: clients should hardly notice a fault that does not move the service',
+      phases: ['reconnect', 'resync', 'write'],
+    },
+  ];
+  return { seconds: terms.reduce((sum, term) => sum + term.seconds, 0), terms };
+}
+
+/** TCP_RTO_MAX of Linux. */
+const slowestRetrySeconds = 120;
+
+function retransmission(outageSeconds: number): Window['budget']['terms'][number] {
+  return {
+    name: 'retransmission',
+    seconds: Math.min(outageSeconds, slowestRetrySeconds),
+    from: 'TCP doubles the time between retries (RFC 6298, 5.5), so the next one can take as long as the outage lasted, up to 120 s',
+    phases: ['reconnect'],
+  };
+}

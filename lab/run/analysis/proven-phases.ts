@@ -1,0 +1,203 @@
+import { phaseFacts } from '../../results/phases.ts';
+import type { Phase, RunRecord, Window } from '../../results/record.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import { isPrimary, serversThat } from '../../results/state/cluster-state.ts';
+import { periodsOf, type StateChange } from '../../results/state/history.ts';
+import { stretchesOf } from '../../results/state/obstacles.ts';
+import { longMs, type Wait } from '../../results/state/story/happening.ts';
+import { happeningsOf } from '../../results/state/story/happenings.ts';
+import { managerOf, settingOf, detectionMs } from '../../results/state/story/name-settings.ts';
+import { retryKinds } from '../../results/client-timers.ts';
+import { isAnswer } from '../../results/state/story/silent-waits.ts';
+
+/**
+ * A stall is first cut into the phases that a clean takeover has. This keeps only the names that the events bear out. Time in which
+ * something failed gets the name of that failure, and time without evidence is `unexplained`.
+ */
+export function withProvenPhases(record: RunRecord): RunRecord {
+  const { happenings, history } = happeningsOf(record);
+  const windows = record.windows.map((window): Window => {
+    const stall = window.stalls.find(({ client }) => client === window.worst);
+    // Early releases took every stall for one takeover.
+    const obstacles = (stall === undefined ? [] : stretchesOf(stall, history))
+      .filter(
+        ({ obstacle }) =>
+          !['unexplained', ...ofActions].includes(obstacle ?? '') &&
+          window.phases.every(({ name }) => name !== obstacle),
+      )
+      .map(({ obstacle: phase, startMs: fromMs, endMs: toMs, until }) => ({
+        phase,
+        fromMs,
+        toMs,
+        evidence: until?.text ?? '',
+      }));
+    const failures = happenings.flatMap(({ waits = [], text, setting }) =>
+      waits
+        .filter(({ client = window.worst }) => client === window.worst)
+        .map((wait, n) => ({ ...wait, evidence: text, governedBy: n === 0 ? setting : undefined })),
+    );
+    const phases = [...obstacles, ...failures].reduce(withSpan, window.phases).map(inSequence);
+    const named = phases
+      .flatMap((phase) => proven(phase, window, record, history))
+      .flatMap((phase) => withinTimer(phase, record, failures));
+    return { ...window, phases: named.flatMap((phase) => withReasons(phase, failures)) };
+  });
+  return { ...record, windows, phases: windows[0]?.phases ?? record.phases };
+}
+
+/** A timer explains a wait only as far as it reaches. With keepalived, a release ends with the demotion. */
+function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: readonly Span[]): Phase[] {
+  const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
+  // A cluster manager that starts meanwhile has other timers.
+  const begunMs = events.findLast(({ kind, atMs }) => kind === 'manager-started' && atMs < endMs)?.atMs ?? 0;
+  const demoted = events.findLast(
+    ({ kind, atMs }) => kind === 'demoted' && atMs >= startMs - 1000 && atMs <= endMs,
+  );
+  const [fromMs = startMs, toMs = endMs] =
+    {
+      detect: [begunMs > startMs ? endMs : Math.max(startMs, endMs - (detectionMs(settings) ?? Infinity))],
+      monitor: [waits.find((each) => each.phase === 'monitor' && Math.abs(each.toMs - endMs) < 1000)?.fromMs],
+      release: [startMs, 'advert_int' in settings ? (demoted?.atMs ?? endMs) + 1000 : endMs],
+    }[phase.name] ?? [];
+  if (fromMs - startMs < longMs && endMs - toMs < longMs) return [phase];
+  const rest = { ...bare(phase), name: 'unexplained' };
+  return [...part(rest, startMs, fromMs), ...part(phase, fromMs, toMs), ...part(rest, toMs, endMs)];
+}
+
+/** Time that fits no phase may still have a reason in the story. */
+function withReasons(phase: Phase, waits: readonly (Wait & Span)[]): Phase[] {
+  const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
+  const wait = waits.find(
+    ({ fromMs, toMs }) => toMs < Infinity && Math.min(toMs, endMs) - Math.max(fromMs, startMs) >= longMs,
+  );
+  if (phase.name !== 'unexplained' || wait === undefined) return [phase];
+  const own = { ...wait, phase: 'trouble', toMs: Math.min(wait.toMs, endMs) };
+  return withSpan([phase], own).flatMap((each) => withReasons(each, waits));
+}
+
+/** A fenced server has nothing to release, and a server that the client only had to find had nothing to start. */
+function inSequence(phase: Phase, n: number, all: readonly Phase[]): Phase {
+  const previous = all.slice(0, n).findLast(({ seconds }) => (seconds ?? 0) > 0)?.name;
+  if ((phase.seconds ?? 0) === 0) return phase;
+  if (previous === 'fence' && ['release', 'detect'].includes(phase.name))
+    return { ...bare(phase), name: 'decide' };
+  return previous === 'arp' && phase.name === 'serve' ? { ...bare(phase), name: 'reconnect' } : phase;
+}
+
+/** The phases in which the cluster manager runs one action after the other. */
+const ofActions = ['decide', 'release', 'promote', 'mount', 'address', 'serve', 'export'];
+
+function proven(phase: Phase, window: Window, record: RunRecord, history: readonly StateChange[]): Phase[] {
+  const { name, startMs, endMs, includes } = phase;
+  if (startMs === null || endMs === null) return [phase];
+  const within = (fromMs: number, test: (event: TimelineEvent) => boolean): TimelineEvent | undefined =>
+    record.events.findLast((event) => event.atMs >= fromMs && event.atMs <= endMs && test(event));
+  const unexplained = { ...bare(phase), name: 'unexplained', includes };
+  const busyMs = periodsOf(history, startMs, endMs)
+    .filter(({ state }) => serversThat(state, ({ busy }) => busy.length > 0).length > 0)
+    .reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0);
+  // keepalived reports no actions, and a virtual machine boots after the cluster has started it.
+  const reportsActions =
+    history.length > 0 && managerOf(record) !== undefined && !within(0, ({ kind }) => kind === 'vm-started');
+  if (ofActions.includes(name) && reportsActions && endMs - startMs - busyMs > 2 * longMs)
+    return [unexplained];
+  if (name === 'release') {
+    if (within(Math.min(window.startMs, startMs), ({ kind }) => kind === 'order'))
+      return [{ ...bare(phase), includes }];
+    const releasing = /^(?:demoted|address-removed|release-begun|resource-stop|became-backup)/;
+    if (endMs - startMs < 1000 || within(startMs - 1000, ({ kind }) => releasing.test(kind))) return [phase];
+    // keepalived declares no server dead. It just becomes master.
+    const governedBy = settingOf(record, ['advert_int']);
+    const isDetection = within(endMs, ({ kind }) => kind === 'became-master') !== undefined;
+    return [
+      isDetection
+        ? {
+            ...bare(phase),
+            name: 'detect',
+            setting: 'advert_int',
+            ...(governedBy !== undefined && { governedBy }),
+          }
+        : unexplained,
+    ];
+  }
+  const hasNoServer = periodsOf(history, startMs, endMs).every(
+    ({ state }) => serversThat(state, isPrimary).length === 0,
+  );
+  if (name === 'reconnect' && history.length > 0 && hasNoServer && endMs - startMs >= 1000)
+    return [unexplained];
+  if (endMs - startMs < longMs || name === 'open') return [phase];
+  if (includes.some((each) => phaseFacts(each)?.ofClient !== true)) return [unexplained];
+  // No replica holds up a service that has been stopped.
+  if (
+    name === 'outage' &&
+    within(startMs - 1000, ({ kind }) => kind === 'address-removed') &&
+    !within(endMs, ({ kind }) => kind === 'fault-lifted')
+  )
+    return [unexplained];
+  // What a command or a repair ends has not been ended by a timer, or by finished work.
+  const isEnded = within(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
+  if (isEnded && (ofActions.includes(name) || phaseFacts(name)?.ofClient === true)) return [unexplained];
+  if (name !== 'reconnect') return [phase];
+  // A client that tries, and gets no answer or an error, is not waiting for a timer of its own.
+  const inVain = within(
+    startMs + longMs,
+    ({ kind, node, atMs }) => retryKinds.has(kind) && node === window.worst && atMs < endMs - 1000,
+  );
+  const { error = [], endMs: ends = [] } =
+    record.clients.find((each) => each.name === window.worst)?.samples ?? {};
+  const failedMs = ends.findLast((ms, n) => ms > startMs + longMs && ms < endMs && isAnswer(error[n]));
+  const untilMs = failedMs ?? inVain?.atMs;
+  return untilMs === undefined
+    ? [phase]
+    : [...part(unexplained, startMs, untilMs), ...part(phase, untilMs, endMs)];
+}
+
+interface Span {
+  phase?: string | undefined;
+  fromMs: number;
+  toMs: number;
+  evidence: string;
+  governedBy?: string | undefined;
+}
+
+/** Gives a time to a phase of its own, whatever it belonged to before. */
+function withSpan(all: Phase[], { phase: name, fromMs, toMs, evidence, governedBy }: Span): Phase[] {
+  const touched = all.filter(
+    ({ startMs, endMs }) => Math.min(endMs ?? 0, toMs) - Math.max(startMs ?? Infinity, fromMs) >= 1,
+  );
+  const [first, last] = [touched[0], touched.at(-1)];
+  if (name === undefined || first === undefined || last === undefined) return all;
+  const [startMs, endMs] = [Math.max(fromMs, first.startMs ?? 0), Math.min(toMs, last.endMs ?? 0)];
+  // Clients that write before something has ended did not wait for it.
+  const isAwaited = toMs <= endMs + 1 || all.at(-1)?.name === 'open';
+  if (!isAwaited || endMs - startMs < 1000 || touched.every((each) => each.name === name)) return all;
+  const [head, tail] = [part(first, -Infinity, fromMs), part(last, toMs, Infinity)];
+  const total = (phases: readonly Phase[]): number =>
+    phases.reduce((ms, { seconds }) => ms + 1000 * (seconds ?? 0), 0);
+  const seconds = Math.round(total(touched) - total([...head, ...tail])) / 1000;
+  const own = {
+    ...bare(first),
+    name,
+    startMs,
+    endMs,
+    seconds,
+    evidence,
+    ...(governedBy !== undefined && { governedBy }),
+  };
+  return [...all.slice(0, all.indexOf(first)), ...head, own, ...tail, ...all.slice(all.indexOf(last) + 1)];
+}
+
+/** Returns a phase without what belongs to its name. */
+function bare({ name, seconds, observed, startMs, endMs, evidence, uncertaintyMs }: Phase): Phase {
+  return { name, seconds, observed, startMs, endMs, includes: [], evidence, uncertaintyMs };
+}
+
+/** Returns the part of a phase between two moments. The parts of a phase add up to it, to the millisecond. */
+function part(phase: Phase, fromMs: number, toMs: number): Phase[] {
+  const [startMs, endMs] = [Math.max(fromMs, phase.startMs ?? 0), Math.min(toMs, phase.endMs ?? 0)];
+  const offsetMs = (ms: number): number =>
+    Math.round(ms === phase.endMs ? 1000 * (phase.seconds ?? 0) : ms - (phase.startMs ?? 0));
+  const seconds = (offsetMs(endMs) - offsetMs(startMs)) / 1000;
+  const evidence = endMs === phase.endMs ? phase.evidence : 'something else began';
+  return endMs > startMs && seconds > 0 ? [{ ...phase, startMs, endMs, seconds, evidence }] : [];
+}

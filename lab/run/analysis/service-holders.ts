@@ -1,0 +1,161 @@
+import { holderOf, type Tenure } from '../../results/record.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+
+/** Gaps in the frames of a holder that are shorter than this do not end its tenure. */
+export const mergeMs = 5000;
+
+/** Events from frames, and what they show the node to hold. */
+const networkEvents: Readonly<Record<string, Tenure['of']>> = {
+  'address-holder': 'address',
+  'address-announcer': 'announcement',
+  'service-holder': 'service',
+};
+
+/** Events from the nodes themselves: the kind that begins a tenure, and the kind that ends it. */
+const reports: Readonly<Record<string, { ends: string; of: Tenure['of'] }>> = {
+  promoted: { ends: 'demoted', of: 'replica' },
+  'address-added': { ends: 'address-removed', of: 'address' },
+};
+
+/**
+ * Returns which node held the service, and when, in four senses.
+ *
+ * `address`, `announcement` and `service` come from frames: which node sends from a service address, which MAC address ARP gives for it,
+ * and which node sends data from the port of the service. The observer reports only changes, so each event begins a tenure and ends the
+ * previous one.
+ * - A holder that returns within `mergeMs` is assumed to have held on in between, so its tenure overlaps the other's. It has not if its
+ *   own kernel reports that it gave up the address.
+ * - A holder that was seen only briefly during another tenure is assumed to have held on for `mergeMs`.
+ * - A node that holds the address but sends nothing is not seen. Events from its kernel, if there are any, take precedence.
+ *
+ * `replica` comes from the `promoted` and `demoted` events of the nodes.
+ *
+ * Every tenure ends when its node is lost, is fenced or resets itself.
+ * @param endMs end of the run, which ends the remaining tenures
+ */
+export function tenuresOf(events: readonly TimelineEvent[], endMs: number): Tenure[] {
+  const inOrder = [...events].sort((a, b) => a.atMs - b.atMs);
+  const losses = inOrder.flatMap((event) =>
+    ['node-lost', 'fenced', 'reset-itself'].includes(event.kind) && event.subject !== undefined
+      ? [{ node: event.subject, atMs: event.atMs }]
+      : [],
+  );
+  const reported = Object.entries(reports).flatMap(([begins, { ends, of }]) =>
+    bySubject(inOrder, [begins, ends]).flatMap((changes) =>
+      reportedTenures(of, begins, changes, losses, endMs),
+    ),
+  );
+  const sighted = Object.entries(networkEvents).flatMap(([kind, of]) =>
+    bySubject(inOrder, [kind]).flatMap((seen) =>
+      sightedTenures(of, seen, [...losses, ...removalsOf(seen[0]?.subject, inOrder)], endMs),
+    ),
+  );
+  const tenures = [
+    ...reported,
+    ...sighted.filter(({ of, subject }) => !reported.some((own) => own.of === of && own.subject === subject)),
+  ];
+  return tenures.sort((a, b) => a.fromMs - b.fromMs);
+}
+
+/** Adds the uncertainties of the events that begin and end a tenure. */
+export function withUncertainty(tenure: Tenure, events: readonly TimelineEvent[]): Tenure {
+  const at = (ms: number): number =>
+    Math.max(0, ...events.filter(({ atMs }) => atMs === ms).map(({ uncertaintyMs }) => uncertaintyMs));
+  return { ...tenure, uncertaintyMs: { from: at(tenure.fromMs), to: at(tenure.toMs) } };
+}
+
+interface Loss {
+  node: string;
+  atMs: number;
+}
+
+/** When nodes gave up an address: nobody serves clients at an address that it does not have. */
+function removalsOf(address: string | undefined, events: readonly TimelineEvent[]): Loss[] {
+  return events.flatMap(({ kind, subject, node, atMs }) =>
+    kind === 'address-removed' && subject === address && node !== undefined ? [{ node, atMs }] : [],
+  );
+}
+
+/** An event that names its node. */
+type NodeEvent = TimelineEvent & { node: string };
+
+function bySubject(events: readonly TimelineEvent[], kinds: readonly string[]): NodeEvent[][] {
+  const groups = new Map<string, NodeEvent[]>();
+  for (const event of events) {
+    if (event.node === undefined || !kinds.includes(event.kind)) continue;
+    const subject = event.subject ?? '';
+    groups.set(subject, [...(groups.get(subject) ?? []), { ...event, node: event.node }]);
+  }
+  return [...groups.values()];
+}
+
+function sightedTenures(
+  of: Tenure['of'],
+  seen: readonly NodeEvent[],
+  losses: readonly Loss[],
+  endMs: number,
+): Tenure[] {
+  const merged: Tenure[] = [];
+  seen.forEach((networkEvent, i) => {
+    const { node, mac, atMs: fromMs } = networkEvent;
+    const holder = holderOf(networkEvent);
+    const next = seen.slice(i + 1).find((other) => holderOf(other) !== holder);
+    const toMs = untilLost(node, fromMs, next?.atMs ?? endMs, losses);
+    const before = merged.findLast((tenure) => holderOf(tenure) === holder);
+    const lostSince = losses.some(
+      (loss) => loss.node === node && before !== undefined && loss.atMs >= before.toMs && loss.atMs <= fromMs,
+    );
+    if (before !== undefined && !lostSince && fromMs - before.toMs < mergeMs) {
+      before.toMs = Math.max(before.toMs, toMs);
+    } else {
+      merged.push({
+        of,
+        node,
+        ...(mac === undefined ? {} : { mac }),
+        ...subjectOf(networkEvent),
+        fromMs,
+        toMs,
+      });
+    }
+  });
+  return merged.map((tenure) => {
+    const around = merged.find(
+      (other) =>
+        holderOf(other) !== holderOf(tenure) && other.fromMs < tenure.fromMs && other.toMs > tenure.toMs,
+    );
+    if (around === undefined) return tenure;
+    const heldMs = Math.min(tenure.toMs + mergeMs, around.toMs);
+    return { ...tenure, toMs: untilLost(tenure.node, tenure.fromMs, heldMs, losses) };
+  });
+}
+
+function reportedTenures(
+  of: Tenure['of'],
+  begins: string,
+  changes: readonly NodeEvent[],
+  losses: readonly Loss[],
+  endMs: number,
+): Tenure[] {
+  const tenures: Tenure[] = [];
+  for (const node of new Set(changes.map((change) => change.node))) {
+    let heldUntilMs = -Infinity;
+    const own = changes.filter((change) => change.node === node);
+    own.forEach((change, i) => {
+      if (change.kind !== begins || change.atMs < heldUntilMs) return;
+      const ending = own.slice(i + 1).find((other) => other.kind !== begins);
+      const toMs = untilLost(node, change.atMs, ending?.atMs ?? endMs, losses);
+      heldUntilMs = toMs;
+      tenures.push({ of, node, ...subjectOf(change), fromMs: change.atMs, toMs });
+    });
+  }
+  return tenures;
+}
+
+function untilLost(node: string, fromMs: number, toMs: number, losses: readonly Loss[]): number {
+  const loss = losses.find((each) => each.node === node && each.atMs >= fromMs);
+  return loss === undefined ? toMs : Math.min(toMs, loss.atMs);
+}
+
+function subjectOf(event: TimelineEvent): { subject?: string } {
+  return event.subject === undefined ? {} : { subject: event.subject };
+}

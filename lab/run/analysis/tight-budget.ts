@@ -1,0 +1,49 @@
+import { phaseFacts } from '../../results/phases.ts';
+import type { Phase, Window } from '../../results/record.ts';
+import type { Timing } from '../../stack/prediction.ts';
+
+const isOfClient = (name: string): boolean => phaseFacts(name)?.ofClient === true;
+
+/**
+ * Limits a budget to twice the stall that timers, work and the clients' retries explain. Allowances are made for slow and busy hosts,
+ * which virtual time does not have: there the work counts as it was measured, up to its allowance.
+ * @param timings what the clients wait for; the longest wait counts
+ */
+export function tightBudget(
+  { budget, phases }: Pick<Window, 'budget' | 'phases'>,
+  timings: readonly Timing[],
+): Window['budget'] {
+  const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+  const isAway = ({ name, includes }: Phase): boolean =>
+    !isOfClient(name) || name === 'write' || !includes.every(isOfClient);
+  const measured = sum(phases.filter(isAway).map(({ seconds }) => seconds ?? 0));
+  const slack = sum(
+    timings[0]?.timers.map(({ leastSeconds, mostSeconds }) => mostSeconds - leastSeconds) ?? [],
+  );
+  const allowed = sum(
+    budget.terms.filter((term) => term.phases?.every(isOfClient) !== true).map(({ seconds }) => seconds),
+  );
+  const tenths = (seconds: number): number => Math.ceil(seconds * 10) / 10;
+  const away = tenths(Math.min(measured + slack, allowed));
+  const retries = tenths(
+    Math.max(...timings.map(({ clients }) => (clients.expectedSeconds ?? clients.mostSeconds)(away))),
+  );
+  const explained = Math.round(10 * (away + retries)) / 10;
+  if (2 * explained >= budget.seconds || explained === 0) return budget;
+  return {
+    seconds: 2 * explained,
+    terms: [
+      {
+        name: 'timers and work',
+        seconds: away,
+        from: `the timers at their longest and the work as measured; the settings allow at most ${tenths(allowed)} s`,
+      },
+      {
+        name: 'retries of the clients',
+        seconds: retries,
+        from: 'at their longest, if the cluster does what it is set up to do',
+      },
+      { name: 'margin', seconds: explained, from: 'as much again, because virtual time has no noise' },
+    ],
+  };
+}

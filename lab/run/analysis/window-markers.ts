@@ -1,0 +1,107 @@
+import { phaseFacts } from '../../results/phases.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import type { WindowRequest } from '../../scenario.ts';
+import type { PhaseMarker, Takeover } from '../../stack.ts';
+import { phase } from '../../stack/phase-marker.ts';
+import { isPrimary, serversThat } from '../../results/state/cluster-state.ts';
+import type { Episode } from './explain-stall.ts';
+import { takeoverSeen } from './observed-takeover.ts';
+import { outagePhases, replicationOutage, resyncPhases } from './outage.ts';
+
+/** Returns the phases into which an episode is cut: those of the takeover that was seen in it, or those of an outage. */
+export function markersOf(
+  window: WindowRequest & { takeover: Takeover },
+  episode: Episode,
+  events: readonly TimelineEvent[],
+  phasesOf: (takeover: Takeover) => PhaseMarker[],
+): readonly PhaseMarker[] {
+  const { isFirst, state } = episode;
+  const servers = state && Object.keys(state.servers);
+  if (!isFirst) {
+    const seen = takeoverSeen(events, episode, 'none', window.takeover, servers);
+    // A server that starts alone waits for no release.
+    const isReleased = events.some(
+      ({ kind, atMs }) => kind === 'demoted' && atMs >= episode.startMs && atMs <= episode.endMs,
+    );
+    if (seen !== undefined)
+      return phasesOf(seen).map((marker) =>
+        marker.name === 'release' && !isReleased
+          ? { name: 'decide', matches: (event) => marker.matches(event) }
+          : marker,
+      );
+    // Without a primary, the clients are not what anybody waits for.
+    return state && serversThat(state, isPrimary).length === 0
+      ? [phase('unexplained'), phase('reconnect')]
+      : [phase('reconnect')];
+  }
+  const up = state && serversThat(state);
+  // The active server is gone, and no write followed. Whatever the scenario expected, the others were to take over.
+  if (episode.open && up?.[0] !== undefined && !up.includes(window.from)) {
+    const cause = window.cause === 'planned' ? 'planned' : 'node-lost';
+    const expected = { ...window.takeover, cause, to: up[0] } as const;
+    return phasesOf(takeoverSeen(events, episode, cause, expected, servers) ?? expected);
+  }
+  const seen = takeoverSeen(events, episode, window.cause, window.takeover, servers);
+  if (seen !== undefined && wasActiveAlready(seen, episode, events))
+    return phasesOf(seen).filter(({ name }) => phaseFacts(name)?.ofClient === true);
+  const outageEnds = window.cause === 'none' ? window.outageEnds : undefined;
+  // After a boot or a repair, the start of the service on the same server looks like a takeover, but is none.
+  const isRestart =
+    (outageEnds === 'service-started' || outageEnds === 'service-restarted') && seen?.to === window.from;
+  return seen === undefined || isRestart || (outageEnds === 'service-started' && state === undefined)
+    ? stayingMarkers(window, episode, events)
+    : phasesOf(seen);
+}
+
+/** One of two active servers gave up. The other one has nothing to start; the clients only have to find it. */
+function wasActiveAlready(
+  { from, to }: Takeover,
+  { state, open, endMs }: Episode,
+  events: readonly TimelineEvent[],
+): boolean {
+  const has = (server: string, ...kinds: TimelineEvent['kind'][]): boolean =>
+    events.some(({ node, kind, atMs }) => node === server && kinds.includes(kind) && atMs <= endMs);
+  return (
+    !open &&
+    state !== undefined &&
+    serversThat(state, isPrimary).includes(to) &&
+    has(from, 'demoted') &&
+    !has(to, 'promoted', 'mounted', 'serving', 'resource-stopping')
+  );
+}
+
+function stayingMarkers(
+  window: WindowRequest,
+  episode: Episode,
+  events: readonly TimelineEvent[],
+): readonly PhaseMarker[] {
+  const during = events.filter(({ atMs }) => atMs >= episode.startMs && atMs <= episode.endMs);
+  const isLifted = during.some(({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000);
+  const announced = window.cause === 'none' ? outagePhases(window) : [];
+  const isSeen = during.some((event) => announced[0]?.matches(event));
+  const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
+  // A slow disk causes no outage, only slow writes.
+  const isOnlySlow = faults.length > 0 && faults.every((name) => name === 'slow-disk');
+  // A fault that outlasts the stall is not what ended it.
+  const [markers = []] = [
+    isSeen ? announced : [],
+    replicationOutage(events, episode),
+    isOnlySlow ? [] : announced,
+    isLifted ? outagePhases({ outageMs: 0 }) : [],
+    resyncPhases(events, episode),
+  ].filter((each) => each.length > 0);
+  // DRBD may hold the writes until its peer is fenced.
+  const isFenced =
+    during.findLast(({ kind }) => kind === 'fenced' || kind === 'replication-lost')?.kind === 'fenced';
+  // With SBD, no power switch reports it.
+  const isConfirmed =
+    !during.some(({ kind }) => kind === 'fenced') &&
+    during.findLast(({ kind }) => kind === 'fence-confirmed' || kind === 'replication-lost')?.kind ===
+      'fence-confirmed';
+  const fence = isFenced
+    ? phase('fence')
+    : isConfirmed
+      ? phase('fence', { ends: [['fence-confirmed']] })
+      : undefined;
+  return fence !== undefined && markers[0]?.name === 'outage' ? markers.toSpliced(1, 0, fence) : markers;
+}

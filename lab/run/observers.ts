@@ -1,0 +1,222 @@
+import { bootTimeoutMs } from '../fault.ts';
+import { labClock } from '../util/lab-clock.ts';
+import { messageOf } from '../util/errors.ts';
+import type { Machine, RunningCommand } from '../machines/machine.ts';
+import type { Lab } from '../provider.ts';
+import type { Monitor, Service } from '../stack.ts';
+import { together } from '../util/concurrent.ts';
+import { clientsOf, serversOf } from '../machines/topology.ts';
+import { addressWatch } from '../stack/address-watch.ts';
+import type { Journal } from './journal.ts';
+import { networkEventNotes } from './network-events.ts';
+import type { LabSpec } from './spec.ts';
+import type { EventKind } from '../results/event-kinds.ts';
+import { watchSelfResets } from './consoles.ts';
+
+/** Observes a run: the network, the monitors that the stack runs inside the nodes, and the clocks of the nodes. */
+export interface Observers {
+  /** Observes a node again after a fault. */
+  rejoin(node: string): Promise<void>;
+  /** Ignores a node until it rejoins. Call it before a fault on the node. */
+  leave(node: string): void;
+  /** Safe to call twice. With `hurry`, the clocks are not read a last time. */
+  stop(options?: { hurry: boolean }): Promise<void>;
+}
+
+const mostLines = 100_000;
+const calibrateEveryMs = 2000;
+/** Uncertainty of an event without a time of its own, which is dated by its arrival. */
+const arrivalUncertaintyMs = 50;
+
+export async function startObservers(
+  lab: Lab,
+  { stack, settings }: Pick<LabSpec, 'stack' | 'settings'>,
+  service: Pick<Service, 'address' | 'furtherAddresses' | 'tcpPort'>,
+  journal: Journal,
+): Promise<Observers> {
+  const running = new Map<Monitor, { command: RunningCommand; ended: boolean }>();
+  let monitors: Monitor[] | undefined;
+  const away = new Set<string>();
+  const fenced = new Set<string>();
+  const booting: Promise<void>[] = [];
+  const rejoining = new Map<string, Promise<unknown>>();
+  let stopped = false;
+  const over = new AbortController();
+  const source = lab.network.observer === 'fabric' ? 'fabric' : 'capture';
+  // Captures have the time of their guest, so its clock must be known before the first frame.
+  if (source === 'capture') await Promise.all(lab.machines.map((machine) => machine.calibrate(8)));
+  const resets = await watchSelfResets(lab, journal);
+  const addresses = [service.address, ...(service.furtherAddresses ?? [])];
+  const noteNetworkEvent = networkEventNotes(lab, journal, addresses, () => ({
+    source,
+    uncertaintyMs: networkEventUncertaintyMs(lab),
+  }));
+  const observation = await lab.network.observe(
+    {
+      arp: true,
+      holderOf: addresses,
+      announcerOf: addresses,
+      serverOf: addresses,
+      tcpPort: service.tcpPort,
+      fencing: true,
+    },
+    (networkEvent) => {
+      if (networkEvent.kind === 'fencing' && networkEvent.outcome === 'done' && networkEvent.action !== 'on')
+        booting.push(watchAfterBoot(networkEvent.target));
+      noteNetworkEvent(networkEvent);
+    },
+  );
+  const watch = async (node: string): Promise<void> => {
+    await lab.machine(node).calibrate(8);
+    if (stopped) return;
+    // Monitors that survived the fault still run; starting them again would duplicate every event.
+    monitors ??= [
+      ...stack.monitors(lab, settings),
+      ...serversOf(lab.topology).map(({ name }) => addressWatch(name, addresses)),
+    ];
+    const lacking = monitors.filter((each) => each.node === node && running.get(each)?.ended !== false);
+    // Whatever ended its monitors is over.
+    if (lacking.some((each) => running.has(each))) await resets.forget(node);
+    await Promise.all(
+      lacking.map(async (monitor) => {
+        const machine = lab.machine(node);
+        const command = await machine.stream(monitor.command, (line, hostMs) => {
+          noteLine(journal, machine, monitor, line, hostMs);
+        });
+        const started = { command, ended: false };
+        running.set(monitor, started);
+        void command.ended.then(() => {
+          started.ended = true;
+          if (!stopped) booting.push(noteEnd(monitor, !away.has(node)));
+        });
+      }),
+    );
+  };
+  /** All monitors of a node end together, and one look at its console is enough. */
+  const looks = new Map<string, Promise<boolean>>();
+  const hasReset = async (node: string): Promise<boolean> => {
+    const words = await resets.seen(node);
+    if (words === undefined) return false;
+    away.add(node);
+    await lab.reachable(node, bootTimeoutMs, over.signal);
+    await resets.note(node, words);
+    await observers.rejoin(node);
+    return true;
+  };
+  const noteEnd = async ({ node, command }: Monitor, isMissed: boolean): Promise<void> => {
+    const look = looks.get(node) ?? hasReset(node).finally(() => looks.delete(node));
+    looks.set(node, look);
+    const isWatched = await look.then(
+      (reset) => reset || !isMissed,
+      () => false,
+    );
+    if (isWatched) return;
+    const text = `a monitor ended, so its events are missing from now on: ${command.slice(0, 100)}`;
+    journal.note({ source: 'lab', node, kind: 'monitor-ended', text });
+  };
+  /** Restarts the monitors of a fenced node after its boot. It may serve again long before its fault is healed. */
+  const watchAfterBoot = async (node: string): Promise<void> => {
+    fenced.add(node);
+    lab.machine(node).disconnect();
+    const isFaulty = away.has(node);
+    away.add(node);
+    try {
+      if (!isFaulty || (await lab.powerState(node)) === 'running') await observers.rejoin(node);
+    } catch {
+      if (!over.signal.aborted)
+        journal.note({
+          source: 'lab',
+          node,
+          kind: 'monitor-ended',
+          text: 'it did not come back after it was fenced',
+        });
+    }
+  };
+  let busy: Promise<void> | undefined;
+  const calibrate = async (): Promise<void> => {
+    await Promise.all(
+      lab.machines
+        .filter((machine) => !away.has(machine.name))
+        .map((machine) => machine.calibrate(3).catch(() => undefined)),
+    );
+  };
+  let cancelTimer = (): void => undefined;
+  const calibrateAgain = (): void => {
+    busy ??= calibrate().finally(() => {
+      busy = undefined;
+    });
+    cancelTimer = labClock.after(calibrateEveryMs, calibrateAgain);
+  };
+  cancelTimer = labClock.after(calibrateEveryMs, calibrateAgain);
+  const observers: Observers = {
+    leave: (node) => {
+      away.add(node);
+    },
+    // One at a time, so that no monitor is started twice.
+    rejoin: (node) => {
+      const rejoined = (rejoining.get(node) ?? Promise.resolve()).then(async () => {
+        if (fenced.delete(node)) await lab.reachable(node, bootTimeoutMs, over.signal);
+        away.delete(node);
+        await watch(node);
+      });
+      rejoining.set(
+        node,
+        rejoined.catch(() => undefined),
+      );
+      return rejoined;
+    },
+    stop: async ({ hurry } = { hurry: false }) => {
+      cancelTimer();
+      if (stopped) return;
+      stopped = true;
+      over.abort();
+      await Promise.all(booting);
+      if (!hurry) {
+        await busy;
+        await calibrate();
+      }
+      await observation.stop().catch(() => undefined);
+      await Promise.all([...running.values()].map(({ command }) => command.stop(hurry ? 1000 : 5000)));
+    },
+  };
+  try {
+    await together(lab.machines.map((machine) => () => watch(machine.name)));
+    return observers;
+  } catch (error) {
+    await observers.stop({ hurry: true });
+    throw error;
+  }
+}
+
+function noteLine(journal: Journal, machine: Machine, monitor: Monitor, line: string, hostMs: number): void {
+  let meaning;
+  try {
+    meaning = monitor.parse(line);
+  } catch (error) {
+    journal.note({
+      source: 'lab',
+      node: machine.name,
+      kind: 'log',
+      text: `unreadable line: ${messageOf(error)}: ${line.slice(0, 200)}`,
+    });
+    return;
+  }
+  if (meaning === undefined) {
+    if (journal.lines.length < mostLines) journal.lines.push([`nodes/${machine.name}`, line]);
+    return;
+  }
+  const { guestMs, ...event } = { ...meaning, kind: meaning.kind as EventKind };
+  const arrival = { hostMs, uncertaintyMs: arrivalUncertaintyMs };
+  journal.noteDatedBy({ ...event, node: machine.name }, () =>
+    guestMs === undefined ? arrival : (machine.wallClock.toHost(guestMs, hostMs) ?? arrival),
+  );
+}
+
+/** Returns 0 for the fabric, which uses the clock of the host. For captures, the least accurate clock of a client counts. */
+function networkEventUncertaintyMs(lab: Lab): number {
+  if (lab.network.observer === 'fabric') return 0;
+  const known = clientsOf(lab.topology).map(
+    ({ name }) => lab.machine(name).wallClock.uncertaintyMs ?? arrivalUncertaintyMs,
+  );
+  return Math.max(...known);
+}

@@ -1,0 +1,152 @@
+import { clientsOf } from '../../machines/topology.ts';
+import type { RunningWriter } from '../../probe.ts';
+import type { Lab } from '../../provider.ts';
+import { callInWords, type Application } from '../../results/applications.ts';
+import type { Settings, Stack } from '../../stack.ts';
+import { applicationDefaults, isMounted } from '../../stack/application-settings.ts';
+import { InfrastructureError, TimeoutError } from '../../util/errors.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
+import { pause, waitFor } from '../../util/wait.ts';
+import { folder, startCaller, type Caller, type Wanted } from './caller.ts';
+import { readClientFiles } from './client-files.ts';
+import { loadOf } from './load.ts';
+
+/** The user's own client and the load, on all clients. They run beside the built-in writers. */
+export interface Applications {
+  /** They follow a client through a reboot. */
+  readonly writers: readonly RunningWriter[];
+  /** @throws InfrastructureError if one of them never succeeds */
+  start(signal: AbortSignal): Promise<void>;
+  /** Makes the load write without pauses for a second, and returns when each client is in the middle of a write. */
+  intoWrites(signal: AbortSignal): Promise<void>;
+  /** Waits until each has succeeded again, stops them, and verifies their data. @param isServed false shortens the waits */
+  conclude(isServed: boolean, signal: AbortSignal): Promise<void>;
+  stop(): Promise<Application[]>;
+}
+
+/** A command that begins with so many failures is wrong, not early. */
+const hopelessFailures = 10;
+/** The load is timed over so many calls, before the scenario and after it. */
+const timedCalls = 4;
+
+export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroMs: number): Applications {
+  const limitMs = 1000 * Number(settings['client.wait'] ?? applicationDefaults.timeoutSeconds);
+  const running: Caller[] = [];
+  const present = (): Caller[] => running.filter(({ writer }) => !writer.away);
+  const needed = ({ wanted }: Caller): number => (wanted.kind === 'own' ? 1 : timedCalls);
+
+  const verify = async (caller: Caller, timeoutMs: number, signal: AbortSignal): Promise<void> => {
+    const { wanted, result } = caller;
+    const succeeded = (await caller.stop()).map((call) => `${call}\n`).join('');
+    const command = settings['client.verify'];
+    if (wanted.kind !== 'own' || command === undefined) return;
+    const machine = lab.machine(wanted.client);
+    await machine.upload(`${folder}.succeeded`, succeeded, 0o644);
+    // The cache of the client could hide what the server has lost.
+    await machine.exec('echo 3 >/proc/sys/vm/drop_caches', { signal, allowFailure: true });
+    const environment = { ...wanted.environment, LAB_SUCCEEDED: `${folder}.succeeded` };
+    const once = await startCaller(
+      lab,
+      { ...wanted, command: String(command), intervalMs: 1e9, environment },
+      zeroMs,
+    );
+    await within(timeoutMs, signal, () => once.calls > 0).finally(once.stop);
+    result.verified = once.result.failures[0] ?? once.result.unfinished ?? once.calls > 0;
+  };
+
+  return {
+    get writers() {
+      return running.map(({ writer }) => writer);
+    },
+
+    start: async (signal) => {
+      const files = await readClientFiles(settings, '.');
+      for (const wanted of wantedOn(lab, stack, settings)) {
+        const machine = lab.machine(wanted.client);
+        const own = wanted.kind === 'own' ? files : [];
+        const folders = new Set(own.map(({ path }) => `${folder}/${path}`.replace(/\/[^/]*$/, '')));
+        await machine.exec(`mkdir -p ${[folder, ...folders].map(shellQuote).join(' ')}`, { signal });
+        for (const { path, content } of own) await machine.upload(`${folder}/${path}`, content, 0o755);
+        // A client may lose its power.
+        await machine.exec(`sync -f ${folder}`, { signal });
+        running.push(await startCaller(lab, wanted, zeroMs));
+      }
+      for (const caller of running) {
+        const { writer, wanted, result } = caller;
+        const isHopeless = (): boolean => writer.acknowledged === 0 && caller.calls >= hopelessFailures;
+        await within(
+          limitMs,
+          signal,
+          () => writer.acknowledged >= needed(caller) || writer.ended || isHopeless(),
+        );
+        if (writer.acknowledged > 0) continue;
+        await caller.stop();
+        const last = result.failures.at(-1) ?? result.unfinished;
+        throw new InfrastructureError(
+          `${wanted.kind === 'own' ? 'your client' : 'the load'} never succeeded on ${wanted.client}, although nothing was broken: ` +
+            (last === undefined ? 'it did not start' : `call ${last.call} ${callInWords(last)}`),
+        );
+      }
+    },
+
+    intoWrites: async (signal) => {
+      const idle = present().filter(({ wanted, isInCall }) => wanted.kind !== 'own' && !isInCall());
+      for (const { wanted, hurry } of present()) if (wanted.kind !== 'own') hurry();
+      if (idle.length === 0) return;
+      await within(1000, signal, () => idle.every(({ isInCall }) => isInCall()), 5);
+      await pause(Math.min(500, ...idle.map(({ lastCallMs }) => lastCallMs / 2)), signal);
+    },
+
+    conclude: async (isServed, signal) => {
+      const timeoutMs = isServed ? limitMs : Math.min(limitMs, 10_000);
+      const before = new Map(present().map((each) => [each, each.writer.acknowledged]));
+      const since = (each: Caller): number => each.writer.acknowledged - (before.get(each) ?? 0);
+      await within(timeoutMs, signal, () =>
+        present().every((each) => since(each) >= needed(each) || each.writer.ended),
+      );
+      const callers = present();
+      for (const each of callers) each.result.isBack = since(each) > 0;
+      await Promise.all(running.map((each) => each.stop()));
+      for (const each of callers) await verify(each, timeoutMs, signal);
+    },
+
+    stop: async () => {
+      const stopped = await Promise.allSettled(running.map((each) => each.stop()));
+      return running.filter((_, n) => stopped[n]?.status === 'fulfilled').map(({ result }) => result);
+    },
+  };
+}
+
+function wantedOn(lab: Lab, stack: Stack, settings: Settings): Wanted[] {
+  return clientsOf(lab.topology).flatMap(({ name: client }) => {
+    const service = stack.services?.(settings).find(({ clients }) => clients.includes(client));
+    const workload = service?.workload ?? stack.workload(settings);
+    const { address, tcpPort } = stack.service('current');
+    const environment = {
+      LAB_CLIENT: client,
+      LAB_ADDRESS: service?.address ?? address,
+      LAB_PORT: 'port' in workload ? workload.port : tcpPort,
+      ...(isMounted(workload) && { LAB_DIRECTORY: workload.directory }),
+    };
+    const [command, load] = [settings['client.command'], isMounted(workload) && loadOf(settings, lab)];
+    const intervalMs = Number(settings['client.intervalMs'] ?? applicationDefaults.intervalMs);
+    return [
+      ...(command === undefined ? [] : [{ kind: 'own' as const, command: String(command), intervalMs }]),
+      ...(load ? [load] : []),
+    ].map((each) => ({ ...each, client, environment }));
+  });
+}
+
+/** Waits until something holds, or the time is over. */
+async function within(
+  timeoutMs: number,
+  signal: AbortSignal,
+  holds: () => boolean,
+  everyMs = 100,
+): Promise<void> {
+  const look = () =>
+    Promise.resolve(holds() ? { done: true as const, value: 0 } : { done: false as const, state: '' });
+  await waitFor('', look, { timeoutMs, signal, everyMs }).catch((error: unknown) => {
+    if (!(error instanceof TimeoutError)) throw error;
+  });
+}

@@ -1,0 +1,64 @@
+import type { Lab } from '../../provider.ts';
+import type { Application, FailedCall } from '../../results/applications.ts';
+import { labClock } from '../../util/lab-clock.ts';
+import { printableLines } from '../../util/printable.ts';
+import { clientProgram } from './client-program.ts';
+import { parseSample, startWriterProgram } from './writer.ts';
+
+/** The working folder of the calls, with the user's files. */
+export const folder = '/var/lib/lab/client';
+
+export type Wanted = Pick<Application, 'kind' | 'client' | 'bytes'> & {
+  command: string;
+  intervalMs: number;
+  environment: Record<string, string | number>;
+};
+
+export type Caller = Awaited<ReturnType<typeof startCaller>>;
+
+/** Starts to call a command on a client. `result` is complete after `stop`, which returns the numbers of the calls that succeeded. */
+export async function startCaller(lab: Lab, wanted: Wanted, zeroMs: number) {
+  const { kind, client, bytes, command, intervalMs, environment } = wanted;
+  const samples: Application['samples'] = { intervalMs, dueMs: [], startMs: [], endMs: [], error: [] };
+  const result: Application = { kind, client, ...(bytes && { bytes }), samples, failures: [], stoppedMs: 0 };
+  const seen = { calls: 0, lastCallMs: 0 };
+  let open: FailedCall | undefined;
+  const onLine = (line: string, hostMs: number): void => {
+    if (line === 'B') open = { call: seen.calls, atMs: Math.round(hostMs - zeroMs), error: null, output: '' };
+    if (line.startsWith('T ') && open)
+      open.output = printableLines(Buffer.from(line.slice(2), 'hex').toString()).trim();
+    const sample = parseSample(line);
+    if (sample === undefined) return;
+    const isNew = result.failures.every(
+      ({ error, output }) => error !== sample.error || output !== open?.output,
+    );
+    if (sample.error !== null && open && isNew && (result.failures.length < 10 || sample.error === 'FLOOD'))
+      result.failures.push({ ...open, error: sample.error });
+    Object.assign(seen, { calls: sample.sequence + 1, lastCallMs: sample.endMs - sample.startMs });
+    open = undefined;
+  };
+  const further = [`cd ${folder} || exit\n${command}`, ...Object.entries(environment).flat()];
+  const program = { program: clientProgram('application'), path: '', intervalMs, further, onLine };
+  const writer = await startWriterProgram(lab, client, program, zeroMs);
+  let stopped: Promise<number[]> | undefined;
+  const stop = async (): Promise<number[]> => {
+    result.stoppedMs = Math.round(labClock.nowMs() - zeroMs);
+    const data = await writer.stop();
+    for (const sample of data.samples) {
+      for (const key of ['dueMs', 'startMs', 'endMs'] as const)
+        samples[key].push(Math.round(1000 * sample[key]) / 1000);
+      samples.error.push(sample.error);
+    }
+    if (data.restarts) result.restartsMs = data.restarts.map(({ atMs }) => Math.round(atMs));
+    if (open && !writer.away) result.unfinished = open;
+    return data.ledger.map(({ sequence }) => sequence);
+  };
+  return Object.assign(seen, {
+    ...{ wanted, result, writer },
+    isInCall: () => open !== undefined,
+    hurry: () => {
+      writer.tell('\n');
+    },
+    stop: () => (stopped ??= stop()),
+  });
+}

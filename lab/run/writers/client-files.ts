@@ -1,0 +1,48 @@
+import { readFile, readdir, stat } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
+import type { Settings } from '../../stack.ts';
+import { UsageError, inQuotes } from '../../util/errors.ts';
+
+const most = { entries: 200, mib: 16 };
+
+interface ClientFile {
+  /** Relative to the working folder of the client's calls. */
+  path: string;
+  content: Buffer;
+}
+
+/** Reads the files of the user's own client. A folder keeps its name. @throws UsageError if one is missing, or they are too many */
+export async function readClientFiles(settings: Settings, cwd: string): Promise<ClientFile[]> {
+  const files: ClientFile[] = [];
+  let [entries, bytes] = [0, 0];
+  const read = async (from: string, path: string): Promise<void> => {
+    const refuse = (error: NodeJS.ErrnoException): never => {
+      throw new UsageError(
+        `client.files: cannot read ${inQuotes(from)}: ${error.code ?? error.message}`,
+        'paths are relative to the working folder',
+      );
+    };
+    const found = await stat(from).catch(refuse);
+    if (++entries > most.entries || (bytes += found.isFile() ? found.size : 0) > most.mib * 2 ** 20)
+      throw new UsageError(
+        `client.files: with ${inQuotes(from)}, there are more than ${most.entries} files or ${most.mib} MiB`,
+        'name only what the client needs, and get programs with client.packages',
+      );
+    if (found.isDirectory())
+      for (const name of (await readdir(from).catch(refuse)).sort())
+        await read(join(from, name), `${path}/${name}`);
+    else if (!found.isFile() || files.some((each) => each.path === path))
+      throw new UsageError(`client.files: ${inQuotes(from)} is no file, or another one has its name`);
+    else files.push({ path, content: runnable(path, await readFile(from).catch(refuse)) });
+  };
+  for (const given of settings['client.files']?.toString().split(',') ?? [])
+    await read(resolve(cwd, given), basename(resolve(cwd, given)));
+  return files;
+}
+
+/** Linux cannot run a script with a byte order mark or the line ends of Windows. */
+function runnable(path: string, content: Buffer): Buffer {
+  const text = content.toString('latin1').replace(/^\xEF\xBB\xBF/, '');
+  const isScript = text.startsWith('#!') || path.endsWith('.sh');
+  return isScript && !text.includes('\0') ? Buffer.from(text.replaceAll('\r\n', '\n'), 'latin1') : content;
+}

@@ -1,0 +1,16 @@
+import { guestProgram } from '../../util/guest-program.ts';
+
+/** The programs that run on clients, each put together from these files in this order. */
+export const clientPrograms = {
+  'file-writer': ['common.pl', 'file-writer.pl', 'one-after-another.pl'],
+  'http-writer': ['common.pl', 'http-writer.pl'],
+  'sql-writer': ['common.pl', 'sql-writer.pl', 'one-after-another.pl'],
+  'connection-probe': ['common.pl', 'connection-probe.pl', 'one-after-another.pl'],
+  application: ['common.pl', 'application.pl'],
+  'lock-holder': ['common.pl', 'lock-common.pl', 'lock-holder.pl'],
+  'lock-contender': ['common.pl', 'lock-common.pl', 'lock-contender.pl'],
+} as const;
+
+export function clientProgram(name: keyof typeof clientPrograms): string {
+  return clientPrograms[name].map((file) => guestProgram(new URL(file, import.meta.url))).join('\n');
+}

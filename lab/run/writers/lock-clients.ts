@@ -1,0 +1,154 @@
+import type { Machine, RunningCommand } from '../../machines/machine.ts';
+import { perlCommand } from '../../util/guest-program.ts';
+import { labClock } from '../../util/lab-clock.ts';
+import { waitFor } from '../../util/wait.ts';
+import { clientProgram } from './client-program.ts';
+import type { LockTry } from './nfs-lock.ts';
+
+/** A try is a few small requests to the server. */
+const tryEveryMs = 5000;
+/** The programs end after this many seconds, even if nobody stops them. */
+const lifetimeSeconds = 3600;
+/** Tolerance between the clocks: the requested try may seem to begin this long before the request. */
+const clockToleranceMs = 50;
+
+/** What was done with the lock, on the clock of the run; `error` is an errno name. */
+export interface LockDeed {
+  atMs: number;
+  error: string | null;
+}
+
+interface LockProgram {
+  /** When it ended before it was stopped, on the clock of the run. */
+  endedMs(): number | null;
+  stop(timeoutMs: number): Promise<void>;
+}
+
+/** The client that holds the lock. Waits throw TimeoutError. */
+export interface LockHolder extends LockProgram {
+  mountOptions(): string | null;
+  taken(timeoutMs: number, signal: AbortSignal): Promise<LockDeed>;
+  release(timeoutMs: number, signal: AbortSignal): Promise<LockDeed>;
+}
+
+/** The client that tries to get it. */
+export interface LockContender extends LockProgram {
+  readonly tries: readonly LockTry[];
+  /** A try that begins now, after the one that may be under way; null when the program ends meanwhile. @throws TimeoutError */
+  tryNow(timeoutMs: number, signal: AbortSignal): Promise<LockTry | null>;
+}
+
+/** @param zeroMs host time of the run clock's zero */
+export async function startLockHolder(machine: Machine, path: string, zeroMs: number): Promise<LockHolder> {
+  let mountOptions: string | null = null;
+  let taken: LockDeed | undefined;
+  let released: LockDeed | undefined;
+  const command = await machine.stream(commandFor('lock-holder', machine, path), (line, hostMs) => {
+    const [, mount] = /^M (\S*)$/.exec(line) ?? [];
+    if (mount !== undefined) mountOptions = mount;
+    const answer = parseLockLine(line);
+    if (answer === undefined || answer.what === 'T') return;
+    const deed = {
+      atMs: onRun(machine, answer.endMs, hostMs) - zeroMs,
+      error: answer.result === '-' ? null : answer.result,
+    };
+    if (answer.what === 'H') taken = deed;
+    else released = deed;
+  });
+  return {
+    ...programOf(command, zeroMs),
+    mountOptions: () => mountOptions,
+    taken: (timeoutMs, signal) =>
+      untilSeen(`${machine.name} to lock ${path}`, () => taken, timeoutMs, signal),
+    release: (timeoutMs, signal) => {
+      command.write('release\n');
+      return untilSeen(`${machine.name} to give the lock back`, () => released, timeoutMs, signal);
+    },
+  };
+}
+
+/** @param zeroMs host time of the run clock's zero */
+export async function startLockContender(
+  machine: Machine,
+  path: string,
+  zeroMs: number,
+): Promise<LockContender> {
+  const tries: LockTry[] = [];
+  const command = await machine.stream(commandFor('lock-contender', machine, path), (line, hostMs) => {
+    const answer = parseLockLine(line);
+    if (answer?.what !== 'T') return;
+    const endMs = onRun(machine, answer.endMs, hostMs) - zeroMs;
+    tries.push({ startMs: endMs - (answer.endMs - answer.startMs), endMs, result: answer.result });
+  });
+  const program = programOf(command, zeroMs);
+  return {
+    ...program,
+    tries,
+    tryNow: (timeoutMs, signal) => {
+      const askedMs = labClock.nowMs() - zeroMs - clockToleranceMs;
+      // The tolerance must not reach back to an answer that was there already.
+      const answered = tries.length;
+      command.write('try\n');
+      return untilSeen(
+        `${machine.name} to try the lock`,
+        () =>
+          tries.slice(answered).find((each) => each.startMs >= askedMs) ??
+          (program.endedMs() === null ? undefined : null),
+        timeoutMs,
+        signal,
+      );
+    },
+  };
+}
+
+function programOf(command: RunningCommand, zeroMs: number): LockProgram {
+  let endedMs: number | null = null;
+  let stopping = false;
+  void command.ended.then(() => {
+    if (!stopping) endedMs = labClock.nowMs() - zeroMs;
+  });
+  return {
+    endedMs: () => endedMs,
+    stop: async (timeoutMs) => {
+      stopping = true;
+      await command.stop(timeoutMs);
+    },
+  };
+}
+
+/** A line of either program, in milliseconds of the client's monotonic clock. */
+export function parseLockLine(
+  line: string,
+): { what: 'H' | 'R' | 'T'; startMs: number; endMs: number; result: string } | undefined {
+  const [, what, start, end, result] =
+    /^([HRT]) (\d+\.\d+) (\d+\.\d+) (-|refused|granted|disputed|[A-Z][A-Z0-9]*)$/.exec(line) ?? [];
+  if (what !== 'H' && what !== 'R' && what !== 'T') return undefined;
+  return { what, startMs: Number(start), endMs: Number(end), result: result ?? '' };
+}
+
+function commandFor(name: 'lock-holder' | 'lock-contender', machine: Machine, path: string): string {
+  return `exec ${perlCommand(clientProgram(name), machine.name, path, tryEveryMs, lifetimeSeconds)}`;
+}
+
+/** Converts a time of the client's clock to host time. Returns the arrival of the line if the clock was not read yet. */
+function onRun(machine: Machine, guestMs: number, hostMs: number): number {
+  return machine.monotonicClock.toHost(guestMs)?.hostMs ?? hostMs;
+}
+
+async function untilSeen<T>(
+  awaited: string,
+  look: () => T | undefined,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<T> {
+  return await waitFor(
+    awaited,
+    () => {
+      const value = look();
+      return Promise.resolve(
+        value === undefined ? { done: false, state: 'no answer' } : { done: true, value },
+      );
+    },
+    { timeoutMs, everyMs: 50, signal },
+  );
+}

@@ -1,0 +1,56 @@
+import { labToken } from '../../util/lab-token.ts';
+import { clientsOf } from '../../machines/topology.ts';
+import type { StartWriter } from '../../probe.ts';
+import type { Lab } from '../../provider.ts';
+import type { HttpPut, Workload } from '../../stack.ts';
+import { clientProgram } from './client-program.ts';
+import { startWriterProgram, type WriterProgram } from './writer.ts';
+
+/** Enough for most runs; later records extend the file. */
+const allocatedSectors = 4096;
+
+/** Starts the writer that a workload asks for. */
+export const startWriter: StartWriter = (lab, client, workload, zeroMs) => {
+  const { directory, intervalMs } = workload;
+  const path = `${directory}/records-${client}-${labToken(`records of ${client}`, 4)}`;
+  return startWriterProgram(lab, client, { ...programFor(lab, client, workload), path, intervalMs }, zeroMs);
+};
+
+function programFor(
+  lab: Lab,
+  client: string,
+  workload: Workload,
+): Pick<WriterProgram, 'program' | 'further' | 'operationMs'> {
+  switch (workload.kind) {
+    case 'nfs-append':
+    case 'smb-append':
+      return { program: clientProgram('file-writer'), further: [0] };
+    case 'block-append':
+      return { program: clientProgram('file-writer'), further: [allocatedSectors] };
+    case 'sql-insert': {
+      const { engine, address, port, timeoutMs } = workload;
+      return { program: clientProgram('sql-writer'), further: [engine, address, port, timeoutMs] };
+    }
+    case 'connect': {
+      const { http, address, port, timeoutMs } = workload;
+      return {
+        program: clientProgram('connection-probe'),
+        further: [http ? 'http' : 'tcp', address, port, timeoutMs],
+      };
+    }
+    case 'http-put': {
+      const { port, timeoutMs, readEvery } = workload;
+      return {
+        program: clientProgram('http-writer'),
+        further: [addressFor(lab, client, workload), port, timeoutMs, readEvery],
+        operationMs: timeoutMs,
+      };
+    }
+  }
+}
+
+/** The clients take turns with the addresses of the service. */
+function addressFor(lab: Lab, client: string, { addresses }: HttpPut): string {
+  const turn = clientsOf(lab.topology).findIndex((node) => node.name === client);
+  return addresses[Math.max(0, turn) % addresses.length] ?? '';
+}

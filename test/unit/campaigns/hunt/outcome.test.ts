@@ -1,0 +1,222 @@
+import { expect } from 'chai';
+import { judge } from '../../../../lab/check.ts';
+import { fenceDevice } from '../../../../lab/faults/fence-device.ts';
+import { servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../../lab/campaigns/hunt/checks.ts';
+import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
+import { withDetails } from '../../../../lab/results/event-details.ts';
+import { olderEvents } from '../../../../lab/results/older-details.ts';
+import { withServers } from '../../../../lab/results/hunt-ids.ts';
+import type { RunRecord } from '../../../../lab/results/record.ts';
+import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
+import { TimeoutError } from '../../../../lab/util/errors.ts';
+import { parseKernelLine } from '../../../../provisioners/parts/guest/kernel-log.ts';
+import { parsePacemakerLine } from '../../../../provisioners/parts/pacemaker/pacemaker-log.ts';
+import { drbd, event, healthy } from '../../../fakes/cluster-events.ts';
+import { smallRecord } from '../../../fixtures/runs.ts';
+
+const rests = {
+  ...event(12, '', 'step', undefined, 'wait for the cluster to come to rest'),
+  source: 'lab',
+  shows: 'rest',
+} as const;
+const crash = [event(10, 'nfs01', 'fault-injected', 'power-off'), rests];
+const cut = [event(2, 'nfs02', 'fault-injected', 'port-cut'), drbd(3, 'nfs01', 'connection:Connecting')];
+const takeover = [
+  drbd(19, 'nfs02', 'connection:Connecting'),
+  drbd(20, 'nfs02', 'role:Primary'),
+  event(21, 'nfs02', 'serving'),
+];
+
+/** A try whose steps and rest last 60 s. @param failed checks that fail beside those of the hunt */
+function recordOf(
+  events: TimelineEvent[],
+  ackSeconds: number[],
+  { failed = [] as string[], limit = NaN } = {},
+): RunRecord {
+  const base = smallRecord();
+  const endMs = ackSeconds.map((seconds) => 1000 * seconds);
+  const terms = Number.isNaN(limit) ? [] : [{ name: 'max-stall', seconds: limit, from: '' }];
+  const stalls = [{ client: 'sv01', seconds: 12, startMs: 10_000, endMs: 22_000, open: false }];
+  const record = {
+    ...base,
+    faults: [],
+    events: [...healthy, drbd(0, 'nfs01', 'connection:Connected'), ...events],
+    clients: base.clients.map((client) => ({
+      ...client,
+      lost: 3,
+      samples: { ...client.samples, endMs, error: endMs.map(() => null) },
+    })),
+    windows: base.windows.slice(0, 1).map((each) => ({
+      ...each,
+      name: 'faults',
+      startMs: 1000,
+      endMs: 60_000,
+      stalls,
+      budget: { seconds: limit, terms },
+    })),
+  };
+  const others = failed.map((name) => ({ name, verdict: 'fail', message: name }) as const);
+  return { ...record, checks: [...judge(record, [stepsTaken, servedWhenOwed, stallWhenOwed]), ...others] };
+}
+
+const outcome = (...given: Parameters<typeof recordOf>) =>
+  outcomeOf(recordOf(...given), [{ do: 'power-off', on: 'active' }]);
+
+describe('the outcome of a try', () => {
+  it('has the same facts about each moment as the migration finds in its words', () => {
+    const diskless = [
+      event(2, 'nfs01', 'fault-injected', 'disk-error'),
+      rests,
+      drbd(13, 'nfs01', 'disk:Diskless'),
+    ];
+    const fenced = [
+      ...crash,
+      event(13, 'nfs02', 'fence-asked', 'nfs01'),
+      event(14, 'nfs02', 'fault-injected', 'power-off'),
+    ];
+    const moments = [[...crash, ...takeover], diskless, fenced].flatMap(
+      (events) => outcome(events, [9, 22, 59]).moments,
+    );
+    for (const { state, servers } of moments)
+      expect(servers, state).to.deep.equal(withServers({ state }).servers);
+    expect(moments.flatMap(({ servers }) => [...servers.situations, ...servers.diskless])).to.include.members(
+      ['whole', 'takeover', 'fencing', 'old-data', 'both-down', 'active'],
+    );
+  });
+
+  it('needs an operator if the cluster never comes to rest', () => {
+    expect(outcome([...crash, ...takeover], [9, 22, 59], { failed: ['came-to-rest'] }).harm?.kind).to.equal(
+      'needs-operator',
+    );
+  });
+
+  it('has no harm after a takeover, but moments around each change and after all of them', () => {
+    const { harm, doubt, moments } = outcome([...crash, ...takeover], [9, 22, 59]);
+    expect([harm, doubt]).to.deep.equal([undefined, undefined]);
+    expect(moments.slice(0, 3).map(({ when, state }) => [when, state])).to.deep.equal([
+      [{ wait: 14 }, 'down, old data | active'],
+      [{ after: 'promoted', wait: 0.05 }, 'down, old data | primary'],
+      [{ wait: 7.95 }, 'down | standby, just before promoted'],
+    ]);
+    expect(moments[0]).to.deep.include({ isAtRest: true, down: ['active'], behind: ['active'] });
+  });
+
+  it('does not count a step whose server went down first, but still judges the run', () => {
+    const events = [{ ...event(9, '', 'step'), shows: 'step-skipped' as const }, ...crash];
+    expect(stepsTaken.judge(recordOf(events, [59])).verdict).to.equal('unknown');
+    const { harm, doubt, isMissed, moments } = outcome([...events, ...takeover], [59]);
+    expect([harm, doubt, isMissed, moments]).to.deep.equal([undefined, undefined, true, []]);
+    expect(outcome(events, [9]).harm?.kind).to.equal('no-service');
+  });
+
+  it('has a moment when a server that still runs is declared dead', () => {
+    expect(outcome([rests, event(15, 'nfs01', 'peer-dead', 'nfs02')], [59]).moments[1]).to.deep.include({
+      when: { after: 'peer-dead', wait: 0.05 },
+      state: 'active | standby, declared dead',
+    });
+  });
+
+  it('is a harm if the cluster stops DRBD on a server with every write, but not if its disk fails', () => {
+    const device = (text: string) =>
+      withDetails({ ...drbd(20, 'nfs02', 'connection:Off'), kind: 'log' as const, text });
+    const dropped = [...crash, device('change device name:r0 volume:0 minor:0 disk:Diskless')];
+    const stopped = [...dropped, device('destroy device name:r0 volume:0 minor:0')];
+    expect([dropped, stopped].map((events) => outcome(events, [9]).harm?.kind)).to.deep.equal([
+      undefined,
+      'no-service',
+    ]);
+  });
+
+  it('is a harm if a server with every write does not take over, with the cause', () => {
+    expect(
+      outcome(
+        [...crash, event(15, 'nfs02', 'peer-dead', 'nfs01'), event(30, 'nfs02', 'fence-failed', 'nfs01')],
+        [9],
+      ).harm,
+    ).to.include({ kind: 'no-service', cause: 'fencing failed' });
+    expect(outcome(crash, [9]).harm).to.include({ kind: 'no-service', cause: 'after power-off' });
+  });
+
+  it('is a harm if nothing takes over with a slow fence device, but not with a broken one', () => {
+    const kinds = [{ actSeconds: 15 }, { fails: true }].map((behaviour) => {
+      const { name, onlySlows } = fenceDevice(behaviour);
+      const injected = {
+        ...event(5, 'nfs02', 'fault-injected', name),
+        ...(onlySlows && { shows: 'only-slow' as const }),
+      };
+      return outcome([injected, ...crash], [9]).harm?.kind;
+    });
+    expect(kinds).to.deep.equal(['no-service', undefined]);
+  });
+
+  it('is none if the only server that runs has old data, even if writes fail meanwhile', () => {
+    expect(outcome([...cut, ...crash], [9], { failed: ['no-failed-operation'] }))
+      .to.include({ excused: 'no-failed-operation' })
+      .and.not.have.property('harm');
+    expect(outcome([...cut, ...crash], [9])).to.not.have.property('excused');
+    expect(outcome([...crash, ...takeover], [59], { failed: ['no-failed-operation'] }).harm).to.include({
+      kind: 'failed-writes',
+    });
+  });
+
+  it('names the worst harm, and how the writes were lost', () => {
+    const failed = ['redundancy-restored', 'no-acknowledged-write-lost'];
+    expect(outcome([...cut, ...crash, ...takeover], [59], { failed }).harm).to.deep.equal({
+      kind: 'lost-writes',
+      cause: 'a standby with old data took over',
+      causeId: 'stale-takeover',
+      message: 'missing or damaged writes: 3 of sv01',
+    });
+    expect(outcome([rests], [59], { failed: [...failed, 'never-two-active'] }).harm?.cause).to.equal(
+      'both servers were active',
+    );
+  });
+
+  it('finds in the logs why a cluster needs an operator', () => {
+    const stack =
+      '2035-01-01T00:06:03.635853+00:00 nfs01 kernel: [  363.572649]  drbd_khelper+0x1ed/0x210 [drbd]';
+    const causeWith = (text = '', kind: TimelineEvent['kind'] = 'log') =>
+      outcome([rests, event(30, 'nfs01', kind, undefined, text)], [59], { failed: ['redundancy-restored'] })
+        .harm?.cause;
+    expect(causeWith(parseKernelLine(stack)?.text)).to.equal('a handler of DRBD hung');
+    const fenced =
+      '2035-01-01T00:04:04.365300+00:00 nfs01 pacemaker-controld[266]:  crit: We were allegedly just fenced by nfs02 for nfs02!';
+    expect(causeWith(parsePacemakerLine(fenced)?.text)).to.include('a fenced server came back too soon');
+    expect(
+      causeWith('CRIT: Giving up resources due to failure of drbddisk::r0', 'takeover-failed'),
+    ).to.include('heartbeat gave up');
+  });
+
+  it("counts a stall only against the user's limit", () => {
+    const kindWith = (limit: number) => outcome([...crash, ...takeover], [59], { limit }).harm?.kind;
+    expect([NaN, 13, 11].map(kindWith)).to.deep.equal([undefined, undefined, 'long-stall']);
+  });
+
+  it('has lost writes also if the moment of a later step never came', () => {
+    expect(outcome([], [59], { failed: ['no-acknowledged-write-lost'] }).harm).to.include({
+      kind: 'lost-writes',
+    });
+  });
+
+  it('is in doubt after any other failed check, and if the clients stayed blocked after the repair', () => {
+    const blocked = event(70, '', 'not-recovered', undefined, 'no write');
+    expect(outcome([rests], [59], { failed: ['faults-proven'] }).doubt).to.include('faults-proven');
+    expect(outcome([rests, blocked], [59]).doubt).to.equal('no write');
+  });
+
+  it('tells a moment that never came from a run that broke, and from a step that hung', () => {
+    const waitedFor = (what: string) =>
+      outcome(
+        olderEvents({
+          events: [event(50, '', 'not-recovered', undefined, new TimeoutError(what, 1000, '').message)],
+          faults: [],
+        }),
+        [59],
+      );
+    expect(waitedFor('the servers to run').doubt).to.match(/a step was not taken: .*the servers to run/);
+    expect(waitedFor('the event promoted')).to.include({ isMissed: true }).and.not.have.property('doubt');
+    expect(outcomeOf({ ...recordOf(crash, [9]), broken: 'no room' }, []))
+      .to.include({ doubt: 'no room' })
+      .and.not.have.property('harm');
+  });
+});

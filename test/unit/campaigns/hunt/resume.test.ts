@@ -1,0 +1,96 @@
+import { createHash } from 'node:crypto';
+import { expect } from 'chai';
+import { saveHunt } from '../../../../lab/cli/hunts/hunt-folder.ts';
+import { runHunt, type HuntRig } from '../../../../lab/cli/hunts/run-hunt.ts';
+import { withServers } from '../../../../lab/results/hunt-ids.ts';
+import type { Step } from '../../../../lab/results/hunt-steps.ts';
+import type { Hunt } from '../../../../lab/results/hunt.ts';
+import { failureOf } from '../../../fakes/failure.ts';
+import { inFolder, runLab } from '../../cli/run-lab.ts';
+import { causes, simulated } from './simulated-cluster.ts';
+
+const stored = (changes: Partial<Hunt>): Hunt => ({
+  schema: 1,
+  stack: 'heartbeat-sarge',
+  name: 'a',
+  set: [],
+  seed: 1,
+  actions: ['power-off'],
+  lag: 4,
+  shard: { index: 1, of: 1 },
+  limit: { tries: 1 },
+  seconds: 0,
+  isComplete: true,
+  findings: [],
+  runs: {},
+  tries: [],
+  ...changes,
+});
+
+/** Any run that begins ends the hunt with "stop". */
+const rig = {
+  jobs: 1,
+  cluster: {},
+  advise: () => Promise.resolve(undefined),
+  signal: AbortSignal.abort(new Error('stop')),
+} as unknown as HuntRig;
+
+describe('a hunt that is resumed', () => {
+  it('keeps the findings of tries that it does not choose again', async () => {
+    const steps: Step[] = [{ do: 'partition', on: 'active' }];
+    const hunt = stored({ tries: [withServers({ steps, state: '', outcome: simulated(steps) })] });
+    expect(await failureOf(runHunt(hunt, rig))).to.have.property('message', 'stop');
+    expect(hunt.findings.map(({ harm }) => harm.cause)).to.deep.equal([causes.split]);
+  });
+
+  it('repeats a try only if it could not be judged', async () => {
+    const first = '["",[[null,null,"power-off","active",null]]]';
+    const key = createHash('sha256').update(first).digest('hex').slice(0, 12);
+    const judged = stored({ runs: { [key]: simulated([]) } });
+    await runHunt(judged, rig);
+    expect(judged.tries).to.have.length(1);
+    const broken = stored({ runs: { [key]: { ...simulated([]), doubt: 'no room' } } });
+    expect(await failureOf(runHunt(broken, rig))).to.have.property('message', 'stop');
+  });
+
+  it('compares a replay only with a run of the same release', async () => {
+    const steps: Step[] = [{ do: 'partition', on: 'active' }];
+    const keyOf = (variant: string): string =>
+      createHash('sha256')
+        .update(`["${variant}",[[null,null,"partition","active",null]]]`)
+        .digest('hex')
+        .slice(0, 12);
+    const old = { ...simulated(steps), digest: 'old' };
+    const today = (digest: string) => ({ ...old, digest, recordSchema: 10 });
+    const replayWith = (runs: Hunt['runs']) =>
+      inFolder(async (folder) => {
+        const hunt = stored({
+          limit: { tries: 0 },
+          tries: [withServers({ steps, state: '', outcome: old })],
+          runs: { [keyOf('')]: old, ...runs },
+        });
+        const stopped = await runHunt(hunt, { ...rig, folder }).catch(() => 'runs again');
+        results.push(stopped ?? hunt.findings[0]?.replay?.isIdentical);
+      });
+    const results: unknown[] = [];
+    await replayWith({ [keyOf('finding-1')]: old });
+    await replayWith({ [keyOf('finding-1')]: today('new') });
+    await replayWith({ [keyOf('finding-1')]: today('new'), [keyOf('again')]: today('new') });
+    await replayWith({ [keyOf('finding-1')]: today('new'), [keyOf('again')]: today('other') });
+    expect(results).to.deep.equal([true, 'runs again', true, false]);
+  });
+
+  for (const [changes, words, message] of [
+    [{ cluster: 'earlier' }, [], 'files and settings differs (earlier and '],
+    [{}, ['--max-stall', '5'], '--max-stall differs (none and 5)'],
+    [{}, ['--set', 'deadtime=5'], '--set differs (none and deadtime=5)'],
+    [{}, ['--faults', 'freeze'], '--faults differs (power-off and freeze,heal)'],
+  ] as const)
+    it(`is refused if ${message}`, () =>
+      inFolder(async (cwd) => {
+        await saveHunt(cwd, stored(changes));
+        const { code, stderr } = await runLab(cwd, ['hunt', '--resume', '.', ...words]);
+        expect(stderr).to.include(message);
+        expect(code).to.equal(64);
+      }));
+});

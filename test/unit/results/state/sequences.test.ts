@@ -1,0 +1,270 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect } from 'chai';
+import { explainStall } from '../../../../lab/run/analysis/explain-stall.ts';
+import { withProvenPhases } from '../../../../lab/run/analysis/proven-phases.ts';
+import { withStaleArp } from '../../../../lab/run/analysis/stale-arp.ts';
+import { markersOf } from '../../../../lab/run/analysis/window-markers.ts';
+import { serviceOnExpectedNode } from '../../../../lab/checks/service-on-expected-node.ts';
+import { stackNamed } from '../../../../lab/cli/registry.ts';
+import { resultOf } from '../../../../lab/campaigns/nightly/run-prepared.ts';
+import { longestLockWait } from '../../../../lab/results/lock-wait.ts';
+import { parseRecord, type Phase, type RunRecord } from '../../../../lab/results/record.ts';
+import type { Takeover } from '../../../../lab/stack.ts';
+import { phase } from '../../../../lab/stack/phase-marker.ts';
+import { historyOf } from '../../../../lab/results/state/history.ts';
+import { isTrouble } from '../../../../lab/results/state/story/happening.ts';
+import { happeningsOf } from '../../../../lab/results/state/story/happenings.ts';
+import { preventionSentence } from '../../../../reports/run/findings.ts';
+import { blamelessSentence, verdictSentence } from '../../../../reports/run/verdict.ts';
+import { changesOf } from '../../../../reports/run/changes.ts';
+import { explain, lateHeartbeats } from '../../../../reports/run/explain.ts';
+import { renderExplanation } from '../../../../reports/run/explain/text.ts';
+import { renderHtml } from '../../../../reports/run/html.ts';
+import { renderTerminal } from '../../../../reports/run/terminal.ts';
+
+/** Records of real runs in virtual time. */
+const recordOf = (name: string): RunRecord =>
+  parseRecord(
+    gunzipSync(
+      readFileSync(new URL(`../../../fixtures/sequences/${name}.json.gz`, import.meta.url)),
+    ).toString(),
+    name,
+  );
+
+/** Cuts the first stall of a record from its events alone. */
+function cutAgain(record: RunRecord, cause: 'none' | 'node-lost' = 'none'): Phase[] {
+  const window = record.windows[0] ?? expect.fail('no window');
+  const stall = window.stalls.find(({ client }) => client === window.worst) ?? expect.fail('no stall');
+  const history = historyOf(record);
+  const [from = '', to = ''] = Object.keys(history[0]?.state.servers ?? {});
+  // The files of the twin are not here.
+  const phasesOf = (seen: Takeover) =>
+    record.twin === undefined
+      ? stackNamed(record.stack).phases(seen, record.settings)
+      : (['detect', 'fence', 'promote', 'mount', 'serve', 'reconnect'] as const).map((name) =>
+          phase(name, { on: seen.to }),
+        );
+  const takeover = { cause: 'planned', from, to, emulated: false } as const;
+  const request = { name: '', title: '', from, cause, outageMs: 200_000, takeover } as const;
+  const events = record.events.filter(({ atMs }) => atMs >= window.startMs && atMs <= window.endMs);
+  const phases = explainStall(stall, {
+    events,
+    history,
+    governedBy: {},
+    markersOf: (episode) =>
+      withStaleArp(markersOf(request, episode, events, phasesOf), episode, record.events),
+  });
+  return withProvenPhases({ ...record, windows: [{ ...window, phases }] }).phases;
+}
+
+const longOnes = (phases: readonly Phase[]): string =>
+  phases
+    .flatMap(({ name, seconds }) => ((seconds ?? 0) >= 3 ? [`${name} ${Math.round(seconds ?? 0)}`] : []))
+    .join(', ');
+
+const stories: Record<string, { phases: string; blameless: string; incidents: string[] }> = {
+  'crash-in-takeover': {
+    phases: 'detect 7, fence 4, server-boot 4, wait-for-peer 6, form 18',
+    blameless: '10.0',
+    incidents: [],
+  },
+  'reattach-after-crash': {
+    phases: 'detect 6, fence 4, failed-start 15, no-data 22',
+    blameless: '49.7',
+    incidents: ['DRBD on nfs02 loses its disk', 'the promotion of drbd on nfs02 fails'],
+  },
+  'diskless-primary-reboots': {
+    phases: 'server-boot 4, wait-for-peer 91, reconnect 9',
+    blameless: '106',
+    incidents: ['DRBD on nfs01 loses its disk', 'DRBD on nfs01 becomes primary with old data'],
+  },
+  'moved-then-lost': { phases: 'detect 6, fence 4, trouble 48', blameless: '', incidents: [] },
+  'partition-without-fencing': {
+    phases: 'outage 10',
+    blameless: '',
+    incidents: [
+      'DRBD on nfs02 becomes primary while nfs01 is still primary',
+      'the replicas refuse each other after a split brain',
+      'heartbeat on nfs01 restarts itself',
+      'heartbeat on nfs02 restarts itself',
+      'DRBD on nfs01 becomes primary with old data',
+    ],
+  },
+  'cut-then-stopped': { phases: 'no-data 131', blameless: '131', incidents: [] },
+  'diskless-then-cut': {
+    phases: 'outage 10',
+    blameless: '',
+    incidents: ['DRBD on nfs01 loses its disk', 'the file system on drbd0 of nfs01 has errors'],
+  },
+  'fence-delay-eats-timeout': {
+    phases: 'detect 6, fence 25, fence-failed 24, no-data 6, reconnect 7',
+    blameless: '6.5',
+    incidents: ['fencing of ash times out', 'fencing of ash times out', 'elm fences ash, which has no fault'],
+  },
+};
+
+describe('a stall with several faults', () => {
+  for (const [name, { phases, blameless, incidents }] of Object.entries(stories))
+    it(`has its true story: ${name}`, () => {
+      const record = recordOf(name);
+      const cut = cutAgain(record);
+      expect(longOnes(cut)).to.equal(phases);
+      expect(cut.reduce((sum, { seconds }) => sum + (seconds ?? 0), 0)).to.be.closeTo(
+        record.stallSeconds ?? 0,
+        1e-6,
+      );
+      expect(blamelessSentence(record.windows[0], record)).to.equal(
+        blameless && `For ${blameless} s of it, no server could have served safely.`,
+      );
+      expect(
+        happeningsOf(record)
+          .happenings.filter(isTrouble)
+          .map(({ text }) => text),
+      ).to.deep.equal(incidents);
+    });
+
+  it('is cut again in a record that booked the boots of both servers to the mount', () => {
+    const old = recordOf('crash-in-takeover-older');
+    expect(longOnes(old.phases)).to.equal('detect 6, fence 5, mount 32');
+    expect(longOnes(withProvenPhases(old).phases)).to.equal(
+      'detect 6, fence 5, server-boot 4, wait-for-peer 6, form 18, mount 3',
+    );
+  });
+
+  it('has the faults in its story, and a lane for each server', () => {
+    const record = recordOf('crash-in-takeover');
+    expect(renderTerminal(record, { colour: false, width: 100 })).to.match(
+      /0\.0 s {2}nfs01 loses power\n[^]*11\.9 s {2}nfs02 is reset\n {3}15\.9 s {2}nfs02 has booted/,
+    );
+    const states = [
+      ...renderHtml(record).matchAll(/<div class="label">nfs0\d<\/div><div class="track">(.*?)<\/div>/g),
+    ].map(([, lane = '']) => [...lane.matchAll(/<i>(\w+)<\/i>/g)].map(([, word]) => word).join(' '));
+    expect(states[1]).to.match(/^standby primary booting joining .*active$/);
+  });
+
+  it('names a takeover with old data as the cause of a loss', () => {
+    const record = recordOf('stale-standby');
+    expect(verdictSentence(record)).to.contain('because nfs02 took over with old data');
+    expect(preventionSentence(record)).to.match(/^A fencing policy/);
+    expect(preventionSentence({ ...recordOf('crash-in-takeover'), clients: record.clients })).to.equal('');
+  });
+
+  it('has a verdict that names the cause', () => {
+    const record = { ...recordOf('fence-delay-eats-timeout'), broken: null };
+    expect(verdictSentence(record)).to.match(
+      /Writes stall for 81\.6 s when ash is halted, because fencing of ash times out\. elm fences ash, which has no fault\. /,
+    );
+  });
+});
+
+describe('a stall after a monitor of Pacemaker failed', () => {
+  const namesOf = (record: RunRecord) =>
+    cutAgain(record, 'node-lost').flatMap(({ name, seconds }) => ((seconds ?? 0) > 1 ? [name] : []));
+
+  it('has a restart if the service stays', () => {
+    expect(namesOf(recordOf('restart-in-place'))).to.deep.equal(['monitor', 'restart', 'reconnect']);
+  });
+
+  it('looks for no cause of a write of 4 ms afterwards', () => {
+    expect(
+      renderExplanation(explain(recordOf('restart-in-place')), { colour: false, width: 100 }),
+    ).not.to.contain('4 ms');
+  });
+
+  it('has no advice on the page or in JSON for that write', () => {
+    const record = recordOf('restart-in-place');
+    const windows = record.windows.slice(1).map((window) => ({
+      ...window,
+      phases: window.phases.map((each) => ({ ...each, name: 'mount' })),
+    }));
+    expect(renderHtml({ ...record, windows })).not.to.contain('No setting is known');
+    expect(explain({ ...record, windows }).windows[0]?.advice).to.deep.equal([]);
+  });
+
+  it('has no restart if the resources start on the other server', () => {
+    const record = recordOf('restart-in-place');
+    const events = record.events.map((event) =>
+      event.kind === 'resource-started' ? { ...event, node: 'nfs02' } : event,
+    );
+    expect(namesOf({ ...record, events }))
+      .to.contain('monitor')
+      .and.not.to.contain('restart');
+  });
+
+  it('does not blame the token for two timeouts of 90 s', () => {
+    expect(longOnes(cutAgain(recordOf('stop-times-out')))).to.equal('monitor 93, failed-stop 90, fence 7');
+  });
+
+  it('has the failed stop also if only Pacemaker reports the fencing, as with SBD', () => {
+    const record = recordOf('stop-times-out');
+    const events = record.events.filter(({ kind }) => kind !== 'fenced' && kind !== 'fence-asked');
+    expect(longOnes(cutAgain({ ...record, events }))).to.equal('monitor 93, failed-stop 90, fence 7');
+  });
+
+  it('does not blame the monitor if a server was lost before', () => {
+    const record = recordOf('restart-in-place');
+    const events = record.events.map((event) =>
+      event.text.startsWith('ping(') ? { ...event, kind: 'token-lost' as const } : event,
+    );
+    expect(namesOf({ ...record, events })).not.to.contain('monitor');
+  });
+});
+
+describe('a stall after two servers had the address', () => {
+  const split = recordOf('restart-after-split');
+
+  it('has no start of the service if one of them never stopped it', () => {
+    const record = recordOf('one-of-two-gives-up');
+    expect(longOnes(cutAgain({ ...record, windows: record.windows.slice(1) }))).to.equal(
+      'arp 69, reconnect 66',
+    );
+  });
+
+  it('does not blame the back-off of TCP for the time in which the client got no answer', () => {
+    expect(longOnes(split.windows[1]?.phases ?? [])).to.match(/form 12, reconnect 41$/);
+    expect(longOnes(withProvenPhases(split).windows[1]?.phases ?? [])).to.match(
+      /form 12, unexplained 7, reconnect 34$/,
+    );
+  });
+
+  it('is no failback if heartbeat restarts itself', () => {
+    expect(changesOf(split).map(({ change }) => change)).to.deep.equal([]);
+  });
+
+  it('has no late heartbeat but for those that the partition held up', () => {
+    expect(lateHeartbeats(split)).to.deep.equal([]);
+    expect(lateHeartbeats({ ...split, faults: [] })).to.have.length(1);
+  });
+
+  it('has no grace period if no NFS server started', () => {
+    expect(longOnes(longestLockWait(recordOf('stale-arp'))?.phases ?? [])).to.equal('away 143');
+  });
+
+  it('matters less to a night than the lost writes', () => {
+    expect(resultOf(split).why).to.contain('146 missing');
+  });
+});
+
+describe('a halted server that is fenced, and has the service in the end', () => {
+  const record = recordOf('banned-standby');
+  const verdictOf = (changes: Partial<RunRecord>) =>
+    serviceOnExpectedNode.judge({ ...record, ...changes }).verdict;
+
+  it('does not pass if no other server had it meanwhile', () => {
+    expect(verdictOf({})).to.equal('unknown');
+  });
+
+  it('passes after a takeover, or if a second fault kept the other one from it', () => {
+    const takeover = {
+      of: 'address',
+      node: 'app2',
+      subject: '192.0.2.100',
+      fromMs: 25_000,
+      toMs: 32_000,
+    } as const;
+    expect(verdictOf({ tenures: [...record.tenures, takeover] })).to.equal('pass');
+    const faults = record.faults.flatMap((each) => [{ ...each, name: 'port-cut', node: 'app2' }, each]);
+    expect(verdictOf({ faults })).to.equal('pass');
+  });
+});

@@ -1,0 +1,68 @@
+import { expect } from 'chai';
+import { withDecidingTimer } from '../../../../lab/run/analysis/deciding-timer.ts';
+import { resetByServer } from '../../../../lab/results/client-timers.ts';
+import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
+
+const kinds = {
+  again: 'retransmission',
+  syn: 'connection-attempt',
+  reset: 'connection-refused',
+  ask: 'request-unanswered',
+} as const;
+const anyTimer = 'timeo=600 of the mount, and the back-off of TCP';
+
+/** The service is back after 11 s. @param segments as `again 6.6, reset 13.3` */
+function timer(segments: string, governedBy = anyTimer, subject = 'sv01') {
+  const events = segments.split(', ').map((each): TimelineEvent => {
+    const [kind, seconds] = each.split(' ') as [keyof typeof kinds, string];
+    return {
+      atMs: 1000 * Number(seconds),
+      uncertaintyMs: 0,
+      source: 'fabric',
+      kind: kinds[kind],
+      subject,
+      text: '',
+    };
+  });
+  const stall = { client: 'sv01', seconds: 61, startMs: 0, endMs: 61_000, open: false };
+  const phase = {
+    name: 'reconnect',
+    seconds: 50,
+    observed: true,
+    startMs: 11_000,
+    endMs: 61_000,
+    includes: [],
+    evidence: '',
+    uncertaintyMs: 0,
+    governedBy,
+    timer: ({ [anyTimer]: 'timeo', [resetByServer]: 'reset' } as const)[governedBy as typeof anyTimer],
+  };
+  return withDecidingTimer({ stalls: [stall], worst: 'sv01', phases: [phase] }, events).phases[0]?.governedBy;
+}
+
+describe('the timer that ended the wait of a client', () => {
+  for (const [segments, expected] of [
+    ['again 6.6, again 13.3, reset 13.301, syn 13.302', 'the back-off of TCP; portblock'],
+    ['syn 10, reset 10.01, syn 13', 'a fixed pause of 3 s'],
+    ['syn 8, syn 9, syn 15', 'the back-off of TCP for a new connection'],
+    ['again 6.6, syn 12', 'timeo=600 and retrans'],
+    ['reset 60.08, syn 60.081', 'timeo=600: the lost server had the request'],
+    ['ask 60, reset 60.001, syn 60.002', 'timeo=600: the lost server had the request'],
+  ] as const)
+    it(`is "${expected}" after ${segments}`, () => {
+      expect(timer(segments)).to.include(expected);
+    });
+
+  it('is the reset by portblock only if that came before the next retransmission', () => {
+    expect(timer('again 6.6, reset 11.1, syn 11.101', resetByServer)).to.equal(resetByServer);
+    expect(timer('again 13.3, reset 13.301, syn 13.302', resetByServer)).to.equal(
+      'the back-off of TCP; portblock did not reset this connection',
+    );
+  });
+
+  it('is not guessed from another client, from earlier segments, or for another protocol', () => {
+    expect(timer('again 13.3', anyTimer, 'sv02')).to.equal(anyTimer);
+    expect(timer('again 6.6')).to.equal(anyTimer);
+    expect(timer('again 13.3', 'iscsi.noopInterval=5')).to.equal('iscsi.noopInterval=5');
+  });
+});
