@@ -223,7 +223,7 @@ const cases: Record<string, [Files, ...string[]]> = {
       ...plus('property stonith-enabled=false', filesOf('three-nodes')),
       'files.res': `resource files { device /dev/drbd0; disk /dev/sdb; meta-disk internal; options { quorum majority; }
         ${['files1', 'files2', 'witness'].map((name, n) => `on ${name} { address 198.51.100.1${n + 1}:7788; node-id ${n}; ${n === 2 ? 'disk none;' : ''} }`).join(' ')}
-        connection-mesh { hosts files1 files2 observer; } }`,
+        connection-mesh { hosts files1 files2 witness; } }`,
     },
     'no-fencing crm.txt:27',
   ],
