@@ -7,7 +7,7 @@ import { benchJudgement } from './judgement.ts';
 import { benchLabs, benchStallMeter } from './labs.ts';
 import { benchNight } from './night.ts';
 import { benchPictures } from './pictures.ts';
-import { benchResults } from './results.ts';
+import { benchResults, benchVerdicts } from './results.ts';
 import type { BenchRow } from './row.ts';
 import { benchStore } from './store.ts';
 import { benchVagrant } from './vagrant.ts';
@@ -26,6 +26,7 @@ const parts: Readonly<Record<string, () => Promise<BenchRow[]>>> = {
   advice: benchAdvice,
   'failover-times': benchFailoverTimes,
   results: benchResults,
+  verdicts: benchVerdicts,
   pictures: benchPictures,
   image: benchImage,
   night: benchNight,
@@ -46,7 +47,7 @@ for (const name of wanted) {
   rows.push(...((await parts[name]?.()) ?? []));
 }
 // A killed child's pipes may be held open by what it left running; the figures are complete.
-process.stdout.write(`${table(rows)}\n`, () => process.exit(0));
+process.stdout.write(`${table(rows)}\n`, () => process.exit());
 
 function table(lines: readonly BenchRow[]): string {
   const columns = ['what', 'measured', 'goal', 'ratio'] as const;

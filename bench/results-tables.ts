@@ -13,6 +13,18 @@ export function isDue(text = notMeasured): boolean {
   return text === notMeasured || text.endsWith(outdated);
 }
 
+/** Lists the cells whose verdict is not the one shown. A cell that was not measured counts as changed. */
+export function changedVerdicts(
+  shown: Results,
+  measured: Results,
+  keys: readonly string[],
+): { key: string; was: string; is: string }[] {
+  const verdict = (text: string): string | undefined => text.split(' ')[0];
+  return keys
+    .map((key) => ({ key, was: shown.get(key) ?? notMeasured, is: measured.get(key) ?? notMeasured }))
+    .filter(({ was, is }) => is === notMeasured || verdict(was) !== verdict(is));
+}
+
 /** Returns a Markdown table with a row for each scenario and a column for each stack. */
 export function resultsTable(
   results: Results,

@@ -8,6 +8,7 @@ import { scenarios, stacks } from '../lab/cli/registry.ts';
 import { NightCell } from '../lab/results/night.ts';
 import { NightDocument } from '../reports/night/json.ts';
 import {
+  changedVerdicts,
   isDue,
   notMeasured,
   outdated,
@@ -54,6 +55,34 @@ export async function benchResults(): Promise<BenchRow[]> {
   ];
 }
 
+/**
+ * Runs every scenario on the two main stacks, and fails if a verdict is not the one in docs/results.md. The page gets the new
+ * cells, so `git diff` shows what changed.
+ */
+export async function benchVerdicts(): Promise<BenchRow[]> {
+  const night = NightDocument.parse(
+    await nightly([{ stack: 'pacemaker-nfs' }, { stack: 'heartbeat-sarge' }]),
+  );
+  const shown = resultsIn(readFileSync(page, 'utf8'));
+  const measured = resultsOf(night);
+  const changed = changedVerdicts(
+    shown,
+    measured,
+    night.cells.map(({ cell }) => cell.key),
+  );
+  await writeSection(new Map([...shown, ...measured]));
+  if (changed.length > 0) process.exitCode = 1;
+  return [
+    ...changed.map(({ key, was, is }) => ({ what: key, measured: is, goal: was, ratio: '' })),
+    {
+      what: 'changed verdicts',
+      measured: `${changed.length} of ${night.cells.length}`,
+      goal: '0',
+      ratio: '',
+    },
+  ];
+}
+
 async function nightly(
   entries: { stack: string; scenarios?: string[] }[],
   ...options: string[]
@@ -66,7 +95,7 @@ async function nightly(
   const { stdout, exitCode } = await execa(
     join(root, 'bin/lab.js'),
     ['nightly', '--time', 'virtual', '--out', 'runs', '--json', ...options],
-    { cwd: folder, stderr: 'inherit', reject: false, timeout: 3 * 60 * 60_000 },
+    { cwd: folder, stderr: 'inherit', reject: false, timeout: 8 * 60 * 60_000 },
   );
   if (stdout === '') throw new Error(`lab nightly ended with ${String(exitCode)}, and without a report`);
   return JSON.parse(stdout);

@@ -76,7 +76,7 @@ export function processesLeft(): string[] {
     .flatMap((pid) => {
       try {
         const words = readFileSync(join('/proc', pid, 'cmdline'), 'utf8').replaceAll('\0', ' ');
-        return words.includes(runtimeFolder) ? [`${pid} ${words.slice(0, 120)}`] : [];
+        return words.includes(runtimeFolder) ? [`${pid} ${words}`] : [];
       } catch {
         return [];
       }

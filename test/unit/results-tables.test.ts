@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { isDue, resultsIn, resultsOf, resultsTable } from '../../bench/results-tables.ts';
+import { changedVerdicts, isDue, resultsIn, resultsOf, resultsTable } from '../../bench/results-tables.ts';
 import { NightDocument, renderNightJson } from '../../reports/night/json.ts';
 import { nightReport } from '../fixtures/night.ts';
 
@@ -32,6 +32,16 @@ describe('a table of docs/results.md', () => {
       '| - | - | - |',
       '| `halt` | pass 13.3 | **fail** over 6.0, ?; 5 lost |',
       '| `cut` | **not measured** | – |',
+    ]);
+  });
+
+  it('shows which verdicts changed, whatever the stalls', () => {
+    const shown = new Map(Object.entries({ same: 'pass 1.0 †', worse: 'pass 1.0', broken: '**not measured**' }));
+    const measured = new Map(Object.entries({ same: 'pass 2.0', worse: '**fail** 1.0', added: 'pass 3.0' }));
+    expect(changedVerdicts(shown, measured, ['same', 'worse', 'broken', 'added'])).to.deep.equal([
+      { key: 'worse', was: 'pass 1.0', is: '**fail** 1.0' },
+      { key: 'broken', was: '**not measured**', is: '**not measured**' },
+      { key: 'added', was: '**not measured**', is: 'pass 3.0' },
     ]);
   });
 

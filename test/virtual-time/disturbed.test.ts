@@ -127,6 +127,7 @@ describe('a lab that is disturbed in the middle of a run', () => {
           broken: added.map(({ broken }) => broken),
         })}\n`,
       );
+      if (measures) expect(victim, `the pid of the ${part}`).to.be.a('number');
       if (measures) for (const { verdict } of added) expect(verdict, said).not.to.equal('pass');
       expect(said).not.to.include('is a bug');
     });
