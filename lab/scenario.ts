@@ -1,4 +1,4 @@
-import type { Anatomy, Order } from './stack/fault-targets.ts';
+import type { FaultTargets, OperatorCommand } from './stack/fault-targets.ts';
 import type { Check } from './check.ts';
 import type { Fault } from './fault.ts';
 import type { Capability, Lab } from './provider.ts';
@@ -6,7 +6,7 @@ import type { Edition } from './stack/plans/plan.ts';
 import type { Sign } from './results/event-details.ts';
 import type { EventKind } from './results/event-kinds.ts';
 import type { ClusterState } from './results/state/cluster-state.ts';
-import type { Patience, Settings, Stack } from './stack.ts';
+import type { Timeouts, Settings, Stack } from './stack.ts';
 
 /** Faults and waits in order, while clients write; its checks judge the record. */
 export interface Scenario {
@@ -25,15 +25,15 @@ export interface Scenario {
 export const scenarioFiles = new WeakMap<Scenario, { path: string; changedMs: number }>();
 
 /**
- * What a scenario can do. Every call becomes an event of the record. Waits without a `timeoutMs` take the one from `patience`,
+ * What a scenario can do. Every call becomes an event of the record. Waits without a `timeoutMs` take the one from `timeouts`,
  * and end early if the cluster comes to rest in another state.
  */
 export interface Stage {
   readonly settings: Settings;
   /** Time limits of waits, derived from the settings; never a pass mark. */
-  readonly patience: Patience;
+  readonly timeouts: Timeouts;
   /** Networks, daemons, disks and commands of the cluster. @throws UsageError if the stack does not define them */
-  readonly anatomy: () => Anatomy;
+  readonly faultTargets: () => FaultTargets;
   /** The machines and their networks. */
   readonly topology: Lab['topology'];
   /** NICs of a node on a network; a bond is represented by its first one. @throws UsageError if there is none */
@@ -77,12 +77,12 @@ export interface Stage {
   /** Waits until both servers hold the service: a split brain. */
   readonly bothActive: (options?: { timeoutMs?: number }) => Promise<void>;
   /** Runs an operator's command on a node. @throws CommandError */
-  readonly order: (order: Order) => Promise<void>;
+  readonly runCommand: (command: OperatorCommand) => Promise<void>;
   /** Waits until the output of a command matches, returns it, and adds it to the record. */
   readonly see: (look: Look, options?: { timeoutMs?: number }) => Promise<string>;
   /**
    * Waits for an event or a state of the cluster, then for `afterMs` from that moment, and returns the state. An event counts if it
-   * came after the last `inject`, `heal` or `order` began, and after the event of the previous `until`.
+   * came after the last `inject`, `heal` or `runCommand` began, and after the event of the previous `until`.
    */
   readonly until: (
     awaited: AwaitedEvent | AwaitedState,
@@ -96,6 +96,12 @@ export interface Stage {
   readonly writerReturns: (client: string) => Promise<void>;
   /** Waits while the clients write. */
   readonly observe: (ms: number) => Promise<void>;
+  /** @deprecated Use `timeouts`. */
+  readonly patience: Timeouts;
+  /** @deprecated Use `faultTargets`. */
+  readonly anatomy: Stage['faultTargets'];
+  /** @deprecated Use `runCommand`. */
+  readonly order: Stage['runCommand'];
 }
 
 /** A period whose stalls are measured. Heal faults inside a window, so that recovery is measured, too. */

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { Anatomy } from './stack/fault-targets.ts';
+import type { FaultTargets } from './stack/fault-targets.ts';
 import type { Edition, Erratum, Plan, SettingValue } from './stack/plans/plan.ts';
 import type { Platform } from './machines/platforms/platform.ts';
 import type { Timing } from './stack/prediction.ts';
@@ -119,8 +119,11 @@ export interface Connect extends Requests {
   http: boolean;
 }
 
-/** Bounds of waiting, never a pass mark. */
-export interface Patience {
+/** @deprecated Use `Timeouts`. */
+export type Patience = Timeouts;
+
+/** How long `lab` waits for the cluster. These limits are never a pass mark. */
+export interface Timeouts {
   takeoverMs: number;
   redundancyMs: number;
   failbackMs: number;
@@ -202,8 +205,8 @@ export interface Stack {
   plan(edition: Edition, settings: Settings, secrets: Secrets): Plan;
   readonly errata: readonly Erratum[];
   readonly secretNames: readonly string[];
-  /** What faults and operators take hold of; undefined for an edition whose machines nobody has run. */
-  anatomy(edition: Edition, settings: Settings): Anatomy | undefined;
+  /** Returns the networks, daemons and disks that faults can act on; undefined for an edition that cannot run. */
+  anatomy(edition: Edition, settings: Settings): FaultTargets | undefined;
   /** Where clients reach it. */
   service(edition: Edition): Service;
   /** The node that should hold the service when all are well. */
@@ -234,7 +237,7 @@ export interface Stack {
   /** What the settings alone say about how long a takeover takes: floor and expectation are predicted from it. */
   timing(takeover: Takeover, settings: Settings): Timing;
   /** How long to wait for the clients after a takeover, for a node to be redundant again, and so on: never a pass mark. */
-  patience(settings: Settings): Patience;
+  patience(settings: Settings): Timeouts;
   /** Without it, a wait that will fail lasts until its time limit. */
   waits?(settings: Settings): Waits;
   /** Reads acknowledged records back: by the other clients, then on each replica; compares the replicas. */

@@ -5,7 +5,7 @@ import { article } from './heartbeat-sarge/article.ts';
 import { currentPlan } from './heartbeat-sarge/current.ts';
 import { layout, topology } from './heartbeat-sarge/layout.ts';
 import { periodPlan } from './heartbeat-sarge/period.ts';
-import { probeIntervalMs, recommended, settings, validate } from './heartbeat-sarge/settings.ts';
+import { writeIntervalMs, recommended, settings, validate } from './heartbeat-sarge/settings.ts';
 import type { ClusterModel } from './model/cluster-model.ts';
 import { stackOf } from './model/stack-of.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
@@ -49,7 +49,7 @@ function cluster(values: Settings): ClusterModel {
           options: textSetting(values, 'nfs.mountOptions'),
           state,
           graceEndsEarly: true,
-          intervalMs: probeIntervalMs(values),
+          intervalMs: writeIntervalMs(values),
           attach: () => `mount ${layout.clientMountPoint}`,
         }),
         needsPreferred: values['autoFailback'] === true,

@@ -1,7 +1,7 @@
 import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { isPrimary } from '../lab/results/state/cluster-state.ts';
-import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { repairDisk, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -17,7 +17,7 @@ export const bothDisksFail: Scenario = {
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
-    const { replication, moves } = stage.anatomy();
+    const { replication, moves } = stage.faultTargets();
     const [first, second] = [diskError(replication.backingDisk), diskError(replication.backingDisk)];
     const server = await stage.active();
     const standby = stage.peerOf(server);
@@ -55,7 +55,7 @@ export const bothDisksFail: Scenario = {
         if (from === undefined) await stage.settled();
         else {
           const to = stage.peerOf(from);
-          await stage.order({
+          await stage.runCommand({
             ...moves.standby(from),
             title: `an operator moves the service to ${to}, which mounts the file system again`,
           });
@@ -68,12 +68,12 @@ export const bothDisksFail: Scenario = {
       await stage.window(
         { name: 'back', title: `${server} takes the service back`, from: standby, cause: 'planned' },
         async () => {
-          await stage.order(moves.forget?.(server) ?? moves.takeover(server, standby));
+          await stage.runCommand(moves.forget?.(server) ?? moves.takeover(server, standby));
           await stage.serviceOn(server);
           await writersRecover(stage);
         },
       );
-    else if (from !== undefined && moves.forget !== undefined) await stage.order(moves.forget(from));
+    else if (from !== undefined && moves.forget !== undefined) await stage.runCommand(moves.forget(from));
     await stage.settled();
   },
 

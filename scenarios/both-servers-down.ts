@@ -31,7 +31,7 @@ export const bothServersDown: Scenario = {
         await Promise.all([stage.inject(plug, first), stage.inject(otherPlug, second)]);
         await Promise.all([stage.heal(otherPlug, second), stage.heal(plug, first)]);
         await stage.settled();
-        await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + downMs });
+        await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + downMs });
         await stage.caughtUp();
       },
     );

@@ -1,6 +1,6 @@
 import { busyMount } from '../lab/faults/busy-mount.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -9,12 +9,12 @@ export const busyMountScenario: Scenario = {
   title: 'An operator moves the service while a program outside the cluster keeps using its file system',
   question: 'What happens to a planned move if the file system cannot be unmounted?',
   needs: [],
-  unsuited: unsuitedWhere(({ replication }) =>
+  unsuited: skippedWhere(({ replication }) =>
     replication.mountPoint.startsWith('/') ? undefined : 'its servers mount no file system',
   ),
 
   async run(stage) {
-    const { moves, replication, clearFailures } = stage.anatomy();
+    const { moves, replication, clearFailures } = stage.faultTargets();
     const server = await stage.active();
     const busy = busyMount(replication.mountPoint);
     await stage.baseline(3000);
@@ -22,12 +22,12 @@ export const busyMountScenario: Scenario = {
       { name: 'move', title: `${server} hands the service over`, from: server, cause: 'planned' },
       async () => {
         await stage.inject(busy, server);
-        await stage.order(moves.standby(server));
+        await stage.runCommand(moves.standby(server));
         await stage.rest();
         await stage.heal(busy, server);
         // Without fencing, Pacemaker does nothing more after a failed stop.
         if (stage.state().servers[server]?.failed === true && clearFailures !== undefined)
-          await stage.order(clearFailures(server));
+          await stage.runCommand(clearFailures(server));
         await writersRecover(stage);
       },
     );
@@ -41,7 +41,7 @@ export const busyMountScenario: Scenario = {
       },
       async () => {
         await stage.redundant();
-        if (moves.forget !== undefined) await stage.order(moves.forget(server));
+        if (moves.forget !== undefined) await stage.runCommand(moves.forget(server));
         await stage.settled();
         await writersRecover(stage);
       },

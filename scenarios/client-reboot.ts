@@ -1,7 +1,7 @@
 import { InfrastructureError } from '../lab/util/errors.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,10 +12,10 @@ export const clientReboot: Scenario = {
   title: 'A client loses power while it writes, then boots and continues',
   question: 'Does a dead client block the others, and are its acknowledged writes still there?',
   needs: plug.needs,
-  unsuited: withoutAnatomy,
+  unsuited: withoutTargets,
 
   async run(stage) {
-    const { clientReturns } = stage.anatomy();
+    const { clientReturns } = stage.faultTargets();
     const server = await stage.active();
     await stage.baseline(3000);
     // The first client is the time server of all nodes.
@@ -29,7 +29,7 @@ export const clientReboot: Scenario = {
     });
     await stage.window({ name: 'return', title: `${client} boots and writes again`, ...others }, async () => {
       await stage.heal(plug, client);
-      if (clientReturns !== undefined) await stage.order(clientReturns(client));
+      if (clientReturns !== undefined) await stage.runCommand(clientReturns(client));
       await stage.writerReturns(client);
       await writersRecover(stage);
     });

@@ -1,6 +1,6 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutTargets } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -10,10 +10,10 @@ export const clusterLinkCut: Scenario = {
   title: 'The heartbeat network between the servers is cut, then restored',
   question: 'Does the service stay where it is when the servers lose the link between them?',
   needs: ['network-rules'],
-  unsuited: withoutAnatomy,
+  unsuited: withoutTargets,
 
   async run(stage) {
-    const { networks, replication, fences } = stage.anatomy();
+    const { networks, replication, fences } = stage.faultTargets();
     const server = await stage.active();
     await stage.baseline(3000);
     const standby = stage.peerOf(server);

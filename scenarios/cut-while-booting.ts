@@ -1,7 +1,7 @@
 import { partition } from '../lab/faults/partition.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutTargets } from './parts/skip-reasons.ts';
 import { loseReplica, networkReturns, othersThan, withoutStandbyMs } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,10 +12,10 @@ export const cutWhileBooting: Scenario = {
   title: 'The standby boots, and loses the other server a second after it has seen it',
   question: 'Does a server that has only half joined start the service a second time?',
   needs: ['power', 'network-rules'],
-  unsuited: withoutAnatomy,
+  unsuited: withoutTargets,
 
   async run(stage) {
-    const { networks, replication, bootAlone, clusterService } = stage.anatomy();
+    const { networks, replication, bootAlone, clusterService } = stage.faultTargets();
     const server = await stage.active();
     const standby = stage.peerOf(server);
     const side = stage.servers.length > 2 ? standby : server;
@@ -52,7 +52,7 @@ export const cutWhileBooting: Scenario = {
         await stage.heal(plug, standby);
         await stage.see(
           { node: standby, what: 'all servers as members', ...joined },
-          { timeoutMs: stage.patience.redundancyMs },
+          { timeoutMs: stage.timeouts.redundancyMs },
         );
         await stage.observe(1000);
         await stage.inject(cut, side);

@@ -1,7 +1,7 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { isActive, serversThat } from '../lab/results/state/cluster-state.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutTargets } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -13,10 +13,10 @@ export const degradedBoot: Scenario = {
   title: 'The standby is down when the active server loses power and boots alone; later the standby returns',
   question: 'Does a server that boots alone start the service, and how long does it wait for its peer?',
   needs: ['power'],
-  unsuited: withoutAnatomy,
+  unsuited: withoutTargets,
 
   async run(stage) {
-    const { bootAlone, fences } = stage.anatomy();
+    const { bootAlone, fences } = stage.faultTargets();
     const server = await stage.active();
     await stage.baseline(3000);
     const peer = stage.peerOf(server);
@@ -41,7 +41,7 @@ export const degradedBoot: Scenario = {
         if (fences) await stage.rest();
         // A fenced cluster may rightly wait for ever: it cannot know whether the peer is active. Then the peer gets power now.
         isPeerOff = !fences || serversThat(stage.state(), isActive).length > 0;
-        if (isPeerOff) await stage.serviceOn(server, { timeoutMs: aloneMs + stage.patience.failbackMs });
+        if (isPeerOff) await stage.serviceOn(server, { timeoutMs: aloneMs + stage.timeouts.failbackMs });
         else await stage.heal(peersPlug, peer);
         await stage.clientsWrite({ timeoutMs: aloneMs });
         await stage.caughtUp();

@@ -1,6 +1,6 @@
 import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { repairDisk, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,7 +12,7 @@ export const diskErrorScenario: Scenario = {
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
-    const { replication, clusterService } = stage.anatomy();
+    const { replication, clusterService } = stage.faultTargets();
     const broken = diskError(replication.backingDisk);
     const server = await stage.active();
     // DRBD's agent tells Pacemaker to prefer a server with a disk.

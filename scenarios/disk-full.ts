@@ -1,6 +1,6 @@
 import { diskFull } from '../lab/faults/disk-full.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { skippedWhere } from './parts/skip-reasons.ts';
 import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -11,7 +11,7 @@ export const diskFullScenario: Scenario = {
   title: 'The replicated file system is full for 15 s',
   question: 'What do clients see when the disk is full, and do they continue once there is space again?',
   needs: [],
-  unsuited: unsuitedWhere((_anatomy, { stack, settings }) =>
+  unsuited: skippedWhere((_targets, { stack, settings }) =>
     stack.twin === undefined || ['nfs-append', 'smb-append'].includes(stack.workload(settings).kind)
       ? undefined
       : 'its clients do not write files to the replicated disk',
@@ -19,7 +19,7 @@ export const diskFullScenario: Scenario = {
 
   async run(stage) {
     const server = await stage.active();
-    const { mountPoint } = stage.anatomy().replication;
+    const { mountPoint } = stage.faultTargets().replication;
     await whileBroken(stage, server, {
       fault: diskFull(mountPoint),
       forMs: outageMs,

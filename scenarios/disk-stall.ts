@@ -1,6 +1,6 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -15,7 +15,7 @@ export const diskStallScenario: Scenario = {
     const server = await stage.active();
     const outageMs = 2 * stage.detectionMs;
     await whileBroken(stage, server, {
-      fault: diskStall(stage.anatomy().replication.backingDisk),
+      fault: diskStall(stage.faultTargets().replication.backingDisk),
       forMs: outageMs,
       window: { name: 'stall', title: `the disk of ${server} hangs`, outageMs },
     });

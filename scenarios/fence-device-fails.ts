@@ -1,7 +1,7 @@
 import { fenceDevice } from '../lab/faults/fence-device.ts';
 import { halt } from '../lab/faults/halt.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, serverReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -14,7 +14,7 @@ export const fenceDeviceFails: Scenario = {
     'The first fence device fails when the active server is halted; without a second level, it is repaired after 10 s',
   question: 'Does the next fencing level step in, or else does the cluster wait until fencing works?',
   needs: halt.needs,
-  unsuited: unsuitedWhere(({ fences, fenceLevels, clusterService }, { stack, edition }) => {
+  unsuited: skippedWhere(({ fences, fenceLevels, clusterService }, { stack, edition }) => {
     if (!fences) return 'this cluster has no fencing';
     if (clusterService !== 'pacemaker') return 'only Pacemaker reports a failed attempt to fence';
     return fenceLevels?.(stack.preferredActive(edition))[0]?.devices.length === 0
@@ -24,7 +24,7 @@ export const fenceDeviceFails: Scenario = {
 
   async run(stage) {
     const victim = await stage.active();
-    const [first, second] = stage.anatomy().fenceLevels?.(victim) ?? [];
+    const [first, second] = stage.faultTargets().fenceLevels?.(victim) ?? [];
     const others = othersThan(stage, victim);
     const broken = fenceDevice({ fails: true }, second === undefined ? undefined : first?.devices);
     const repair = async (): Promise<void> => {
@@ -48,7 +48,7 @@ export const fenceDeviceFails: Scenario = {
           await stage.until({ event: 'fence-failed' }, { afterMs: brokenMs });
           await repair();
         }
-        await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + heldUpMs });
+        await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + heldUpMs });
         if (second !== undefined) await repair();
       },
     );

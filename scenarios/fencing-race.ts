@@ -1,7 +1,7 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { activeServerSurvives } from '../lab/checks/active-server-survives.ts';
-import { serverCount, unsuitedWhere } from './parts/anatomy-needed.ts';
+import { serverCount, skippedWhere } from './parts/skip-reasons.ts';
 import { networkReturns, withoutStandbyMs } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -10,7 +10,7 @@ export const fencingRace: Scenario = {
   title: 'The servers lose each other, and each tries to fence the other',
   question: 'Does the healthy active server win, so that the service stays where it is?',
   needs: ['network-rules'],
-  unsuited: unsuitedWhere(({ fences }, cluster) => {
+  unsuited: skippedWhere(({ fences }, cluster) => {
     if (!fences) return 'this cluster has no fencing';
     return serverCount(cluster) > 2
       ? 'with more than two servers, the majority decides; see minority-cut'
@@ -18,7 +18,7 @@ export const fencingRace: Scenario = {
   }),
 
   async run(stage) {
-    const { networks } = stage.anatomy();
+    const { networks } = stage.faultTargets();
     const server = await stage.active();
     const standby = stage.peerOf(server);
     const cut = partition({

@@ -1,6 +1,6 @@
 import { flap } from '../lab/faults/flap.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutTargets } from './parts/skip-reasons.ts';
 import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -10,13 +10,13 @@ export const flappingLink: Scenario = {
     'A loose cable disconnects the active server again and again, for a quarter of the detection time each',
   question: 'Does a loose cable move the service back and forth?',
   needs: ['link'],
-  unsuited: withoutAnatomy,
+  unsuited: withoutTargets,
 
   async run(stage) {
     const eachOutageMs = stage.detectionMs / 4;
     const outageMs = 2 * stage.detectionMs;
     const server = await stage.active();
-    const [nic = ''] = stage.nicsOf(server, stage.anatomy().networks.service);
+    const [nic = ''] = stage.nicsOf(server, stage.faultTargets().networks.service);
     await whileBroken(stage, server, {
       fault: flap(nic, { outMs: eachOutageMs, inMs: eachOutageMs }),
       forMs: outageMs,

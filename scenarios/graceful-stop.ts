@@ -1,6 +1,6 @@
 import { stopService } from '../lab/faults/stop-service.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutTargets } from './parts/skip-reasons.ts';
 import { serverReturns, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -10,17 +10,17 @@ export const gracefulStop: Scenario = {
   title: 'The cluster service of the active server is stopped, then started again',
   question: 'How long do clients wait when a server leaves the cluster cleanly, and when it returns?',
   needs: [],
-  unsuited: withoutAnatomy,
+  unsuited: withoutTargets,
 
   async run(stage) {
     const first = await stage.active();
     await stage.baseline(3000);
-    const stopped = stopService(stage.anatomy().clusterService);
+    const stopped = stopService(stage.faultTargets().clusterService);
     await stage.window(
       { name: 'handover', title: `${first} leaves the cluster`, from: first, cause: 'planned' },
       async () => {
         await stage.inject(stopped, first);
-        const limit = { timeoutMs: stage.patience.takeoverMs };
+        const limit = { timeoutMs: stage.timeouts.takeoverMs };
         await stage.serviceOn(
           stage.servers.length > 2 ? await stage.settled(limit) : stage.peerOf(first),
           limit,

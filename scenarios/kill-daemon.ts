@@ -1,8 +1,8 @@
-import type { Anatomy, Daemon } from '../lab/stack/fault-targets.ts';
+import type { FaultTargets, Daemon } from '../lab/stack/fault-targets.ts';
 import { InfrastructureError } from '../lab/util/errors.ts';
 import { killDaemon } from '../lab/faults/kill-daemon.ts';
 import type { Scenario, WindowRequest } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -89,12 +89,12 @@ function scenarioOf({ name, process, signal = 'KILL', cause, title, question }: 
     title,
     question,
     needs: [],
-    unsuited: unsuitedWhere((anatomy, { stack }) =>
-      daemonOf(anatomy, process) === undefined ? `${stack.name} does not run ${process}` : undefined,
+    unsuited: skippedWhere((targets, { stack }) =>
+      daemonOf(targets, process) === undefined ? `${stack.name} does not run ${process}` : undefined,
     ),
 
     async run(stage) {
-      const daemon = daemonOf(stage.anatomy(), process);
+      const daemon = daemonOf(stage.faultTargets(), process);
       if (daemon === undefined) throw new InfrastructureError(`the stack does not run ${process}`);
       const fault = killDaemon(daemon, signal);
       const server = await stage.active();
@@ -138,6 +138,6 @@ function scenarioOf({ name, process, signal = 'KILL', cause, title, question }: 
   };
 }
 
-function daemonOf({ daemons }: Anatomy, process: string): Daemon | undefined {
+function daemonOf({ daemons }: FaultTargets, process: string): Daemon | undefined {
   return daemons.find((each) => each.process === process);
 }

@@ -1,7 +1,7 @@
 import { largeFrames } from '../lab/faults/large-frames.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { named } from '../lab/util/did-you-mean.ts';
-import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { whileStandbyHangs } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -14,7 +14,7 @@ export const largeFramesScenario: Scenario = {
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
-    const { cidr } = named('network', stage.anatomy().networks.replication, stage.topology.networks);
+    const { cidr } = named('network', stage.faultTargets().networks.replication, stage.topology.networks);
     await whileStandbyHangs(stage, largeFrames(cidr, 1000), 90_000, 'loses large frames');
   },
 

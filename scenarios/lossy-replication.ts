@@ -1,6 +1,6 @@
 import { lossy } from '../lab/faults/slow-link.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutReplicas } from './parts/anatomy-needed.ts';
+import { withoutReplicas } from './parts/skip-reasons.ts';
 import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -15,7 +15,7 @@ export const lossyReplication: Scenario = {
 
   async run(stage) {
     const server = await stage.active();
-    const networks = [stage.anatomy().networks.replication];
+    const networks = [stage.faultTargets().networks.replication];
     await whileBroken(stage, server, {
       fault: lossy({ networks, peer: stage.peerOf(server) }, lostShare),
       forMs: 15_000,

@@ -1,5 +1,5 @@
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover } from './parts/recovery.ts';
 import { withoutFault } from './parts/usual-checks.ts';
 
@@ -11,24 +11,24 @@ export const maintenance: Scenario = {
   question:
     'Can the cluster software be updated while the service runs, and does it leave the service alone afterwards?',
   needs: [],
-  unsuited: unsuitedWhere(({ clusterService }) =>
+  unsuited: skippedWhere(({ clusterService }) =>
     clusterService === 'pacemaker' ? undefined : 'only Pacemaker has a maintenance mode',
   ),
 
   async run(stage) {
-    const { clusterService } = stage.anatomy();
+    const { clusterService } = stage.faultTargets();
     const server = await stage.active();
     await stage.baseline(3000);
     await stage.window(
       { name: 'maintenance', title: 'the cluster software restarts', from: server, cause: 'none' },
       async () => {
-        await stage.order({
+        await stage.runCommand({
           node: server,
           title: 'the operator begins the maintenance',
           command: `${mode} --update true && crm_resource --wait`,
         });
         for (const node of [...othersThan(stage, server), server]) {
-          await stage.order({
+          await stage.runCommand({
             node,
             title: `the operator restarts the cluster software on ${node}`,
             command: `systemctl stop ${clusterService} corosync && systemctl start corosync ${clusterService}`,
@@ -40,7 +40,7 @@ export const maintenance: Scenario = {
             prints: /S_IDLE|S_NOT_DC/,
           });
         }
-        await stage.order({
+        await stage.runCommand({
           node: server,
           title: 'the operator ends the maintenance',
           command: `crm_resource --wait && ${mode} --delete && crm_resource --wait`,

@@ -1,6 +1,6 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { serverCount, unsuitedWhere } from './parts/anatomy-needed.ts';
+import { serverCount, skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, serverReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -10,14 +10,14 @@ export const minorityCut: Scenario = {
     'The active server is cut off from the other servers and the quorum device, but not from its clients',
   question: 'Does the majority take over, and only after the lone server has stopped?',
   needs: ['network-rules'],
-  unsuited: unsuitedWhere(({ quorumDevice }, cluster) =>
+  unsuited: skippedWhere(({ quorumDevice }, cluster) =>
     quorumDevice === undefined && serverCount(cluster) < 3
       ? 'two servers without a quorum device have no majority; see fencing-race and split-brain'
       : undefined,
   ),
 
   async run(stage) {
-    const { networks, sharedDisk, quorumDevice = [] } = stage.anatomy();
+    const { networks, sharedDisk, quorumDevice = [] } = stage.faultTargets();
     const victim = await stage.active();
     await stage.baseline(3000);
     const cut = partition({

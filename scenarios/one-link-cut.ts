@@ -1,6 +1,6 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -9,14 +9,14 @@ export const oneLinkCut: Scenario = {
   title: 'Each link between the servers is cut for a while, one at a time',
   question: 'Does the other link keep the cluster together, so that the service stays where it is?',
   needs: ['network-rules'],
-  unsuited: unsuitedWhere(({ networks }) =>
+  unsuited: skippedWhere(({ networks }) =>
     networks.heartbeat.length < 2
       ? 'the servers have only one network link; see cluster-link-cut'
       : undefined,
   ),
 
   async run(stage) {
-    const { networks, replication } = stage.anatomy();
+    const { networks, replication } = stage.faultTargets();
     const server = await stage.active();
     await stage.baseline(3000);
     for (const [n, network] of networks.heartbeat.entries()) {

@@ -1,6 +1,6 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutTargets } from './parts/skip-reasons.ts';
 import { serverResumes } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -9,10 +9,10 @@ export const oneWayCut: Scenario = {
   title: 'The standby cannot hear the active server, which still hears the standby',
   question: 'Does a one-way network failure make both servers active?',
   needs: ['network-rules'],
-  unsuited: withoutAnatomy,
+  unsuited: withoutTargets,
 
   async run(stage) {
-    const { networks } = stage.anatomy();
+    const { networks } = stage.faultTargets();
     const server = await stage.active();
     await stage.baseline(3000);
     const standby = stage.peerOf(server);

@@ -1,5 +1,5 @@
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { withoutFault } from './parts/usual-checks.ts';
 
@@ -8,10 +8,10 @@ export const plannedSwitchover: Scenario = {
   title: 'An operator moves the service to the other server and back',
   question: 'How long do clients wait during planned maintenance, each way?',
   needs: [],
-  unsuited: withoutAnatomy,
+  unsuited: withoutTargets,
 
   async run(stage) {
-    const { standby, takeover, forget } = stage.anatomy().moves;
+    const { standby, takeover, forget } = stage.faultTargets().moves;
     const first = await stage.active();
     await stage.baseline(3000);
     const second = stage.peerOf(first);
@@ -19,7 +19,7 @@ export const plannedSwitchover: Scenario = {
     await stage.window(
       { name: 'there', title: `${first} hands the service over`, from: first, cause: 'planned' },
       async () => {
-        await stage.order(standby(first));
+        await stage.runCommand(standby(first));
         await stage.serviceOn(second);
         await writersRecover(stage);
       },
@@ -27,12 +27,12 @@ export const plannedSwitchover: Scenario = {
     await stage.window(
       { name: 'back', title: `${first} takes the service back`, from: second, cause: 'planned' },
       async () => {
-        await stage.order(takeover(first, second));
+        await stage.runCommand(takeover(first, second));
         await stage.serviceOn(first);
         await writersRecover(stage);
       },
     );
-    if (forget !== undefined) await stage.order(forget(first));
+    if (forget !== undefined) await stage.runCommand(forget(first));
     await stage.redundant();
   },
 

@@ -1,6 +1,6 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -15,12 +15,12 @@ export const quorumDeviceLoss: Scenario = {
   question:
     'Does the service run on without the quorum device, and does the cluster recover from a loss of quorum?',
   needs: ['power'],
-  unsuited: unsuitedWhere(({ quorumDevice }) =>
+  unsuited: skippedWhere(({ quorumDevice }) =>
     quorumDevice === undefined ? 'this cluster has no quorum device' : undefined,
   ),
 
   async run(stage) {
-    const { quorumDevice = '', bootAlone } = stage.anatomy();
+    const { quorumDevice = '', bootAlone } = stage.faultTargets();
     const [devicesPlug, plug] = [powerOff(), powerOff()];
     const server = await stage.active();
     await stage.baseline(3000);
@@ -48,7 +48,7 @@ export const quorumDeviceLoss: Scenario = {
         // The vote alone would not do: without quorum the survivor stops DRBD, which then waits for its peer.
         await stage.heal(plug, server);
         await stage.heal(devicesPlug, quorumDevice);
-        await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + heldUpMs });
+        await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + heldUpMs });
         await stage.redundant();
         await stage.settled();
         await writersRecover(stage);

@@ -1,6 +1,6 @@
 import { stopService } from '../lab/faults/stop-service.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutAnatomy } from './parts/anatomy-needed.ts';
+import { withoutTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -10,10 +10,10 @@ export const rejoin: Scenario = {
   title: 'The standby leaves the cluster cleanly, then rejoins it',
   question: 'Do clients notice when the standby leaves and rejoins?',
   needs: [],
-  unsuited: withoutAnatomy,
+  unsuited: withoutTargets,
 
   async run(stage) {
-    const stopped = stopService(stage.anatomy().clusterService);
+    const stopped = stopService(stage.faultTargets().clusterService);
     const server = await stage.active();
     await stage.baseline(3000);
     const standby = stage.peerOf(server);

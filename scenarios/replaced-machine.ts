@@ -30,7 +30,7 @@ export const replacedMachine: Scenario = {
     await stage.window(
       { name: 'failover', title: `${victim} has no power`, from: victim, cause: 'node-lost' },
       async () => {
-        await stage.order({
+        await stage.runCommand({
           node: victim,
           title: `${victim} will boot as a new machine`,
           command: `printf %s ${shellQuote(forgetting)} > /etc/systemd/system/lab-replaced.service && systemctl enable --no-reload lab-replaced.service && sync -f /`,

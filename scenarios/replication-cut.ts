@@ -1,6 +1,6 @@
 import { portCut } from '../lab/faults/port-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutReplicas } from './parts/anatomy-needed.ts';
+import { withoutReplicas } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,7 +12,7 @@ export const replicationCut: Scenario = {
   unsuited: withoutReplicas,
 
   async run(stage) {
-    const cut = portCut(stage.anatomy().replication.tcpPort);
+    const cut = portCut(stage.faultTargets().replication.tcpPort);
     const server = await stage.active();
     await stage.baseline(3000);
     const standby = stage.peerOf(server);

@@ -1,6 +1,6 @@
 import { portCut } from '../lab/faults/port-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutReplicas } from './parts/anatomy-needed.ts';
+import { withoutReplicas } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -15,7 +15,7 @@ export const resyncUnderLoad: Scenario = {
   unsuited: withoutReplicas,
 
   async run(stage) {
-    const { tcpPort, mountPoint } = stage.anatomy().replication;
+    const { tcpPort, mountPoint } = stage.faultTargets().replication;
     const cut = portCut(tcpPort);
     const server = await stage.active();
     await stage.baseline(3000);
@@ -23,14 +23,14 @@ export const resyncUnderLoad: Scenario = {
     const file = `${mountPoint}/.lab-missed`;
 
     await loseReplica(stage, cut, standby, { name: 'cut', title: `${standby} is cut off from replication` });
-    await stage.order({
+    await stage.runCommand({
       node: server,
       title: `write ${missedMib} MiB that ${standby} misses`,
       command: `dd if=/dev/urandom of=${file} bs=1M count=${missedMib} conv=fsync 2>&1`,
     });
     await stage.caughtUp();
     await resyncReplica(stage, cut, standby, { name: 'resync', title: `${standby} receives what it missed` });
-    await stage.order({ node: server, title: 'remove the file', command: `rm -f ${file}` });
+    await stage.runCommand({ node: server, title: 'remove the file', command: `rm -f ${file}` });
     await stage.serviceOn(server);
   },
 

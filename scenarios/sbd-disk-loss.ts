@@ -1,6 +1,6 @@
 import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere } from './parts/anatomy-needed.ts';
+import { skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -9,12 +9,13 @@ export const sbdDiskLoss: Scenario = {
   title: 'The disks of SBD fail for four times the timeout of the watchdog',
   question: 'Do healthy servers keep running when they lose the disk of SBD?',
   needs: [],
-  unsuited: unsuitedWhere(({ sbd }) =>
+  unsuited: skippedWhere(({ sbd }) =>
     sbd?.disks === undefined ? 'this cluster has no SBD with a disk' : undefined,
   ),
 
   async run(stage) {
-    const { watchdogMs = 0, disks: { node, names } = { node: '', names: [] } } = stage.anatomy().sbd ?? {};
+    const { watchdogMs = 0, disks: { node, names } = { node: '', names: [] } } =
+      stage.faultTargets().sbd ?? {};
     const faults = names.map((name) => diskError(name));
     const server = await stage.active();
     await stage.baseline(3000);

@@ -1,6 +1,6 @@
 import { slowDisk } from '../lab/faults/slow-disk.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -16,7 +16,7 @@ export const slowDiskScenario: Scenario = {
   async run(stage) {
     const server = await stage.active();
     await whileBroken(stage, server, {
-      fault: slowDisk(stage.anatomy().replication.backingDisk, latencyMs),
+      fault: slowDisk(stage.faultTargets().replication.backingDisk, latencyMs),
       forMs,
       // One write needs several requests: data, journal, the metadata of DRBD, and flushes.
       window: {

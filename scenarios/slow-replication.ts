@@ -1,6 +1,6 @@
 import { delayed } from '../lab/faults/slow-link.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutReplicas } from './parts/anatomy-needed.ts';
+import { withoutReplicas } from './parts/skip-reasons.ts';
 import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -15,7 +15,7 @@ export const slowReplication: Scenario = {
 
   async run(stage) {
     const server = await stage.active();
-    const networks = [stage.anatomy().networks.replication];
+    const networks = [stage.faultTargets().networks.replication];
     await whileBroken(stage, server, {
       fault: delayed({ networks, peer: stage.peerOf(server) }, { delayMs }),
       forMs: 15_000,

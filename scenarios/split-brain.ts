@@ -10,7 +10,7 @@ import { serviceOnExpectedNode } from '../lab/checks/service-on-expected-node.ts
 import { twoActiveSeen } from '../lab/checks/two-active-seen.ts';
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { unsuitedWhere, withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { skippedWhere, withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 
 /** How long both servers stay active: enough for clients to write on both. */
@@ -22,7 +22,7 @@ export const splitBrain: Scenario = {
     'The servers lose contact with each other, but not with the clients; then an operator discards one side’s data',
   question: 'What does a split brain look like, and how many acknowledged writes does its recovery cost?',
   needs: ['network-rules'],
-  unsuited: unsuitedWhere(({ fences, networks }, cluster) =>
+  unsuited: skippedWhere(({ fences, networks }, cluster) =>
     fences
       ? 'fencing prevents a split brain: the lost server is powered off before the other one takes over'
       : networks.serialLine === true
@@ -31,7 +31,7 @@ export const splitBrain: Scenario = {
   ),
 
   async run(stage) {
-    const { networks, replication, revive } = stage.anatomy();
+    const { networks, replication, revive } = stage.faultTargets();
     const first = await stage.active();
     await stage.baseline(3000);
     const second = stage.peerOf(first);
@@ -60,15 +60,16 @@ export const splitBrain: Scenario = {
             command,
             prints: /cs:StandAlone/,
           },
-          { timeoutMs: stage.patience.redundancyMs },
+          { timeoutMs: stage.timeouts.redundancyMs },
         );
         for (const node of [first, second])
           await stage.see({ node, what: 'the state of the replica', command, prints: /cs:/ });
         const survivor = await stage.settled();
-        for (const each of replication.discard(stage.peerOf(survivor), survivor)) await stage.order(each);
+        for (const each of replication.discard(stage.peerOf(survivor), survivor))
+          await stage.runCommand(each);
         await stage.redundant();
         // The cluster service may have ended in the meantime.
-        for (const node of [first, second]) await stage.order(revive(node));
+        for (const node of [first, second]) await stage.runCommand(revive(node));
         await stage.serviceOn(await stage.settled());
         await writersRecover(stage);
       },

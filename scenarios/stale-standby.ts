@@ -2,7 +2,7 @@ import { portCut } from '../lab/faults/port-cut.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario, Stage } from '../lab/scenario.ts';
 import { NotRecoveredError } from '../lab/util/errors.ts';
-import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -23,7 +23,7 @@ export const staleStandby: Scenario = {
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
-    const { replication, bootAlone } = stage.anatomy();
+    const { replication, bootAlone } = stage.faultTargets();
     const [cut, plug] = [portCut(replication.tcpPort), powerOff()];
     const server = await stage.active();
     const standby = stage.peerOf(server);
@@ -48,7 +48,7 @@ export const staleStandby: Scenario = {
         await stage.heal(plug, server);
         await stage.heal(cut, standby);
         await restartAbandonedService(stage, server);
-        await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + outageMs });
+        await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + outageMs });
         await stage.caughtUp();
       },
     );
@@ -62,13 +62,13 @@ export const staleStandby: Scenario = {
 
 /** heartbeat does not try again after DRBD has refused an outdated replica. Without a failback, only an operator starts the service. */
 async function restartAbandonedService(stage: Stage, server: string): Promise<void> {
-  const { clusterService, moves } = stage.anatomy();
+  const { clusterService, moves } = stage.faultTargets();
   if (clusterService !== 'heartbeat' || stage.failsBack) return;
   try {
     await stage.clientsWrite({ timeoutMs: operatorWaitsMs });
   } catch (error) {
     if (!(error instanceof NotRecoveredError)) throw error;
-    await stage.order({
+    await stage.runCommand({
       ...moves.takeover(server, stage.peerOf(server)),
       title: 'heartbeat has given up, so an operator starts the service',
     });

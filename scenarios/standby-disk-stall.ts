@@ -1,6 +1,6 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutReplicatedWrites } from './parts/anatomy-needed.ts';
+import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { whileStandbyHangs } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,7 +12,7 @@ export const standbyDiskStall: Scenario = {
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
-    const stall = diskStall(stage.anatomy().replication.backingDisk);
+    const stall = diskStall(stage.faultTargets().replication.backingDisk);
     await whileStandbyHangs(stage, stall, 60_000, 'cannot write to its disk');
   },
 

@@ -8,6 +8,6 @@ export const scenario: Scenario = {
   question: 'How long do clients wait for a reply that never comes?',
   needs: ['power'],
   run: (stage) =>
-    crash(stage, (server) => stage.inject(diskStall(stage.anatomy().replication.backingDisk), server)),
+    crash(stage, (server) => stage.inject(diskStall(stage.faultTargets().replication.backingDisk), server)),
   checks: [stallWithinBudget],
 };

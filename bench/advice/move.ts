@@ -12,7 +12,7 @@ export const scenario: Scenario = {
     await stage.window(
       { name: 'there', title: `${server} hands the service over`, from: server, cause: 'planned' },
       async () => {
-        await stage.order(stage.anatomy().moves.standby(server));
+        await stage.runCommand(stage.faultTargets().moves.standby(server));
         await stage.serviceOn(stage.peerOf(server));
         await stage.clientsWrite();
       },

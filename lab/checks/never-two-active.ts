@@ -1,6 +1,6 @@
 import type { Check, Judgement } from '../check.ts';
 import { overlapsOf, overlapToleranceMs as toleranceMs, type Overlap } from '../results/overlaps.ts';
-import type { RunRecord, Tenure } from '../results/record.ts';
+import type { RunRecord, HoldingPeriod } from '../results/record.ts';
 
 /** For checks of your own. */
 export const overlapToleranceMs = toleranceMs;
@@ -20,10 +20,10 @@ const kinds = ['address', 'announcement', 'service', 'replica'] as const;
  */
 export const neverTwoActive: Check = {
   name: 'never-two-active',
-  judge({ tenures, events }: RunRecord): Judgement {
-    const overlaps = longestOfEach(overlapsOf(tenures));
+  judge({ tenures: periods, events }: RunRecord): Judgement {
+    const overlaps = longestOfEach(overlapsOf(periods));
     if (overlaps.length > 0) return { verdict: 'fail', message: overlaps.map(both).join('; ') };
-    if (tenures.length === 0)
+    if (periods.length === 0)
       return { verdict: 'unknown', message: 'it was not recorded which server was active' };
     const missed = events.find((event) => event.kind === 'sightings-missed');
     if (missed !== undefined)
@@ -31,14 +31,14 @@ export const neverTwoActive: Check = {
     const unwatched = events.find(
       (event) =>
         event.kind === 'monitor-ended' &&
-        tenures.some((tenure) => tenure.of === 'replica' && tenure.node === event.node),
+        periods.some((period) => period.of === 'replica' && period.node === event.node),
     );
     if (unwatched !== undefined)
       return {
         verdict: 'unknown',
         message: `${unwatched.node ?? ''} was not monitored after ${seconds(unwatched.atMs)}: ${unwatched.text}`,
       };
-    const held = kinds.flatMap((of) => holdersOf(of, tenures));
+    const held = kinds.flatMap((of) => holdersOf(of, periods));
     return { verdict: 'pass', message: `never two servers at a time: ${held.join('; ')}` };
   },
 };
@@ -62,8 +62,8 @@ function nameOf({ of, subject }: Pick<Overlap, 'of' | 'subject'>): string {
 }
 
 /** `the service address (nfs01, nfs02, nfs01)`, for each address or replica. */
-function holdersOf(of: Tenure['of'], tenures: readonly Tenure[]): string[] {
-  const held = tenures.filter((tenure) => tenure.of === of);
+function holdersOf(of: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): string[] {
+  const held = periods.filter((period) => period.of === of);
   if (held.length === 0) return [`${things[of].thing} (not recorded)`];
   return [...new Set(held.map(({ subject }) => nameOf({ of, subject })))].map((name) => {
     const nodes = held.filter(({ subject }) => nameOf({ of, subject }) === name).map(({ node }) => node);

@@ -22,14 +22,14 @@ export function partition(between: Between, bounds: FaultBounds = {}): Fault {
   };
   return rulesFault(
     { name: 'partition', title: titles[direction] },
-    ({ node }) => wishesFor(node, between, { kind: 'drop' }),
+    ({ node }) => rulesFor(node, between, { kind: 'drop' }),
     'dropped',
     bounds,
   );
 }
 
 /** Returns one rule for each network and direction. */
-export function wishesFor(
+export function rulesFor(
   node: string,
   { networks, peer, direction = 'both' }: Between,
   effect: RuleRequest['effect'],
@@ -47,3 +47,6 @@ export function wishesFor(
       ]),
   );
 }
+
+/** @deprecated Use `rulesFor`. */
+export const wishesFor = rulesFor;

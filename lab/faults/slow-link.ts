@@ -1,7 +1,7 @@
 import type { Fault } from '../fault.ts';
 import type { FaultBounds } from './parts/bounds.ts';
 import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
-import { wishesFor, type Between } from './partition.ts';
+import { rulesFor, type Between } from './partition.ts';
 
 /** Frames are delayed by delayMs plus or minus up to jitterMs, in each direction that is selected. */
 export function delayed(
@@ -47,7 +47,7 @@ function degraded(
   const peer = [between.peer ?? 'all other nodes'].flat().join(' and ');
   return rulesFault(
     { name, title: `${title} to ${peer}` },
-    ({ node }) => wishesFor(node, between, effect),
+    ({ node }) => rulesFor(node, between, effect),
     counted,
     bounds,
   );

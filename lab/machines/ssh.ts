@@ -120,7 +120,7 @@ async function handshake(
   client: ssh2.Client,
   endpoint: () => Promise<SshEndpoint>,
   isWanted: () => boolean,
-  patience = { readyTimeout: 20_000, keepaliveInterval: 10_000, keepaliveCountMax: 12 },
+  timeouts = { readyTimeout: 20_000, keepaliveInterval: 10_000, keepaliveCountMax: 12 },
 ): Promise<void> {
   const { host, port, user, privateKey, hostKey, algorithms } = await endpoint();
   try {
@@ -143,7 +143,7 @@ async function handshake(
         port,
         username: user,
         privateKey,
-        ...patience,
+        ...timeouts,
         hostVerifier: (key: Buffer) => acceptsHostKey(hostKey, key),
         algorithms: (algorithms ?? fastAlgorithms) as Algorithms,
       });

@@ -8,7 +8,7 @@ import type { Line, Option, Place, Source, UnreadableError } from './source.ts';
 import type { Keepalived } from './formats/keepalived.ts';
 
 /** A user's cluster, as far as the files describe it. Every value knows its file and line. */
-export interface Cluster {
+export interface OwnCluster {
   /** One for each server that has files of its own. */
   configurations: [Configuration, ...Configuration[]];
   /** In the sources, made-up values stand for them. */

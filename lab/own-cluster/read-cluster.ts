@@ -1,5 +1,5 @@
 import { bestFirst, byServer, hasOddName, isScript, stepsAmong } from './choose-sources.ts';
-import type { Cluster, Configuration } from './cluster.ts';
+import type { OwnCluster, Configuration } from './cluster.ts';
 import { olderNames } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
 import { readCorosync } from './formats/corosync.ts';
@@ -22,7 +22,7 @@ import { readSbd } from './formats/sbd.ts';
 const changesCluster =
   /(?<![\w-])(?:pcs +(?:-\S+ +(?:\S+ +)?)*(?:"?\$|(?:resource|stonith|constraint|property|cluster|node|quorum|tag) )|crm (?:-\S+ )*(?:configure|resource|node)|cibadmin .*-(?:[CMRDP]|-create|-modify|-replace|-delete)|crm_(?:attribute|resource) )/;
 
-type Report = Pick<Cluster, 'unread' | 'skipped' | 'unchecked'>;
+type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
 
 /**
  * Reads all that can be read. The rest is in `unread`.
@@ -31,7 +31,7 @@ type Report = Pick<Cluster, 'unread' | 'skipped' | 'unchecked'>;
 export async function readCluster(
   { sources: given, others, unchecked, unread }: Collected,
   tools: Tools,
-): Promise<Cluster> {
+): Promise<OwnCluster> {
   const plain = given.map((source) =>
     source.kind === 'crmsh' ? plainCrmsh(source) : { source, foreign: [] },
   );

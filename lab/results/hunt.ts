@@ -3,7 +3,7 @@ import { Servers, causeIds, withCauseId, withServers } from './hunt-ids.ts';
 import { Step, roles } from './hunt-steps.ts';
 
 /** The worst comes first. */
-export const harms = [
+export const violationKinds = [
   'lost-writes',
   'two-active',
   'replicas-differ',
@@ -15,8 +15,8 @@ export const harms = [
   'needs-operator',
 ] as const;
 
-const StoredHarm = z.object({
-  kind: z.enum(harms),
+const StoredViolation = z.object({
+  kind: z.enum(violationKinds),
   /** The first thing that went wrong, in words. */
   cause: z.string(),
   /** Absent if the cause is not known. The words then name the actions. */
@@ -24,8 +24,8 @@ const StoredHarm = z.object({
   /** What the check says. */
   message: z.string(),
 });
-const Harm = StoredHarm.transform(withCauseId);
-export type Harm = z.infer<typeof Harm>;
+const Violation = StoredViolation.transform(withCauseId);
+export type Violation = z.infer<typeof Violation>;
 
 /** A moment after the last step of a try, at which another step could follow. */
 const StoredMoment = z.object({
@@ -49,7 +49,7 @@ export const Outcome = z.object({
   digest: z.string(),
   /** The version of its record. Digests of different versions cannot be compared. Absent in older hunts. */
   recordSchema: z.number().optional(),
-  harm: Harm.optional(),
+  harm: Violation.optional(),
   /** Why the run says nothing about the cluster. */
   doubt: z.string().optional(),
   /** What clients suffered in a try in which, for a time, no server could serve. It is no finding. */
@@ -68,8 +68,8 @@ const Try = z
   .transform(withServers);
 export type Try = z.infer<typeof Try>;
 
-const Finding = z.object({
-  harm: Harm,
+const HuntFinding = z.object({
+  harm: Violation,
   steps: z.array(Step),
   /** How many tries of the search had it. */
   seen: z.number(),
@@ -81,9 +81,11 @@ const Finding = z.object({
   /** A further run of these steps. Absent if the hunt was interrupted before. */
   replay: z.object({ run: z.string(), isIdentical: z.boolean() }).optional(),
   /** The same steps with the settings that should prevent it. `harm` is null if they do. */
-  remedy: z.object({ setting: z.string(), harm: Harm.nullable(), doubt: z.string().optional() }).optional(),
+  remedy: z
+    .object({ setting: z.string(), harm: Violation.nullable(), doubt: z.string().optional() })
+    .optional(),
 });
-export type Finding = z.infer<typeof Finding>;
+export type HuntFinding = z.infer<typeof HuntFinding>;
 
 /** hunt.json. */
 export const Hunt = z.object({
@@ -110,13 +112,13 @@ export const Hunt = z.object({
   seconds: z.number(),
   isComplete: z.boolean(),
   tries: z.array(Try),
-  findings: z.array(Finding),
+  findings: z.array(HuntFinding),
   /** Every finished run, by a hash of its steps. A hunt that resumes does not repeat them. */
   runs: z.record(z.string(), Outcome),
 });
 export type Hunt = z.infer<typeof Hunt>;
 
-export const causeKey = ({ kind, cause, causeId }: Harm): string => `${kind}: ${causeId ?? cause}`;
+export const causeKey = ({ kind, cause, causeId }: Violation): string => `${kind}: ${causeId ?? cause}`;
 
 /** The scenario of every try has this name, whatever its steps are. */
 export const tryName = 'try';

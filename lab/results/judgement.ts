@@ -24,7 +24,7 @@ export const Rules = z.strictObject({
 export type Rules = z.infer<typeof Rules>;
 
 /** One thing that is worse (or better) in a cell than before. */
-export const Finding = z.strictObject({
+export const NightFinding = z.strictObject({
   kind: z.enum([
     'lost-write',
     'lost-lock',
@@ -44,12 +44,12 @@ export const Finding = z.strictObject({
   /** The runs that show it. */
   runs: z.array(z.string()),
 });
-export type Finding = z.infer<typeof Finding>;
+export type NightFinding = z.infer<typeof NightFinding>;
 
 export const CellJudgement = z.strictObject({
   cell: z.string(),
   verdict: z.enum(['regressed', 'improved', 'unchanged', 'first-night', 'not-run', 'unknown']),
-  findings: z.array(Finding),
+  findings: z.array(NightFinding),
   /** Stalls in seconds, tonight and in the accepted history (oldest first). */
   now: z.array(z.number()),
   before: z.array(z.number()),

@@ -1,4 +1,4 @@
-import { holderOf, type Tenure } from './record.ts';
+import { holderOf, type HoldingPeriod } from './record.ts';
 
 /** In real time, shorter overlaps prove nothing: a busy host delays frames, and the programs that stamp the events. */
 export const overlapToleranceMs = 250;
@@ -7,7 +7,7 @@ const stampDelayMs = 10;
 
 /** A time in which two servers held the same thing. */
 export interface Overlap {
-  of: Tenure['of'];
+  of: HoldingPeriod['of'];
   /** Which one, where there are several. */
   subject: string | undefined;
   /** The one that held it first comes first. */
@@ -16,8 +16,8 @@ export interface Overlap {
   toMs: number;
 }
 
-export function overlapsOf(tenures: readonly Tenure[]): Overlap[] {
-  const inOrder = [...tenures].sort((a, b) => a.fromMs - b.fromMs);
+export function overlapsOf(periods: readonly HoldingPeriod[]): Overlap[] {
+  const inOrder = [...periods].sort((a, b) => a.fromMs - b.fromMs);
   return inOrder.flatMap((a, i) =>
     inOrder.slice(i + 1).flatMap((b) => {
       const toMs = Math.min(a.toMs, b.toMs);
@@ -29,8 +29,11 @@ export function overlapsOf(tenures: readonly Tenure[]): Overlap[] {
   );
 }
 
-/** An overlap lasts from the beginning of one tenure to the end of the same or another one. */
-function toleranceMs({ uncertaintyMs: begins }: Tenure, { uncertaintyMs: ends }: Tenure): number {
+/** An overlap lasts from the beginning of one holding period to the end of the same or another one. */
+function toleranceMs(
+  { uncertaintyMs: begins }: HoldingPeriod,
+  { uncertaintyMs: ends }: HoldingPeriod,
+): number {
   if (begins === undefined || ends === undefined) return overlapToleranceMs;
   return Math.min(overlapToleranceMs, begins.from + ends.to + stampDelayMs);
 }

@@ -20,12 +20,12 @@ const hiddenByCache = 31;
  *
  * 1 to 2: `blow`, `load` and the `prediction` of each window are new; `shorten` of phases and `phases` of budget terms are
  * optional.
- * 2 to 3: `locks` is new; `mac` of events and tenures is optional, and tenures have two more senses.
+ * 2 to 3: `locks` is new; `mac` of events and `tenures` is optional, and `tenures` have two more senses.
  * 3 to 4: `load.others` is new.
  * 4 to 5: `cutOff` of what was read back is optional.
  * 5 to 6: `lab` is new.
  * 6 to 7: `twin` is optional.
- * 7 to 8: `unseenLoss` marks the earlier NFS writer; `missing`, `problem` and `uncertaintyMs` of tenures are optional.
+ * 7 to 8: `unseenLoss` marks the earlier NFS writer; `missing`, `problem` and `uncertaintyMs` of `tenures` are optional.
  * 8 to 9: `service` of clients, `budget` of stalls and `twin.sharedDisk` are optional.
  * 9 to 10: `logs` and `twin.findings` are optional; events get their further fields in older-details.ts.
  * 10 to 11: `twin.statements` and `value` of events are optional.

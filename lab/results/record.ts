@@ -195,7 +195,7 @@ export const FaultResult = z.strictObject({
 export type FaultResult = z.infer<typeof FaultResult>;
 
 /** A period in which a node held the service. */
-export const Tenure = z.strictObject({
+export const HoldingPeriod = z.strictObject({
   /**
    * How that was seen. `address`: the node had the service address, or in older records sent frames with it. `announcement`:
    * it announced the address by ARP. `service`: it sent data from the port of the service. `replica`: it was primary in DRBD.
@@ -211,9 +211,9 @@ export const Tenure = z.strictObject({
   /** How well both times are known; only in virtual time. */
   uncertaintyMs: z.strictObject({ from: z.number().nonnegative(), to: z.number().nonnegative() }).optional(),
 });
-export type Tenure = z.infer<typeof Tenure>;
+export type HoldingPeriod = z.infer<typeof HoldingPeriod>;
 
-/** Whom a tenure belongs to: a node, or one MAC address of it. */
+/** Whom a holding period belongs to: a node, or one MAC address of it. */
 export function holderOf({ node, mac }: { node: string; mac?: string | undefined }): string {
   return mac === undefined ? node : `${node} (${mac})`;
 }
@@ -243,7 +243,7 @@ export const FinalState = z.strictObject({
 export type FinalState = z.infer<typeof FinalState>;
 
 /** The random wait before the first fault, which makes repeated runs hit different moments of the heartbeat interval. */
-export const Blow = z.strictObject({
+export const FaultDelay = z.strictObject({
   /** Determines the wait, together with the scenario and `run`. */
   seed: z.int().nonnegative(),
   /** The number of this run, from 1. */
@@ -254,7 +254,7 @@ export const Blow = z.strictObject({
   /** From 0 to the interval. */
   waitMs: z.number().nonnegative(),
 });
-export type Blow = z.infer<typeof Blow>;
+export type FaultDelay = z.infer<typeof FaultDelay>;
 
 /** Signs of a busy host. Shares of CPU time are between 0 and 1. */
 export const Load = z.strictObject({
@@ -345,7 +345,7 @@ export const RunRecord = z.strictObject({
   /** All settings of the stack. Without `system`, the guest system is Debian 12. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   /** null without a random wait. */
-  blow: Blow.nullable(),
+  blow: FaultDelay.nullable(),
   /** The longest stall after the first fault. */
   stallSeconds: z.number().nonnegative().nullable(),
   clients: z.array(ClientResult),
@@ -359,7 +359,7 @@ export const RunRecord = z.strictObject({
   phases: z.array(Phase),
   /** In order of time. */
   windows: z.array(Window),
-  tenures: z.array(Tenure),
+  tenures: z.array(HoldingPeriod),
   final: FinalState.nullable(),
   checks: z.array(CheckResult),
   events: z.array(TimelineEvent),

@@ -11,7 +11,7 @@ import { recordSchema, type ClientResult, type RunRecord, type Window } from '..
 import { scenarioFiles, type Scenario } from '../scenario.ts';
 import type { ReadBackResult } from '../stack.ts';
 import { failingStretches, longestStall } from '../results/stall.ts';
-import { tenuresOf, withUncertainty } from './analysis/service-holders.ts';
+import { holdingPeriodsOf, withUncertainty } from './analysis/service-holders.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import { timeoOf } from '../results/tuning.ts';
 import { idTime } from '../util/id-time.ts';
@@ -51,7 +51,7 @@ export interface RunMaterial {
 export function buildRecord(material: RunMaterial): RunRecord {
   const { spec, scenario, lab, journal, data, stage } = material;
   const durationMs = round(journal.nowMs());
-  const seen = [...journal.events, ...probeEvents(data), ...lockEvents(material.locks)].sort(
+  const seen = [...journal.events, ...writerEvents(data), ...lockEvents(material.locks)].sort(
     (a, b) => a.atMs - b.atMs,
   );
   const empty = { ...emptyRecord(spec, scenario, material.broken), accelerator: lab.accelerator };
@@ -96,8 +96,8 @@ export function buildRecord(material: RunMaterial): RunRecord {
     faults: stage.faults,
     phases: first?.phases ?? [],
     windows,
-    tenures: tenuresOf(events, durationMs).map((tenure) =>
-      lab.accelerator === 'virtual' ? withUncertainty(tenure, events) : tenure,
+    tenures: holdingPeriodsOf(events, durationMs).map((period) =>
+      lab.accelerator === 'virtual' ? withUncertainty(period, events) : period,
     ),
     final: material.final,
     events,
@@ -251,7 +251,7 @@ function restartsOf(
 }
 
 /** Returns an event for each series of failed writes. */
-function probeEvents(data: readonly WriterData[]): TimelineEvent[] {
+function writerEvents(data: readonly WriterData[]): TimelineEvent[] {
   return data.flatMap((writer) =>
     failingStretches(writer.samples).map((stretch) => ({
       atMs: round(stretch.startMs),

@@ -1,5 +1,5 @@
 import { drawn } from '../util/seeded-random.ts';
-import type { Blow } from '../results/record.ts';
+import type { FaultDelay } from '../results/record.ts';
 import type { Stage } from '../scenario.ts';
 import { pause } from '../util/wait.ts';
 import type { Journal } from './journal.ts';
@@ -18,7 +18,7 @@ export interface Repeat {
  * without a delay every run would inject its fault at the same point between two heartbeats. The delay of a run does not depend on
  * the number of runs.
  */
-export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, repeat: Repeat): Blow {
+export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, repeat: Repeat): FaultDelay {
   const heartbeatIntervalMs = stack.heartbeatIntervalMs(settings);
   const share = drawn(repeat.seed, scenario, String(repeat.run));
   return { ...repeat, heartbeatIntervalMs, waitMs: Math.floor(share * heartbeatIntervalMs) };
@@ -27,7 +27,7 @@ export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, r
 /** Returns a stage that waits before its first window or its first fault, whichever comes first. */
 export function delayFirstFault(
   stage: Stage,
-  { waitMs }: Blow,
+  { waitMs }: FaultDelay,
   journal: Journal,
   signal: AbortSignal,
 ): Stage {

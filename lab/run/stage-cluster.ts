@@ -18,7 +18,15 @@ import type { StageLog } from './stage-log.ts';
 /** The part of a stage that queries and controls the cluster. */
 export type StageCluster = Pick<
   Stage,
-  'anatomy' | 'nicsOf' | 'active' | 'serviceOn' | 'settled' | 'bothActive' | 'redundant' | 'order' | 'see'
+  | 'faultTargets'
+  | 'nicsOf'
+  | 'active'
+  | 'serviceOn'
+  | 'settled'
+  | 'bothActive'
+  | 'redundant'
+  | 'runCommand'
+  | 'see'
 >;
 
 export interface StageClusterParts {
@@ -34,7 +42,7 @@ export interface StageClusterParts {
 
 /** A node that is about to lose the service may be the only active one for a moment. */
 const settledForMs = 10_000;
-const orderTimeoutMs = 120_000;
+const commandTimeoutMs = 120_000;
 const lookTimeoutMs = 20_000;
 
 export function stageCluster(parts: StageClusterParts): StageCluster {
@@ -65,15 +73,15 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     );
   };
 
-  const order: Stage['order'] = async ({
+  const runCommand: Stage['runCommand'] = async ({
     node,
     title,
     command,
-    timeoutMs = orderTimeoutMs,
+    timeoutMs = commandTimeoutMs,
     before,
     mayFail = false,
   }) => {
-    if (before !== undefined) await order(before);
+    if (before !== undefined) await runCommand(before);
     await log.step(`${title}: ${command}`, async () => {
       await lab.machine(node).exec(command, { timeoutMs, signal, allowFailure: mayFail });
       log.note(`${title}: ${command}`, 'order', node, undefined, { title, command });
@@ -81,7 +89,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   };
 
   return {
-    anatomy: () => faultTargetsOf(stack, edition, settings),
+    faultTargets: () => faultTargetsOf(stack, edition, settings),
     nicsOf: (node, network) => {
       const found = lab.topology.nodes.find((each) => each.name === node);
       const nics = (found?.nics ?? []).filter((nic) => nic.network === network);
@@ -155,7 +163,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       );
       if (!end.ok) throw new NotRecoveredError(`the replicas refuse to reconnect: ${end.found}`);
     },
-    order,
+    runCommand,
     see: async ({ node, what, command, prints }, { timeoutMs = takeoverMs } = {}) => {
       const nodes = typeof node === 'string' ? [node] : node;
       const look = async (each: string): Promise<{ each: string; text: string }> => {

@@ -1,6 +1,6 @@
 import type { RunningWriter } from '../probe.ts';
 import type { Stage } from '../scenario.ts';
-import type { Patience } from '../stack.ts';
+import type { Timeouts } from '../stack.ts';
 import { isPrimary, serversInWords, serversThat } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
@@ -20,7 +20,7 @@ const slowestClientMs = 120_000 + 90_000;
 
 export function stageWriters(
   writers: readonly RunningWriter[],
-  { takeoverMs }: Patience,
+  { takeoverMs }: Timeouts,
   intervalMs: number,
   log: StageLog,
   { watch, signal, isAlone, tell }: Waiting,

@@ -49,7 +49,7 @@ export interface StageParts extends FaultParts {
 export function openStage(parts: StageParts): OpenStage {
   const { spec, lab, journal, writers, applications, progress, signal } = parts;
   const { stack, settings } = spec;
-  const patience = stack.patience(settings);
+  const timeouts = stack.patience(settings);
   const log = stageLog(journal, progress, signal);
   const servers = serversOf(lab.topology).map(({ name }) => name);
   const waiting: Waiting = {
@@ -61,7 +61,7 @@ export function openStage(parts: StageParts): OpenStage {
     isAlone: () => log.running() <= 1,
   };
   const { watch } = waiting;
-  const { until, forget } = stageUntil(journal, waiting, log, patience.failbackMs);
+  const { until, forget } = stageUntil(journal, waiting, log, timeouts.failbackMs);
   const acting =
     <A extends unknown[], R>(act: (...args: A) => R) =>
     (...args: A): R => {
@@ -85,7 +85,7 @@ export function openStage(parts: StageParts): OpenStage {
     faults: results,
     expectedActive: stack.preferredActive(spec.edition),
   };
-  const ofWriters = stageWriters(writers, patience, stack.workload(settings).intervalMs, log, waiting);
+  const ofWriters = stageWriters(writers, timeouts, stack.workload(settings).intervalMs, log, waiting);
   const ofCluster = stageCluster({
     spec,
     lab,
@@ -149,14 +149,14 @@ export function openStage(parts: StageParts): OpenStage {
     ...ofCluster,
     settings,
     topology: lab.topology,
-    patience,
+    timeouts,
     failsBack: stack.failsBack(settings),
     detectionMs: stack.detectionMs(settings),
     servers,
     peerOf,
     inject: underLoad(acting(inject), true),
     heal: acting(heal),
-    order: underLoad(acting(ofCluster.order), false),
+    runCommand: underLoad(acting(ofCluster.runCommand), false),
     writerReturns: async (client) => {
       await ofWriters.writerReturns(client);
       for (const each of applications?.writers ?? []) if (each.client === client) await each.restart();
@@ -166,15 +166,18 @@ export function openStage(parts: StageParts): OpenStage {
     rest: () =>
       log.step(
         'wait for the cluster to come to rest',
-        () => untilRest(waiting, patience.takeoverMs, noteEnded).then(parts.noteCrashes),
+        () => untilRest(waiting, timeouts.takeoverMs, noteEnded).then(parts.noteCrashes),
         'rest',
       ),
     window,
+    patience: timeouts,
+    anatomy: ofCluster.faultTargets,
+    order: (command) => stage.runCommand(command),
   };
   const finishMove = (): Promise<boolean> =>
     log.step('wait until the service has stopped moving', async () => {
-      if (await untilRest(waiting, patience.failbackMs, noteEnded)) return true;
-      const seconds = Math.round(patience.failbackMs / 1000);
+      if (await untilRest(waiting, timeouts.failbackMs, noteEnded)) return true;
+      const seconds = Math.round(timeouts.failbackMs / 1000);
       log.note(
         `the cluster was still changing ${seconds} s after the scenario, so its final state was not judged`,
         'never-at-rest',

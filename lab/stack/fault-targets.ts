@@ -2,8 +2,8 @@ import type { Edition } from './plans/plan.ts';
 import type { Settings, Stack } from '../stack.ts';
 import { UsageError } from '../util/errors.ts';
 
-/** What faults and operators take hold of in a cluster: names and commands, as data of its stack. */
-export interface Anatomy {
+/** The networks, daemons and disks of a cluster that faults can act on, and the commands of its operator. */
+export interface FaultTargets {
   networks: {
     /** Networks of the topology by what runs over them; one may do everything. */
     service: string;
@@ -17,9 +17,9 @@ export interface Anatomy {
   /** Service whose orderly stop takes a server out of the cluster. */
   clusterService: string;
   /** Has that service run on a node that has dropped out of the cluster; does nothing where it runs. */
-  revive: (node: string) => Order;
+  revive: (node: string) => OperatorCommand;
   /** Lets the manager try again what has failed on a node; absent if it remembers no failures. */
-  clearFailures?: (node: string) => Order;
+  clearFailures?: (node: string) => OperatorCommand;
   /** Processes whose death is worth a run. The first one sends the heartbeats. */
   daemons: readonly Daemon[];
   /** A lost server is switched off and on before its resources are taken. */
@@ -52,20 +52,20 @@ export interface Anatomy {
     /** The devices of further services, by mount point. */
     otherDisks?: Readonly<Record<string, string>>;
     /** After an I/O error made a server drop its disk: takes it back. */
-    reattach: (node: string) => Order;
+    reattach: (node: string) => OperatorCommand;
     /** The documented way out of a split brain: what the victim alone has is thrown away. */
-    discard: (victim: string, survivor: string) => Order[];
+    discard: (victim: string, survivor: string) => OperatorCommand[];
   };
   moves: {
     /** The node that holds the service gives it away. */
-    standby: (from: string) => Order;
+    standby: (from: string) => OperatorCommand;
     /** The node that lacks the service asks for it. */
-    takeover: (to: string, from: string) => Order;
-    /** Takes back what such an order leaves in force; absent where it leaves nothing. */
-    forget?: (node: string) => Order;
+    takeover: (to: string, from: string) => OperatorCommand;
+    /** Takes back what such a command leaves in force; absent where it leaves nothing. */
+    forget?: (node: string) => OperatorCommand;
   };
   /** What an operator of a client types after its boot, until it has the service again; absent where nothing is needed. */
-  clientReturns?: (client: string) => Order;
+  clientReturns?: (client: string) => OperatorCommand;
 }
 
 export interface FenceLevel {
@@ -85,7 +85,7 @@ export interface Daemon {
 }
 
 /** What an operator types on a node. */
-export interface Order {
+export interface OperatorCommand {
   node: string;
   /** In words, as "nfs01 goes standby". */
   title: string;
@@ -93,19 +93,19 @@ export interface Order {
   timeoutMs?: number;
   /** A status other than 0 is no error. */
   mayFail?: boolean | undefined;
-  /** An order that runs first, on another node. */
-  before?: Order;
+  /** A command that runs first, on another node. */
+  before?: OperatorCommand;
 }
 
-export function hasReplicas({ sharedDisk, replication }: Anatomy): boolean {
+export function hasReplicas({ sharedDisk, replication }: FaultTargets): boolean {
   return sharedDisk === undefined && replication.backingDisk !== '';
 }
 
 /** Returns what faults can act on in a cluster. @throws UsageError if its stack does not define that */
-export function faultTargetsOf(stack: Stack, edition: Edition, settings: Settings): Anatomy {
-  const anatomy = stack.anatomy(edition, settings);
-  if (anatomy === undefined) throw new UsageError(withoutFaultTargets(stack, edition), '--edition current');
-  return anatomy;
+export function faultTargetsOf(stack: Stack, edition: Edition, settings: Settings): FaultTargets {
+  const targets = stack.anatomy(edition, settings);
+  if (targets === undefined) throw new UsageError(withoutFaultTargets(stack, edition), '--edition current');
+  return targets;
 }
 
 export function withoutFaultTargets({ name }: Stack, edition: Edition): string {

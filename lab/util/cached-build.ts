@@ -13,7 +13,7 @@ export interface CachedBuild<T> {
   /** Name of the folder that the finished build gets; an older one of this name is replaced. */
   target: string;
   /** `building` becomes `building-<id>-<random>`, the folder in which it is built. */
-  verb: 'building' | 'booting' | 'packing';
+  activity: 'building' | 'booting' | 'packing';
   /** What is built, as `the Debian 12 image`; shown to those who wait for it. */
   what: string;
   /** Title of the step; shown only when something has to be built. */
@@ -32,15 +32,15 @@ export async function cachedBuild<T>(
   progress: Progress,
   signal: AbortSignal,
 ): Promise<T> {
-  const { folder, id, target, verb, what, title, waitMs } = wanted;
+  const { folder, id, target, activity, what, title, waitMs } = wanted;
   const held = await wanted.find();
   if (held !== undefined) return held;
   return await progress.step(title, async (inner) => {
-    const lock = await holdLock(join(folder, `${id}.lock`), `${verb} ${what}`, { waitMs, signal });
+    const lock = await holdLock(join(folder, `${id}.lock`), `${activity} ${what}`, { waitMs, signal });
     try {
       const builtMeanwhile = await wanted.find();
       if (builtMeanwhile !== undefined) return builtMeanwhile;
-      const prefix = `${verb}-${id}-`;
+      const prefix = `${activity}-${id}-`;
       for (const entry of await readdir(folder))
         if (entry.startsWith(prefix)) await rm(join(folder, entry), { recursive: true, force: true });
       const work = await mkdtemp(join(folder, prefix));

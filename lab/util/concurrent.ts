@@ -41,12 +41,12 @@ export async function unlessBroken<T>(
     return await Promise.race([working, broken]);
   } catch (error) {
     over.abort();
-    const patience = new AbortController();
+    const timeouts = new AbortController();
     await Promise.race([
       working.catch(() => undefined),
-      sleep(settleMs, undefined, { signal: patience.signal }).catch(() => undefined),
+      sleep(settleMs, undefined, { signal: timeouts.signal }).catch(() => undefined),
     ]);
-    patience.abort();
+    timeouts.abort();
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import {
-  probeIntervalSetting,
+  writeIntervalSetting,
   protocolSetting,
   recommendedSetting,
   resyncRateSetting,
@@ -34,8 +34,8 @@ export const settings: readonly Setting[] = [
   },
   httpTimeoutSetting,
   {
-    ...probeIntervalSetting,
-    description: `${probeIntervalSetting.description} Without hardware virtualisation, a server handles about 20 synced uploads per second.`,
+    ...writeIntervalSetting,
+    description: `${writeIntervalSetting.description} Without hardware virtualisation, a server handles about 20 synced uploads per second.`,
     defaults: { period: 100, current: 200 },
   },
   systemSetting,

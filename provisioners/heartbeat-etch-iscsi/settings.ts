@@ -2,7 +2,7 @@ import type { Setting, Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import {
   contradiction,
-  probeIntervalSetting,
+  writeIntervalSetting,
   protocolSetting,
   recommendedSetting,
   resyncRateSetting,
@@ -78,7 +78,7 @@ export const settings: readonly Setting[] = [
     defaults: both('READ-COMMITTED'),
     schema: oneOf('READ-COMMITTED', 'READ-UNCOMMITTED', 'REPEATABLE-READ', 'SERIALIZABLE'),
   },
-  probeIntervalSetting,
+  writeIntervalSetting,
   systemSetting,
   addedMediaSetting,
   ...safeguardSettings,

@@ -2,7 +2,7 @@ import type { Advice } from '../../lab/results/record.ts';
 import type { Budget, Settings, Takeover } from '../../lab/stack.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
-import type { HealthCheck, Service } from '../model/cluster-model.ts';
+import type { HealthCheck, ServiceModel } from '../model/cluster-model.ts';
 import { mountPart, partShownBy } from '../model/parts.ts';
 import { belowRoot, onReplica, storedOn, whileFrozen } from '../model/replicas.ts';
 import { serverNames } from '../model/server-state.ts';
@@ -30,7 +30,7 @@ const unforced: Advice = {
 };
 
 /** A virtual machine with a web server, whose disk is a file on the replicated file system. */
-export function vmService(settings: Settings): Service {
+export function vmService(settings: Settings): ServiceModel {
   return {
     ...commonService,
     title: vm,

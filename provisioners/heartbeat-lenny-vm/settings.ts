@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
 import {
-  probeIntervalSetting,
+  writeIntervalSetting,
   protocolSetting,
   recommendedSetting,
   resyncRateSetting,
@@ -60,8 +60,8 @@ export const settings: readonly Setting[] = [
   },
   httpTimeoutSetting,
   {
-    ...probeIntervalSetting,
-    description: `${probeIntervalSetting.description} The virtual machine runs inside another one and cannot handle much more.`,
+    ...writeIntervalSetting,
+    description: `${writeIntervalSetting.description} The virtual machine runs inside another one and cannot handle much more.`,
     defaults: both(250),
   },
   systemSetting,

@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import {
-  probeIntervalSetting,
+  writeIntervalSetting,
   protocolSetting,
   recommendedSetting,
   resyncRateSetting,
@@ -49,9 +49,9 @@ export const settings: readonly Setting[] = [
   },
   ...nfsTimeSettings('; the period edition cannot change it'),
   {
-    ...probeIntervalSetting,
+    ...writeIntervalSetting,
     description:
-      `${probeIntervalSetting.description} 0 means 200 ms with NFSv3 and 250 ms with NFSv4, which a client without hardware ` +
+      `${writeIntervalSetting.description} 0 means 200 ms with NFSv3 and 250 ms with NFSv4, which a client without hardware ` +
       'virtualisation can keep up with.',
     defaults: both(0),
     schema: zeroOrMillisecondsBetween(10, 60_000),
@@ -70,7 +70,7 @@ export const recommended: Settings = {
 const defaultIntervalMs = { version3: 200, version4: 250 };
 
 /** Returns the time between two writes of a client. */
-export function probeIntervalMs(values: Settings): number {
+export function writeIntervalMs(values: Settings): number {
   const given = numberSetting(values, 'probe.intervalMs');
   if (given > 0) return given;
   return defaultIntervalMs[textSetting(values, 'nfs.version') === '3' ? 'version3' : 'version4'];

@@ -12,7 +12,7 @@ import type {
   Waits,
   Workload,
 } from '../../lab/stack.ts';
-import type { Anatomy, Daemon } from '../../lab/stack/fault-targets.ts';
+import type { FaultTargets, Daemon } from '../../lab/stack/fault-targets.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
 
 /** What a cluster consists of, with given settings. `stackOf` derives everything that a run needs from it. */
@@ -23,7 +23,7 @@ export interface ClusterModel {
   /** Instead of volumes. */
   sharedDisk?: SharedDisk | undefined;
   /** Scenarios aim at the first one. */
-  services: readonly [Service, ...Service[]];
+  services: readonly [ServiceModel, ...ServiceModel[]];
   /** Conditions of machines and programs that belong to no service. */
   health?: HealthCheck;
   monitors?: readonly Monitor[];
@@ -43,9 +43,9 @@ export interface Manager {
   files: readonly string[];
   /** Whether a server sees the others, and what else the manager reports there. */
   status(server: string, others: readonly string[]): Reading<Health>;
-  networks: Pick<Anatomy['networks'], 'heartbeat' | 'serialLine' | 'quorum'>;
+  networks: Pick<FaultTargets['networks'], 'heartbeat' | 'serialLine' | 'quorum'>;
   targets: Pick<
-    Anatomy,
+    FaultTargets,
     | 'clusterService'
     | 'revive'
     | 'clearFailures'
@@ -110,7 +110,7 @@ export interface SharedDisk {
 }
 
 /** What moves between servers as a whole. */
-export interface Service {
+export interface ServiceModel {
   /** For messages, e.g. NFS. */
   title: string;
   addresses: readonly [string, ...string[]];

@@ -1,14 +1,14 @@
-import type { Anatomy, Order } from '../../lab/stack/fault-targets.ts';
+import type { FaultTargets, OperatorCommand } from '../../lab/stack/fault-targets.ts';
 import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
 import { iscsiPort } from '../parts/iscsi/iscsi-initiator.ts';
 import type { ClusterModel } from './cluster-model.ts';
 
-export function order(node: string, title: string, command: string): Order {
+export function commandOn(node: string, title: string, command: string): OperatorCommand {
   return { node, title, command };
 }
 
 /** Returns what faults and operators act on. */
-export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterModel): Anatomy {
+export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterModel): FaultTargets {
   const [volume] = volumes;
   const { resource = '', drbdPort = iscsiPort, dataDisk = sharedDisk?.dataDisk ?? '' } = volume ?? {};
   const silenceMs = volume === undefined ? 0 : (volume.silenceMs ?? drbdSilenceMs);
@@ -33,15 +33,15 @@ export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterMod
       ...(others.length > 0 && { otherDisks: Object.fromEntries(others) }),
       stateCommand: 'cat /proc/drbd',
       silenceMs,
-      reattach: (node) => order(node, `${node} reattaches its disk`, `drbdadm attach ${resource}`),
+      reattach: (node) => commandOn(node, `${node} reattaches its disk`, `drbdadm attach ${resource}`),
       // DRBD 8.4 User's Guide, "Manual split brain recovery". A survivor that still waits for its peer needs no connect.
       discard: (victim, survivor) => [
-        order(
+        commandOn(
           victim,
           `${victim} discards its changes`,
           `drbdadm secondary ${resource} && { drbdadm disconnect ${resource} || :; } && drbdadm connect --discard-my-data ${resource}`,
         ),
-        order(
+        commandOn(
           survivor,
           `${survivor} connects again`,
           `! grep -q 'cs:StandAlone' /proc/drbd || drbdadm connect ${resource}`,
@@ -50,7 +50,7 @@ export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterMod
     },
     ...(attach && {
       clientReturns: (client: string) => ({
-        ...order(client, `${client} has its mount again`, attach(client)),
+        ...commandOn(client, `${client} has its mount again`, attach(client)),
         timeoutMs: 300_000,
       }),
     }),

@@ -1,6 +1,6 @@
 import type { Health } from '../../lab/stack.ts';
 import { condition, unlessWrong } from '../parts/guest/conditions.ts';
-import type { ClusterModel, Reachable, Reading, Service } from './cluster-model.ts';
+import type { ClusterModel, Reachable, Reading, ServiceModel } from './cluster-model.ts';
 import {
   activeAmong,
   ask,
@@ -59,7 +59,7 @@ export async function healthOf(
 
 /** One server must be active, and the others must have nothing of the service. */
 function roleConditions(
-  service: Service,
+  service: ServiceModel,
   { server, output }: Extract<Answer, { output: unknown }>,
   answers: readonly Answer[],
   isNamed: boolean,

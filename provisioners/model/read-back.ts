@@ -2,7 +2,7 @@ import { clientsOf } from '../../lab/machines/topology.ts';
 import type { WriterData } from '../../lab/probe.ts';
 import { clientReader } from '../../lab/results/missing-writes.ts';
 import type { ReadBackResult } from '../../lab/stack.ts';
-import type { Clients, ClusterModel, Reachable, Service, Volume } from './cluster-model.ts';
+import type { Clients, ClusterModel, Reachable, ServiceModel, Volume } from './cluster-model.ts';
 import { compareReplicas } from './compare-replicas.ts';
 import { parseEncoded } from './replicas.ts';
 import { activeServers, serverNames, usedBy } from './server-state.ts';
@@ -41,7 +41,7 @@ export async function readBack(
 }
 
 async function readService(
-  service: Service,
+  service: ServiceModel,
   volumes: readonly Volume[],
   lab: Reachable,
   writers: readonly WriterData[],

@@ -3,7 +3,7 @@ import { problemsOf } from '../../lab/results/health.ts';
 import type { Health, Stack } from '../../lab/stack.ts';
 import { messageOf } from '../../lab/util/errors.ts';
 import { describeDrbd, drbdProblems, parseProcDrbd, type DrbdState } from '../parts/cluster/drbd.ts';
-import type { Manager, Reachable, Reading, Service, Volume } from './cluster-model.ts';
+import type { Manager, Reachable, Reading, ServiceModel, Volume } from './cluster-model.ts';
 
 export type Output = (name: string) => string;
 export type Answer = { server: string } & ({ output: Output } | { error: string });
@@ -17,7 +17,7 @@ export function serverNames(
 }
 
 /** Returns the lab without the clients of other services. */
-export function usedBy({ clientNames }: Service, lab: Reachable): Reachable {
+export function usedBy({ clientNames }: ServiceModel, lab: Reachable): Reachable {
   const nodes = lab.topology.nodes.filter(
     ({ name, role }) => role !== 'client' || (clientNames?.includes(name) ?? true),
   );
@@ -75,7 +75,7 @@ function drbdOf(output: Output, minor: number): DrbdState | undefined {
 
 /** Returns what a server has of a service. An idle one may still be primary: DRBD can allow two. */
 export function holding(
-  { parts, minors }: Service,
+  { parts, minors }: ServiceModel,
   output: Output,
 ): { active: boolean; idle: boolean; found: string } {
   const seen = parts.flatMap((part) => {
@@ -90,14 +90,14 @@ export function holding(
   };
 }
 
-export function activeAmong(answers: readonly Answer[], service: Service): string[] {
+export function activeAmong(answers: readonly Answer[], service: ServiceModel): string[] {
   return answers.flatMap((each) =>
     'output' in each && holding(service, each.output).active ? [each.server] : [],
   );
 }
 
 /** Returns the servers that have the whole service. */
-export async function activeServers(lab: Reachable, service: Service): Promise<string[]> {
+export async function activeServers(lab: Reachable, service: ServiceModel): Promise<string[]> {
   return activeAmong(await ask(lab, serverNames(lab, service), () => service.parts), service);
 }
 

@@ -1,5 +1,5 @@
 import { phases } from '../../lab/results/phases.ts';
-import type { Budget, Patience, PhaseMarker, Takeover, Waits } from '../../lab/stack.ts';
+import type { Budget, Timeouts, PhaseMarker, Takeover, Waits } from '../../lab/stack.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
 import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
@@ -56,7 +56,7 @@ export function takeoverTiming(
 const bootSeconds = 240;
 
 /** Returns the time limits of waits; they do not affect the verdict. */
-export function timeLimits(model: ClusterModel): Patience {
+export function timeLimits(model: ClusterModel): Timeouts {
   const { manager, volumes, services } = model;
   const seconds = (cause: Takeover['cause']): number =>
     takeoverBudget(model, { cause, from: services[0].preferred, to: '', emulated: true }).seconds;

@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import {
-  probeIntervalSetting,
+  writeIntervalSetting,
   protocolSetting,
   resyncRateSetting,
 } from '../parts/cluster/cluster-settings.ts';
@@ -180,8 +180,8 @@ export const settings: readonly Setting[] = [
     schema: mountOptions,
   },
   {
-    ...probeIntervalSetting,
-    description: `${probeIntervalSetting.description} Without hardware virtualisation, the 100 ms of the article are too short.`,
+    ...writeIntervalSetting,
+    description: `${writeIntervalSetting.description} Without hardware virtualisation, the 100 ms of the article are too short.`,
     defaults: { period: 100, current: 200 },
   },
   systemSetting,

@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import {
-  probeIntervalSetting,
+  writeIntervalSetting,
   protocolSetting,
   resyncRateSetting,
   sizeSetting,
@@ -46,7 +46,7 @@ export const settings: readonly Setting[] = [
     schema: mountOptions,
   },
   ...nfsTimeSettings(),
-  { ...probeIntervalSetting, defaults: both(250) },
+  { ...writeIntervalSetting, defaults: both(250) },
   systemSetting,
 ];
 

@@ -1,7 +1,7 @@
 import { audit } from '../../lab/own-cluster/audit/audit.ts';
 import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
-import type { Cluster, Configuration } from '../../lab/own-cluster/cluster.ts';
+import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
 import { collectHint } from '../../lab/own-cluster/input/collect.ts';
 import { secretStandIn } from '../../lab/util/secrets.ts';
 import { managerOf, membersOf } from '../../lab/own-cluster/resources.ts';
@@ -29,7 +29,7 @@ export interface Design extends Layout {
 }
 
 /** @throws NoTwinError with what is missing or not supported */
-export function designOf(given: Cluster, options: TwinOptions, standIn: Input['standIn']): Design {
+export function designOf(given: OwnCluster, options: TwinOptions, standIn: Input['standIn']): Design {
   const obstacle = audit(given).find((each) => each.id === 'placeholder' || keepsFromStarting(each));
   if (obstacle !== undefined)
     throw new NoTwinError(obstacle, obstacle.message.replace(/\.$/, ''), obstacle.remedy);

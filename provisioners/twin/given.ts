@@ -1,4 +1,4 @@
-import type { Cluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
+import type { OwnCluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import { readHaresources } from '../../lab/own-cluster/formats/heartbeat.ts';
 import { readExports } from '../../lab/own-cluster/formats/nfs.ts';
 import { exportsOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
@@ -9,7 +9,7 @@ import type { Input } from './input.ts';
 import { setAgent, setPairs } from './pacemaker/pairs.ts';
 
 /** Returns the cluster with the address and the export of lab.yaml, if its files have none. */
-export function withGiven(cluster: Cluster, options: TwinOptions, standIn: Input['standIn']): Cluster {
+export function withGiven(cluster: OwnCluster, options: TwinOptions, standIn: Input['standIn']): OwnCluster {
   const completed = (configuration: Configuration): Configuration => {
     const own = structuredClone(configuration);
     const [data] = resourcesOf(own, 'filesystem', 'lun');

@@ -1,4 +1,4 @@
-import type { Cluster, Resource } from '../../lab/own-cluster/cluster.ts';
+import type { OwnCluster, Resource } from '../../lab/own-cluster/cluster.ts';
 import { kindOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, type Input } from './input.ts';
@@ -9,7 +9,7 @@ import { offerOf, type Offer } from './services/offer.ts';
 import { storageOf, type Storage } from './storage.ts';
 
 /** What moves between the servers as a whole. */
-export interface Service {
+export interface TwinService {
   /** The resource with the address that the clients use. */
   address: Resource;
   /** What moves with it, in the order of the start. */
@@ -18,12 +18,12 @@ export interface Service {
 }
 
 /** The servers, networks and disks of a twin, and one of its services. */
-export interface Layout extends Input, Service {
+export interface Layout extends Input, TwinService {
   servers: Servers;
   /** Their names in the lab. */
   nodes: string[];
   /** All that have data, and that the clients can reach. */
-  services: Service[];
+  services: TwinService[];
   networks: Networks;
   storage: Storage;
 }
@@ -31,7 +31,7 @@ export interface Layout extends Input, Service {
 /** Each further service needs a machine for its client. */
 const mostServices = 4;
 
-export function layoutOf(cluster: Cluster, input: Input): Layout {
+export function layoutOf(cluster: OwnCluster, input: Input): Layout {
   const { configuration, standIn } = input;
   const servers = serversOf(cluster, input);
   const address = serviceAddress(input);
@@ -53,7 +53,7 @@ export function layoutOf(cluster: Cluster, input: Input): Layout {
 }
 
 /** Returns the layout as one of its further services sees it. */
-export function layoutFor(layout: Layout, service: Service): Layout {
+export function layoutFor(layout: Layout, service: TwinService): Layout {
   return {
     ...layout,
     ...service,

@@ -6,7 +6,7 @@ import type { PhaseMarker, Settings } from '../../lab/stack.ts';
 import type { Daemon } from '../../lab/stack/fault-targets.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
-import type { ClusterModel, Manager, Service, Volume } from '../model/cluster-model.ts';
+import type { ClusterModel, Manager, ServiceModel, Volume } from '../model/cluster-model.ts';
 import { addressPart, mountPart, portPart } from '../model/parts.ts';
 import { slowestResyncMib } from '../parts/cluster/drbd.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
@@ -88,7 +88,11 @@ const daemonsOfUnits: Partial<Record<ResourceKind, Daemon>> = {
   target: { process: 'tgtd', service: 'tgt' },
 };
 
-function serviceOf({ layout, usage }: UsedService, { manager, used }: Design, settings: Settings): Service {
+function serviceOf(
+  { layout, usage }: UsedService,
+  { manager, used }: Design,
+  settings: Settings,
+): ServiceModel {
   const { networks, storage, group } = layout;
   const folders = foldersOf(layout);
   const isAmbiguous = used.filter((each) => each.usage.title === usage.title).length > 1;

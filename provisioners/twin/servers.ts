@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { Cluster, Configuration } from '../../lab/own-cluster/cluster.ts';
+import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
 import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
 import { isSameNode, nodeLists, shortName } from '../../lab/own-cluster/nodes.ts';
 import { valueOf, type Option } from '../../lab/own-cluster/source.ts';
@@ -23,7 +23,7 @@ export type Servers = readonly [Server, Server, ...Server[]];
 /** With more, a run would need too much memory and time. */
 const mostServers = 5;
 
-export function serversOf({ configurations }: Cluster, input: Input): Servers {
+export function serversOf({ configurations }: OwnCluster, input: Input): Servers {
   const { configuration } = input;
   const hosts = hostNames(input);
   const shorts = hosts.map((host) => shortName(host).replaceAll('_', '-').replace(/^\d/, 'n$&').slice(0, 29));

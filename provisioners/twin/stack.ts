@@ -1,7 +1,7 @@
 import { answersOn } from '../../lab/own-cluster/audit/ask/answers.ts';
 import { audit } from '../../lab/own-cluster/audit/audit.ts';
-import type { Finding } from '../../lab/own-cluster/audit/finding.ts';
-import type { Cluster } from '../../lab/own-cluster/cluster.ts';
+import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
+import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { placeText } from '../../lab/own-cluster/source.ts';
 import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
@@ -10,7 +10,7 @@ import type { OwnPackages } from '../../lab/machines/platforms/platform.ts';
 import { standInText, type StandIn, type TwinFacts } from '../../lab/results/twin-facts.ts';
 import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
-import { probeIntervalSetting, sizeSetting } from '../parts/cluster/cluster-settings.ts';
+import { writeIntervalSetting, sizeSetting } from '../parts/cluster/cluster-settings.ts';
 import { versionsOf } from '../parts/guest/system.ts';
 import { additionsOf } from './additions.ts';
 import { agentsSetting } from './corrections.ts';
@@ -48,7 +48,7 @@ export interface TwinRequest {
  * Returns the twin of a user's cluster: a stack that runs the user's own files.
  * @throws NoTwinError with what is missing or not supported
  */
-export function twinOf(cluster: Cluster, { name, path, options, packages, tools }: TwinRequest): Stack {
+export function twinOf(cluster: OwnCluster, { name, path, options, packages, tools }: TwinRequest): Stack {
   const design = designOf(cluster, options, () => undefined);
   const { manager, topology, storage } = design;
   const { platform } = design.system;
@@ -66,7 +66,7 @@ export function twinOf(cluster: Cluster, { name, path, options, packages, tools 
     return [...found.values()];
   };
   const lines = settingLines(design.configuration);
-  let findings: Finding[] | undefined;
+  let findings: AuditFinding[] | undefined;
   let audited: Promise<void> | undefined;
   const stack = stackOf({
     name,
@@ -128,7 +128,7 @@ function settingsOf({ configuration, used, storage }: Design): Setting[] {
       sizeSetting(64),
       64 * volumes * (1 + resourcesOf(configuration, 'mariadb', 'postgresql').length),
     ),
-    withDefault(probeIntervalSetting, used[0].usage.records === undefined ? 100 : 250),
+    withDefault(writeIntervalSetting, used[0].usage.records === undefined ? 100 : 250),
     agentsSetting,
     ...additionsOf(configuration),
   ];
@@ -136,7 +136,7 @@ function settingsOf({ configuration, used, storage }: Design): Setting[] {
 
 /** Returns the settings that differ from the files, and the findings that they leave as they are. */
 function auditFacts(
-  findings: readonly Finding[],
+  findings: readonly AuditFinding[],
   design: Design,
   values: Settings,
 ): Pick<TwinFacts, 'findings' | 'set'> {
@@ -147,7 +147,7 @@ function auditFacts(
     written.map(({ at }) => placeText(at)),
   );
   const optionIn = (setting = ''): string => setting.replace(/=.*/, '').replace(/.*\./, '');
-  const isOpen = (each: Finding): boolean =>
+  const isOpen = (each: AuditFinding): boolean =>
     each.isLostInTwin !== true &&
     !places.includes(placeText(each)) &&
     !changed.some(({ name }) => optionIn(name) === optionIn(each.set?.[0]));

@@ -1,6 +1,6 @@
 import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
 import { clusterFileSystems } from '../../lab/own-cluster/audit/storage.ts';
-import type { Cluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
+import type { OwnCluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
 import { reactorManages } from '../../lab/own-cluster/input/collect.ts';
 import {
@@ -73,7 +73,7 @@ export function replicatedFor(
 }
 
 /** Names the limits that no further file would lift, before anything is missed. */
-export function ensureSupported({ configurations: [configuration], unchecked }: Cluster): void {
+export function ensureSupported({ configurations: [configuration], unchecked }: OwnCluster): void {
   const reactor = unchecked.find(({ text }) => text === reactorManages);
   if (reactor !== undefined && managerOf(configuration) === undefined)
     throw new NoTwinError(

@@ -1,18 +1,19 @@
 import { catalogue } from '../../lab/own-cluster/audit/catalogue.ts';
-import type { Finding } from '../../lab/own-cluster/audit/finding.ts';
+import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 
-type Place = Pick<Finding, 'file' | 'line'>;
+type Place = Pick<AuditFinding, 'file' | 'line'>;
 
 /** Returns where a place is in the user's repository. */
 export type Locate = (at: Place) => Place;
 
-const textOf = ({ message, consequence, remedy }: Finding): string => `${message} ${consequence} ${remedy}`;
+const textOf = ({ message, consequence, remedy }: AuditFinding): string =>
+  `${message} ${consequence} ${remedy}`;
 
 /** Stand-ins are no fault of the files. Accepted findings are left out too, because GitHub ignores the suppressions of SARIF. */
-const isOpen = ({ id, accepted }: Finding): boolean => id !== 'stand-in' && accepted === undefined;
+const isOpen = ({ id, accepted }: AuditFinding): boolean => id !== 'stand-in' && accepted === undefined;
 
 /** SARIF 2.1.0. */
-export function sarifOf(all: readonly Finding[], locate: Locate): unknown {
+export function sarifOf(all: readonly AuditFinding[], locate: Locate): unknown {
   const findings = all.filter(isOpen);
   const rules = [...new Set(findings.map(({ id }) => id))].map((id) => ({
     id,
@@ -43,7 +44,7 @@ export function sarifOf(all: readonly Finding[], locate: Locate): unknown {
 }
 
 /** Workflow commands of GitHub Actions. */
-export function annotationsOf(findings: readonly Finding[], locate: Locate): string[] {
+export function annotationsOf(findings: readonly AuditFinding[], locate: Locate): string[] {
   const levels = { serious: 'error', warning: 'warning', note: 'notice' };
   return findings.filter(isOpen).map((each) => {
     const { file, line } = locate(each);

@@ -1,5 +1,5 @@
 import { catalogue, type FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
-import { isGap, severities, type Finding } from '../../lab/own-cluster/audit/finding.ts';
+import { isGap, severities, type AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { hanging } from '../shared/terminal-text.ts';
 import type { Row } from '../../lab/own-cluster/audit/summary.ts';
@@ -7,7 +7,7 @@ import type { Row } from '../../lab/own-cluster/audit/summary.ts';
 export interface AuditReport {
   understood: readonly Row[];
   consequences: readonly Row[];
-  findings: readonly Finding[];
+  findings: readonly AuditFinding[];
   /** Runs a scenario on the twin; undefined if there is none. */
   firstRun: string | undefined;
 }
@@ -22,7 +22,7 @@ export function auditText(
     const widest = Math.max(...rows.map(([label]) => label.length));
     return rows.flatMap(([label, text]) => hanging(`  ${label.padEnd(widest)}  `, text, width));
   };
-  const list = (some: readonly Finding[], text: (each: Finding) => string): string[] =>
+  const list = (some: readonly AuditFinding[], text: (each: AuditFinding) => string): string[] =>
     some.flatMap((each) => hanging('  - ', `${text(each)} (${each.file}:${each.line})`, width));
   const open = findings.filter(({ id, accepted }) => id !== 'stand-in' && accepted === undefined);
   const [gaps, problems] = [open.filter(isGap), open.filter((each) => !isGap(each))];

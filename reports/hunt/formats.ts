@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { stepInWords } from '../../lab/results/hunt-steps.ts';
-import { findingName, huntVerdict, type Finding, type Hunt, type Try } from '../../lab/results/hunt.ts';
+import { findingName, huntVerdict, type HuntFinding, type Hunt, type Try } from '../../lab/results/hunt.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { hanging } from '../shared/terminal-text.ts';
-import { detailsOf, doubtsOf, gapsOf, headlineOf, summaryOf } from './words.ts';
+import { detailsOf, inconclusiveTries, gapsOf, headlineOf, summaryOf } from './words.ts';
 import { table } from '../run/html/facts.ts';
 import { pageHead } from '../shared/html-head.ts';
 import { h, htmlText, type Html } from '../shared/html.ts';
@@ -11,7 +11,7 @@ import { renderJunit, withoutAttachments, type Problem, type TestCase } from '..
 
 /** Renders a hunt for a terminal. @param paths from the working folder */
 export function huntText(hunt: Hunt, paths: { folder: string; results: string }, width: number): string {
-  const doubts = doubtsOf(hunt);
+  const inconclusive = inconclusiveTries(hunt);
   return [
     '',
     summaryOf(hunt),
@@ -28,9 +28,9 @@ export function huntText(hunt: Hunt, paths: { folder: string; results: string },
         '',
       ];
     }),
-    ...(doubts.length === 0
+    ...(inconclusive.length === 0
       ? []
-      : ['Could not be judged:', ...doubts.flatMap((each) => hanging('  - ', each, width)), '']),
+      : ['Could not be judged:', ...inconclusive.flatMap((each) => hanging('  - ', each, width)), '']),
     ...hanging('', gapsOf(hunt).join(' '), width),
     `Report: ${join(paths.folder, 'report.html')}`,
     ...(hunt.isComplete ? [] : [`Continue: lab hunt --resume ${shellQuote(paths.folder)}`]),
@@ -63,7 +63,7 @@ function resultOf({ outcome: { harm, doubt, excused, isMissed } }: Try): string 
   return doubt === undefined ? (isMissed ? 'a step missed its moment' : 'no harm') : `unknown: ${doubt}`;
 }
 
-function findingSection(finding: Finding, n: number): Html {
+function findingSection(finding: HuntFinding, n: number): Html {
   const file = `${findingName(n + 1)}.yaml`;
   const rows = finding.timeline.map(({ seconds, text }) => [`${seconds.toFixed(1)} s`, text]);
   return h`<section><h2>${n + 1}. ${headlineOf(finding.harm)}</h2>
@@ -93,8 +93,8 @@ export function huntJunit(hunt: Hunt): string {
 }
 
 function errorOf(hunt: Hunt): Problem | undefined {
-  const doubts = doubtsOf(hunt);
-  if (doubts.length === 0 && huntVerdict(hunt) !== 'unknown') return undefined;
-  const text = withoutAttachments(doubts.join('\n'));
-  return { kind: 'error', type: 'infrastructure', message: doubts[0] ?? summaryOf(hunt), text };
+  const inconclusive = inconclusiveTries(hunt);
+  if (inconclusive.length === 0 && huntVerdict(hunt) !== 'unknown') return undefined;
+  const text = withoutAttachments(inconclusive.join('\n'));
+  return { kind: 'error', type: 'infrastructure', message: inconclusive[0] ?? summaryOf(hunt), text };
 }

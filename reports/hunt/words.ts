@@ -1,9 +1,9 @@
 import type { Situation } from '../../lab/results/hunt-ids.ts';
-import type { Finding, Harm, Hunt } from '../../lab/results/hunt.ts';
+import type { HuntFinding, Violation, Hunt } from '../../lab/results/hunt.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { spoken } from '../../lab/util/duration.ts';
 
-const labels: Record<Harm['kind'], string> = {
+const labels: Record<Violation['kind'], string> = {
   'lost-writes': 'Acknowledged writes are lost',
   'two-active': 'Two servers are active',
   'replicas-differ': 'The replicas differ',
@@ -15,7 +15,7 @@ const labels: Record<Harm['kind'], string> = {
   'needs-operator': 'The cluster needs an operator',
 };
 
-export function headlineOf({ kind, cause, causeId }: Harm): string {
+export function headlineOf({ kind, cause, causeId }: Violation): string {
   return kind === 'two-active' ? labels[kind] : `${labels[kind]}${causeId === undefined ? '' : ':'} ${cause}`;
 }
 
@@ -27,7 +27,7 @@ export function summaryOf({ tries, findings, seconds, isComplete }: Hunt): strin
 }
 
 /** Returns the sentences that follow the steps of a finding. */
-export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: Finding): string[] {
+export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: HuntFinding): string[] {
   return [
     `Found: ${harm.message}.`,
     `Seen in ${counted(seen, 'try', 'tries')}, first in try ${firstTry}.`,
@@ -81,6 +81,6 @@ export function gapsOf({ tries, actions }: Hunt): string[] {
 }
 
 /** Returns the tries that say nothing about the cluster. */
-export function doubtsOf({ tries }: Hunt): string[] {
+export function inconclusiveTries({ tries }: Hunt): string[] {
   return tries.flatMap(({ outcome: { doubt } }, n) => (doubt === undefined ? [] : `try ${n + 1}: ${doubt}`));
 }

@@ -1,4 +1,4 @@
-import type { CellJudgement, Finding } from '../../lab/results/judgement.ts';
+import type { CellJudgement, NightFinding } from '../../lab/results/judgement.ts';
 import type { Attempt, NightCell } from '../../lab/results/night.ts';
 import type { NightPoint, NightReport } from '../../lab/results/night-report.ts';
 import type { Verdict } from '../../lab/results/record.ts';
@@ -27,7 +27,7 @@ export interface CellView {
   row: string;
   judged: CellJudgement;
   /** Regressions first. */
-  findings: readonly Finding[];
+  findings: readonly NightFinding[];
   runs: readonly RunView[];
   measured: readonly RunView[];
   infrastructure: readonly RunView[];

@@ -1,5 +1,5 @@
 import { phaseLabel } from '../../lab/results/phases.ts';
-import type { CellJudgement, Finding, Judgement } from '../../lab/results/judgement.ts';
+import type { CellJudgement, NightFinding, Judgement } from '../../lab/results/judgement.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import type { CellView, Gap, RunView } from './view.ts';
@@ -24,7 +24,7 @@ export const nightWords: Readonly<Record<Judgement['verdict'], VerdictWord>> = {
   incomplete: { word: 'incomplete', sign: '?' },
 };
 
-export const findingWords: Readonly<Record<Finding['kind'], string>> = {
+export const findingWords: Readonly<Record<NightFinding['kind'], string>> = {
   'lost-write': 'lost writes',
   'lost-lock': 'lost lock',
   'new-error': 'new error',

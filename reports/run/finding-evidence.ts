@@ -1,7 +1,7 @@
 import type { FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import type { EventKind } from '../../lab/results/event-kinds.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
-import type { RunRecord, Tenure } from '../../lab/results/record.ts';
+import type { RunRecord, HoldingPeriod } from '../../lab/results/record.ts';
 import { isPrimary, reachesData, serversThat } from '../../lab/results/state/cluster-state.ts';
 import { historyOf, periodsOf, promotesOldData } from '../../lab/results/state/history.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
@@ -15,7 +15,7 @@ export function factsOf(record: RunRecord) {
   const { events, faults, tenures, clients, windows } = record;
   const history = historyOf(record);
   const all = (...kinds: EventKind[]) => events.filter(({ kind }) => kinds.includes(kind));
-  const held = (what: Tenure['of']): Tenure[] => tenures.filter(({ of }) => of === what);
+  const held = (what: HoldingPeriod['of']): HoldingPeriod[] => tenures.filter(({ of }) => of === what);
   const [split] = overlapsOf(held('replica'));
   const isLost = clients.some(({ lost }) => (lost ?? 0) > 0);
   const stale = isLost && split === undefined ? history.find(promotesOldData) : undefined;
@@ -108,8 +108,8 @@ const staysDown: Evidence = ({ record, sole, stalledMs, during, unnoticed }, abo
   'nothing restarted the service';
 
 /** Returns the address of a server that had no data for a while, because another one kept it. */
-function addressWithoutData({ held, split }: Facts): Tenure | undefined {
-  const holders = ({ fromMs }: Tenure, of: Tenure['of']): string[] =>
+function addressWithoutData({ held, split }: Facts): HoldingPeriod | undefined {
+  const holders = ({ fromMs }: HoldingPeriod, of: HoldingPeriod['of']): string[] =>
     held(of).flatMap((each) => (each.fromMs <= fromMs && each.toMs > fromMs + decidesMs ? each.node : []));
   return held('address').find(
     (each) =>

@@ -141,7 +141,7 @@ rect.fault{fill:var(--fault)}rect.stall{fill:var(--stall)}
 .span.active{background:var(--pass-tint);color:var(--pass);box-shadow:inset 0 0 0 1px var(--pass)}
 .span.degraded{background:var(--unknown-tint);color:var(--unknown);box-shadow:inset 0 0 0 1px var(--unknown)}
 .span.off{color:var(--soft);border:1px dashed var(--strong);line-height:1.25rem}
-.span.tenure{background:var(--line);box-shadow:inset 0 0 0 1px var(--strong)}
+.span.held{background:var(--line);box-shadow:inset 0 0 0 1px var(--strong)}
 .axis .track{height:1.25rem}
 .axis{margin-top:.35rem}
 .tick{position:absolute;transform:translateX(-50%);font-size:.75rem;color:var(--soft)}

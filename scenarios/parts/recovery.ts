@@ -79,7 +79,7 @@ interface Titled {
 
 /** Returns how long writes can wait for a lost standby: until DRBD has given it up, and until it is fenced. */
 export function withoutStandbyMs(stage: Stage, standby: string): number {
-  const { replication, fenceLevels } = stage.anatomy();
+  const { replication, fenceLevels } = stage.faultTargets();
   return Math.max(replication.silenceMs, stage.detectionMs) + (fenceLevels?.(standby)[0]?.waitMs ?? 0);
 }
 
@@ -90,9 +90,9 @@ export async function loseReplica(
   standby: string,
   titled: Titled,
 ): Promise<void> {
-  const { replication, fenceLevels } = stage.anatomy();
+  const { replication, fenceLevels } = stage.faultTargets();
   const waitsForFencing =
-    fault.needs.includes('power') && fenceLevels !== undefined && hasReplicas(stage.anatomy());
+    fault.needs.includes('power') && fenceLevels !== undefined && hasReplicas(stage.faultTargets());
   const outageMs = waitsForFencing ? withoutStandbyMs(stage, standby) : replication.silenceMs;
   const from = stage.peerOf(standby);
   await stage.window(
@@ -120,13 +120,13 @@ export async function resyncReplica(
 
 /** Heals the disk of a server, and has DRBD use it again. A server that has booted meanwhile does that itself. */
 export async function repairDisk(stage: Stage, fault: Fault, node: string): Promise<void> {
-  const { replication, clearFailures } = stage.anatomy();
+  const { replication, clearFailures } = stage.faultTargets();
   await stage.heal(fault, node);
   const server = stage.state().servers[node];
   // Without events of DRBD, the disk is taken to be detached.
   if (server === undefined || Object.keys(server.replicas).length === 0 || lacksDisk(server))
-    await stage.order(replication.reattach(node));
-  if (server?.failed === true && clearFailures !== undefined) await stage.order(clearFailures(node));
+    await stage.runCommand(replication.reattach(node));
+  if (server?.failed === true && clearFailures !== undefined) await stage.runCommand(clearFailures(node));
 }
 
 interface Trouble {
@@ -187,7 +187,7 @@ export async function whileStandbyHangs(
 export async function loseClients(stage: Stage, fault: (nic: string) => Fault, what: string): Promise<void> {
   const victim = await stage.active();
   await stage.baseline(3000);
-  const cables = stage.nicsOf(victim, stage.anatomy().networks.service).map((nic) => fault(nic));
+  const cables = stage.nicsOf(victim, stage.faultTargets().networks.service).map((nic) => fault(nic));
   await serverFails(stage, cables, victim, `${victim} ${what}`);
   await serverResumes(stage, cables.toReversed(), victim, `${victim} is back`);
 }

@@ -50,7 +50,7 @@ describe('lab scenario link-flap', () => {
 
   it('saw no failover: the service stayed on its node, and nothing was promoted elsewhere', () => {
     expect(record.final?.active).to.deep.equal(['nfs01']);
-    const held = record.tenures.map((tenure) => tenure.node);
+    const held = record.tenures.map((period) => period.node);
     expect(new Set(held)).to.deep.equal(new Set(['nfs01']));
   });
 });

@@ -87,7 +87,7 @@ describe('lab scenario hard-halt --stack heartbeat-sarge, on a cluster that it b
 
   it('records which server was active, from the first server to the second and back', () => {
     for (const of of ['address', 'announcement', 'service', 'replica'] as const) {
-      const held = record.tenures.filter((tenure) => tenure.of === of).map((tenure) => tenure.node);
+      const held = record.tenures.filter((period) => period.of === of).map((period) => period.node);
       // Nobody asks who has the address before it moves: the clients know.
       const first = of === 'announcement' ? held.find((node) => node === 'nfs01') : held[0];
       expect([first, held.includes('nfs02'), held.at(-1)], of).to.deep.equal(['nfs01', true, 'nfs01']);
@@ -145,16 +145,16 @@ describe('lab scenario hard-halt --stack heartbeat-sarge, on a cluster that it b
 
     it('two active servers', () => {
       const found = falsify((copy) => {
-        for (const tenure of copy.tenures) tenure.toMs += 5000;
+        for (const period of copy.tenures) period.toMs += 5000;
       });
       expect(found['never-two-active']).to.equal('fail');
     });
 
     it('two MAC addresses that announce the service address', () => {
       const found = falsify((copy) => {
-        const tenure = copy.tenures.find((each) => each.of === 'announcement');
-        if (tenure === undefined) throw new Error('no announcement');
-        copy.tenures.push({ ...tenure, node: 'nfs02', mac: '52:54:00:00:00:99' });
+        const period = copy.tenures.find((each) => each.of === 'announcement');
+        if (period === undefined) throw new Error('no announcement');
+        copy.tenures.push({ ...period, node: 'nfs02', mac: '52:54:00:00:00:99' });
       });
       expect(found['never-two-active']).to.equal('fail');
     });

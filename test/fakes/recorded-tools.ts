@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Cluster } from '../../lab/own-cluster/cluster.ts';
+import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
 import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
 
@@ -21,7 +21,7 @@ export const answersOf = (name: string) => new URL(`../golden/tool-answers/${nam
 export async function exampleCluster(
   name: (typeof examples)[number],
   edit = (text: string) => text,
-): Promise<Cluster> {
+): Promise<OwnCluster> {
   const answers = JSON.parse(readFileSync(answersOf(name), 'utf8')) as Record<string, unknown>;
   const collected = await collect(folderOf(name));
   const sources = collected.sources.map((source) => ({ ...source, text: edit(source.text) }));

@@ -1,9 +1,9 @@
-import type { Anatomy } from '../../lab/stack/fault-targets.ts';
+import type { FaultTargets } from '../../lab/stack/fault-targets.ts';
 import type { Stage } from '../../lab/scenario.ts';
 
 const order = (title: string) => (node: string) => ({ node, title: `${title} ${node}`, command: title });
 
-export const fakeAnatomy: Anatomy = {
+export const fakeTargets: FaultTargets = {
   networks: { service: 'lan', replication: 'lan', heartbeat: ['lan'] },
   clusterService: 'heartbeat',
   revive: order('revive'),
@@ -42,8 +42,11 @@ export function fakeStage(changes: Partial<Stage> = {}): { stage: Stage; calls: 
     };
   const stage: Stage = {
     settings: {},
+    timeouts: { takeoverMs: 1, redundancyMs: 2, failbackMs: 3 },
+    faultTargets: () => fakeTargets,
     patience: { takeoverMs: 1, redundancyMs: 2, failbackMs: 3 },
-    anatomy: () => fakeAnatomy,
+    anatomy: () => fakeTargets,
+    order: call('order'),
     nicsOf: () => ['eth1'],
     detectionMs: 10_000,
     failsBack: true,
@@ -81,7 +84,7 @@ export function fakeStage(changes: Partial<Stage> = {}): { stage: Stage; calls: 
       return 'nfs02';
     },
     bothActive: call('bothActive'),
-    order: async ({ node, command }) => {
+    runCommand: async ({ node, command }) => {
       await call('order')(node, command);
     },
     see: async ({ node, prints }) => {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, statSync, writeFileS
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import type { Finding } from '../../lab/own-cluster/audit/finding.ts';
+import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
 import { silent } from '../../lab/util/progress.ts';
@@ -119,10 +119,10 @@ export const tools = async () => toolsIn(await sandbox(), signal);
 export const typed = (...words: string[]) => runLab(workFolder, words, process.env);
 
 /** Also checks the exit code, and the severity of each finding. */
-export async function findingsOf(path: string, ...more: string[]): Promise<Finding[]> {
+export async function findingsOf(path: string, ...more: string[]): Promise<AuditFinding[]> {
   const { code, stdout, stderr } = await typed('audit', path, '--json', ...more);
   expect(code, stderr).to.be.oneOf([0, 1, 2]);
-  const findings = JSON.parse(stdout) as Finding[];
+  const findings = JSON.parse(stdout) as AuditFinding[];
   const open = findings.filter(({ accepted }) => accepted === undefined);
   const isOpen = open.some(({ id }) => ['not-checked', 'placeholder'].includes(id));
   expect(code).to.equal(open.some(({ severity }) => severity === 'serious') ? 1 : isOpen ? 2 : 0);

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { isGap, type Finding } from '../../lab/own-cluster/audit/finding.ts';
+import { isGap, type AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 
 /** Nothing runs, nothing takes over, or writes are lost. */
 const grave =
@@ -10,10 +10,10 @@ const reservation = /\b(?:unless|may)\b/i;
 const lesser =
   /^(?:fails-back|fence-race|unwatched|waits-for-lease|state-stays-behind|server-scope|one-link|racy-unfencing)$/;
 
-const seen = new Map<string, Finding>();
+const seen = new Map<string, AuditFinding>();
 
 /** Checks the one rule for severity. Every audit of the suites passes through here. */
-export function expectOneSeverity(findings: readonly Finding[]): void {
+export function expectOneSeverity(findings: readonly AuditFinding[]): void {
   // What follows from an absence is not certain if a part was not read.
   const isComplete = !findings.some(isGap);
   for (const each of findings.filter((one) => !isGap(one))) {

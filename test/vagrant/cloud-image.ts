@@ -26,7 +26,15 @@ export async function debianServer({ name, image }: Platform): Promise<string> {
   await mkdir(folder, { recursive: true });
   return await cachedBuild(
     {
-      ...{ folder, id: target, target, verb: 'building', what: 'an image', title: name, waitMs: timeoutMs },
+      ...{
+        folder,
+        id: target,
+        target,
+        activity: 'building',
+        what: 'an image',
+        title: name,
+        waitMs: timeoutMs,
+      },
       find: () => Promise.resolve(existsSync(join(folder, target)) ? join(folder, target) : undefined),
       build: async ({ work, out }) => {
         const { sources = [], configuration } = await packageArchive({}, suite, thisHost(process.env));

@@ -9,7 +9,7 @@ export const scenario: Scenario = {
   async run(stage) {
     const command = '{ echo 1 reboot nfs02 >&0; head -n 1; } <>/dev/virtio-ports/lab.fence';
     await stage.window({ name: 'reboot', title: 'nfs02 boots', from: 'nfs01', cause: 'none' }, async () => {
-      await stage.order({ node: 'nfs01', title: 'nfs01 fences nfs02', command });
+      await stage.runCommand({ node: 'nfs01', title: 'nfs01 fences nfs02', command });
       await stage.observe(5000);
       await stage.clientsWrite();
     });

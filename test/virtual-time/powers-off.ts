@@ -9,14 +9,14 @@ export const scenario: Scenario = {
   needs: ['power'],
   checks: usualChecks,
   async run(stage) {
-    const broken = diskError(stage.anatomy().replication.backingDisk);
+    const broken = diskError(stage.faultTargets().replication.backingDisk);
     const command = '(sleep 0.3; echo o >/proc/sysrq-trigger) </dev/null >/dev/null 2>&1 &';
     await stage.baseline(1000);
     await stage.window(
       { name: 'off', title: 'nfs02 is off', from: 'nfs01', cause: 'none', outageMs: 12_000, eachOutageMs: 0 },
       async () => {
         await stage.inject(broken, 'nfs02');
-        await stage.order({ node: 'nfs02', title: 'nfs02 switches itself off', command });
+        await stage.runCommand({ node: 'nfs02', title: 'nfs02 switches itself off', command });
         await stage.observe(12_000);
         await repairDisk(stage, broken, 'nfs02');
         await stage.redundant();

@@ -1,6 +1,6 @@
 import type { Role, Step } from '../../results/hunt-steps.ts';
 import type { Moment } from '../../results/hunt.ts';
-import { hasReplicas, type Anatomy } from '../../stack/fault-targets.ts';
+import { hasReplicas, type FaultTargets } from '../../stack/fault-targets.ts';
 
 /** What a step can do. Those that tell most about a cluster come first. Only `disk-full` is left out: every cluster fails writes then. */
 export const actions: readonly Step[] = [
@@ -50,11 +50,11 @@ export const actions: readonly Step[] = [
 ];
 
 /** Returns the names of the actions that make sense on a cluster. */
-export function actionsFor(anatomy: Anatomy): string[] {
-  const { fences, sbd, replication } = anatomy;
+export function actionsFor(targets: FaultTargets): string[] {
+  const { fences, sbd, replication } = targets;
   const without = [
     ...(replication.mountPoint === '' ? ['busy-mount', 'busy-device'] : []),
-    ...(hasReplicas(anatomy) ? [] : ['port-cut', 'disk-error', 'disk-stall', 'slow-disk', 'reattach']),
+    ...(hasReplicas(targets) ? [] : ['port-cut', 'disk-error', 'disk-stall', 'slow-disk', 'reattach']),
     ...(fences && sbd === undefined ? [] : ['fence-device']),
   ];
   return [...new Set(actions.map((each) => each.do))].filter((name) => !without.includes(name));

@@ -1,11 +1,18 @@
 import type { Step } from '../../results/hunt-steps.ts';
-import { causeKey, harms, type Finding, type Harm, type Outcome, type Try } from '../../results/hunt.ts';
+import {
+  causeKey,
+  violationKinds,
+  type HuntFinding,
+  type Violation,
+  type Outcome,
+  type Try,
+} from '../../results/hunt.ts';
 import type { CauseId } from '../../results/hunt-ids.ts';
 import type { RunRecord } from '../../results/record.ts';
 
 /** Returns one finding for each cause, with the shortest steps that had it; the worst comes first. */
-export function grouped(findings: readonly Finding[]): Finding[] {
-  const groups = new Map<string, Finding>();
+export function grouped(findings: readonly HuntFinding[]): HuntFinding[] {
+  const groups = new Map<string, HuntFinding>();
   for (const each of findings) {
     const known = groups.get(causeKey(each.harm));
     const best = known === undefined || each.steps.length < known.steps.length ? each : known;
@@ -16,11 +23,12 @@ export function grouped(findings: readonly Finding[]): Finding[] {
     });
   }
   return [...groups.values()].sort(
-    (a, b) => harms.indexOf(a.harm.kind) - harms.indexOf(b.harm.kind) || a.firstTry - b.firstTry,
+    (a, b) =>
+      violationKinds.indexOf(a.harm.kind) - violationKinds.indexOf(b.harm.kind) || a.firstTry - b.firstTry,
   );
 }
 
-export function findingsIn(tries: readonly Try[]): Finding[] {
+export function findingsIn(tries: readonly Try[]): HuntFinding[] {
   return grouped(
     tries.flatMap(({ steps, outcome: { harm, timeline } }, n) =>
       harm === undefined ? [] : { harm, steps, timeline, seen: 1, firstTry: n + 1, windows: [] },
@@ -32,9 +40,12 @@ export function findingsIn(tries: readonly Try[]): Finding[] {
 const delays = [20, 1];
 
 /** Removes the steps that a finding does not need, and finds out how much later the others may come. */
-export async function shrunk(finding: Finding, run: (steps: Step[]) => Promise<Outcome>): Promise<Finding> {
+export async function shrunk(
+  finding: HuntFinding,
+  run: (steps: Step[]) => Promise<Outcome>,
+): Promise<HuntFinding> {
   let best = finding;
-  const withSameHarm = async (steps: Step[]): Promise<Finding | undefined> => {
+  const withSameViolation = async (steps: Step[]): Promise<HuntFinding | undefined> => {
     const { harm, timeline } = await run(steps);
     // A cause that only names the actions changes with them.
     const isSame =
@@ -47,16 +58,16 @@ export async function shrunk(finding: Finding, run: (steps: Step[]) => Promise<O
     const [first, ...rest] = best.steps.toSpliced(n, 1);
     if (first === undefined || first.do === 'heal') continue;
     best =
-      (await withSameHarm([
+      (await withSameViolation([
         { do: first.do, on: first.on, ...(first.with && { with: first.with }) },
         ...rest,
       ])) ?? best;
   }
-  const windows: Finding['windows'] = [];
+  const windows: HuntFinding['windows'] = [];
   for (const [n, step] of [...best.steps.entries()].slice(1)) {
-    const window: Finding['windows'][number] = { step: n + 1, holds: 0, fails: null };
+    const window: HuntFinding['windows'][number] = { step: n + 1, holds: 0, fails: null };
     for (const delay of delays) {
-      if (await withSameHarm(best.steps.with(n, { ...step, wait: (step.wait ?? 0) + delay }))) {
+      if (await withSameViolation(best.steps.with(n, { ...step, wait: (step.wait ?? 0) + delay }))) {
         window.holds = delay;
         break;
       }
@@ -81,14 +92,14 @@ const remedies: readonly { causes: CauseId[]; values: Settings }[] = [
 export function remediesFor(
   { recommended }: { recommended?: Settings },
   settings: Settings,
-  harms: readonly Harm[],
+  violations: readonly Violation[],
 ): string[] {
   if (recommended !== undefined) return settings['recommended'] === true ? [] : ['recommended=on'];
   const values = [
     ...remedies
-      .filter(({ causes }) => harms.some(({ causeId }) => causeId && causes.includes(causeId)))
+      .filter(({ causes }) => violations.some(({ causeId }) => causeId && causes.includes(causeId)))
       .map((each) => each.values),
-    ...(harms.some(({ kind }) => kind === 'lost-writes') ? [{ 'drbd.protocol': 'C' }] : []),
+    ...(violations.some(({ kind }) => kind === 'lost-writes') ? [{ 'drbd.protocol': 'C' }] : []),
   ];
   return values
     .flatMap((each) => Object.entries(each))

@@ -2,7 +2,7 @@ import { faultsProven } from '../../checks/faults-proven.ts';
 import { digestOf } from '../../results/digest.ts';
 import { Situation, causes, type CauseId } from '../../results/hunt-ids.ts';
 import { roles, type Role, type Step } from '../../results/hunt-steps.ts';
-import { harms, type Harm, type Moment, type Outcome } from '../../results/hunt.ts';
+import { violationKinds, type Violation, type Moment, type Outcome } from '../../results/hunt.ts';
 import type { RunRecord } from '../../results/record.ts';
 import {
   couldServe,
@@ -23,7 +23,7 @@ import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } f
 import { becauseIn } from '../../results/state/story/outages.ts';
 import { cameToRest } from '../../checks/came-to-rest.ts';
 
-const checkOf: Record<Harm['kind'], string> = {
+const checkOf: Record<Violation['kind'], string> = {
   'lost-writes': 'no-acknowledged-write-lost',
   'two-active': 'never-two-active',
   'replicas-differ': 'replicas-identical',
@@ -36,9 +36,9 @@ const checkOf: Record<Harm['kind'], string> = {
 };
 
 /** These count only if some server could have served at all times. */
-const onlyWhenOwed: readonly Harm['kind'][] = ['failed-writes', 'lost-lock'];
+const onlyWhenOwed: readonly Violation['kind'][] = ['failed-writes', 'lost-lock'];
 
-const failureIn = ({ checks }: RunRecord, kind: Harm['kind']): string | undefined =>
+const failureIn = ({ checks }: RunRecord, kind: Violation['kind']): string | undefined =>
   checks.find(
     ({ name, verdict }) =>
       verdict === 'fail' &&
@@ -54,8 +54,8 @@ const aheadSeconds = 5;
 export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const history = historyOf(record);
   const isMissed = record.broken === null && stepsEndedMs(record) === undefined && waitedInVain(record);
-  const harm = record.broken === null ? harmOf(record, history, steps) : undefined;
-  const doubt = record.broken ?? (harm === undefined ? doubtOf(record, isMissed) : undefined);
+  const harm = record.broken === null ? violationOf(record, history, steps) : undefined;
+  const doubt = record.broken ?? (harm === undefined ? whyInconclusive(record, isMissed) : undefined);
   const excused = onlyWhenOwed.flatMap((kind) => failureIn(record, kind) ?? []).join('; ');
   const zeroMs = record.windows[0]?.startMs ?? 0;
   const lines = history
@@ -86,7 +86,7 @@ function waitedInVain({ events }: RunRecord): boolean {
 }
 
 /** Returns why a run without a harm does not show that there is none. */
-function doubtOf(record: RunRecord, isMissed: boolean): string | undefined {
+function whyInconclusive(record: RunRecord, isMissed: boolean): string | undefined {
   const { checks, events } = record;
   const excused = isMissed
     ? [stepsTaken, servedWhenOwed]
@@ -102,22 +102,22 @@ function doubtOf(record: RunRecord, isMissed: boolean): string | undefined {
   return isMissed ? undefined : events.find(({ kind }) => kind === 'not-recovered')?.text;
 }
 
-function harmOf(
+function violationOf(
   record: RunRecord,
   history: readonly StateChange[],
   steps: readonly Step[],
-): Harm | undefined {
-  const failure = (kind: Harm['kind']): string | undefined => failureIn(record, kind);
+): Violation | undefined {
+  const failure = (kind: Violation['kind']): string | undefined => failureIn(record, kind);
   const wasAlwaysOwed = history.every(
     ({ state, event }) => serversThat(state, (server) => couldServe(server, event.atMs)).length > 0,
   );
-  const counts = (kind: Harm['kind']): boolean =>
+  const counts = (kind: Violation['kind']): boolean =>
     kind === 'replicas-differ'
       ? failure('needs-operator') === undefined
       : wasAlwaysOwed || !onlyWhenOwed.includes(kind);
   // Without all its steps, a try ends before the repair, so its cluster need not be healthy.
   const isRepaired = stepsEndedMs(record) !== undefined;
-  const kind = harms.find(
+  const kind = violationKinds.find(
     (each) => failure(each) !== undefined && counts(each) && (isRepaired || each !== 'needs-operator'),
   );
   if (kind === undefined) return undefined;
@@ -143,7 +143,7 @@ function lossOf({ clients }: RunRecord): string | undefined {
 function causeOf(
   { events }: RunRecord,
   history: readonly StateChange[],
-  kind: Harm['kind'],
+  kind: Violation['kind'],
 ): CauseId | undefined {
   const seen = history.flatMap((change): CauseId | CauseId[] => {
     const { event, state } = change;

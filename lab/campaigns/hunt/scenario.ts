@@ -11,7 +11,7 @@ import { reset } from '../../faults/reset.ts';
 import type { EventKind } from '../../results/event-kinds.ts';
 import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunt-steps.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
-import { withoutFaultTargets, type Anatomy, type Order } from '../../stack/fault-targets.ts';
+import { withoutFaultTargets, type FaultTargets, type OperatorCommand } from '../../stack/fault-targets.ts';
 import { lacksDisk, serversThat, type ClusterState } from '../../results/state/cluster-state.ts';
 import { named } from '../../util/did-you-mean.ts';
 import {
@@ -51,8 +51,8 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
     question: 'Is data lost, or the service away although a server could provide it?',
     needs: ['power', 'pause', 'network-rules'],
     unsuited: ({ stack, edition, settings }) => {
-      const anatomy = stack.anatomy(edition, settings);
-      if (anatomy === undefined) return withoutFaultTargets(stack, edition);
+      const targets = stack.anatomy(edition, settings);
+      if (targets === undefined) return withoutFaultTargets(stack, edition);
       const topology = stack.topology(edition, settings);
       const [active = '', standby = ''] = topology.nodes.flatMap((node) =>
         node.role === 'server' ? node.name : [],
@@ -61,8 +61,8 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
       try {
         for (const step of steps)
           for (const node of targetsOf(step, servers)) {
-            ensureFits(step.do, named('machine', node, topology.nodes), anatomy);
-            if (!ofOperator.includes(step.do)) faultOf(step, servers, { node, topology, anatomy });
+            ensureFits(step.do, named('machine', node, topology.nodes), targets);
+            if (!ofOperator.includes(step.do)) faultOf(step, servers, { node, topology, targets });
           }
       } catch (error) {
         return messageOf(error);
@@ -89,7 +89,7 @@ const targetsOf = ({ on }: Step, servers: Servers): string[] =>
 function ensureFits(
   action: string,
   { name, role }: { name: string; role: string },
-  { sharedDisk }: Anatomy,
+  { sharedDisk }: FaultTargets,
 ): void {
   const ofDisk = name === sharedDisk ? ['disk-error', 'disk-stall', 'slow-disk', 'heal'] : [];
   if (role !== 'server' && !['run', ...ofDisk].includes(action))
@@ -99,7 +99,7 @@ function ensureFits(
 }
 
 function faultOf(step: Step, servers: Servers, site: FaultSite): Fault {
-  if (step.do === 'slow-start') return slowStart(site.anatomy.clusterService);
+  if (step.do === 'slow-start') return slowStart(site.targets.clusterService);
   const options = Object.entries(step.with ?? {}).map(
     ([name, value]) =>
       [name, value === 'active' || value === 'standby' ? servers[value] : String(value)] as const,
@@ -108,7 +108,7 @@ function faultOf(step: Step, servers: Servers, site: FaultSite): Fault {
 }
 
 async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
-  const anatomy = stage.anatomy();
+  const targets = stage.faultTargets();
   const active = await stage.active();
   const servers = { active, standby: stage.peerOf(active) };
   let open: { fault: Fault; node: string }[] = [];
@@ -137,18 +137,18 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   };
   const act = async (step: Step, node: string): Promise<void> => {
     if (step.command !== undefined)
-      await stage.order({
+      await stage.runCommand({
         node,
         title: `the scenario runs a command on ${node}`,
         command: step.command,
         mayFail: step.mayFail,
       });
-    else if (step.do === 'reattach') await stage.order(anatomy.replication.reattach(node));
+    else if (step.do === 'reattach') await stage.runCommand(targets.replication.reattach(node));
     else if (step.do === 'move') {
       moved.add(node);
-      await stage.order(anatomy.moves.standby(node));
+      await stage.runCommand(targets.moves.standby(node));
     } else {
-      const fault = faultOf(step, servers, { node, topology: stage.topology, anatomy });
+      const fault = faultOf(step, servers, { node, topology: stage.topology, targets });
       if (endAlone.includes(step.do)) await restart(fault, node);
       else {
         open.push({ fault, node });
@@ -159,7 +159,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   };
   /** Lets the servers that run have the service again. @returns false if none was barred */
   const endMoves = async (): Promise<boolean> => {
-    const { forget } = anatomy.moves;
+    const { forget } = targets.moves;
     const nodes = serversThat(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
       moved.has(node),
     );
@@ -176,7 +176,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   const outage = {
     from: active,
     cause: 'none',
-    outageMs: stage.patience.takeoverMs,
+    outageMs: stage.timeouts.takeoverMs,
     eachOutageMs: 0,
   } as const;
   await stage.window({ name: faultsWindow, title: 'the steps are taken', ...outage }, async () => {
@@ -206,18 +206,18 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     await heal(stage.topology.nodes.flatMap(({ name, role }) => (role === 'helper' ? name : [])));
     await heal(stage.servers);
     for (const node of serversThat(stage.state(), lacksDisk))
-      await stage.order(anatomy.replication.reattach(node)).catch(asFinding);
+      await stage.runCommand(targets.replication.reattach(node)).catch(asFinding);
     // Whoever repairs a disk, or frees it, also tells the manager. Failures on other servers stay, and are a finding.
     const repaired = steps.flatMap((step) => (/disk|^busy-/.test(step.do) ? targetsOf(step, servers) : []));
     for (const node of serversThat(stage.state(), ({ failed }) => failed))
-      if (anatomy.clearFailures !== undefined && repaired.includes(node))
-        await tellManager(stage, anatomy.clearFailures(node)).catch(asFinding);
+      if (targets.clearFailures !== undefined && repaired.includes(node))
+        await tellManager(stage, targets.clearFailures(node)).catch(asFinding);
     await endMoves();
-    await stage.clientsWrite({ timeoutMs: stage.patience.takeoverMs + anatomy.bootAlone.waitMs });
+    await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + targets.bootAlone.waitMs });
     await stage.redundant();
     // heartbeat has no ban to lift, and does not fail back after an operator's move.
     if ((await stage.settled()) !== active && moved.has(active) && stage.failsBack) {
-      await stage.order(anatomy.moves.takeover(active, servers.standby)).catch(asFinding);
+      await stage.runCommand(targets.moves.takeover(active, servers.standby)).catch(asFinding);
       await stage.serviceOn(active);
       await stage.clientsWrite();
     }
@@ -241,11 +241,11 @@ async function unlessGone(stage: Stage, node: string, error: unknown): Promise<v
 }
 
 /** A manager that the repair has just started refuses commands for a while. */
-async function tellManager(stage: Stage, order: Order, triesLeft = 10): Promise<void> {
-  await stage.order(order).catch(async (error: unknown) => {
+async function tellManager(stage: Stage, command: OperatorCommand, triesLeft = 10): Promise<void> {
+  await stage.runCommand(command).catch(async (error: unknown) => {
     if (!(error instanceof CommandError) || triesLeft === 1) throw error;
     await stage.observe(5000);
-    await tellManager(stage, order, triesLeft - 1);
+    await tellManager(stage, command, triesLeft - 1);
   });
 }
 

@@ -29,7 +29,7 @@ export interface PoolOptions {
   keepsClusters: boolean;
 }
 
-interface Cluster {
+interface PooledCluster {
   shared: string;
   isShared: boolean;
   /** Resolves when its first run has shared it, or has ended without doing so. */
@@ -38,14 +38,14 @@ interface Cluster {
 
 export async function openPool({ home, program, sourceOf, keepsClusters }: PoolOptions): Promise<Pool> {
   const { folder, close } = await openPoolFolder(home);
-  const clusters = new Map<string, Cluster>();
+  const clusters = new Map<string, PooledCluster>();
   const running = new Set<Promise<unknown>>();
   let homes = 0;
   const newHome = (): string => join(folder, String(++homes));
   const keyOf = ({ name, settings }: LabSpec): string => JSON.stringify([name, settings]);
 
   const attempt = async (
-    cluster: Cluster,
+    cluster: PooledCluster,
     ...[spec, scenario, all]: Parameters<typeof runOnce>
   ): Promise<FinishedRun> => {
     const { progress, signal, ...options } = all;

@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { NoTwinError } from '../../../provisioners/twin/input.ts';
 import { auditText } from '../../../reports/audit/text.ts';
 import { audit } from '../../own-cluster/audit/audit.ts';
-import { finding, isGap, keepsFromStarting, type Finding } from '../../own-cluster/audit/finding.ts';
+import { finding, isGap, keepsFromStarting, type AuditFinding } from '../../own-cluster/audit/finding.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import { resolveSettings } from '../../stack/settings.ts';
@@ -142,7 +142,7 @@ async function aboutTwin(
   opened: OpenedCluster,
   path: string,
   context: CliContext,
-): Promise<{ subject?: { stack: Stack; edition: Edition; settings: Settings }; ofTwin: Finding[] }> {
+): Promise<{ subject?: { stack: Stack; edition: Edition; settings: Settings }; ofTwin: AuditFinding[] }> {
   try {
     const stack = await twinFrom(opened, path, context.cwd);
     const settings = resolveSettings({ ...stack, validate: () => [] }, 'current', {});

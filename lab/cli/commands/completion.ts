@@ -45,7 +45,7 @@ async function collectModel(context: CliContext, all: readonly KnownCommand[]): 
   for (const { load } of all) (await load())(program, context, all);
   return {
     globals: program.options.map(optionModel),
-    verbs: [
+    commands: [
       ...all.map(({ name, summary }) => commandModel(name, summary, program.commands)),
       {
         name: 'help',
@@ -91,7 +91,7 @@ const valuesByName: Readonly<Record<string, Values>> = {
   product: words(products),
   platform: words(platformNames),
   edition: words(['current', 'period']),
-  // Of `plan`, then of `nightly`: shells complete a flag alike after every verb.
+  // Of `plan`, then of `nightly`: shells complete a flag alike after every command.
   format: words(['md', 'sh', 'json', ...listFormats]),
   set: words(stacks.flatMap((stack) => stack.settings.map((setting) => `${setting.name}=`))),
   node: words(

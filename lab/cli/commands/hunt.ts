@@ -5,7 +5,7 @@ import { actionsFor } from '../../campaigns/hunt/actions.ts';
 import { remediesFor } from '../../campaigns/hunt/findings.ts';
 import { suspectsOf } from '../../campaigns/hunt/openings.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';
-import { huntVerdict, type Harm, type Hunt } from '../../results/hunt.ts';
+import { huntVerdict, type Violation, type Hunt } from '../../results/hunt.ts';
 import { down } from '../../run/run.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
@@ -174,8 +174,8 @@ export function defineHunt(program: Program, context: CliContext): void {
       await saveHunt(folder, hunt);
       const isTemporary = !(await isRunning(spec));
       const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
-      const advise = async (harms: Harm[], runner: Runner): ReturnType<HuntRig['advise']> => {
-        const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
+      const advise = async (violations: Violation[], runner: Runner): ReturnType<HuntRig['advise']> => {
+        const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, violations));
         return set.length === 0
           ? undefined
           : { spec: await advisedSpec(set), runner, setting: set.join(' and ') };
@@ -189,7 +189,7 @@ export function defineHunt(program: Program, context: CliContext): void {
               jobs,
               shrinks: options.shrink,
               cluster: { spec: { ...spec, isTemporary }, runner },
-              advise: (harms) => advise(harms, spare),
+              advise: (violations) => advise(violations, spare),
               progress: view,
               signal: context.signal,
             }).finally(() => {

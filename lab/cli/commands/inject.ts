@@ -44,11 +44,11 @@ export function defineInject(program: Program, context: CliContext): void {
         throw new UsageError(`${name} needs --for, because it ends with this command`, 'e.g. --for 30');
       const spec = await specOf(await existingLab(context, options), context);
       checkedNode(spec, node);
-      const anatomy = faultTargetsOf(spec.stack, spec.edition, spec.settings);
+      const targets = faultTargetsOf(spec.stack, spec.edition, spec.settings);
       const topology = spec.stack.topology(spec.edition, spec.settings);
       const fault = wanted.make(
         optionsOf(name, words),
-        { node, anatomy, topology },
+        { node, targets, topology },
         { ttlMs: Math.max(leastTtlMs, 2 * (holdMs ?? 0)) },
       );
       const proof = await withProgress(context, options, (progress) =>
@@ -61,8 +61,8 @@ export function defineInject(program: Program, context: CliContext): void {
       const stands = holdMs === undefined;
       const endsAfterSeconds = stands && fault.ttlMs !== undefined ? fault.ttlMs / 1000 : null;
       const isFenced =
-        anatomy.fences &&
-        anatomy.sbd === undefined &&
+        targets.fences &&
+        targets.sbd === undefined &&
         serversOf(topology).some(({ name: server }) => server === node);
       const ending = stands ? howItEnds(fault, { node, isFenced }) : null;
       const data = { fault: fault.name, node, title: fault.title, proof, stands, endsAfterSeconds, ending };

@@ -31,7 +31,7 @@ import { labRequest, type Asked } from '../labs/request.ts';
 import { scenarios } from '../registry.ts';
 import { checkOwn, printChecked } from '../scenarios/check-own.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
-import { ensureSuited, whyUnsuited } from '../scenarios/scenario-support.ts';
+import { ensureSuited, skipReason } from '../scenarios/scenario-support.ts';
 
 export function defineScenario(program: Program, context: CliContext): void {
   program
@@ -156,7 +156,7 @@ async function askedBatch(
   const chosen = [...asked.named];
   // A scenario that was matched by a pattern is skipped if it does not apply.
   for (const scenario of asked.matched) {
-    const why = whyUnsuited(scenario, spec);
+    const why = skipReason(scenario, spec);
     if (why === undefined) chosen.push(scenario);
     else tell(context, `note: ${scenario.name} is skipped: ${why}`);
   }

@@ -146,7 +146,7 @@ function filesOf(
   return standaloneFolder(request, {
     plan: (secrets) => stack.plan(edition, settings, secrets),
     secretNames: stack.secretNames,
-    anatomy: stack.anatomy(edition, settings),
+    targets: stack.anatomy(edition, settings),
     oneFile,
     ...standalone,
   });

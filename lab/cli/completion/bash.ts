@@ -43,36 +43,36 @@ _lab_folder() {
 }
 
 _lab() {
-  local cur=\${COMP_WORDS[COMP_CWORD]} prev=\${COMP_WORDS[COMP_CWORD-1]} verb='' i
+  local cur=\${COMP_WORDS[COMP_CWORD]} prev=\${COMP_WORDS[COMP_CWORD-1]} subcommand='' i
   COMPREPLY=()
   for ((i = 1; i < COMP_CWORD; i++)); do
     case \${COMP_WORDS[i]} in
       --) return ;;
       ${globalsWithValue(model)}) i=$((i + 1)) ;;
       -*) ;;
-      *) if [ -z "$verb" ]; then verb=\${COMP_WORDS[i]}; fi ;;
+      *) if [ -z "$subcommand" ]; then subcommand=\${COMP_WORDS[i]}; fi ;;
     esac
   done
   case $prev in
 ${withValue.map(({ flags, values }) => `    ${flags.join('|')}) ${offer(values)}; return ;;`).join('\n')}
   esac
-  if [ -z "$verb" ]; then
+  if [ -z "$subcommand" ]; then
     case $cur in
       -*) _lab_words ${quotedWords(flagsOf(model, undefined))} ;;
-      *) _lab_words ${quotedWords(model.verbs.map((verb) => verb.name))} ;;
+      *) _lab_words ${quotedWords(model.commands.map((command) => command.name))} ;;
     esac
     return
   fi
   case $cur in
     -*)
-      case $verb in
-${model.verbs.map((verb) => `        ${verb.name}) _lab_words ${quotedWords(flagsOf(model, verb))} ;;`).join('\n')}
+      case $subcommand in
+${model.commands.map((command) => `        ${command.name}) _lab_words ${quotedWords(flagsOf(model, command))} ;;`).join('\n')}
       esac
       return
       ;;
   esac
-  case $verb in
-${model.verbs.map((verb) => `    ${verb.name}) ${offer(verb.operands)} ;;`).join('\n')}
+  case $subcommand in
+${model.commands.map((command) => `    ${command.name}) ${offer(command.operands)} ;;`).join('\n')}
   esac
 }
 

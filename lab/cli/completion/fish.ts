@@ -5,14 +5,15 @@ export function renderFish(model: CompletionModel): string {
   return [
     '# Completion of lab for fish:  lab completion fish | source',
     'complete -c lab -f',
-    ...model.verbs.map(
-      (verb) => `complete -c lab -n __fish_use_subcommand -a ${verb.name} -d ${quoted(verb.summary)}`,
+    ...model.commands.map(
+      (command) =>
+        `complete -c lab -n __fish_use_subcommand -a ${command.name} -d ${quoted(command.summary)}`,
     ),
     ...model.globals.map((option) => `complete -c lab ${optionWords(option)}`),
-    ...model.verbs.flatMap((verb) => {
-      const after = `complete -c lab -n ${quoted(`__fish_seen_subcommand_from ${verb.name}`)}`;
-      const operands = verb.operands === null ? [] : [`${after} ${valueWords(verb.operands)}`];
-      return [...operands, ...verb.options.map((option) => `${after} ${optionWords(option)}`)];
+    ...model.commands.flatMap((command) => {
+      const after = `complete -c lab -n ${quoted(`__fish_seen_subcommand_from ${command.name}`)}`;
+      const operands = command.operands === null ? [] : [`${after} ${valueWords(command.operands)}`];
+      return [...operands, ...command.options.map((option) => `${after} ${optionWords(option)}`)];
     }),
     '',
   ].join('\n');

@@ -23,26 +23,26 @@ export interface CommandModel {
 
 /** All that can be typed. */
 export interface CompletionModel {
-  verbs: readonly CommandModel[];
+  commands: readonly CommandModel[];
   globals: readonly OptionModel[];
 }
 
-/** Every option that takes a value; one flag means the same for every verb. */
+/** Every option that takes a value; one flag means the same for every command. */
 export function optionsWithValue(model: CompletionModel): OptionModel[] {
   const seen = new Map<string, OptionModel>();
-  for (const option of [...model.globals, ...model.verbs.flatMap((verb) => verb.options)])
+  for (const option of [...model.globals, ...model.commands.flatMap((command) => command.options)])
     if (option.values !== null) seen.set(option.flags.join(), option);
   return [...seen.values()];
 }
 
-/** A pattern of `case` for the global options that take a value, which is no verb. */
+/** A pattern of `case` for the global options that take a value, which is no command. */
 export function globalsWithValue({ globals }: CompletionModel): string {
   return globals.flatMap(({ flags, values }) => (values === null ? [] : flags)).join('|');
 }
 
-/** Flags that may be typed after a verb. */
-export function flagsOf(model: CompletionModel, verb: CommandModel | undefined): string[] {
-  return [...(verb?.options ?? []), ...model.globals].flatMap((option) => option.flags);
+/** Flags that may be typed after a command. */
+export function flagsOf(model: CompletionModel, command: CommandModel | undefined): string[] {
+  return [...(command?.options ?? []), ...model.globals].flatMap((option) => option.flags);
 }
 
 /** A value of POSIX single quotes, as bash and zsh read it, of words separated by spaces. */

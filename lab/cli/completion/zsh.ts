@@ -12,13 +12,13 @@ export function renderZsh(model: CompletionModel): string {
   return `#compdef lab
 # Completion of lab for zsh:  source <(lab completion zsh)
 _lab() {
-  local verb='' i
+  local subcommand='' i
   for ((i = 2; i < CURRENT; i++)); do
     case $words[i] in
       --) return ;;
       ${globalsWithValue(model)}) i=$((i + 1)) ;;
       -*) ;;
-      *) if [[ -z $verb ]]; then verb=$words[i]; fi ;;
+      *) if [[ -z $subcommand ]]; then subcommand=$words[i]; fi ;;
     esac
   done
   case $words[CURRENT-1] in
@@ -26,25 +26,25 @@ ${optionsWithValue(model)
   .map(({ flags, values }) => `    ${flags.join('|')}) ${offer(values)}; return ;;`)
   .join('\n')}
   esac
-  if [[ -z $verb ]]; then
+  if [[ -z $subcommand ]]; then
     if [[ $PREFIX == -* ]]; then
       ${add(flagsOf(model, undefined))}
     else
-      local -a verbs=(
-${model.verbs.map((verb) => `        ${quotedWords([`${verb.name}:${verb.summary}`])}`).join('\n')}
+      local -a subcommands=(
+${model.commands.map((command) => `        ${quotedWords([`${command.name}:${command.summary}`])}`).join('\n')}
       )
-      _describe 'command' verbs
+      _describe 'command' subcommands
     fi
     return
   fi
   if [[ $PREFIX == -* ]]; then
-    case $verb in
-${model.verbs.map((verb) => `      ${verb.name}) ${add(flagsOf(model, verb))} ;;`).join('\n')}
+    case $subcommand in
+${model.commands.map((command) => `      ${command.name}) ${add(flagsOf(model, command))} ;;`).join('\n')}
     esac
     return
   fi
-  case $verb in
-${model.verbs.map((verb) => `    ${verb.name}) ${offer(verb.operands)} ;;`).join('\n')}
+  case $subcommand in
+${model.commands.map((command) => `    ${command.name}) ${offer(command.operands)} ;;`).join('\n')}
   esac
 }
 

@@ -6,7 +6,14 @@ import { findingsIn, grouped, shrunk } from '../../campaigns/hunt/findings.ts';
 import { outcomeOf } from '../../campaigns/hunt/outcome.ts';
 import { search } from '../../campaigns/hunt/search.ts';
 import { stepInWords, type Step } from '../../results/hunt-steps.ts';
-import { findingName, tryName, type Harm, type Hunt, type Outcome, type Try } from '../../results/hunt.ts';
+import {
+  findingName,
+  tryName,
+  type Violation,
+  type Hunt,
+  type Outcome,
+  type Try,
+} from '../../results/hunt.ts';
 import { cannotComeUp } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { InfrastructureError } from '../../util/errors.ts';
@@ -16,7 +23,7 @@ import { stepsFileText } from '../scenarios/steps-file.ts';
 import { saveHunt, writeFindings } from './hunt-folder.ts';
 import type { Runner } from '../workers/runner.ts';
 
-interface Cluster {
+interface HuntedCluster {
   spec: LabSpec;
   runner: Runner;
 }
@@ -25,9 +32,9 @@ export interface HuntRig {
   folder: string;
   jobs: number;
   shrinks: boolean;
-  cluster: Cluster;
+  cluster: HuntedCluster;
   /** Returns the same cluster with settings that should prevent these harms, if any are known. */
-  advise: (harms: Harm[]) => Promise<(Cluster & { setting: string }) | undefined>;
+  advise: (violations: Violation[]) => Promise<(HuntedCluster & { setting: string }) | undefined>;
   progress: Progress;
   signal: AbortSignal;
 }
@@ -118,14 +125,14 @@ function stepsRunner(
   hunt: Hunt,
   { folder, cluster, progress, signal }: HuntRig,
   slots: Slots,
-): (title: string, steps: Step[], variant?: string, on?: Cluster) => Promise<Outcome> {
+): (title: string, steps: Step[], variant?: string, on?: HuntedCluster) => Promise<Outcome> {
   const begun = new Map<string, Promise<Outcome>>();
   let saving = Promise.resolve();
   const measure = async (
     title: string,
     steps: Step[],
     variant: string,
-    { spec, runner }: Cluster,
+    { spec, runner }: HuntedCluster,
   ): Promise<Outcome> => {
     signal.throwIfAborted();
     const own = join(folder, 'runs', keyOf(variant, steps));

@@ -8,7 +8,7 @@ import { stacks } from '../registry.ts';
 type Cluster = Pick<LabSpec, 'stack' | 'edition' | 'settings'>;
 
 /** The reason why a scenario does not apply to a cluster; undefined if it does. */
-export function whyUnsuited(scenario: Scenario, { stack, edition, settings }: Cluster): string | undefined {
+export function skipReason(scenario: Scenario, { stack, edition, settings }: Cluster): string | undefined {
   return scenario.unsuited?.({ stack, edition, settings });
 }
 
@@ -17,11 +17,11 @@ export function ensureSuited(scenario: Scenario, cluster: Cluster): void {
   const noLoad = whyNoLoad(cluster.stack, cluster.settings);
   if (noLoad !== undefined)
     throw new UsageError(`--load does not apply to ${cluster.stack.name}: ${noLoad}`, 'use --client instead');
-  const reason = whyUnsuited(scenario, cluster);
+  const reason = skipReason(scenario, cluster);
   if (reason === undefined) return;
   const suited = stacks.filter((stack) => {
     const settings = resolveSettings(stack, 'current', {});
-    return whyUnsuited(scenario, { stack, edition: 'current', settings }) === undefined;
+    return skipReason(scenario, { stack, edition: 'current', settings }) === undefined;
   });
   throw new UsageError(
     `${scenario.name} does not apply to ${cluster.stack.name}: ${reason}`,

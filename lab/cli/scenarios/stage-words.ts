@@ -5,8 +5,8 @@ import { inQuotes } from '../../util/errors.ts';
 /** Everything that a stage has. */
 const known = Object.keys({
   settings: true,
-  patience: true,
-  anatomy: true,
+  timeouts: true,
+  faultTargets: true,
   topology: true,
   nicsOf: true,
   detectionMs: true,
@@ -25,13 +25,16 @@ const known = Object.keys({
   caughtUp: true,
   settled: true,
   bothActive: true,
-  order: true,
+  runCommand: true,
   see: true,
   until: true,
   state: true,
   rest: true,
   observe: true,
   writerReturns: true,
+  patience: true,
+  anatomy: true,
+  order: true,
 } satisfies Record<keyof Stage, true>);
 
 /**

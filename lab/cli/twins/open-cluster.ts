@@ -2,7 +2,7 @@ import { answersOn } from '../../own-cluster/audit/ask/answers.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { missingRequirements, thisHost } from '../../machines/host/programs.ts';
-import type { Cluster } from '../../own-cluster/cluster.ts';
+import type { OwnCluster } from '../../own-cluster/cluster.ts';
 import type { Collected } from '../../own-cluster/input/collect.ts';
 import { readCluster } from '../../own-cluster/read-cluster.ts';
 import { toolsIn, type Tools } from '../../own-cluster/tools/sandbox.ts';
@@ -13,7 +13,7 @@ import { progressOf } from '../terminal/progress.ts';
 import { vagrantMachine, whyInMachine, withMachineTools } from './tools-machine.ts';
 
 export interface OpenedCluster {
-  cluster: Cluster;
+  cluster: OwnCluster;
   /** The lab.yaml among its files. */
   own: LabConfig | undefined;
   /** That of the working folder. */

@@ -140,7 +140,7 @@ export const namedFaults: readonly NamedFault[] = [
         .optional()
         .describe('port number (default: the replication port)'),
     },
-    ({ port }, { anatomy }, standing) => portCut(port ?? anatomy.replication.tcpPort, standing),
+    ({ port }, { targets }, standing) => portCut(port ?? targets.replication.tcpPort, standing),
   ),
   faultOf(
     'large-frames',
@@ -153,9 +153,9 @@ export const namedFaults: readonly NamedFault[] = [
         .describe('largest packet that passes (default: 1000)'),
       network: z.string().optional().describe('network (default: that of the replication)'),
     },
-    ({ bytes, network }, { anatomy, topology }, standing) =>
+    ({ bytes, network }, { targets, topology }, standing) =>
       largeFrames(
-        named('network', network ?? anatomy.networks.replication, topology.networks).cidr,
+        named('network', network ?? targets.networks.replication, topology.networks).cidr,
         bytes,
         standing,
       ),
@@ -172,7 +172,7 @@ export const namedFaults: readonly NamedFault[] = [
     'stop a service cleanly',
     'state in systemd',
     { service: unitName.optional().describe('systemd unit (default: the cluster manager)') },
-    ({ service }, { anatomy }, standing) => stopService(service ?? anatomy.clusterService, standing),
+    ({ service }, { targets }, standing) => stopService(service ?? targets.clusterService, standing),
   ),
   faultOf(
     'kill-daemon',
@@ -187,12 +187,12 @@ export const namedFaults: readonly NamedFault[] = [
         .default('KILL')
         .describe('KILL ends the processes, STOP freezes them (default: KILL)'),
     },
-    ({ daemon, signal }, { anatomy }, standing) =>
+    ({ daemon, signal }, { targets }, standing) =>
       killDaemon(
         named(
           'daemon',
-          daemon ?? anatomy.daemons[0]?.process ?? '',
-          anatomy.daemons.map((each) => ({ ...each, name: each.process })),
+          daemon ?? targets.daemons[0]?.process ?? '',
+          targets.daemons.map((each) => ({ ...each, name: each.process })),
         ),
         signal,
         standing,

@@ -1,5 +1,5 @@
 import type { Topology } from '../../machines/topology.ts';
-import type { Anatomy } from '../../stack/fault-targets.ts';
+import type { FaultTargets } from '../../stack/fault-targets.ts';
 import { named } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Between } from '../partition.ts';
@@ -9,14 +9,14 @@ export interface FaultSite {
   node: string;
   topology: Topology;
   /** Parts of the cluster that faults can act on. */
-  anatomy: Anatomy;
+  targets: FaultTargets;
 }
 
-export function nicOf({ nic }: { nic?: string | undefined }, { node, topology, anatomy }: FaultSite): string {
+export function nicOf({ nic }: { nic?: string | undefined }, { node, topology, targets }: FaultSite): string {
   const { nics } = named('node', node, topology.nodes);
   const cards = nics.map(({ name, guestName = name }) => ({ name: guestName, id: name }));
   if (nic !== undefined) return named(`NIC of ${node}`, nic, cards).id;
-  const found = nics.find(({ network }) => network === anatomy.networks.service);
+  const found = nics.find(({ network }) => network === targets.networks.service);
   if (found === undefined)
     throw new UsageError(`${node} has no NIC on the clients' network`, 'choose one, e.g. nic=eth1');
   return found.name;
@@ -49,14 +49,14 @@ interface AtPath {
   path?: string | undefined;
 }
 
-export function mountOf({ path }: AtPath, { anatomy }: FaultSite): string {
-  const found = path ?? anatomy.replication.mountPoint;
+export function mountOf({ path }: AtPath, { targets }: FaultSite): string {
+  const found = path ?? targets.replication.mountPoint;
   if (found === '') throw new UsageError('this cluster mounts nothing', 'name a file system, e.g. path=/');
   return found;
 }
 
 /** Returns the device-mapper device beneath a mount point. The root file system has none, and lab needs it to work. */
-export function diskOf({ path }: AtPath, { anatomy: { replication } }: FaultSite): string {
+export function diskOf({ path }: AtPath, { targets: { replication } }: FaultSite): string {
   const { mountPoint, backingDisk, otherDisks } = replication;
   if (backingDisk === '') throw new UsageError('this cluster has no disk for data');
   const disks = new Map([...Object.entries(otherDisks ?? {}), [mountPoint, backingDisk]]);

@@ -14,12 +14,12 @@ const idleAfterShare = 0.1;
 /**
  * A fault that consists of rules for frames. It is proven when all rules are active: whoever passes the frames reports its rules. A
  * busy link gets a moment to show how many frames match, which is better evidence.
- * @param wishes returns the rules for the node that the fault is injected on
+ * @param requests returns the rules for the node that the fault is injected on
  * @param counted what happens to a frame that matches, e.g. `dropped`
  */
 export function rulesFault(
   what: Pick<Fault, 'name' | 'title'>,
-  wishes: (context: FaultContext) => RuleRequest[],
+  requests: (context: FaultContext) => RuleRequest[],
   counted: string,
   { ttlMs = defaultTtlMs, provenWithinMs = 30_000 }: FaultBounds = {},
 ): Fault {
@@ -31,21 +31,21 @@ export function rulesFault(
 
     inject: async (context) => {
       const { network } = context.lab;
-      await forEach(network, wishes(context), async (wish) =>
-        added.push(await network.addRule({ ...wish, ttlMs })),
+      await forEach(network, requests(context), async (request) =>
+        added.push(await network.addRule({ ...request, ttlMs })),
       );
     },
 
     proven: async (context) => {
       const { network } = context.lab;
       const observer = network.observer === 'fabric' ? 'the fabric' : 'the receiving guest';
-      const expected = wishes(context);
+      const expected = requests(context);
       const idleFromMs = labClock.nowMs() + idleAfterShare * provenWithinMs;
       const rules = await waitFor(
         `the rules of the ${what.title} to be active`,
         async () => {
           const found = await network.rules();
-          const inForce = expected.flatMap((wish) => found.find((rule) => isSame(rule, wish)) ?? []);
+          const inForce = expected.flatMap((request) => found.find((rule) => isSame(rule, request)) ?? []);
           if (inForce.length < expected.length)
             return { done: false, state: `${inForce.length} of ${expected.length} rules are active` };
           return inForce.every(({ hits }) => hits > 0) || labClock.nowMs() >= idleFromMs
@@ -73,7 +73,7 @@ export function rulesFault(
         `the rules of the ${what.title} to be gone`,
         async () => {
           const found = await context.lab.network.rules();
-          const left = wishes(context).filter((wish) => found.some((rule) => isSame(rule, wish)));
+          const left = requests(context).filter((request) => found.some((rule) => isSame(rule, request)));
           return left.length === 0
             ? { done: true, value: true }
             : { done: false, state: `still active ${left.map(directionOf).join(' and ')}` };
@@ -95,12 +95,13 @@ async function forEach<T>(
   else await together(items.map((item) => () => change(item)));
 }
 
-function isSame(rule: ActiveRule, wish: RuleRequest): boolean {
+function isSame(rule: ActiveRule, request: RuleRequest): boolean {
   return (
-    rule.network === wish.network &&
-    rule.from === wish.from &&
-    rule.to === wish.to &&
-    JSON.stringify(Object.entries(rule.effect).sort()) === JSON.stringify(Object.entries(wish.effect).sort())
+    rule.network === request.network &&
+    rule.from === request.from &&
+    rule.to === request.to &&
+    JSON.stringify(Object.entries(rule.effect).sort()) ===
+      JSON.stringify(Object.entries(request.effect).sort())
   );
 }
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Place } from '../source.ts';
 import { oneOf, strictShape } from '../../util/strict-schema.ts';
 import { catalogue, type FindingId } from './catalogue.ts';
-import { finding, type Finding } from './finding.ts';
+import { finding, type AuditFinding } from './finding.ts';
 
 /** An entry of `accept` in lab.yaml. */
 export const Acceptance = strictShape({
@@ -14,10 +14,10 @@ export const Acceptance = strictShape({
 export type Acceptance = z.infer<typeof Acceptance>;
 
 export function withAccepted(
-  findings: readonly Finding[],
+  findings: readonly AuditFinding[],
   entries: (Acceptance & { at: Place })[],
-): Finding[] {
-  const fits = ({ id, file, line }: Acceptance, each: Finding): boolean =>
+): AuditFinding[] {
+  const fits = ({ id, file, line }: Acceptance, each: AuditFinding): boolean =>
     each.id === id && (file ?? each.file) === each.file && (line ?? each.line) === each.line;
   const unused = entries.filter((entry) => !findings.some((each) => fits(entry, each)));
   return [

@@ -1,11 +1,11 @@
 import { basename } from 'node:path/posix';
-import type { Cluster } from '../cluster.ts';
+import type { OwnCluster } from '../cluster.ts';
 import type { Answers } from './ask/answers.ts';
 import { missingParts, unreadParts } from './coverage.ts';
 import { earlyAcknowledgement, notReplicated } from './durability.ts';
 import { fenceDelayEatsTimeout, fenceRace, noFencing, sameController, skipsFencing } from './fencing.ts';
 import { notRead, serversDiffer } from './files.ts';
-import { severities, type Finding, type Rule } from './finding.ts';
+import { severities, type AuditFinding, type Rule } from './finding.ts';
 import { forcedPromotion, stopKeepsDisk, weightWithoutPreemption } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
@@ -41,9 +41,9 @@ const rules: readonly Rule[] = [
  * Returns what is wrong with a cluster, the most serious first. What both servers have is reported once.
  * @param answers for each configuration; without them, the rules that ask Pacemaker or Corosync find nothing
  */
-export function audit(cluster: Cluster, answers: readonly Answers[] = []): Finding[] {
-  const seen = new Map<string, Finding[]>();
-  const isNew = (each: Finding): boolean => {
+export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): AuditFinding[] {
+  const seen = new Map<string, AuditFinding[]>();
+  const isNew = (each: AuditFinding): boolean => {
     const key = [each.id, basename(each.file), each.line, each.remedy].join('\n');
     const similar = seen.get(key) ?? [];
     seen.set(key, [...similar, each]);

@@ -1,4 +1,4 @@
-import type { Cluster, Configuration } from '../cluster.ts';
+import type { OwnCluster, Configuration } from '../cluster.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { include } from '../formats/keepalived-includes.ts';
 import { collectHint } from '../input/collect.ts';
@@ -7,13 +7,13 @@ import { valueOf, type Line } from '../source.ts';
 import { listed } from '../../util/counted.ts';
 import { asSentence } from '../../util/sentence.ts';
 import type { Answers } from './ask/answers.ts';
-import { finding, type Finding } from './finding.ts';
+import { finding, type AuditFinding } from './finding.ts';
 import { deviceOf, isDrbdDevice, replicatedName, selfReplicating } from './needs.ts';
 
 const collect = `Add the missing files; ${collectHint}.`;
 const checkByHand = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
 
-function gap({ text, at }: Line, remedy = collect): Finding {
+function gap({ text, at }: Line, remedy = collect): AuditFinding {
   return finding('not-checked', 'warning', at, {
     message: asSentence(text),
     consequence: 'A fault there would go unnoticed.',
@@ -22,7 +22,7 @@ function gap({ text, at }: Line, remedy = collect): Finding {
 }
 
 /** Returns what could not be read. */
-export function unreadParts({ unread, unchecked, placeholders }: Cluster): Finding[] {
+export function unreadParts({ unread, unchecked, placeholders }: OwnCluster): AuditFinding[] {
   const firsts = placeholders.filter(
     ({ at }, n) => placeholders.findIndex((other) => other.at.file === at.file) === n,
   );
@@ -43,7 +43,7 @@ export function unreadParts({ unread, unchecked, placeholders }: Cluster): Findi
 }
 
 /** Returns the parts of a cluster that its files leave out. */
-export function missingParts(configuration: Configuration, { rehearsals }: Answers): Finding[] {
+export function missingParts(configuration: Configuration, { rehearsals }: Answers): AuditFinding[] {
   const { haCf, corosync, cib, drbd, keepalived, sources } = configuration;
   const manager = managerOf(configuration);
   const resources = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');

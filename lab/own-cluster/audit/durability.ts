@@ -3,7 +3,7 @@ import type { Host } from '../formats/drbd.ts';
 import { isAmong, membersNamed } from '../nodes.ts';
 import { exportsOf, isBelow, isCloned, isPromotable, metaOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
-import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isUnknownStorage } from './needs.ts';
 import { optionSets } from './replication.ts';
 
@@ -60,7 +60,7 @@ export const notReplicated: Rule = (configuration) => [
   ...outsideMounts(configuration),
 ];
 
-function pastDrbd(configuration: Configuration): Finding[] {
+function pastDrbd(configuration: Configuration): AuditFinding[] {
   return resourcesOf(configuration, 'filesystem', 'lun').flatMap((user) => {
     const device = deviceOf(user) ?? 'none';
     const owner = configuration.drbd?.resources.find(({ hosts }) =>
@@ -75,7 +75,7 @@ function pastDrbd(configuration: Configuration): Finding[] {
   });
 }
 
-function oneReplica(configuration: Configuration): Finding[] {
+function oneReplica(configuration: Configuration): AuditFinding[] {
   return resourcesOf(configuration, 'drbd').flatMap((disk) => {
     const most = metaOf(configuration, disk, 'clone-max');
     const { hosts = [] } =
@@ -91,7 +91,7 @@ function oneReplica(configuration: Configuration): Finding[] {
 }
 
 /** Only a warning, because the files do not show links and the mounts of fstab. */
-function outsideMounts(configuration: Configuration): Finding[] {
+function outsideMounts(configuration: Configuration): AuditFinding[] {
   const all = resourcesOf(configuration);
   const mounts = resourcesOf(configuration, 'filesystem').flatMap(
     ({ params }) => valueOf(params, 'directory') ?? [],

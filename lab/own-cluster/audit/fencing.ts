@@ -14,12 +14,12 @@ import { membersNamed } from '../nodes.ts';
 import { kindOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Place } from '../source.ts';
 import { isOlderThan, versionsOf } from '../versions.ts';
-import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, mayKeepData } from './needs.ts';
 import { quorumOf } from './replication.ts';
 
 /** Returns how severe a split brain is for this cluster, and why. That does not depend on its manager. */
-function splitBrainOf(configuration: Configuration): Pick<Finding, 'severity' | 'consequence'> {
+function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severity' | 'consequence'> {
   const { resources: replicated = [] } = configuration.drbd ?? {};
   const all = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
   const hasQuorum = replicated.every(({ options }) =>
@@ -53,7 +53,7 @@ export function unfenceable(configuration: Configuration): string[] {
 export const noFencing: Rule = (configuration, { rehearsals }) => {
   const { cib, haCf } = configuration;
   const { severity, consequence } = splitBrainOf(configuration);
-  const split = (at: Place, message: string, remedy: string, more?: { set: string[] }): Finding[] => [
+  const split = (at: Place, message: string, remedy: string, more?: { set: string[] }): AuditFinding[] => [
     finding('no-fencing', severity, at, { message, consequence, remedy, ...more }),
   ];
   const [data] = resourcesOf(configuration).filter((each) => kindOf(each) === 'drbd' || deviceOf(each));
@@ -81,7 +81,7 @@ export const noFencing: Rule = (configuration, { rehearsals }) => {
       set: [`property.${enabled.name}=true`],
     });
   const [device] = resourcesOf(configuration, 'fence');
-  const stuck = (words: Parameters<typeof finding>[3]): Finding[] => [
+  const stuck = (words: Parameters<typeof finding>[3]): AuditFinding[] => [
     finding('no-fencing', seriousIf(!cib.isPartial), device?.at ?? at, words),
   ];
   // 'pcs resource config' never shows them.

@@ -1,11 +1,11 @@
 import { basename } from 'node:path/posix';
-import type { Cluster } from '../cluster.ts';
+import type { OwnCluster } from '../cluster.ts';
 import { othersInWords } from '../input/collect.ts';
 import { statementsOf, type Line, type Source } from '../source.ts';
 import { counted, listed } from '../../util/counted.ts';
-import { finding, type Finding } from './finding.ts';
+import { finding, type AuditFinding } from './finding.ts';
 
-export function notRead(cluster: Cluster): Finding[] {
+export function notRead(cluster: OwnCluster): AuditFinding[] {
   const { skipped, others } = cluster;
   const text = `lab did not use ${counted(others.length, 'file')}: ${listed(othersInWords(cluster), 8)}`;
   return [...skipped, ...others.slice(0, 1).map(({ file }) => ({ text, at: { file, line: 1 } }))].map(
@@ -18,13 +18,13 @@ export function notRead(cluster: Cluster): Finding[] {
   );
 }
 
-export function serversDiffer({ configurations: [first, ...further] }: Cluster): Finding[] {
+export function serversDiffer({ configurations: [first, ...further] }: OwnCluster): AuditFinding[] {
   // These lines name the server itself or its peer.
   const shared = (source: Source): Line[] =>
     statementsOf(source)
       .filter(({ text }) => !/^(?:ucast|bindnetaddr|stonith)/i.test(text))
       .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }));
-  const onlyIn = (one: Source, other: Source): Finding[] => {
+  const onlyIn = (one: Source, other: Source): AuditFinding[] => {
     const known = new Set(shared(other).map(({ text }) => text));
     return shared(one)
       .filter(({ text }) => !known.has(text))

@@ -10,9 +10,9 @@ import type { FindingId } from './catalogue.ts';
  */
 export const severities = ['serious', 'warning', 'note'] as const;
 
-export const seriousIf = (isSure = false): Finding['severity'] => (isSure ? 'serious' : 'warning');
+export const seriousIf = (isSure = false): AuditFinding['severity'] => (isSure ? 'serious' : 'warning');
 
-export interface Finding extends Place {
+export interface AuditFinding extends Place {
   id: FindingId;
   severity: (typeof severities)[number];
   message: string;
@@ -30,25 +30,25 @@ export interface Finding extends Place {
   accepted?: string;
 }
 
-export type Rule = (configuration: Configuration, answers: Answers) => Finding[];
+export type Rule = (configuration: Configuration, answers: Answers) => AuditFinding[];
 
 export function finding(
   id: FindingId,
-  severity: Finding['severity'],
+  severity: AuditFinding['severity'],
   { file, line }: Place,
-  words: Pick<Finding, 'message' | 'consequence' | 'remedy' | 'isLostInTwin' | 'about' | 'set'>,
-): Finding {
+  words: Pick<AuditFinding, 'message' | 'consequence' | 'remedy' | 'isLostInTwin' | 'about' | 'set'>,
+): AuditFinding {
   const [message, remedy] = [withoutMadeUp(words.message), withoutMadeUp(words.remedy)];
   return { id, severity, file, line, ...words, message, remedy };
 }
 
 /** Tells whether the cluster does not start at all with it. */
-export function keepsFromStarting({ id, severity, consequence }: Finding): boolean {
+export function keepsFromStarting({ id, severity, consequence }: AuditFinding): boolean {
   const fatal = ['unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
   return severity === 'serious' && (fatal.includes(id) || consequence === 'It does not start.');
 }
 
 /** Tells whether it says that something could not be checked. */
-export function isGap({ id }: Finding): boolean {
+export function isGap({ id }: AuditFinding): boolean {
   return id === 'not-checked' || id === 'placeholder';
 }

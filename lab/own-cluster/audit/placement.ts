@@ -4,7 +4,7 @@ import { valueOf } from '../source.ts';
 import { listed } from '../../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
-import { finding, type Finding, type Rule } from './finding.ts';
+import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { isUnknownStorage, needsOf, withoutData } from './needs.ts';
 
 /** Returns the ways in which the manager may start the whole cluster. */
@@ -15,7 +15,7 @@ export function startsOf(configuration: Configuration, { rehearsals }: Answers):
 }
 
 /** What follows from the absence of a constraint is only certain if all of them were read and simulated. */
-export function certainly({ cib }: Configuration, { rehearsals }: Answers): Finding['severity'] {
+export function certainly({ cib }: Configuration, { rehearsals }: Answers): AuditFinding['severity'] {
   return cib?.isPartial === true || rehearsals?.doubt !== undefined ? 'warning' : 'serious';
 }
 

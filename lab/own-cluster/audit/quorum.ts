@@ -4,7 +4,7 @@ import { sectionsOf } from '../formats/corosync.ts';
 import { nodeLists } from '../nodes.ts';
 import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
-import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
 /** Undefined without the quorum section of Corosync 2 or 3. */
 export function votesOf(configuration: Configuration) {
@@ -37,7 +37,7 @@ export function votesOf(configuration: Configuration) {
 }
 
 export const votes: Rule = (configuration) => {
-  const found: Finding[] = [];
+  const found: AuditFinding[] = [];
   const counted = votesOf(configuration);
   if (counted === undefined || Number.isNaN(counted.total)) return found;
   const { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker } = counted;

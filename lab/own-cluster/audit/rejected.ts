@@ -3,7 +3,7 @@ import { isMadeUp } from '../input/placeholders.ts';
 import { membersOf, metaOf } from '../resources.ts';
 import { linesOf, placeText, valueOf, type Place } from '../source.ts';
 import { isOlderThan, versionsOf } from '../versions.ts';
-import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { neverPromoted, runsTwice } from './storage.ts';
 
 /** Other releases accept other things, so then an error only leaves the question open. */
@@ -69,7 +69,12 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
   const source = sources.find(({ kind }) => kind === 'corosync');
   const [quorum] = sectionsOf(corosync, 'quorum');
   const [, ofQuorum] = /for reason 'configuration error: (.*?)!?'/.exec(corosyncSaid) ?? [];
-  const refusal = (severity: 'serious' | 'note', at: Place, reason: string, remedy: string): Finding[] => [
+  const refusal = (
+    severity: 'serious' | 'note',
+    at: Place,
+    reason: string,
+    remedy: string,
+  ): AuditFinding[] => [
     finding('rejected', severity, at, {
       message: `Corosync reports: ${reason.replace(/\.?\s*$/, '')}.`,
       consequence:

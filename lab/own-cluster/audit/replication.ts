@@ -2,7 +2,7 @@ import type { Configuration } from '../cluster.ts';
 import { managerOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf, type Option } from '../source.ts';
 import { drbdVersionsOf, versionsOf } from '../versions.ts';
-import { finding, seriousIf, type Finding, type Rule } from './finding.ts';
+import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
 /** The options of each resource; those of `common` if no resource was given. */
 export function optionSets({ drbd }: Configuration): Option[][] {
@@ -16,7 +16,7 @@ export function quorumOf(options: readonly Option[]): Option | undefined {
 
 /** What keeps a standby with old data from taking over: a fencing policy with its handler, or quorum. */
 export const protection: Rule = (configuration) =>
-  optionSets(configuration).flatMap((options, n): Finding | [] => {
+  optionSets(configuration).flatMap((options, n): AuditFinding | [] => {
     const resource = configuration.drbd?.resources[n];
     const [handler, quorum] = [optionOf(options, 'fence-peer', 'outdate-peer'), quorumOf(options)];
     const policy = [optionOf(options, 'fencing')].find((each) => each?.value !== 'dont-care');

@@ -1,7 +1,7 @@
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
 import { unfenceable } from './fencing.ts';
-import { keepsFromStarting, type Finding } from './finding.ts';
+import { keepsFromStarting, type AuditFinding } from './finding.ts';
 import { words } from './known-options.ts';
 import { isDrbdDevice } from './needs.ts';
 import { linksOf, votesOf } from './quorum.ts';
@@ -134,7 +134,7 @@ function atMost(texts: readonly string[]): string[] {
 export function consequences(
   configuration: Configuration,
   { rehearsals }: Answers,
-  findings: readonly Finding[],
+  findings: readonly AuditFinding[],
 ): Row[] {
   // The scheduler was given a device, so that it starts anything at all.
   const lacksDevice =
@@ -144,7 +144,7 @@ export function consequences(
     votes sbd-without-majority watchdog-before-vote fence-delay-eats-timeout quorum-of-two policy-without-handler without-notify
     no-fencing not-tied-to-data not-replicated rejected`);
   const serious = findings.flatMap(({ id, severity }) => (severity === 'serious' ? id : []));
-  const doubts = [...new Set(serious)].filter((id) => obstacles.includes(id));
+  const uncertain = [...new Set(serious)].filter((id) => obstacles.includes(id));
   const rows = [
     ...(rehearsals?.each ?? []).map((each): Row => {
       const { moved, down, back } = outcomeOf(each);
@@ -174,7 +174,7 @@ export function consequences(
             : 'it moves to another node',
       ]),
   ].map(printed);
-  return rows.length === 0 || doubts.length === 0
+  return rows.length === 0 || uncertain.length === 0
     ? rows
-    : [...rows, ['but', `the scheduler does not know all that is found below; see ${doubts.join(', ')}`]];
+    : [...rows, ['but', `the scheduler does not know all that is found below; see ${uncertain.join(', ')}`]];
 }

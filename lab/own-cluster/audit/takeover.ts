@@ -16,7 +16,7 @@ import { attribute, descendantsOf } from '../tools/element.ts';
 import { listed } from '../../util/counted.ts';
 import { servicesOf, type Rehearsal } from './ask/scheduler.ts';
 import type { Activation } from './ask/transition.ts';
-import { finding, type Finding, type Rule } from './finding.ts';
+import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { certainly, wholeOf } from './placement.ts';
 import { neverPromoted } from './storage.ts';
 
@@ -82,7 +82,7 @@ export const noTakeover: Rule = (configuration, answers) => {
       })),
   ];
   const told = new Set<Resource>();
-  return troubles.flatMap(({ down: every, when, isMild, failed }): Finding[] => {
+  return troubles.flatMap(({ down: every, when, isMild, failed }): AuditFinding[] => {
     const down = every.filter((each) => !told.has(each));
     const [first] = down;
     if (first === undefined) return [];
@@ -152,7 +152,10 @@ function causeOf(
   return ban && lineWith(`the constraint ${attribute(ban, 'id')}`, attribute(ban, 'id'));
 }
 
-function reversedColocation(configuration: Configuration, severity: Finding['severity']): Finding[] {
+function reversedColocation(
+  configuration: Configuration,
+  severity: AuditFinding['severity'],
+): AuditFinding[] {
   const isStorage = (id: string): boolean =>
     membersOf(configuration, id).some((each) => kindOf(each) === 'drbd');
   return (configuration.cib?.constraints ?? [])

@@ -1,7 +1,7 @@
 import { closest, distance } from 'fastest-levenshtein';
 import { kindOf } from '../resources.ts';
 import type { Option } from '../source.ts';
-import { finding, type Finding, type Rule } from './finding.ts';
+import { finding, type AuditFinding, type Rule } from './finding.ts';
 import {
   corosyncKeys,
   fenceParameters,
@@ -20,7 +20,7 @@ export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
     ...(corosync?.sections ?? []).map(({ path, at }) => ({ name: path, at })),
   ].map(({ name, at }) => ({ name: name.replace(/.*\./, ''), at }));
   return [
-    ...misspelt(haCf, haCfDirectives, 'heartbeat').map((each): Finding => ({
+    ...misspelt(haCf, haCfDirectives, 'heartbeat').map((each): AuditFinding => ({
       ...each,
       severity: 'serious',
       consequence: 'heartbeat does not start.',
@@ -61,7 +61,7 @@ function misspelt(
   options: readonly Pick<Option, 'name' | 'at'>[],
   known: readonly string[],
   reader: string,
-): Finding[] {
+): AuditFinding[] {
   return options.flatMap(({ name, at }) => {
     if (known.length === 0 || known.includes(name) || isMadeUp(name)) return [];
     const meant = closest(name.toLowerCase(), known);

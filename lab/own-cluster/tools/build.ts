@@ -41,7 +41,7 @@ export async function ensureTools(
       folder,
       id,
       target: id,
-      verb: 'building',
+      activity: 'building',
       what: 'the tools of the audit',
       title: 'fetch drbdadm, Corosync and the tools of Pacemaker',
       waitMs: 600_000,

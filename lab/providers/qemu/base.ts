@@ -60,7 +60,7 @@ export async function ensureBase(
       folder: bases,
       id,
       target: id,
-      verb: 'booting',
+      activity: 'booting',
       what: 'a base machine',
       title: 'boot the base machine',
       waitMs: 10 * 60_000,

@@ -75,7 +75,7 @@ export async function ensureImage(
       id,
       // Machines that were frozen on top of an older build still need it, so each build has its own folder.
       target: `${id}-${Date.now().toString(36)}${randomBytes(3).toString('hex')}`,
-      verb: 'building',
+      activity: 'building',
       what: `the ${platform.title} image`,
       title: `build the ${platform.title} image`,
       waitMs: 20 * 60_000,

@@ -4,7 +4,7 @@ import { addressOf, clientsOf, serversOf, type Node } from '../../machines/topol
 import type { Plan } from '../../stack/plans/plan.ts';
 import { baseBox } from '../../machines/platforms/platform.ts';
 import type { Secrets } from '../../stack.ts';
-import type { Anatomy } from '../../stack/fault-targets.ts';
+import type { FaultTargets } from '../../stack/fault-targets.ts';
 import { boxMaking, boxSource, defaultBootTimeoutSeconds } from './box.ts';
 import { dialects } from './dialects.ts';
 import { block, indented } from './lines.ts';
@@ -30,7 +30,7 @@ import { variablesOf, withPlaceholders, type Variable } from './standalone/varia
 export interface StandaloneCluster {
   plan: (secrets: Secrets) => Plan;
   secretNames: readonly string[];
-  anatomy: Anatomy | undefined;
+  targets: FaultTargets | undefined;
   /** Defaults of the variables, by name. */
   chosen?: Readonly<Record<string, string | undefined>>;
   /** Disks instead of loop devices. */
@@ -48,9 +48,9 @@ export function standaloneFolder(
   machines: VagrantfileRequest,
   cluster: StandaloneCluster,
 ): VagrantFolderFile[] {
-  const { anatomy, secretNames } = cluster;
+  const { targets, secretNames } = cluster;
   const markers = secretNames.map((name) => [name, markerOf(name)] as const);
-  const original = withLifeCycle(cluster.plan(Object.fromEntries(markers)), anatomy);
+  const original = withLifeCycle(cluster.plan(Object.fromEntries(markers)), targets);
   const { plan, topology } =
     cluster.realDisks === true ? withRealDisks(original, machines.topology) : { ...machines, plan: original };
   const request = { ...machines, topology };
@@ -58,7 +58,7 @@ export function standaloneFolder(
   const creation = diskCreation(plan);
   const disks = creation === undefined ? [] : loopDisksOf(creation);
   const variables = variablesOf(request, plan, cluster.chosen ?? {});
-  const scripts = Object.entries(scriptsOf([...stages, ...hooksOf(plan, anatomy)], plan.nodes)).map(
+  const scripts = Object.entries(scriptsOf([...stages, ...hooksOf(plan, targets)], plan.nodes)).map(
     ([name, script]): [string, string] => [
       `scripts/${name}`,
       markers.reduce(
@@ -76,7 +76,7 @@ export function standaloneFolder(
       'lib/plan.rb': planFile(request, cluster, variables, stages),
       ...(oldSsh.length === 0 ? {} : { 'lib/old_ssh.rb': `${oldSsh.join('\n')}\n` }),
       ...Object.fromEntries(scripts),
-      ...(anatomy?.fences === true ? { 'scripts/fence.rb': fixedFile('scripts/fence.rb') } : {}),
+      ...(targets?.fences === true ? { 'scripts/fence.rb': fixedFile('scripts/fence.rb') } : {}),
     },
   };
   return cluster.oneFile === true ? [{ path: 'Vagrantfile', text: asOneFile(draft) }] : asFolder(draft);
@@ -90,7 +90,7 @@ function markerOf(name: string): string {
 /** Returns lib/plan.rb: what the other Ruby files need to know of this cluster. */
 function planFile(
   { lab, topology, platform }: VagrantfileRequest,
-  { anatomy, secretNames }: StandaloneCluster,
+  { targets, secretNames }: StandaloneCluster,
   variables: readonly Variable[],
   stages: readonly Stage[],
 ): string {
@@ -104,7 +104,7 @@ function planFile(
     DOMAIN: rubyString(topology.domain),
     CLIENT_NETWORK: rubyString(networkName(lab, clientsOf(topology)[0]?.nics[0]?.network ?? '')),
     BASE_BOX: rubyString(baseBox(platform)?.name ?? ''),
-    FENCE_DEVICE: anatomy?.fences === true ? rubyString(fenceDevice) : 'nil',
+    FENCE_DEVICE: targets?.fences === true ? rubyString(fenceDevice) : 'nil',
   };
   const lines = block('module Lab', [
     '# Functions of the scripts, in order. All machines finish a stage before the next one begins.',

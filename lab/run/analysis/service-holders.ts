@@ -1,18 +1,18 @@
-import { holderOf, type Tenure } from '../../results/record.ts';
+import { holderOf, type HoldingPeriod } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
 
-/** Gaps in the frames of a holder that are shorter than this do not end its tenure. */
+/** Gaps in the frames of a holder that are shorter than this do not end its holding period. */
 export const mergeMs = 5000;
 
 /** Events from frames, and what they show the node to hold. */
-const networkEvents: Readonly<Record<string, Tenure['of']>> = {
+const networkEvents: Readonly<Record<string, HoldingPeriod['of']>> = {
   'address-holder': 'address',
   'address-announcer': 'announcement',
   'service-holder': 'service',
 };
 
-/** Events from the nodes themselves: the kind that begins a tenure, and the kind that ends it. */
-const reports: Readonly<Record<string, { ends: string; of: Tenure['of'] }>> = {
+/** Events from the nodes themselves: the kind that begins a holding period, and the kind that ends it. */
+const reports: Readonly<Record<string, { ends: string; of: HoldingPeriod['of'] }>> = {
   promoted: { ends: 'demoted', of: 'replica' },
   'address-added': { ends: 'address-removed', of: 'address' },
 };
@@ -21,19 +21,19 @@ const reports: Readonly<Record<string, { ends: string; of: Tenure['of'] }>> = {
  * Returns which node held the service, and when, in four senses.
  *
  * `address`, `announcement` and `service` come from frames: which node sends from a service address, which MAC address ARP gives for it,
- * and which node sends data from the port of the service. The observer reports only changes, so each event begins a tenure and ends the
+ * and which node sends data from the port of the service. The observer reports only changes, so each event begins a holding period and ends the
  * previous one.
- * - A holder that returns within `mergeMs` is assumed to have held on in between, so its tenure overlaps the other's. It has not if its
+ * - A holder that returns within `mergeMs` is assumed to have held on in between, so its holding period overlaps the other's. It has not if its
  *   own kernel reports that it gave up the address.
- * - A holder that was seen only briefly during another tenure is assumed to have held on for `mergeMs`.
+ * - A holder that was seen only briefly during another holding period is assumed to have held on for `mergeMs`.
  * - A node that holds the address but sends nothing is not seen. Events from its kernel, if there are any, take precedence.
  *
  * `replica` comes from the `promoted` and `demoted` events of the nodes.
  *
- * Every tenure ends when its node is lost, is fenced or resets itself.
- * @param endMs end of the run, which ends the remaining tenures
+ * Every holding period ends when its node is lost, is fenced or resets itself.
+ * @param endMs end of the run, which ends the remaining holding periods
  */
-export function tenuresOf(events: readonly TimelineEvent[], endMs: number): Tenure[] {
+export function holdingPeriodsOf(events: readonly TimelineEvent[], endMs: number): HoldingPeriod[] {
   const inOrder = [...events].sort((a, b) => a.atMs - b.atMs);
   const losses = inOrder.flatMap((event) =>
     ['node-lost', 'fenced', 'reset-itself'].includes(event.kind) && event.subject !== undefined
@@ -42,26 +42,26 @@ export function tenuresOf(events: readonly TimelineEvent[], endMs: number): Tenu
   );
   const reported = Object.entries(reports).flatMap(([begins, { ends, of }]) =>
     bySubject(inOrder, [begins, ends]).flatMap((changes) =>
-      reportedTenures(of, begins, changes, losses, endMs),
+      reportedPeriods(of, begins, changes, losses, endMs),
     ),
   );
   const sighted = Object.entries(networkEvents).flatMap(([kind, of]) =>
     bySubject(inOrder, [kind]).flatMap((seen) =>
-      sightedTenures(of, seen, [...losses, ...removalsOf(seen[0]?.subject, inOrder)], endMs),
+      observedPeriods(of, seen, [...losses, ...removalsOf(seen[0]?.subject, inOrder)], endMs),
     ),
   );
-  const tenures = [
+  const periods = [
     ...reported,
     ...sighted.filter(({ of, subject }) => !reported.some((own) => own.of === of && own.subject === subject)),
   ];
-  return tenures.sort((a, b) => a.fromMs - b.fromMs);
+  return periods.sort((a, b) => a.fromMs - b.fromMs);
 }
 
-/** Adds the uncertainties of the events that begin and end a tenure. */
-export function withUncertainty(tenure: Tenure, events: readonly TimelineEvent[]): Tenure {
+/** Adds the uncertainties of the events that begin and end a holding period. */
+export function withUncertainty(period: HoldingPeriod, events: readonly TimelineEvent[]): HoldingPeriod {
   const at = (ms: number): number =>
     Math.max(0, ...events.filter(({ atMs }) => atMs === ms).map(({ uncertaintyMs }) => uncertaintyMs));
-  return { ...tenure, uncertaintyMs: { from: at(tenure.fromMs), to: at(tenure.toMs) } };
+  return { ...period, uncertaintyMs: { from: at(period.fromMs), to: at(period.toMs) } };
 }
 
 interface Loss {
@@ -89,19 +89,19 @@ function bySubject(events: readonly TimelineEvent[], kinds: readonly string[]): 
   return [...groups.values()];
 }
 
-function sightedTenures(
-  of: Tenure['of'],
+function observedPeriods(
+  of: HoldingPeriod['of'],
   seen: readonly NodeEvent[],
   losses: readonly Loss[],
   endMs: number,
-): Tenure[] {
-  const merged: Tenure[] = [];
+): HoldingPeriod[] {
+  const merged: HoldingPeriod[] = [];
   seen.forEach((networkEvent, i) => {
     const { node, mac, atMs: fromMs } = networkEvent;
     const holder = holderOf(networkEvent);
     const next = seen.slice(i + 1).find((other) => holderOf(other) !== holder);
     const toMs = untilLost(node, fromMs, next?.atMs ?? endMs, losses);
-    const before = merged.findLast((tenure) => holderOf(tenure) === holder);
+    const before = merged.findLast((period) => holderOf(period) === holder);
     const lostSince = losses.some(
       (loss) => loss.node === node && before !== undefined && loss.atMs >= before.toMs && loss.atMs <= fromMs,
     );
@@ -118,25 +118,25 @@ function sightedTenures(
       });
     }
   });
-  return merged.map((tenure) => {
+  return merged.map((period) => {
     const around = merged.find(
       (other) =>
-        holderOf(other) !== holderOf(tenure) && other.fromMs < tenure.fromMs && other.toMs > tenure.toMs,
+        holderOf(other) !== holderOf(period) && other.fromMs < period.fromMs && other.toMs > period.toMs,
     );
-    if (around === undefined) return tenure;
-    const heldMs = Math.min(tenure.toMs + mergeMs, around.toMs);
-    return { ...tenure, toMs: untilLost(tenure.node, tenure.fromMs, heldMs, losses) };
+    if (around === undefined) return period;
+    const heldMs = Math.min(period.toMs + mergeMs, around.toMs);
+    return { ...period, toMs: untilLost(period.node, period.fromMs, heldMs, losses) };
   });
 }
 
-function reportedTenures(
-  of: Tenure['of'],
+function reportedPeriods(
+  of: HoldingPeriod['of'],
   begins: string,
   changes: readonly NodeEvent[],
   losses: readonly Loss[],
   endMs: number,
-): Tenure[] {
-  const tenures: Tenure[] = [];
+): HoldingPeriod[] {
+  const periods: HoldingPeriod[] = [];
   for (const node of new Set(changes.map((change) => change.node))) {
     let heldUntilMs = -Infinity;
     const own = changes.filter((change) => change.node === node);
@@ -145,10 +145,10 @@ function reportedTenures(
       const ending = own.slice(i + 1).find((other) => other.kind !== begins);
       const toMs = untilLost(node, change.atMs, ending?.atMs ?? endMs, losses);
       heldUntilMs = toMs;
-      tenures.push({ of, node, ...subjectOf(change), fromMs: change.atMs, toMs });
+      periods.push({ of, node, ...subjectOf(change), fromMs: change.atMs, toMs });
     });
   }
-  return tenures;
+  return periods;
 }
 
 function untilLost(node: string, fromMs: number, toMs: number, losses: readonly Loss[]): number {

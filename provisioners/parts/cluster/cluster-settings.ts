@@ -41,7 +41,7 @@ export function resyncRateSetting(mibPerSecond: number): Setting {
   };
 }
 
-export const probeIntervalSetting: Setting = {
+export const writeIntervalSetting: Setting = {
   name: 'probe.intervalMs',
   description: 'Time between two writes of each client during a scenario.',
   unit: 'ms',

@@ -2,7 +2,7 @@ import { addressesOf, addressOf, Topology, type Nic, type Node } from '../../../
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import type { Service, Volume } from '../../model/cluster-model.ts';
+import type { ServiceModel, Volume } from '../../model/cluster-model.ts';
 import { file } from '../guest/steps.ts';
 import { slowestResyncMib } from './drbd.ts';
 
@@ -35,7 +35,7 @@ export const commonService = {
   network: 'cluster',
   preferred: common.preferred,
   minors: [common.minor],
-} as const satisfies Partial<Service>;
+} as const satisfies Partial<ServiceModel>;
 
 /** Returns their only volume. @param usualRateMib of a resync, if no rate is set */
 export function volumeOf(

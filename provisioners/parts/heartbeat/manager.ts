@@ -1,9 +1,9 @@
 import type { Health, Settings } from '../../../lab/stack.ts';
-import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager, Reading } from '../../model/cluster-model.ts';
-import { order } from '../../model/fault-targets.ts';
+import { commandOn } from '../../model/fault-targets.ts';
 import { degradedWaitSeconds, peerWaitSeconds } from '../cluster/drbd.ts';
 import { condition } from '../guest/conditions.ts';
 import { takeoverBegins, takeoverDelays, type TakeoverOptions } from './haresources-takeover.ts';
@@ -67,18 +67,21 @@ const targets: Omit<Manager['targets'], 'fences' | 'bootAlone'> = {
   daemons: [{ process: 'heartbeat', service: 'heartbeat' }],
   // The unit stays active when heartbeat ends by itself (RemainAfterExit, heartbeat-steps.ts).
   revive: (node) =>
-    order(
+    commandOn(
       node,
       `${node} is a part of the cluster again`,
       'pgrep -x heartbeat >/dev/null || systemctl restart heartbeat',
     ),
   moves: {
-    standby: (from) => order(from, `${from} goes standby`, '/usr/share/heartbeat/hb_standby all'),
-    takeover: (to) => order(to, `${to} asks for the service`, '/usr/share/heartbeat/hb_takeover all'),
+    standby: (from) => commandOn(from, `${from} goes standby`, '/usr/share/heartbeat/hb_standby all'),
+    takeover: (to) => commandOn(to, `${to} asks for the service`, '/usr/share/heartbeat/hb_takeover all'),
   },
 };
 
-function bootAlone(settings: Settings, { drbdWait = usualDrbdWait }: HeartbeatOptions): Anatomy['bootAlone'] {
+function bootAlone(
+  settings: Settings,
+  { drbdWait = usualDrbdWait }: HeartbeatOptions,
+): FaultTargets['bootAlone'] {
   const initdead = numberSetting(settings, 'initdead');
   return {
     waitMs: 1000 * (drbdWait.seconds + initdead),

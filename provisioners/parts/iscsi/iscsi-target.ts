@@ -35,7 +35,7 @@ export function targetConf({ iqn, files, writeCache }: FileTarget): string {
  * Drop-in of tgt.service for a target that moves (tgt 1.0.85). Its start: as packaged, the port is open while the LUNs are still
  * being made, and each connection is accepted and closed, upon which an initiator waits for its whole login timeout. Here the
  * clients' address is listened on last. Its stop: as packaged, the sessions are told to end and the target is deleted before
- * they have, which fails; tgtd then ignores SIGTERM until systemd's patience is over. Killed at once, it leaves nothing behind:
+ * they have, which fails; tgtd then ignores SIGTERM until systemd's time limit is reached. Killed at once, it leaves nothing behind:
  * what it has acknowledged is written, and a client sends again what it has not.
  * @param address of the service, which is there before the target starts
  */

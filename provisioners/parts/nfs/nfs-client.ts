@@ -6,7 +6,7 @@ import { sum } from '../../model/budget.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clients } from '../cluster/machines.ts';
 import { wait } from '../guest/steps.ts';
-import { nfsPatience } from './nfs-options.ts';
+import { nfsTimeouts } from './nfs-options.ts';
 
 /** Mount options in the order of fstab(5). */
 export function nfsMountOptions(version: string, options: string): string {
@@ -67,7 +67,7 @@ export interface NfsMount {
 
 /** What governs how soon a client is back. */
 export function reconnectGovernedBy({ options }: NfsMount): string {
-  const { timeoSeconds } = nfsPatience(options);
+  const { timeoSeconds } = nfsTimeouts(options);
   return `timeo=${timeoSeconds * 10} of the mount, and the back-off of TCP`;
 }
 
@@ -128,7 +128,7 @@ const refused = {
 
 /** The longer one of two waits: for an answer that will never come, and for the next attempt of TCP. */
 function retransmission(awaySeconds: number, { options, state }: NfsMount): Budget['terms'][number] {
-  const { timeoSeconds, retrans, givesUpSeconds } = nfsPatience(options);
+  const { timeoSeconds, retrans, givesUpSeconds } = nfsTimeouts(options);
   const renewalSeconds = state === undefined ? Infinity : (2 / 3) * state.leaseSeconds;
   const silentSeconds = Math.min(timeoSeconds, renewalSeconds);
   const anew = givesUpSeconds < awaySeconds;

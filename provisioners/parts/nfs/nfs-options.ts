@@ -1,5 +1,5 @@
 /** What the options of an NFS mount say about a server that does not answer (nfs(5)). */
-export interface NfsPatience {
+export interface NfsTimeouts {
   /** How long a request waits for its answer before the client does something about it. */
   timeoSeconds: number;
   /** How often the client does so before it counts the server as gone. */
@@ -20,7 +20,7 @@ const beforeVersion4 = ['mountport', 'mountproto', 'mounthost', 'mountvers', 'lo
 const sinceVersion4 = ['clientaddr', 'migration', 'nomigration'];
 
 /** Of options that are given twice the last one counts, as for mount. */
-export function nfsPatience(mountOptions: string): NfsPatience {
+export function nfsTimeouts(mountOptions: string): NfsTimeouts {
   const options = words(mountOptions);
   const number = (name: string, otherwise: number): number => {
     const given = options.get(name);

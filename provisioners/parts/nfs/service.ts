@@ -2,7 +2,7 @@ import { resetByServer } from '../../../lab/results/client-timers.ts';
 import type { Health } from '../../../lab/stack.ts';
 import type { Daemon } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import type { Clients, Part, Reading, Service } from '../../model/cluster-model.ts';
+import type { Clients, Part, Reading, ServiceModel } from '../../model/cluster-model.ts';
 import { addressPart, mountPart, partShownBy } from '../../model/parts.ts';
 import { filesOn, printEncoded, type Replica } from '../../model/replicas.ts';
 import { clientKernelLog, clientsReadEachOther, filesIn, onEachClient } from '../cluster/clients.ts';
@@ -16,7 +16,7 @@ import {
   type NfsMount,
 } from './nfs-client.ts';
 import { backWithGrace, graceWatch } from './nfs-grace.ts';
-import { nfsPatience } from './nfs-options.ts';
+import { nfsTimeouts } from './nfs-options.ts';
 
 /** nfs-server.service requires nfs-mountd.service, so a restart of it restarts nfsd, whose clients then lose their locks. */
 export const mountDaemon: Daemon = { process: 'rpc.mountd', service: 'nfs-mountd', startsAlone: true };
@@ -52,7 +52,7 @@ interface NfsLayout extends Replica {
 }
 
 /** An export of a replicated file system. Stacks add the phases in which it starts. */
-export function nfsService(layout: NfsLayout, use: NfsUse): Omit<Service, 'starts'> {
+export function nfsService(layout: NfsLayout, use: NfsUse): Omit<ServiceModel, 'starts'> {
   const { mountPoint, exported, clientMountPoint, recordsFolder } = layout;
   return {
     ...commonService,
@@ -112,7 +112,7 @@ export function mountedOptions(mounts: string, mountPoint: string): string | und
 }
 
 function describeMount(version: string, options: string): string {
-  const { timeoSeconds, retrans, soft } = nfsPatience(options);
+  const { timeoSeconds, retrans, soft } = nfsTimeouts(options);
   return `NFS ${version}, ${soft ? 'soft' : 'hard'}, timeo=${timeoSeconds * 10}, retrans=${retrans}`;
 }
 

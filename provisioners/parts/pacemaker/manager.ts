@@ -1,10 +1,10 @@
 import { secondsOf } from '../../../lab/own-cluster/source.ts';
 import { tokenRetransmitMs } from '../../../lab/results/tuning.ts';
 import type { Health, Settings, Waits } from '../../../lab/stack.ts';
-import type { Anatomy, Order } from '../../../lab/stack/fault-targets.ts';
+import type { FaultTargets, OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager } from '../../model/cluster-model.ts';
-import { order } from '../../model/fault-targets.ts';
+import { commandOn } from '../../model/fault-targets.ts';
 import { condition } from '../guest/conditions.ts';
 import { parsePacemakerLine } from './pacemaker-log.ts';
 import { parseStatus, statusCommand } from './pacemaker-status.ts';
@@ -50,9 +50,10 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
     networks: { heartbeat: options.networks },
     targets: {
       clusterService: 'pacemaker',
-      revive: (node) => order(node, `the operator starts Pacemaker on ${node}`, 'systemctl start pacemaker'),
+      revive: (node) =>
+        commandOn(node, `the operator starts Pacemaker on ${node}`, 'systemctl start pacemaker'),
       clearFailures: (node) =>
-        order(
+        commandOn(
           node,
           `the failures on ${node} are cleared`,
           'crm_resource --cleanup --node "$(crm_node --name)"',
@@ -114,14 +115,15 @@ function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
  * A server is banned from the promoted role until the ban is cleared (crm_resource(8)). A preference would not do: it weighs no more
  * than an infinite stickiness.
  */
-function movesOf(promotable: string, memberOf: (server: string) => string): Anatomy['moves'] {
+function movesOf(promotable: string, memberOf: (server: string) => string): FaultTargets['moves'] {
   const ban = (node: string): string =>
     `crm_resource --ban --resource ${promotable} --promoted --node ${memberOf(node)}`;
   const clear = `crm_resource --clear --resource ${promotable}`;
   return {
-    standby: (from) => order(from, `the operator moves the service away from ${from}`, ban(from)),
-    takeover: (to, from) => order(to, `the operator moves the service to ${to}`, `${clear} && ${ban(from)}`),
-    forget: (node) => order(node, 'the operator lifts the ban', clear),
+    standby: (from) => commandOn(from, `the operator moves the service away from ${from}`, ban(from)),
+    takeover: (to, from) =>
+      commandOn(to, `the operator moves the service to ${to}`, `${clear} && ${ban(from)}`),
+    forget: (node) => commandOn(node, 'the operator lifts the ban', clear),
   };
 }
 
@@ -130,13 +132,13 @@ function movesAmong(
   servers: readonly string[],
   service: string,
   memberOf: (server: string) => string,
-): Anatomy['moves'] {
+): FaultTargets['moves'] {
   const clear = `crm_resource --clear --resource ${service}`;
-  const only = (to: string): Order => {
+  const only = (to: string): OperatorCommand => {
     const bans = servers
       .filter((each) => each !== to)
       .map((each) => `crm_resource --ban --resource ${service} --node ${memberOf(each)}`);
-    return order(
+    return commandOn(
       to,
       `the operator moves the service to ${to}`,
       [`${clear} --node ${memberOf(to)}`, ...bans].join(' && '),
@@ -145,7 +147,7 @@ function movesAmong(
   return {
     standby: (from) => only(servers.find((each) => each !== from) ?? from),
     takeover: only,
-    forget: (node) => order(node, 'the operator lifts the ban', clear),
+    forget: (node) => commandOn(node, 'the operator lifts the ban', clear),
   };
 }
 

@@ -12,11 +12,11 @@ import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
 import type { MonitorEvent, Settings } from '../../../lab/stack.ts';
-import type { Order } from '../../../lab/stack/fault-targets.ts';
+import type { OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { termsOf } from '../../model/budget.ts';
 import type { Manager, Timer } from '../../model/cluster-model.ts';
-import { order } from '../../model/fault-targets.ts';
+import { commandOn } from '../../model/fault-targets.ts';
 import { drbdSilenceMs } from '../../parts/cluster/drbd.ts';
 import { condition } from '../../parts/guest/conditions.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
@@ -237,7 +237,8 @@ function modelOf(layout: Layout, settings: Settings): Manager {
   const preemptSeconds = Number(settings['preempt_delay'] ?? valueOf(options, 'preempt_delay') ?? 0);
   const [start, stop] = ['systemctl start keepalived', 'systemctl stop keepalived'];
   const peerOf = (node: string): string => layout.nodes.find((each) => each !== node) ?? node;
-  const revive = (node: string): Order => order(node, `${node} is a part of the cluster again`, start);
+  const revive = (node: string): OperatorCommand =>
+    commandOn(node, `${node} is a part of the cluster again`, start);
   return {
     packages: ['keepalived'],
     logs: [clusterLog],
@@ -262,9 +263,9 @@ function modelOf(layout: Layout, settings: Settings): Manager {
       bootAlone: { waitMs: 1000 * most, from: `advert_int=${interval}` },
       // VRRP has no command for a move, so keepalived is stopped for long enough.
       moves: {
-        standby: (node) => order(node, `${node} leaves the service to ${peerOf(node)}`, stop),
+        standby: (node) => commandOn(node, `${node} leaves the service to ${peerOf(node)}`, stop),
         takeover: (to, node) => ({
-          ...order(node, `${node} leaves the service to ${to}`, `${stop}; sleep ${2 * most}; ${start}`),
+          ...commandOn(node, `${node} leaves the service to ${to}`, `${stop}; sleep ${2 * most}; ${start}`),
           before: revive(to),
         }),
         forget: revive,

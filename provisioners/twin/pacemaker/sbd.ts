@@ -2,7 +2,7 @@ import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import { optionOf } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { plainWord } from '../input.ts';
@@ -69,7 +69,7 @@ export function refusedBySbd({ configuration }: Layout, settings: Settings): str
     : [];
 }
 
-export function sbdTargets(layout: Layout, settings: Settings): Pick<Anatomy, 'sbd'> {
+export function sbdTargets(layout: Layout, settings: Settings): Pick<FaultTargets, 'sbd'> {
   if (sbdOf(layout.configuration) === undefined) return {};
   const names = sbdDisks(layout).map(({ name }) => name);
   const disks = names.length > 0 && { disks: { node: storageHelper(layout) ?? '', names } };

@@ -2,7 +2,7 @@ import { basename } from 'node:path/posix';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { WriterData } from '../../../lab/probe.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import type { Clients, HealthCheck, Service } from '../../model/cluster-model.ts';
+import type { Clients, HealthCheck, ServiceModel } from '../../model/cluster-model.ts';
 import { printEncoded } from '../../model/replicas.ts';
 import { onEachClient } from '../../parts/cluster/clients.ts';
 import type { Client } from '../machines.ts';
@@ -45,7 +45,7 @@ export interface Usage {
   /** Once the service runs. */
   steps(settings: Settings): PlanStep[];
   model(settings: Settings): Clients;
-  monitors?: (settings: Settings) => Service['monitors'];
+  monitors?: (settings: Settings) => ServiceModel['monitors'];
   /** Absent if the clients write nothing. */
   records?: Records;
 }

@@ -1,4 +1,4 @@
-import type { RunRecord, Tenure } from '../../../lab/results/record.ts';
+import type { RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
 import { overlapsOf } from '../../../lab/results/overlaps.ts';
 import { listed } from './words.ts';
@@ -35,13 +35,13 @@ export function delaySentences({ blow }: RunRecord): string[] {
 
 function holderSentences({ tenures, durationMs }: RunRecord): string[] {
   const overlaps = overlapsOf(tenures);
-  const watched = kinds.filter((of) => tenures.some((tenure) => tenure.of === of));
+  const watched = kinds.filter((of) => tenures.some((period) => period.of === of));
   if (watched.length === 0) return [];
   // ARP repeats what the frames show, unless two servers announce the address.
   const told = watched.filter((of) => of !== 'announcement' || overlaps.some((each) => each.of === of));
   return [
     ...told.map((of) => {
-      const held = tenures.filter((tenure) => tenure.of === of);
+      const held = tenures.filter((period) => period.of === of);
       const several = new Set(held.map((each) => each.subject)).size > 1;
       return `${things[of]}: ${held.map((each) => spanOf(each, durationMs, several)).join(', ')}.`;
     }),
@@ -54,7 +54,7 @@ function holderSentences({ tenures, durationMs }: RunRecord): string[] {
   ];
 }
 
-function spanOf({ node, subject, fromMs, toMs }: Tenure, endMs: number, several: boolean): string {
+function spanOf({ node, subject, fromMs, toMs }: HoldingPeriod, endMs: number, several: boolean): string {
   const who = several && subject !== undefined ? `${node} (${subject})` : node;
   return `${who} ${moment(fromMs)} to ${toMs >= endMs ? 'the end' : moment(toMs)}`;
 }

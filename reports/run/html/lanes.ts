@@ -1,4 +1,4 @@
-import type { ClientResult, RunRecord, Tenure } from '../../../lab/results/record.ts';
+import type { ClientResult, RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/counted.ts';
 import { timeLabel, timeTicks } from '../../shared/chart-axis.ts';
@@ -77,7 +77,7 @@ export function serverLanes(record: RunRecord, endMs: number): Html[] {
             ? 'degraded'
             : isActive(server)
               ? 'active'
-              : 'tenure';
+              : 'held';
       if (last?.text === text) last.toMs = toMs;
       else row.push({ fromMs, toMs, text, className });
       rows.set(name, row);
@@ -102,17 +102,17 @@ const things = { address: 'address', announcement: 'ARP', service: 'answers', re
 const kinds = ['address', 'announcement', 'service', 'replica'] as const;
 
 /** Who held the service: a row for each kind and node. ARP repeats the address, unless two servers announce it. */
-export function holderLanes(tenures: readonly Tenure[], endMs: number): Html[] {
+export function holderLanes(periods: readonly HoldingPeriod[], endMs: number): Html[] {
   return kinds.flatMap((of) => {
-    const own = tenures.filter((tenure) => tenure.of === of);
-    const nodes = [...new Set(own.map((tenure) => tenure.node))].sort();
+    const own = periods.filter((period) => period.of === of);
+    const nodes = [...new Set(own.map((period) => period.node))].sort();
     const shown = of === 'announcement' && overlapsOf(own).length === 0 ? [] : nodes;
     return shown.map((node) => {
-      const held = own.filter((tenure) => tenure.node === node);
+      const held = own.filter((period) => period.node === node);
       return lane(
         `${node} ${things[of]}`,
         spans(
-          held.map((tenure) => ({ ...tenure, text: node, className: 'tenure' })),
+          held.map((period) => ({ ...period, text: node, className: 'held' })),
           endMs,
         ),
       );
@@ -121,9 +121,9 @@ export function holderLanes(tenures: readonly Tenure[], endMs: number): Html[] {
 }
 
 /** When two servers were active at once: a row for each kind, nothing where it never happened. */
-export function overlapLanes(tenures: readonly Tenure[], endMs: number): Html[] {
+export function overlapLanes(periods: readonly HoldingPeriod[], endMs: number): Html[] {
   return kinds.flatMap((of) => {
-    const both = overlapsOf(tenures.filter((tenure) => tenure.of === of)).map((overlap) => ({
+    const both = overlapsOf(periods.filter((period) => period.of === of)).map((overlap) => ({
       fromMs: overlap.fromMs,
       toMs: overlap.toMs,
       text: shortSeconds((overlap.toMs - overlap.fromMs) / 1000),

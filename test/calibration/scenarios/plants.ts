@@ -19,12 +19,12 @@ export async function plantsOn(stage: Stage) {
   const server = await stage.active();
   const standby = stage.peerOf(server);
   const both = [server, standby];
-  const { replication, networks, clusterService } = stage.anatomy();
+  const { replication, networks, clusterService } = stage.faultTargets();
   const disk = replication.backingDisk;
   const intervalMs = Number(stage.settings['probe.intervalMs']);
   const on = async (nodes: string[], title: string, ...commands: string[]) => {
     const command = ['set -e', ...commands].join('\n');
-    await Promise.all(nodes.map((node) => stage.order({ node, title, command })));
+    await Promise.all(nodes.map((node) => stage.runCommand({ node, title, command })));
   };
   const ask = (what: string, command: string) => stage.see({ node: server, what, command, prints: /\S/ });
   const minor = await ask('the DRBD device', "sed -n 's/^ *\\([0-9]*\\): cs:Connected.*/\\1/p' /proc/drbd");

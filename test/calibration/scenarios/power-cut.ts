@@ -28,6 +28,6 @@ export function powerCutAfter(
 
 export const scenario = powerCutAfter('power-cut-for-good', async (stage, node) => {
   // The files of the writers reach the disk, so that only records can be lost.
-  await stage.order({ node, title: 'flush', command: 'sync' });
+  await stage.runCommand({ node, title: 'flush', command: 'sync' });
   await stage.observe(3000);
 });

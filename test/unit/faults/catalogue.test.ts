@@ -13,9 +13,9 @@ function placeOn(name: string, node = 'nfs01'): FaultSite {
   const stack = stacks.find((each) => each.name === name);
   if (stack === undefined) throw new Error(`no stack ${name}`);
   const settings = resolveSettings(stack, 'current', {});
-  const anatomy = stack.anatomy('current', settings);
-  if (anatomy === undefined) throw new Error(`${name} has no anatomy`);
-  return { node, anatomy, topology: stack.topology('current', settings) };
+  const targets = stack.anatomy('current', settings);
+  if (targets === undefined) throw new Error(`${name} has no anatomy`);
+  return { node, targets, topology: stack.topology('current', settings) };
 }
 
 /** The least that has to be said of a fault. */
@@ -23,7 +23,7 @@ const needed: Readonly<Record<string, (place: FaultSite) => Record<string, strin
   delay: () => ({ ms: '50' }),
   loss: () => ({ percent: '5' }),
   rate: () => ({ kbit: '64' }),
-  'kill-daemon': ({ anatomy }) => ({ daemon: anatomy.daemons[0]?.process ?? '' }),
+  'kill-daemon': ({ targets }) => ({ daemon: targets.daemons[0]?.process ?? '' }),
   'clock-jump': () => ({ seconds: '-60' }),
 };
 

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { stacks } from '../../../lab/cli/registry.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Stack } from '../../../lab/stack.ts';
@@ -8,10 +8,10 @@ import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';
 import { planOf } from '../stack/plans/plan-of.ts';
 
-function anatomyOf(stack: Stack, changes: Record<string, string> = {}): Anatomy {
-  const anatomy = stack.anatomy('current', resolveSettings(stack, 'current', changes));
-  if (anatomy === undefined) throw new Error(`${stack.name} has no anatomy`);
-  return anatomy;
+function anatomyOf(stack: Stack, changes: Record<string, string> = {}): FaultTargets {
+  const targets = stack.anatomy('current', resolveSettings(stack, 'current', changes));
+  if (targets === undefined) throw new Error(`${stack.name} has no anatomy`);
+  return targets;
 }
 
 /** Everything that the plan of the current edition writes and runs, as one text. */
@@ -33,7 +33,7 @@ function planText(stack: Stack): string {
 
 for (const stack of stacks)
   describe(`what faults take hold of in ${stack.name}`, () => {
-    const anatomy = anatomyOf(stack);
+    const targets = anatomyOf(stack);
     const text = planText(stack);
 
     it('is named for the edition that was run, and for no other', () => {
@@ -42,13 +42,13 @@ for (const stack of stacks)
 
     it('is on networks of its topology, that of the service among them', () => {
       const { networks } = stack.topology('current', resolveSettings(stack, 'current', {}));
-      const { service, replication, heartbeat } = anatomy.networks;
+      const { service, replication, heartbeat } = targets.networks;
       expect(networks.map(({ name }) => name)).to.include.members([service, replication, ...heartbeat]);
       expect(service).to.equal(stack.service('current').network);
     });
 
     it('is the port, the device and the mount point of the plan', () => {
-      const { tcpPort, backingDisk, mountPoint } = anatomy.replication;
+      const { tcpPort, backingDisk, mountPoint } = targets.replication;
       expect(text).to.match(new RegExp(`address +[0-9.]+:${tcpPort};`));
       expect(text).to.include(mountPoint);
       const volume = backingDisk.replace('-', '/');
@@ -57,16 +57,16 @@ for (const stack of stacks)
 
     it('has the resource of the plan in the orders that end a split brain', () => {
       const resource = /^resource (\S+) \{/m.exec(text)?.[1] ?? 'none';
-      const [away, again] = anatomy.replication.discard('nfs01', 'nfs02');
+      const [away, again] = targets.replication.discard('nfs01', 'nfs02');
       expect(away).to.include({ node: 'nfs01' });
       expect(away?.command).to.match(new RegExp(`drbdadm connect --discard-my-data ${resource}$`));
       expect(again).to.include({ node: 'nfs02' });
-      expect(anatomy.replication.reattach('nfs02').command).to.equal(`drbdadm attach ${resource}`);
+      expect(targets.replication.reattach('nfs02').command).to.equal(`drbdadm attach ${resource}`);
     });
 
     it('brings the clients back as the plan did, where a boot takes the service from them', () => {
       for (const client of ['sv01', 'sv02'])
-        for (const command of (anatomy.clientReturns?.(client).command ?? '').split(' && '))
+        for (const command of (targets.clientReturns?.(client).command ?? '').split(' && '))
           // In `{ test || command; }`, the test only lets the command be repeated.
           expect(text).to.include(command.replace(/^\{ .* \|\| (.*); \}$/, '$1'));
     });

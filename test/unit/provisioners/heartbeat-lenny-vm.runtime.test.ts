@@ -8,7 +8,7 @@ import { topology } from '../../../provisioners/heartbeat-lenny-vm/layout.ts';
 import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { healthScript, membersOf } from './members.ts';
 
-const { health, readBack, active, budget, patience, phases } = membersOf(heartbeatLennyVm);
+const { health, readBack, active, budget, patience: timeouts, phases } = membersOf(heartbeatLennyVm);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(heartbeatLennyVm, 'current', overrides);
@@ -211,7 +211,7 @@ describe('the budget of heartbeat-lenny-vm', () => {
   });
 
   it('leaves a bound to every wait, also where DRBD chooses the rate', () => {
-    for (const bound of Object.values(patience(settings({ 'drbd.resyncRate': '0' }))))
+    for (const bound of Object.values(timeouts(settings({ 'drbd.resyncRate': '0' }))))
       expect(bound).to.be.within(1, 3_600_000);
   });
 });

@@ -13,7 +13,7 @@ import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { healthScript, membersOf } from './members.ts';
 
-const { health, redundant, budget, patience, phases } = membersOf(heartbeatSarge);
+const { health, redundant, budget, patience: timeouts, phases } = membersOf(heartbeatSarge);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(heartbeatSarge, 'current', overrides);
@@ -270,8 +270,8 @@ describe('the budget of a takeover', () => {
   });
 
   it('is shorter than the patience', () => {
-    expect(patience(settings()).takeoverMs).to.be.above(1000 * budget(lost, settings()).seconds);
-    expect(patience(settings()).failbackMs).to.be.above(1000 * budget(planned, settings()).seconds);
+    expect(timeouts(settings()).takeoverMs).to.be.above(1000 * budget(lost, settings()).seconds);
+    expect(timeouts(settings()).failbackMs).to.be.above(1000 * budget(planned, settings()).seconds);
   });
 });
 

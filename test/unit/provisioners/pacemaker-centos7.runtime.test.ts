@@ -10,7 +10,15 @@ import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { crmMonXml } from '../../fixtures/crm-mon.ts';
 import { membersOf } from './members.ts';
 
-const { health, readBack, redundant, active, budget, patience, phases } = membersOf(pacemakerCentos7);
+const {
+  health,
+  readBack,
+  redundant,
+  active,
+  budget,
+  patience: timeouts,
+  phases,
+} = membersOf(pacemakerCentos7);
 
 function settings(overrides: Record<string, string> = {}): Settings {
   return resolveSettings(pacemakerCentos7, 'current', overrides);
@@ -207,7 +215,7 @@ describe('the budget of a takeover by Pacemaker', () => {
     expect(seconds(lost, 'host')).to.be.above(0);
     expect(seconds(lost, 'none')).to.equal(undefined);
     expect(seconds(planned, 'host')).to.equal(undefined);
-    expect(patience(settings({ fencing: 'host' })).takeoverMs).to.be.above(patience(settings()).takeoverMs);
+    expect(timeouts(settings({ fencing: 'host' })).takeoverMs).to.be.above(timeouts(settings()).takeoverMs);
   });
 
   it('does not grow with the token when the service moves on purpose', () => {
@@ -224,9 +232,9 @@ describe('the budget of a takeover by Pacemaker', () => {
   });
 
   it('is shorter than the patience', () => {
-    expect(patience(settings()).takeoverMs).to.be.above(1000 * budget(lost, settings()).seconds);
-    expect(patience(settings({ 'drbd.resyncRate': '0' })).redundancyMs).to.be.above(
-      patience(settings()).redundancyMs,
+    expect(timeouts(settings()).takeoverMs).to.be.above(1000 * budget(lost, settings()).seconds);
+    expect(timeouts(settings({ 'drbd.resyncRate': '0' })).redundancyMs).to.be.above(
+      timeouts(settings()).redundancyMs,
     );
   });
 });

@@ -269,7 +269,7 @@ describe('stage.until', () => {
   it('ignores what happened before the last action', async () => {
     const { value } = await run(move, async (stage) => {
       await stage.observe(13_000);
-      await stage.order({ node: 'nfs01', title: 'nothing', command: 'true' });
+      await stage.runCommand({ node: 'nfs01', title: 'nothing', command: 'true' });
       await stage.until(promoted, limit);
     });
     expect(value).to.be.instanceOf(NotRecoveredError);

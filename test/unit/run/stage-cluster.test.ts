@@ -5,7 +5,7 @@ import type { Stack } from '../../../lab/stack.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab, type FakeShell } from '../../fakes/lab.ts';
 import { fakeSpec, fakeStack } from '../../fakes/stack.ts';
-import { fakeAnatomy } from '../../fakes/stage.ts';
+import { fakeTargets } from '../../fakes/stage.ts';
 import { blindWaiting } from '../../fakes/waiting.ts';
 
 const cleanups: (() => void)[] = [];
@@ -48,8 +48,8 @@ describe('the cluster on the stage', () => {
   });
 
   it('names what faults can act on, if the stack defines it', () => {
-    expect(rig({ anatomy: () => fakeAnatomy }).cluster.anatomy()).to.equal(fakeAnatomy);
-    expect(() => rig({ anatomy: () => undefined }).cluster.anatomy()).to.throw(
+    expect(rig({ anatomy: () => fakeTargets }).cluster.faultTargets()).to.equal(fakeTargets);
+    expect(() => rig({ anatomy: () => undefined }).cluster.faultTargets()).to.throw(
       UsageError,
       'the current edition of fake-stack does not define',
     );
@@ -104,8 +104,8 @@ describe('the cluster on the stage', () => {
 
   it('runs commands of an operator, and records those that succeed', async () => {
     const { cluster, notes } = rig({}, (_node, command) => ({ status: command === 'fail' ? 1 : 0 }));
-    await cluster.order({ node: 'nfs01', title: 'nfs01 goes standby', command: 'hb_standby' });
-    const refused = cluster.order({ node: 'nfs01', title: 'x', command: 'fail' });
+    await cluster.runCommand({ node: 'nfs01', title: 'nfs01 goes standby', command: 'hb_standby' });
+    const refused = cluster.runCommand({ node: 'nfs01', title: 'x', command: 'fail' });
     expect(await failureOf(refused)).to.be.instanceOf(CommandError);
     expect(notes).to.deep.equal(['order nfs01: nfs01 goes standby: hb_standby']);
   });

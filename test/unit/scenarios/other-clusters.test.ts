@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import { scenarioNamed } from '../../../lab/cli/registry.ts';
-import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { initialState } from '../../../lab/results/state/cluster-state.ts';
 import { nextState } from '../../../lab/results/state/next-state.ts';
 import { drbd, healthy } from '../../fakes/cluster-events.ts';
-import { fakeAnatomy, fakeStage } from '../../fakes/stage.ts';
+import { fakeTargets, fakeStage } from '../../fakes/stage.ts';
 
-async function callsOf(scenario: string, anatomy: Partial<Anatomy>, servers = ['nfs01', 'nfs02']) {
-  const { stage, calls } = fakeStage({ servers, anatomy: () => ({ ...fakeAnatomy, ...anatomy }) });
+async function callsOf(scenario: string, targets: Partial<FaultTargets>, servers = ['nfs01', 'nfs02']) {
+  const { stage, calls } = fakeStage({ servers, faultTargets: () => ({ ...fakeTargets, ...targets }) });
   await scenarioNamed(scenario).run({
     ...stage,
     until: (awaited) => {
@@ -51,7 +51,7 @@ describe('scenarios on clusters that are no pair with DRBD and quick fencing', (
     const { stage, calls } = fakeStage({ state: () => state });
     await scenarioNamed('both-disks-fail').run(stage);
     expect(calls.filter((each) => each.startsWith('order'))).to.deep.equal(
-      [fakeAnatomy.replication.reattach, fakeAnatomy.moves.standby].map(
+      [fakeTargets.replication.reattach, fakeTargets.moves.standby].map(
         (order) => `order nfs01 ${order('nfs01').command}`,
       ),
     );
@@ -60,7 +60,7 @@ describe('scenarios on clusters that are no pair with DRBD and quick fencing', (
   it('let only Pacemaker move the service away from a server without a disk', async () => {
     const endUnder = async (clusterService: string) => {
       const { stage, calls } = fakeStage({
-        anatomy: () => ({ ...fakeAnatomy, clusterService }),
+        faultTargets: () => ({ ...fakeTargets, clusterService }),
         settled: () => Promise.resolve('nfs01'),
       });
       await scenarioNamed('disk-error').run(stage);
@@ -73,7 +73,7 @@ describe('scenarios on clusters that are no pair with DRBD and quick fencing', (
   });
 
   it('undo a move on the server that gave up the service', async () => {
-    const moves = { ...fakeAnatomy.moves, forget: fakeAnatomy.revive };
+    const moves = { ...fakeTargets.moves, forget: fakeTargets.revive };
     expect(await callsOf('both-disks-fail', { moves })).to.include('order nfs02 revive');
   });
 });

@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
-import type { Anatomy } from '../../../lab/stack/fault-targets.ts';
+import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { scenarios, stacks } from '../../../lab/cli/registry.ts';
 import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeStack } from '../../fakes/stack.ts';
-import { fakeAnatomy, fakeStage } from '../../fakes/stage.ts';
+import { fakeTargets, fakeStage } from '../../fakes/stage.ts';
 
 const usual = { edition: 'current', settings: {} } as const;
 
@@ -63,7 +63,7 @@ for (const scenario of scenarios)
     it('asks nothing more of a cluster whose fault was not proven, or that did not obey', async () => {
       const { stage, calls } = fakeStage({
         inject: () => Promise.reject(new InfrastructureError('it did not bite')),
-        order: () => Promise.reject(new InfrastructureError('it did not obey')),
+        runCommand: () => Promise.reject(new InfrastructureError('it did not obey')),
       });
       expect((await failureOf(scenario.run(stage))).message).to.match(/^it did not/);
       expect(calls.at(-1)).to.match(/^window/);
@@ -84,9 +84,9 @@ for (const scenario of scenarios)
     it('is refused, with the reason, on a stack that lacks what it takes hold of', async () => {
       const asked: string[] = [];
       const { stage } = fakeStage({
-        anatomy: () => {
+        faultTargets: () => {
           asked.push('anatomy');
-          return fakeAnatomy;
+          return fakeTargets;
         },
       });
       await scenario.run(stage);
@@ -100,9 +100,9 @@ for (const scenario of scenarios)
 
 describe('scenarios that make no sense', () => {
   /** Why each is refused on a cluster with this anatomy, by name. */
-  const refused = (anatomy: Partial<Anatomy>): Record<string, string> => {
-    const daemons = fakeAnatomy.daemons.slice(0, 2);
-    const stack = fakeStack({ anatomy: () => ({ ...fakeAnatomy, daemons, ...anatomy }) });
+  const refused = (targets: Partial<FaultTargets>): Record<string, string> => {
+    const daemons = fakeTargets.daemons.slice(0, 2);
+    const stack = fakeStack({ anatomy: () => ({ ...fakeTargets, daemons, ...targets }) });
     return Object.fromEntries(
       scenarios.flatMap((scenario) => {
         const reason = scenario.unsuited?.({ stack, ...usual });
@@ -127,7 +127,7 @@ describe('scenarios that make no sense', () => {
   });
 
   it('are a split brain where a serial line joins the servers', () => {
-    const networks = { ...fakeAnatomy.networks, serialLine: true };
+    const networks = { ...fakeTargets.networks, serialLine: true };
     expect(refused({ networks })).to.have.all.keys(...elsewhere, 'split-brain', 'fencing-race');
   });
 
@@ -141,7 +141,7 @@ describe('scenarios that make no sense', () => {
   });
 
   it('are the same, and a busy mount, where there is no disk', () => {
-    const reasons = refused({ replication: { ...fakeAnatomy.replication, backingDisk: '', mountPoint: '' } });
+    const reasons = refused({ replication: { ...fakeTargets.replication, backingDisk: '', mountPoint: '' } });
     expect(reasons).to.have.all.keys(...Object.keys(refused({ sharedDisk: 'storage' })), 'busy-mount');
   });
 
@@ -180,7 +180,7 @@ describe('the steps of every scenario', () => {
 
   it('give the peer power in degraded-boot as soon as a fenced cluster rests without the service', async () => {
     const { stage, calls } = fakeStage({
-      anatomy: () => ({ ...fakeAnatomy, fences: true }),
+      faultTargets: () => ({ ...fakeTargets, fences: true }),
       state: () => ({ servers: {} }),
     });
     await scenarios.find(({ name }) => name === 'degraded-boot')?.run(stage);

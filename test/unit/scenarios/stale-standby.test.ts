@@ -7,7 +7,7 @@ async function ordersWhen(service: 'returns' | 'stays down') {
   const orders: string[] = [];
   const { stage, calls } = fakeStage({
     failsBack: false,
-    order: ({ command, node }) => {
+    runCommand: ({ command, node }) => {
       orders.push(`${command} ${node}`);
       return Promise.resolve();
     },

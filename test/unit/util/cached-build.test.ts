@@ -24,7 +24,7 @@ describe('a cached build', () => {
     const file = join(folder, 'abc', 'text');
     return cachedBuild(
       {
-        ...{ folder, id: 'abc', target: 'abc', verb: 'building', what: 'a text', title: 'build a text' },
+        ...{ folder, id: 'abc', target: 'abc', activity: 'building', what: 'a text', title: 'build a text' },
         waitMs: 5000,
         find: () => Promise.resolve(existsSync(file) ? readFileSync(file, 'utf8') : undefined),
         build: async ({ out }) => {

@@ -1,4 +1,4 @@
-import type { CellJudgement, Finding, Judgement } from '../../../results/judgement.ts';
+import type { CellJudgement, NightFinding, Judgement } from '../../../results/judgement.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { isSuspicious, type Testing } from './compare-stalls.ts';
 import { figuresOf, isComparable, testingOf, type CellFigures, type NightRuns } from './night-figures.ts';
@@ -85,7 +85,7 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
   };
 }
 
-function unlessByLab(finding: Finding, reason: string | undefined): Finding {
+function unlessByLab(finding: NightFinding, reason: string | undefined): NightFinding {
   if (reason === undefined) return finding;
   return {
     ...finding,
@@ -96,7 +96,7 @@ function unlessByLab(finding: Finding, reason: string | undefined): Finding {
 }
 
 /** Failed runs of a cell without history. */
-function firstFails({ runs, history }: CellFigures, leastHistory: number): Finding[] {
+function firstFails({ runs, history }: CellFigures, leastHistory: number): NightFinding[] {
   const fails = runs.filter(({ verdict }) => verdict === 'fail');
   if (history.length >= leastHistory || fails.length === 0) return [];
   const message = `${fails.length} of ${counted(runs.length, 'run')} failed; no history to compare with`;
@@ -105,7 +105,7 @@ function firstFails({ runs, history }: CellFigures, leastHistory: number): Findi
 
 function cellVerdict(
   { runs, unknown, broken, otherHost, lacking, history }: CellFigures,
-  findings: readonly Finding[],
+  findings: readonly NightFinding[],
   leastHistory: number,
 ): CellJudgement['verdict'] {
   if (findings.some(({ weight }) => weight === 'regression')) return 'regressed';

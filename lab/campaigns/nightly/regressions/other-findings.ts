@@ -1,4 +1,4 @@
-import type { Finding, Rules } from '../../../results/judgement.ts';
+import type { NightFinding, Rules } from '../../../results/judgement.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Night } from '../../../results/night.ts';
 import type { CellFigures } from './night-figures.ts';
@@ -18,7 +18,7 @@ const stallCheck = 'stall-within-budget';
  * A loss that the scenario does not cause on purpose, or that no accepted run had. Older releases let some scenarios lose writes: what
  * passed there is no regression now.
  */
-export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules): Finding[] {
+export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules): NightFinding[] {
   const losing = [...runs, ...unknown].filter((run) => lossOf(run) > 0);
   if (losing.length > 0 && losing.every((run) => wasUnseen(run, history)))
     return [
@@ -36,7 +36,11 @@ export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules
     : [lossFinding(losing, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
 }
 
-function lossFinding(runs: readonly RunSummary[], weight: Finding['weight'], more: string): Finding {
+function lossFinding(
+  runs: readonly RunSummary[],
+  weight: NightFinding['weight'],
+  more: string,
+): NightFinding {
   const lost = runs.reduce((sum, run) => sum + (run.lost ?? 0), 0);
   const damaged = runs.reduce((sum, run) => sum + (run.damaged ?? 0), 0);
   const writes = [
@@ -52,7 +56,7 @@ function lossFinding(runs: readonly RunSummary[], weight: Finding['weight'], mor
 }
 
 /** Two active servers, for a time that accepted runs ignored. */
-export function shortOverlaps({ runs, history }: CellFigures): Finding[] {
+export function shortOverlaps({ runs, history }: CellFigures): NightFinding[] {
   const short = runs.filter((run) => wasIgnored(run, history));
   if (short.length === 0) return [];
   const ms = Math.round(Math.max(...short.map(({ overlapMs }) => overlapMs)));
@@ -61,12 +65,12 @@ export function shortOverlaps({ runs, history }: CellFigures): Finding[] {
 }
 
 /** A lost lock that clients kept in all accepted runs. */
-export function lostLocks({ runs, history }: CellFigures, rules: Rules): Finding[] {
+export function lostLocks({ runs, history }: CellFigures, rules: Rules): NightFinding[] {
   const losing = runs.filter(({ lock }) => lock === 'lost');
   if (losing.length === 0 || history.some(({ lock }) => lock === 'lost')) return [];
   const kept = history.filter(({ lock }) => lock === 'kept').length;
   const message = `a client lost its NFS lock in ${losing.length} of ${counted(runs.length, 'run')}`;
-  const finding = (weight: Finding['weight'], more: string): Finding[] => [
+  const finding = (weight: NightFinding['weight'], more: string): NightFinding[] => [
     { kind: 'lost-lock', weight, message: `${message}${more}`, runs: idsOf(losing) },
   ];
   if (kept >= rules.leastHistory) return finding('regression', `; none in ${counted(kept, 'accepted run')}`);
@@ -77,7 +81,7 @@ export function lostLocks({ runs, history }: CellFigures, rules: Rules): Finding
 }
 
 /** Errors that no accepted run had. */
-export function newErrors({ runs, history }: CellFigures, rules: Rules): Finding[] {
+export function newErrors({ runs, history }: CellFigures, rules: Rules): NightFinding[] {
   if (history.length < rules.leastHistory) return [];
   const known = new Set([...rules.ignoredErrors, ...history.flatMap(({ errors }) => Object.keys(errors))]);
   const names = new Set(runs.flatMap(({ errors }) => Object.keys(errors)).filter((name) => !known.has(name)));
@@ -99,7 +103,7 @@ export function newErrors({ runs, history }: CellFigures, rules: Rules): Finding
  * Finds checks that fail for the first time, and runs that fail more often than before.
  * @param level accepted probability of a false alarm
  */
-export function verdictRate({ runs, history }: CellFigures, level: number, rules: Rules): Finding[] {
+export function verdictRate({ runs, history }: CellFigures, level: number, rules: Rules): NightFinding[] {
   if (history.length < rules.leastHistory || runs.length === 0) return [];
   const newsOf = (run: RunSummary): string[] => comparableFails(run, history, rules);
   const fails = runs.filter((run) => run.verdict === 'fail' && newsOf(run).length > 0);
@@ -130,7 +134,7 @@ export function verdictRate({ runs, history }: CellFigures, level: number, rules
 }
 
 /** Runs that fail as the accepted ones would, if these were judged today. */
-function stricterRules(fails: readonly RunSummary[], passed: number): Finding[] {
+function stricterRules(fails: readonly RunSummary[], passed: number): NightFinding[] {
   if (fails.length === 0 || passed === 0) return [];
   const message =
     `${counted(fails.length, 'run')} failed because the rules are stricter now, not because of the cluster: ` +
@@ -138,7 +142,7 @@ function stricterRules(fails: readonly RunSummary[], passed: number): Finding[] 
   return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(fails) }];
 }
 
-export function outsidePrediction({ runs }: CellFigures): Finding[] {
+export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
   const outside = runs.flatMap(({ id, stallSeconds, predicted }) => {
     if (stallSeconds === null || predicted === null) return [];
     const { fromSeconds, toSeconds } = predicted;
@@ -154,8 +158,8 @@ export function outsidePrediction({ runs }: CellFigures): Finding[] {
 }
 
 /** Runs without a usable result. */
-export function infrastructure({ broken, unknown, otherHost, lacking }: CellFigures): Finding[] {
-  const finding = (message: string, runs: string[]): Finding[] =>
+export function infrastructure({ broken, unknown, otherHost, lacking }: CellFigures): NightFinding[] {
+  const finding = (message: string, runs: string[]): NightFinding[] =>
     runs.length === 0 ? [] : [{ kind: 'infrastructure', weight: 'notice', message, runs }];
   const why = broken.find((each) => each.why !== null)?.why;
   return [
@@ -172,7 +176,10 @@ export function infrastructure({ broken, unknown, otherHost, lacking }: CellFigu
   ];
 }
 
-export function notRun({ cell, runs, unknown, otherHost, lacking }: CellFigures, night: Night): Finding[] {
+export function notRun(
+  { cell, runs, unknown, otherHost, lacking }: CellFigures,
+  night: Night,
+): NightFinding[] {
   const missing = cell.repeats - runs.length - unknown.length - otherHost.length - lacking.length;
   if (missing <= 0) return [];
   const reasons = new Set(night.leftOut.flatMap((each) => (each.cell === cell.key ? each.why : [])));

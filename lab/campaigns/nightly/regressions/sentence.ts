@@ -1,4 +1,4 @@
-import type { CellJudgement, Finding, Judgement } from '../../../results/judgement.ts';
+import type { CellJudgement, NightFinding, Judgement } from '../../../results/judgement.ts';
 import { counted, listed } from '../../../util/counted.ts';
 import { changeText } from './words.ts';
 
@@ -46,7 +46,7 @@ function keysOf(cells: readonly CellJudgement[]): string {
 }
 
 /** The most serious first. */
-const gravity: readonly Finding['kind'][] = [
+const gravity: readonly NightFinding['kind'][] = [
   'lost-write',
   'lost-lock',
   'verdict-rate',
@@ -73,7 +73,7 @@ function rank(cell: CellJudgement): number {
   return gravity.indexOf(worstFinding(cell)?.kind ?? 'slower');
 }
 
-function worstFinding({ findings }: CellJudgement): Finding | undefined {
+function worstFinding({ findings }: CellJudgement): NightFinding | undefined {
   return findings
     .filter(({ weight }) => weight === 'regression')
     .sort((a, b) => gravity.indexOf(a.kind) - gravity.indexOf(b.kind))[0];

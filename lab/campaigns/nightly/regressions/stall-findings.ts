@@ -1,4 +1,4 @@
-import type { CellJudgement, Finding, Rules } from '../../../results/judgement.ts';
+import type { CellJudgement, NightFinding, Rules } from '../../../results/judgement.ts';
 import { phaseLabel } from '../../../results/phases.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { changeOf, compareStalls, type Testing } from './compare-stalls.ts';
@@ -10,7 +10,7 @@ import { changeText, secondsText } from './words.ts';
 type Phase = NonNullable<CellJudgement['phase']>;
 
 interface StallFindings {
-  findings: Finding[];
+  findings: NightFinding[];
   /** Of the first window. */
   shift: CellJudgement['shift'];
   phase: Phase | null;
@@ -97,7 +97,7 @@ export function creepFinding(
   anchor: readonly RunSummary[],
   testing: Testing,
   rules: Rules,
-): Finding | null {
+): NightFinding | null {
   const anchored = new Set(anchor.map(({ id }) => id));
   const sameHost = anchor.filter(({ hostClass }) => hostClass === runs[0]?.hostClass);
   const recent = [...history.filter(({ id }) => !anchored.has(id)), ...runs].slice(-recentRuns);
@@ -140,7 +140,11 @@ export function repeatedRunFindings(figures: CellFigures, rules: Rules, isExplai
   return { findings, shift: { seconds, share, pValue: null }, phase: null };
 }
 
-function changedRuns({ runs, history, series }: CellFigures, rules: Rules, isExplained: boolean): Finding[] {
+function changedRuns(
+  { runs, history, series }: CellFigures,
+  rules: Rules,
+  isExplained: boolean,
+): NightFinding[] {
   const changed = runs
     .map((run) => ({ run, differences: differencesOf(run, sameMoment(history, run), rules) }))
     .filter(({ differences }) => differences.length > 0);

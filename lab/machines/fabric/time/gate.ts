@@ -24,7 +24,7 @@ export interface Report {
   wakeNs: number;
   /** A machine that was paused is `coming` when it is let go. Its next report comes by itself. */
   state: 'paused' | 'at gate' | 'coming';
-  /** A bit for each wrapper of door.c that has acted. */
+  /** A bit for each wrapper of main-loop.c that has acted. */
   wrappers?: number | undefined;
 }
 

@@ -5,4 +5,4 @@ set -e
 plugin=$1 hash=$2
 shift 2
 cd "$(dirname "$0")"
-gcc -O2 -Wall -Wextra -fPIC -shared -s -fvisibility=hidden "-DSOURCES=\"$hash\"" "$@" -o "$plugin" gate.c door.c flush.c room.c
+gcc -O2 -Wall -Wextra -fPIC -shared -s -fvisibility=hidden "-DSOURCES=\"$hash\"" "$@" -o "$plugin" gate.c main-loop.c flush.c room.c

@@ -5,10 +5,10 @@
  * set to the end of the time that the fabric has granted. With -icount the thread of the guest runs it, so the guest stands still
  * until the fabric has answered the report. The answer brings what reaches the guest meanwhile, each piece with its time.
  *
- * conductor.ts describes the orders and has the other end of this protocol. All numbers are little endian.
+ * gate.ts describes the orders and has the other end of this protocol. All numbers are little endian.
  */
 #define _GNU_SOURCE
-#include "door.h"
+#include "main-loop.h"
 #include "flush.h"
 #include "qemu.h"
 #include "room.h"
@@ -254,18 +254,18 @@ static void report(int64_t now, uint32_t answers, uint8_t state)
 /* The main thread wants the thread of the guest to leave the gate. */
 static void leave(void)
 {
-    if (door_wish() == A_PAUSE) cpu_stop_current(); /* before another instruction */
+    if (main_loop_request() == A_PAUSE) cpu_stop_current(); /* before another instruction */
 }
 
 /* Returns false if it has to leave. */
 static bool serve(void)
 {
-    struct pollfd both[] = { { .fd = fabric, .events = POLLIN }, { .fd = door_bell(), .events = POLLIN } };
-    door_open();
+    struct pollfd both[] = { { .fd = fabric, .events = POLLIN }, { .fd = request_fd(), .events = POLLIN } };
+    resume_main_loop();
     unlock_devices();
     do {
         poll(both, 2, -1);
-    } while (!both[0].revents && !door_wish());
+    } while (!both[0].revents && !main_loop_request());
     lock_devices();
     return both[0].revents != 0;
 }
@@ -295,7 +295,7 @@ static void gate(void *context)
     if (!runstate_is_running()) return; /* the clock of a paused machine may still ring, if another thread needs its processor */
     int64_t now = qemu_clock_get_ns(CLOCK_GUEST);
     timer_mod_ns(&gate_timer, now + 1);
-    door_belongs_to_this_thread();
+    register_guest_thread();
     if (qemu_shutdown_requested_get && qemu_shutdown_requested_get()) {
         /* A guest that has switched itself off spins until the main thread stops the machine. This lets that thread in. */
         cpu_stop_current();
@@ -304,7 +304,7 @@ static void gate(void *context)
     struct order order;
     for (bool served = false;;) {
         if (!served) {
-            if (!door_close()) {
+            if (!suspend_main_loop()) {
                 leave();
                 return;
             }

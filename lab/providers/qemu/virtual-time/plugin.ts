@@ -20,7 +20,7 @@ export const gatePlugin = './gate.so';
 
 /** The npm package has the plugin here too. */
 export const pluginSources = fileURLToPath(new URL('.', import.meta.url));
-const sourceFiles = 'build.sh door.c door.h flush.c flush.h gate.c qemu.h room.c room.h'.split(' ');
+const sourceFiles = 'build.sh main-loop.c main-loop.h flush.c flush.h gate.c qemu.h room.c room.h'.split(' ');
 const buildTimeoutMs = 120_000;
 
 /** Added to the environment of a QEMU that loads it. */
@@ -43,7 +43,7 @@ export async function pluginFolder(): Promise<string> {
   return await hostWork(
     cachedBuild(
       {
-        ...{ folder, id: hash, target: hash, verb: 'building', waitMs: buildTimeoutMs },
+        ...{ folder, id: hash, target: hash, activity: 'building', waitMs: buildTimeoutMs },
         ...{ what: 'the plugin for virtual time', title: 'build the plugin for virtual time' },
         find: () => builtPlugin(hash),
         build: ({ out }) => buildPlugin(pluginSources, out),

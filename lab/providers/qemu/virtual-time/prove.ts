@@ -16,7 +16,7 @@ const newestVersion = 9;
 const flushMs = 10;
 const lateMs = flushMs + 2;
 const timeoutMs = 60_000;
-/** In the order of their bits in door.h. */
+/** In the order of their bits in main-loop.h. */
 const wrappers = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
 
 /**

@@ -85,7 +85,7 @@ export async function boxOfImage(
       folder: boxes,
       id,
       target: id,
-      verb: 'packing',
+      activity: 'packing',
       what: `the box ${name} for ${provider}`,
       title: `pack the ${platform.title} box for ${provider}`,
       waitMs: 20 * 60_000,

@@ -1,6 +1,6 @@
 import { fenceDevice } from '../../../machines/fabric/fencing.ts';
 import type { FileStep, Plan, PlanSection, PlanStep, RunStep } from '../../../stack/plans/plan.ts';
-import type { Anatomy } from '../../../stack/fault-targets.ts';
+import type { FaultTargets } from '../../../stack/fault-targets.ts';
 import type { Stage } from './stages.ts';
 
 /** What a cluster needs beyond its plan when it boots, sleeps and wakes without `lab`. */
@@ -12,8 +12,8 @@ const suspended = '/run/cluster-suspended';
 /** Mounts, resource scripts and loop devices use these, and not every box has them. */
 const basicPackages = ['dmsetup', 'net-tools', 'netbase', 'perl', 'psmisc'];
 
-export function withLifeCycle(plan: Plan, anatomy: Anatomy | undefined): Plan {
-  if (anatomy === undefined) return plan;
+export function withLifeCycle(plan: Plan, targets: FaultTargets | undefined): Plan {
+  if (targets === undefined) return plan;
   const servers = namesOf(plan, 'server');
   const tools: PlanStep = {
     kind: 'packages',
@@ -22,20 +22,20 @@ export function withLifeCycle(plan: Plan, anatomy: Anatomy | undefined): Plan {
     packages: basicPackages,
   };
   const sections = [
-    { title: 'Tools', steps: [tools, ...(anatomy.fences ? [awaitFencing(servers, anatomy)] : [])] },
+    { title: 'Tools', steps: [tools, ...(targets.fences ? [awaitFencing(servers, targets)] : [])] },
     ...plan.sections.map((section) => ({
       ...section,
       steps: section.steps.filter((step) => step.forMeasuring !== true).flatMap(withClockAtBoot),
     })),
-    ...mountAtBoot(namesOf(plan, 'client'), anatomy),
+    ...mountAtBoot(namesOf(plan, 'client'), targets),
   ];
   return { ...plan, sections };
 }
 
 /** Returns the functions that the Vagrantfile calls on a cluster that is complete. */
-export function hooksOf(plan: Plan, anatomy: Anatomy | undefined): Stage[] {
-  if (anatomy === undefined) return [];
-  const { clusterService, clientReturns } = anatomy;
+export function hooksOf(plan: Plan, targets: FaultTargets | undefined): Stage[] {
+  if (targets === undefined) return [];
+  const { clusterService, clientReturns } = targets;
   const servers = namesOf(plan, 'server');
   const units = clusterService.startsWith('pacemaker') ? `${clusterService} corosync` : clusterService;
   const leave = {
@@ -66,7 +66,7 @@ function withClockAtBoot(step: PlanStep): PlanStep[] {
     : [step];
 }
 
-function mountAtBoot(clients: readonly string[], { clientReturns }: Anatomy): PlanSection[] {
+function mountAtBoot(clients: readonly string[], { clientReturns }: FaultTargets): PlanSection[] {
   if (clientReturns === undefined) return [];
   const commands = new Set(clients.map((client) => clientReturns(client).command));
   const scripts = [...commands].map((command) => {
@@ -81,7 +81,7 @@ function mountAtBoot(clients: readonly string[], { clientReturns }: Anatomy): Pl
   return [{ title: 'Mount at boot', steps: [...scripts, unit, enable] }];
 }
 
-function awaitFencing(servers: readonly string[], { clusterService }: Anatomy): FileStep {
+function awaitFencing(servers: readonly string[], { clusterService }: FaultTargets): FileStep {
   const unit = clusterService.replace(/(?:\.service)?$/, '.service');
   return {
     ...file(servers, `/etc/systemd/system/${unit}.d/fencing.conf`, [

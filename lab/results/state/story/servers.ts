@@ -41,7 +41,7 @@ const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
 };
 
 /** The event of a command marks its end, and the step with the same text its beginning. */
-const order: Teller = ({ node, title = '', command = '', text, atMs: endMs }, run) => {
+const operatorCommand: Teller = ({ node, title = '', command = '', text, atMs: endMs }, run) => {
   const line = `# ${withoutSecrets(command).replace(/\s+/g, ' ')}`;
   const quotes = [{ node, program: '', text: line, isTrouble: false, times: 1 }];
   const atMs = before(run, endMs, { kind: 'step', text })?.atMs ?? endMs;
@@ -190,7 +190,7 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
 export const ofServers: Record<string, Teller> = {
   'fault-injected': fault,
   'fault-lifted': fault,
-  order,
+  operatorCommand,
   'manager-begun': managerBegun,
   'peer-dead': peerDead,
   fenced,

@@ -14,7 +14,7 @@ import {
   InfrastructureError,
   messageOf,
 } from '../../../../lab/util/errors.ts';
-import { fakeAnatomy, fakeStage } from '../../../fakes/stage.ts';
+import { fakeTargets, fakeStage } from '../../../fakes/stage.ts';
 import { inFolder, runLab } from '../../cli/run-lab.ts';
 import { simulated } from './simulated-cluster.ts';
 import { isPath, ownExports } from '../../../../lab/cli/scenarios/own-file.ts';
@@ -66,7 +66,7 @@ describe('a scenario in YAML', () => {
 
   it('gives a command as it is to the machine that it names', async () => {
     const orders: unknown[] = [];
-    const { stage } = fakeStage({ order: (order) => Promise.resolve(void orders.push(order)) });
+    const { stage } = fakeStage({ runCommand: (order) => Promise.resolve(void orders.push(order)) });
     const command = `echo "$(hostname)" 'a b'`;
     await scenarioOf({ name: 'a', steps: [{ do: 'run', on: 'sv01', command, mayFail: true }] }).run(stage);
     expect(orders[0]).to.include({ node: 'sv01', command, mayFail: true });
@@ -104,7 +104,7 @@ describe('a scenario in YAML', () => {
     const state = initialState(['nfs01', 'nfs02']);
     for (const server of Object.values(state.servers)) server.failed = true;
     const { stage, calls } = fakeStage({
-      anatomy: () => ({ ...fakeAnatomy, clearFailures }),
+      faultTargets: () => ({ ...fakeTargets, clearFailures }),
       state: () => state,
     });
     await scenarioOf({
@@ -142,11 +142,11 @@ describe('a scenario in YAML', () => {
   });
 
   it('moves the service back if the cluster prefers the first server, and has no ban to lift', async () => {
-    const { standby, takeover } = fakeAnatomy.moves;
+    const { standby, takeover } = fakeTargets.moves;
     const ordersIf = async (failsBack: boolean) => {
       const { stage, calls } = fakeStage({
         failsBack,
-        anatomy: () => ({ ...fakeAnatomy, moves: { standby, takeover } }),
+        faultTargets: () => ({ ...fakeTargets, moves: { standby, takeover } }),
         settled: () => Promise.resolve('nfs01'),
       });
       await scenarioOf({ name: 'a', steps: [{ do: 'move', on: 'active' }] }).run(stage);
@@ -161,9 +161,9 @@ describe('a scenario in YAML', () => {
     for (const server of Object.values(state.servers)) server.failed = true;
     const endAfter = (refusals: number) => {
       const { stage } = fakeStage({
-        anatomy: () => ({ ...fakeAnatomy, clearFailures: fakeAnatomy.revive }),
+        faultTargets: () => ({ ...fakeTargets, clearFailures: fakeTargets.revive }),
         state: () => state,
-        order: () =>
+        runCommand: () =>
           refusals-- > 0 ? Promise.reject(new CommandError('nfs02', 'clear', 102, '')) : Promise.resolve(),
       });
       return scenarioOf({ name: 'a', steps: [{ do: 'disk-error', on: 'active' }] })
@@ -179,7 +179,7 @@ describe('a scenario in YAML', () => {
   it('takes a move back before it concludes that nothing takes over', async () => {
     const forget = (node: string) => ({ node, title: '', command: 'forget' });
     const { stage, calls } = fakeStage({
-      anatomy: () => ({ ...fakeAnatomy, moves: { ...fakeAnatomy.moves, forget } }),
+      faultTargets: () => ({ ...fakeTargets, moves: { ...fakeTargets.moves, forget } }),
       state: () => initialState(['nfs01', 'nfs02']),
       clientsWrite: (): Promise<void> =>
         calls.includes('order nfs02 forget')

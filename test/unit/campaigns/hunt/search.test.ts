@@ -8,11 +8,11 @@ import { search, type Setup } from '../../../../lab/campaigns/hunt/search.ts';
 import type { Step } from '../../../../lab/results/hunt-steps.ts';
 import type { Try } from '../../../../lab/results/hunt.ts';
 import { failureOf } from '../../../fakes/failure.ts';
-import { fakeAnatomy } from '../../../fakes/stage.ts';
+import { fakeTargets } from '../../../fakes/stage.ts';
 import { withServers } from '../../../../lab/results/hunt-ids.ts';
 import { causes, simulated } from './simulated-cluster.ts';
 
-const setup: Setup = { seed: 7, actions: actionsFor(fakeAnatomy), lag: 4, shard: { index: 1, of: 1 } };
+const setup: Setup = { seed: 7, actions: actionsFor(fakeTargets), lag: 4, shard: { index: 1, of: 1 } };
 const quickly = (steps: Step[]) => Promise.resolve(simulated(steps));
 
 async function hunt(most: number, changes: Partial<Setup> = {}, run = quickly): Promise<Try[]> {

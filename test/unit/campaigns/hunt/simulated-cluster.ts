@@ -1,6 +1,6 @@
 import { withCauseId, withServers } from '../../../../lab/results/hunt-ids.ts';
 import type { Role, Step } from '../../../../lab/results/hunt-steps.ts';
-import type { Harm, Outcome } from '../../../../lab/results/hunt.ts';
+import type { Violation, Outcome } from '../../../../lab/results/hunt.ts';
 
 export const causes = {
   split: 'both servers were active',
@@ -27,10 +27,10 @@ export function simulated(steps: readonly Step[], { isSafe = false } = {}): Outc
     if (!behind.has(other(step.on))) behind.add(step.on);
     else if ((step.wait ?? 0) < 15) cause ??= causes.stale;
   }
-  const harm: Harm | undefined =
+  const harm: Violation | undefined =
     cause === undefined || isSafe
       ? undefined
-      : withCauseId<Harm>({ kind: 'lost-writes', cause, message: 'some are missing' });
+      : withCauseId<Violation>({ kind: 'lost-writes', cause, message: 'some are missing' });
   const state = both
     .map((role) => `${down.has(role) ? 'down' : role}${behind.has(role) ? ', old data' : ''}`)
     .join(' | ');

@@ -26,13 +26,13 @@ const monitorEnded = (node: string): RunRecord['events'][number] => ({
   text: 'a monitor ended, nothing more is seen through it: events2',
 });
 
-function withTenures(...tenures: RunRecord['tenures']): RunRecord {
+function withPeriods(...tenures: RunRecord['tenures']): RunRecord {
   return exampleRecord({ tenures });
 }
 
 /** Two primaries in virtual time, with clocks that are known to within `uncertaintyMs`. */
 const overlapping = (ms: number, uncertaintyMs: number) =>
-  withTenures(
+  withPeriods(
     { ...held('replica', 'nfs01', 0, 9000 + ms), uncertaintyMs: { from: 50, to: uncertaintyMs } },
     { ...held('replica', 'nfs02', 9000, 20_000), uncertaintyMs: { from: uncertaintyMs, to: 50 } },
   );
@@ -43,7 +43,7 @@ export const cases: CheckCases = {
     { what: '100 ms of two primaries by uncertain clocks', record: overlapping(100, 50) },
     {
       what: '250 ms of two primaries in real time',
-      record: withTenures(held('replica', 'nfs01', 0, 9250), held('replica', 'nfs02', 9000, 20_000)),
+      record: withPeriods(held('replica', 'nfs01', 0, 9250), held('replica', 'nfs02', 9000, 20_000)),
     },
     {
       what: 'one holder after the other',
@@ -51,18 +51,18 @@ export const cases: CheckCases = {
     },
     {
       what: 'a late last frame',
-      record: withTenures(held('address', 'nfs01', 0, 9004), held('address', 'nfs02', 9000, 20_000)),
+      record: withPeriods(held('address', 'nfs01', 0, 9004), held('address', 'nfs02', 9000, 20_000)),
     },
     {
       what: 'two addresses on two nodes',
-      record: withTenures(
+      record: withPeriods(
         held('address', 'nfs01', 0, 9000, '10.0.0.1'),
         held('address', 'nfs02', 0, 9000, '10.0.0.2'),
       ),
     },
     {
       what: 'one MAC address after the other',
-      record: withTenures(
+      record: withPeriods(
         { ...held('announcement', 'nfs01', 0, 9000), mac: '52:54:00:00:00:01' },
         { ...held('announcement', 'nfs02', 9000, 20_000), mac: '52:54:00:00:00:02' },
         held('service', 'nfs01', 0, 9000),
@@ -75,7 +75,7 @@ export const cases: CheckCases = {
     },
     {
       what: 'the address here while the replica is still there',
-      record: withTenures(held('address', 'nfs01', 0, 9000), held('replica', 'nfs02', 0, 9000)),
+      record: withPeriods(held('address', 'nfs01', 0, 9000), held('replica', 'nfs02', 0, 9000)),
     },
   ],
   condemns: [
@@ -86,7 +86,7 @@ export const cases: CheckCases = {
     },
     {
       what: 'two primary replicas',
-      record: withTenures(
+      record: withPeriods(
         held('address', 'nfs01', 0, 9000),
         held('replica', 'nfs01', 0, 9000, 'r0'),
         held('replica', 'nfs02', 8000, 20_000, 'r0'),
@@ -94,7 +94,7 @@ export const cases: CheckCases = {
     },
     {
       what: 'two MAC addresses for the service address',
-      record: withTenures(
+      record: withPeriods(
         held('address', 'nfs01', 0, 90_000),
         { ...held('announcement', 'nfs01', 0, 90_000), mac: '52:54:00:00:00:01' },
         { ...held('announcement', 'nfs02', 9000, 14_000), mac: '52:54:00:00:00:02' },
@@ -102,22 +102,22 @@ export const cases: CheckCases = {
     },
     {
       what: 'two MAC addresses of one node for the service address',
-      record: withTenures(
+      record: withPeriods(
         { ...held('announcement', 'nfs01', 0, 90_000), mac: '52:54:00:00:00:01' },
         { ...held('announcement', 'nfs01', 9000, 14_000), mac: '52:54:00:00:00:02' },
       ),
     },
     {
       what: 'two servers that answer clients',
-      record: withTenures(held('service', 'nfs01', 0, 9500), held('service', 'nfs02', 9000, 20_000)),
+      record: withPeriods(held('service', 'nfs01', 0, 9500), held('service', 'nfs02', 9000, 20_000)),
     },
     {
       what: 'a holder inside the tenure of another',
-      record: withTenures(held('address', 'nfs01', 0, 90_000), held('address', 'nfs02', 9000, 14_000)),
+      record: withPeriods(held('address', 'nfs01', 0, 90_000), held('address', 'nfs02', 9000, 14_000)),
     },
     {
       what: 'two holders of more than one thing, again and again',
-      record: withTenures(
+      record: withPeriods(
         held('address', 'nfs01', 0, 30_000),
         held('address', 'nfs02', 9000, 11_000),
         held('address', 'nfs02', 12_000, 15_000),
@@ -129,7 +129,7 @@ export const cases: CheckCases = {
     },
     {
       what: 'two holders from one instant on',
-      record: withTenures(held('address', 'nfs01', 0, 900), held('address', 'nfs02', 0, 900)),
+      record: withPeriods(held('address', 'nfs01', 0, 900), held('address', 'nfs02', 0, 900)),
     },
   ],
   leavesUnknown: [

@@ -45,12 +45,12 @@ describe('the test of virtual time', function () {
     ],
     [
       'a plugin that was not preloaded',
-      ...['door.c', 'wraps = preloaded &&', 'wraps = false &&'],
+      ...['main-loop.c', 'wraps = preloaded &&', 'wraps = false &&'],
       'QEMU bypasses the plugin when it calls ppoll, pthread_cond_wait, pthread_cond_timedwait, pthread_cond_signal',
     ],
     [
       'one wrapper that QEMU does not call',
-      ...['door.c', 'WRAPPER int pthread_cond_signal', 'int unused_signal'],
+      ...['main-loop.c', 'WRAPPER int pthread_cond_signal', 'int unused_signal'],
       'QEMU bypasses the plugin when it calls pthread_cond_signal',
     ],
     [
@@ -73,12 +73,12 @@ describe('the plugin for virtual time', function () {
     const endsQemu = async (...more: (readonly [string, string])[]) =>
       JSON.stringify(
         await provenWith(
-          'door.c',
+          'main-loop.c',
           'if (!only_external_timer_is_due()) return false;',
           '/* the first look is always deceived */',
           ['    main_is_inside = true;', 'if (!is_open) _exit(1); $&'],
-          // The door stays closed until the main thread has tried it.
-          ['static int bell', 'static volatile bool was_refused; $&'],
+          // The main loop stays suspended until the main thread has tried to enter it.
+          ['static int wake_fd', 'static volatile bool was_refused; $&'],
           ['struct timespec soon;', '$& was_refused = true;'],
           [
             'lock_devices();\n    return closed;',

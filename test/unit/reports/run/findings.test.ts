@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { withDetails } from '../../../../lab/results/event-details.ts';
 import type { EventKind } from '../../../../lab/results/event-kinds.ts';
-import { parseRecord, type RunRecord, type Tenure } from '../../../../lab/results/record.ts';
+import { parseRecord, type RunRecord, type HoldingPeriod } from '../../../../lab/results/record.ts';
 import type { KeptFinding } from '../../../../lab/results/twin-facts.ts';
 import { evidence } from '../../../../reports/run/finding-evidence.ts';
 import { confirmedFindings, findingLines, preventionSentence } from '../../../../reports/run/findings.ts';
@@ -27,7 +27,7 @@ interface Outline {
   scenario?: string;
   faults?: [name: string, node: string, from: number, to: number][];
   events?: [at: number, kind: EventKind, node: string, subject?: string, drbdSays?: string][];
-  held?: [of: Tenure['of'], node: string, from: number, to: number][];
+  held?: [of: HoldingPeriod['of'], node: string, from: number, to: number][];
   stall?: number;
   lost?: number;
   lockLostAt?: number;

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import type { Tenure } from '../../../../lab/results/record.ts';
-import { tenuresOf } from '../../../../lab/run/analysis/service-holders.ts';
+import type { HoldingPeriod } from '../../../../lab/results/record.ts';
+import { holdingPeriodsOf } from '../../../../lab/run/analysis/service-holders.ts';
 import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
 
 const address = '192.168.33.20';
@@ -30,24 +30,24 @@ function lost(node: string, atMs: number): TimelineEvent {
   };
 }
 
-function spans(tenures: readonly Tenure[]): [string, number, number][] {
-  return tenures.map((tenure) => [tenure.node, tenure.fromMs, tenure.toMs]);
+function spans(tenures: readonly HoldingPeriod[]): [string, number, number][] {
+  return tenures.map((period) => [period.node, period.fromMs, period.toMs]);
 }
 
 describe('tenures of the address', () => {
   it('follow one another in a clean takeover and back', () => {
     const events = [holder('nfs01', 0), holder('nfs02', 20_000), holder('nfs01', 70_000)];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([
       ['nfs01', 0, 20_000],
       ['nfs02', 20_000, 70_000],
       ['nfs01', 70_000, endMs],
     ]);
-    expect(tenuresOf(events, endMs)[0]).to.deep.include({ of: 'address', subject: address });
+    expect(holdingPeriodsOf(events, endMs)[0]).to.deep.include({ of: 'address', subject: address });
   });
 
   it('do not depend on the order in which events are given', () => {
     const events = [holder('nfs01', 70_000), holder('nfs02', 20_000), holder('nfs01', 0)];
-    expect(spans(tenuresOf(events, endMs))).to.have.length(3);
+    expect(spans(holdingPeriodsOf(events, endMs))).to.have.length(3);
   });
 
   it('do not overlap if the service moves there and back within seconds, and the kernel reports it', () => {
@@ -60,20 +60,20 @@ describe('tenures of the address', () => {
       ...holder(node, atMs),
       kind: 'address-removed',
     });
-    expect(spans(tenuresOf([...moves, gaveUp('nfs01', 8000), gaveUp('nfs02', 15_000)], endMs))).to.deep.equal(
-      [
-        ['nfs01', 0, 8000],
-        ['nfs02', 13_000, 15_000],
-        ['nfs01', 17_000, endMs],
-      ],
-    );
+    expect(
+      spans(holdingPeriodsOf([...moves, gaveUp('nfs01', 8000), gaveUp('nfs02', 15_000)], endMs)),
+    ).to.deep.equal([
+      ['nfs01', 0, 8000],
+      ['nfs02', 13_000, 15_000],
+      ['nfs01', 17_000, endMs],
+    ]);
     // Without a report, nobody knows that the first server had stopped.
-    expect(spans(tenuresOf(moves, endMs))[0]).to.deep.equal(['nfs01', 0, endMs]);
+    expect(spans(holdingPeriodsOf(moves, endMs))[0]).to.deep.equal(['nfs01', 0, endMs]);
   });
 
   it('end when the node is proven lost', () => {
     const events = [holder('nfs01', 0), lost('nfs01', 5000), holder('nfs02', 20_000)];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([
       ['nfs01', 0, 5000],
       ['nfs02', 20_000, endMs],
     ]);
@@ -84,7 +84,7 @@ describe('tenures of the address', () => {
       holder('nfs02', atMs),
       holder('nfs01', atMs + 300),
     ]);
-    expect(spans(tenuresOf([holder('nfs01', 0), ...turns], endMs))).to.deep.equal([
+    expect(spans(holdingPeriodsOf([holder('nfs01', 0), ...turns], endMs))).to.deep.equal([
       ['nfs01', 0, endMs],
       ['nfs02', 10_000, 19_000 + 300],
     ]);
@@ -92,7 +92,7 @@ describe('tenures of the address', () => {
 
   it('overlap only by the lateness of a last frame', () => {
     const events = [holder('nfs01', 0), holder('nfs02', 9000), holder('nfs01', 9002), holder('nfs02', 9004)];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([
       ['nfs01', 0, 9004],
       ['nfs02', 9000, endMs],
     ]);
@@ -100,7 +100,7 @@ describe('tenures of the address', () => {
 
   it('overlap for long when a node announces the address, is silent, and the other one goes on', () => {
     const events = [holder('nfs01', 0), holder('nfs02', 9000), holder('nfs01', 9020)];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([
       ['nfs01', 0, endMs],
       ['nfs02', 9000, 14_020],
     ]);
@@ -115,7 +115,7 @@ describe('tenures of the address', () => {
       holder('nfs02', 9020),
       holder('nfs01', 12_000),
     ];
-    expect(spans(tenuresOf(events, endMs)).filter(([node]) => node === 'nfs01')).to.deep.equal([
+    expect(spans(holdingPeriodsOf(events, endMs)).filter(([node]) => node === 'nfs01')).to.deep.equal([
       ['nfs01', 0, 9015],
       ['nfs01', 12_000, endMs],
     ]);
@@ -123,10 +123,12 @@ describe('tenures of the address', () => {
 
   it('of two addresses are apart', () => {
     const events = [holder('nfs01', 0, '10.0.0.1'), holder('nfs02', 10, '10.0.0.2')];
-    expect(tenuresOf(events, endMs).map((each) => [each.node, each.subject, each.toMs])).to.deep.equal([
-      ['nfs01', '10.0.0.1', endMs],
-      ['nfs02', '10.0.0.2', endMs],
-    ]);
+    expect(holdingPeriodsOf(events, endMs).map((each) => [each.node, each.subject, each.toMs])).to.deep.equal(
+      [
+        ['nfs01', '10.0.0.1', endMs],
+        ['nfs02', '10.0.0.2', endMs],
+      ],
+    );
   });
 });
 
@@ -137,7 +139,7 @@ describe('tenures of the announced address', () => {
       announcer('nfs01', 'bb', 9000),
       announcer('nfs01', 'aa', 9500),
     ];
-    expect(tenuresOf(events, endMs)).to.deep.equal([
+    expect(holdingPeriodsOf(events, endMs)).to.deep.equal([
       { of: 'announcement', node: 'nfs01', mac: 'aa', subject: address, fromMs: 0, toMs: endMs },
       { of: 'announcement', node: 'nfs01', mac: 'bb', subject: address, fromMs: 9000, toMs: 14_500 },
     ]);
@@ -146,7 +148,7 @@ describe('tenures of the announced address', () => {
   it('do not overlap when the one before is fenced', () => {
     const fenced: TimelineEvent = { ...lost('nfs01', 5000), node: 'nfs02', kind: 'fenced' };
     const events = [announcer('nfs01', 'aa', 0), fenced, announcer('nfs02', 'bb', 5100)];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([
       ['nfs01', 0, 5000],
       ['nfs02', 5100, endMs],
     ]);
@@ -155,7 +157,7 @@ describe('tenures of the announced address', () => {
   it('are apart from those of the address and of the service', () => {
     const served: TimelineEvent = { ...holder('nfs02', 20), kind: 'service-holder' };
     const events = [holder('nfs01', 0), announcer('nfs01', 'aa', 10), served];
-    expect(tenuresOf(events, endMs).map(({ of, node }) => [of, node])).to.deep.equal([
+    expect(holdingPeriodsOf(events, endMs).map(({ of, node }) => [of, node])).to.deep.equal([
       ['address', 'nfs01'],
       ['announcement', 'nfs01'],
       ['service', 'nfs02'],
@@ -180,7 +182,7 @@ describe('tenures of an address that kernels tell of', () => {
       kernel('address-removed', 'nfs02', 37_000),
       holder('nfs01', 60_000),
     ];
-    const tenures = tenuresOf(events, endMs);
+    const tenures = holdingPeriodsOf(events, endMs);
     expect(spans(tenures)).to.deep.equal([
       ['nfs01', 0, endMs],
       ['nfs02', 20_000, 37_000],
@@ -193,7 +195,7 @@ describe('tenures of an address that kernels tell of', () => {
 
   it('are those of frames where no kernel ever has it', () => {
     const events = [kernel('address-removed', 'nfs01', 0), holder('nfs01', 1000)];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([['nfs01', 1000, endMs]]);
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([['nfs01', 1000, endMs]]);
   });
 });
 
@@ -209,7 +211,7 @@ describe('tenures of the service', () => {
       answers('nfs01', 9100),
       answers('nfs02', 9200),
     ];
-    const [first, second] = tenuresOf(events, endMs);
+    const [first, second] = holdingPeriodsOf(events, endMs);
     expect(first).to.deep.include({ of: 'service', node: 'nfs01', fromMs: 0, toMs: 9200 });
     expect(second).to.deep.include({ of: 'service', node: 'nfs02', fromMs: 9000, toMs: endMs });
   });
@@ -222,11 +224,11 @@ describe('tenures of the replica', () => {
       role('demoted', 'nfs01', 30_000),
       role('promoted', 'nfs02', 31_000),
     ];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([
       ['nfs01', 0, 30_000],
       ['nfs02', 31_000, endMs],
     ]);
-    expect(tenuresOf(events, endMs)[0]).to.deep.include({ of: 'replica', subject: 'r0' });
+    expect(holdingPeriodsOf(events, endMs)[0]).to.deep.include({ of: 'replica', subject: 'r0' });
   });
 
   it('end when the node is lost, and begin anew after its return', () => {
@@ -236,7 +238,7 @@ describe('tenures of the replica', () => {
       role('demoted', 'nfs01', 40_000),
       role('promoted', 'nfs01', 60_000),
     ];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([
       ['nfs01', 0, 5000],
       ['nfs01', 60_000, endMs],
     ]);
@@ -248,13 +250,13 @@ describe('tenures of the replica', () => {
       kind,
     });
     const until = (kind: TimelineEvent['kind']): number | undefined =>
-      tenuresOf([role('promoted', 'nfs01', 0), fencing(kind, 7000)], endMs)[0]?.toMs;
+      holdingPeriodsOf([role('promoted', 'nfs01', 0), fencing(kind, 7000)], endMs)[0]?.toMs;
     expect([until('fenced'), until('powered-on'), until('fence-asked')]).to.deep.equal([7000, endMs, endMs]);
   });
 
   it('overlap when both are primary', () => {
     const events = [role('promoted', 'nfs01', 0), role('promoted', 'nfs02', 9000)];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([
       ['nfs01', 0, endMs],
       ['nfs02', 9000, endMs],
     ]);
@@ -262,17 +264,17 @@ describe('tenures of the replica', () => {
 
   it('do not double when a promotion is told twice', () => {
     const events = [role('promoted', 'nfs01', 0), role('promoted', 'nfs01', 10)];
-    expect(spans(tenuresOf(events, endMs))).to.deep.equal([['nfs01', 0, endMs]]);
+    expect(spans(holdingPeriodsOf(events, endMs))).to.deep.equal([['nfs01', 0, endMs]]);
   });
 
   it('are not made up from a demotion alone', () => {
-    expect(tenuresOf([role('demoted', 'nfs02', 0)], endMs)).to.deep.equal([]);
+    expect(holdingPeriodsOf([role('demoted', 'nfs02', 0)], endMs)).to.deep.equal([]);
   });
 });
 
 describe('tenures', () => {
   it('are none without events', () => {
-    expect(tenuresOf([], endMs)).to.deep.equal([]);
-    expect(tenuresOf([lost('nfs01', 5)], endMs)).to.deep.equal([]);
+    expect(holdingPeriodsOf([], endMs)).to.deep.equal([]);
+    expect(holdingPeriodsOf([lost('nfs01', 5)], endMs)).to.deep.equal([]);
   });
 });

@@ -1,5 +1,10 @@
 import { expect } from 'chai';
-import { Judgement, Rules, type CellJudgement, type Finding } from '../../../../../lab/results/judgement.ts';
+import {
+  Judgement,
+  Rules,
+  type CellJudgement,
+  type NightFinding,
+} from '../../../../../lab/results/judgement.ts';
 import {
   confirmations,
   judgeNight,
@@ -19,7 +24,7 @@ function cellOf(judged: Judged): CellJudgement {
   return cell;
 }
 
-function finding(judged: Judged, kind: Finding['kind']): Finding | undefined {
+function finding(judged: Judged, kind: NightFinding['kind']): NightFinding | undefined {
   return cellOf(judged).findings.find((each) => each.kind === kind);
 }
 

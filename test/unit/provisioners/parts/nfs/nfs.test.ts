@@ -12,11 +12,11 @@ import { eventually } from '../../../../fakes/failure.ts';
 import { nfsClientTerms } from '../../../../../provisioners/parts/nfs/nfs-client.ts';
 import { graceWatch, parseGraceLine } from '../../../../../provisioners/parts/nfs/nfs-grace.ts';
 import { mountedOptions } from '../../../../../provisioners/parts/nfs/service.ts';
-import { brokenMountOptions, nfsPatience } from '../../../../../provisioners/parts/nfs/nfs-options.ts';
+import { brokenMountOptions, nfsTimeouts } from '../../../../../provisioners/parts/nfs/nfs-options.ts';
 
 describe('options of an NFS mount', () => {
   it('have the defaults of nfs(5) over TCP', () => {
-    expect(nfsPatience('')).to.deep.equal({
+    expect(nfsTimeouts('')).to.deep.equal({
       timeoSeconds: 60,
       retrans: 2,
       givesUpSeconds: 180,
@@ -25,14 +25,14 @@ describe('options of an NFS mount', () => {
   });
 
   it('say how long a client waits, and what it does then', () => {
-    expect(nfsPatience('rw,soft,intr,timeo=20,retrans=3')).to.deep.equal({
+    expect(nfsTimeouts('rw,soft,intr,timeo=20,retrans=3')).to.deep.equal({
       timeoSeconds: 2,
       retrans: 3,
       givesUpSeconds: 8,
       soft: true,
     });
-    expect(nfsPatience('softerr').soft).to.equal(true);
-    expect(nfsPatience('hard,timeo=50,timeo=70').timeoSeconds).to.equal(7);
+    expect(nfsTimeouts('softerr').soft).to.equal(true);
+    expect(nfsTimeouts('hard,timeo=50,timeo=70').timeoSeconds).to.equal(7);
   });
 
   const refused: [string, string, RegExp][] = [

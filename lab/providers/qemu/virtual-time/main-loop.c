@@ -6,7 +6,7 @@
  * Without LD_PRELOAD every function here does nothing or little, and runs are equal to about a millisecond.
  */
 #define _GNU_SOURCE
-#include "door.h"
+#include "main-loop.h"
 #include "qemu.h"
 
 #include <dlfcn.h>
@@ -53,11 +53,11 @@ __attribute__((constructor)) static void find_libc(void)
     if (dlsym(RTLD_DEFAULT, "qemu_clock_get_ns")) unsetenv("LD_PRELOAD");
 }
 
-static pthread_mutex_t door = PTHREAD_MUTEX_INITIALIZER;
-static pthread_cond_t door_changed = PTHREAD_COND_INITIALIZER;
+static pthread_mutex_t state_lock = PTHREAD_MUTEX_INITIALIZER;
+static pthread_cond_t state_changed = PTHREAD_COND_INITIALIZER;
 static bool is_open = true, main_is_inside = true;
-static enum door_wish wish;
-static int bell = -1;
+static enum request request;
+static int wake_fd = -1;
 static pthread_t guest_thread;
 static bool guest_thread_known;
 
@@ -76,51 +76,51 @@ static void on_served(void *context)
     finish_requests();
 }
 
-void door_belongs_to_this_thread(void)
+void register_guest_thread(void)
 {
     if (guest_thread_known) return;
     timer_init_full(&served_timer, NULL, CLOCK_GUEST, 1, TIMER_OF_GATE, on_served, NULL);
-    bell = eventfd(0, EFD_CLOEXEC);
+    wake_fd = eventfd(0, EFD_CLOEXEC);
     guest_thread = pthread_self();
     guest_thread_known = true;
 }
 
-void door_open(void)
+void resume_main_loop(void)
 {
     if (!wraps) return;
-    pthread_mutex_lock(&door);
+    pthread_mutex_lock(&state_lock);
     is_open = true;
-    pthread_cond_broadcast(&door_changed);
-    pthread_mutex_unlock(&door);
+    pthread_cond_broadcast(&state_changed);
+    pthread_mutex_unlock(&state_lock);
 }
 
-bool door_close(void)
+bool suspend_main_loop(void)
 {
     if (!wraps) return true;
     /* On its way out the main thread may need the devices. */
     unlock_devices();
-    pthread_mutex_lock(&door);
+    pthread_mutex_lock(&state_lock);
     is_open = false;
     qemu_notify_event();
-    while (main_is_inside && !wish) libc_wait(&door_changed, &door);
-    if (wish) is_open = true;
+    while (main_is_inside && !request) libc_wait(&state_changed, &state_lock);
+    if (request) is_open = true;
     bool closed = !is_open;
-    pthread_mutex_unlock(&door);
+    pthread_mutex_unlock(&state_lock);
     lock_devices();
     return closed;
 }
 
-enum door_wish door_wish(void) { return __atomic_load_n(&wish, __ATOMIC_SEQ_CST); }
-int door_bell(void) { return bell; }
+enum request main_loop_request(void) { return __atomic_load_n(&request, __ATOMIC_SEQ_CST); }
+int request_fd(void) { return wake_fd; }
 
-static void main_thread_wishes(enum door_wish what)
+static void set_request(enum request what)
 {
     uint64_t one = 1;
-    pthread_mutex_lock(&door);
-    wish = what;
-    pthread_cond_broadcast(&door_changed);
-    if ((what ? write(bell, &one, sizeof one) : read(bell, &one, sizeof one)) < 0) abort();
-    pthread_mutex_unlock(&door);
+    pthread_mutex_lock(&state_lock);
+    request = what;
+    pthread_cond_broadcast(&state_changed);
+    if ((what ? write(wake_fd, &one, sizeof one) : read(wake_fd, &one, sizeof one)) < 0) abort();
+    pthread_mutex_unlock(&state_lock);
 }
 
 /* A machine is paused, and reset, by stopping its clock first. The main thread waits here until no timer of that clock is at work, and
@@ -137,12 +137,12 @@ WRAPPER long syscall(long number, ...)
     if (!wraps || !waits || !guest_thread_known || !is_main_thread())
         return libc_syscall(number, a[0], a[1], a[2], a[3], a[4], a[5]);
     bool has_lock = devices_are_locked();
-    main_thread_wishes(A_PAUSE);
+    set_request(A_PAUSE);
     if (has_lock) unlock_devices();
     long result = libc_syscall(number, a[0], a[1], a[2], a[3], a[4], a[5]);
     int error = errno;
     if (has_lock) lock_devices();
-    main_thread_wishes(NO_WISH);
+    set_request(NO_REQUEST);
     errno = error;
     return result;
 }
@@ -161,11 +161,11 @@ static bool has_own_timer_due(void)
     if (!only_external_timer_is_due()) return false;
     if (devices_are_locked()) return true;
     /* A timer of the guest that rang between the two looks gives the same answer. None rings while this thread has the devices. */
-    pthread_mutex_unlock(&door);
+    pthread_mutex_unlock(&state_lock);
     lock_devices();
     bool is_due = only_external_timer_is_due();
     unlock_devices();
-    pthread_mutex_lock(&door);
+    pthread_mutex_lock(&state_lock);
     return is_due || is_open;
 }
 
@@ -174,14 +174,14 @@ WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *timeo
 {
     if (!wraps || !is_main_thread()) return libc_ppoll(fds, count, timeout, mask);
     note(PPOLL);
-    pthread_mutex_lock(&door);
+    pthread_mutex_lock(&state_lock);
     main_is_inside = false;
-    pthread_cond_broadcast(&door_changed);
-    pthread_mutex_unlock(&door);
+    pthread_cond_broadcast(&state_changed);
+    pthread_mutex_unlock(&state_lock);
 
     int result = libc_ppoll(fds, count, timeout, mask);
 
-    pthread_mutex_lock(&door);
+    pthread_mutex_lock(&state_lock);
     while (!is_open && !has_own_timer_due()) {
         struct timespec soon;
         clock_gettime(CLOCK_MONOTONIC, &soon); /* somebody may set the other one back */
@@ -190,10 +190,10 @@ WRAPPER int ppoll(struct pollfd *fds, nfds_t count, const struct timespec *timeo
             soon.tv_sec++;
             soon.tv_nsec -= 1000 * 1000 * 1000;
         }
-        pthread_cond_clockwait(&door_changed, &door, CLOCK_MONOTONIC, &soon);
+        pthread_cond_clockwait(&state_changed, &state_lock, CLOCK_MONOTONIC, &soon);
     }
     main_is_inside = true;
-    pthread_mutex_unlock(&door);
+    pthread_mutex_unlock(&state_lock);
     return result;
 }
 
@@ -215,16 +215,16 @@ WRAPPER int pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex)
 {
     static bool working;
     if (wraps && is_main_thread() && guest_thread_known) {
-        main_thread_wishes(SOME_WORK);
+        set_request(SOME_WORK);
         int result = libc_wait(condition, mutex);
-        main_thread_wishes(NO_WISH);
+        set_request(NO_REQUEST);
         return result;
     }
     if (!wraps || !is_guest_thread() || working) return libc_wait(condition, mutex);
     void *cpu = qemu_get_cpu(0);
     if (!runstate_is_running() || cpu_is_stopped(cpu)) {
         /* A pause or a reset is the main thread's work. */
-        door_open();
+        resume_main_loop();
         return libc_wait(condition, mutex);
     }
     note(COND_WAIT);

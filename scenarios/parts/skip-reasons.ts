@@ -1,20 +1,20 @@
-import { hasReplicas, withoutFaultTargets, type Anatomy } from '../../lab/stack/fault-targets.ts';
+import { hasReplicas, withoutFaultTargets, type FaultTargets } from '../../lab/stack/fault-targets.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 
 type Cluster = Parameters<NonNullable<Scenario['unsuited']>>[0];
 
 /** Rejects clusters whose stack does not define what faults can act on. */
-export function withoutAnatomy({ stack, edition, settings }: Cluster): string | undefined {
+export function withoutTargets({ stack, edition, settings }: Cluster): string | undefined {
   return stack.anatomy(edition, settings) === undefined ? withoutFaultTargets(stack, edition) : undefined;
 }
 
 /** Does the same, and also rejects clusters for which `reason` returns one. */
-export function unsuitedWhere(
-  reason: (anatomy: Anatomy, cluster: Cluster) => string | undefined,
+export function skippedWhere(
+  reason: (targets: FaultTargets, cluster: Cluster) => string | undefined,
 ): NonNullable<Scenario['unsuited']> {
   return (cluster) => {
-    const anatomy = cluster.stack.anatomy(cluster.edition, cluster.settings);
-    return anatomy === undefined ? withoutAnatomy(cluster) : reason(anatomy, cluster);
+    const targets = cluster.stack.anatomy(cluster.edition, cluster.settings);
+    return targets === undefined ? withoutTargets(cluster) : reason(targets, cluster);
   };
 }
 
@@ -22,14 +22,14 @@ export function unsuitedWhere(
 function withoutWrites(cluster: Cluster): string | undefined {
   return cluster.stack.workload(cluster.settings).kind === 'connect'
     ? 'its clients write nothing'
-    : withoutAnatomy(cluster);
+    : withoutTargets(cluster);
 }
 
 /** Rejects clusters with a shared disk or none, where the question is about replicas. */
-export const withoutReplicas = unsuitedWhere((anatomy) =>
-  hasReplicas(anatomy)
+export const withoutReplicas = skippedWhere((targets) =>
+  hasReplicas(targets)
     ? undefined
-    : anatomy.sharedDisk === undefined
+    : targets.sharedDisk === undefined
       ? 'it has no disk'
       : 'it has a shared disk instead of replicas',
 );
