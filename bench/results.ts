@@ -26,7 +26,9 @@ const folder = join(root, 'lab-results/manual');
 const heading = '## Every scenario on every stack';
 const seed = 7;
 const builtIn = stacks.map(({ name }) => name);
-const examples = readdirSync(join(root, 'examples')).filter((name) => !name.endsWith('-client'));
+const examples = readdirSync(join(root, 'examples')).filter(
+  (name) => !['sqlite-client', 'lost-locks'].includes(name),
+);
 
 /**
  * Measures for an hour, and writes the last section of docs/results.md. The page shows which cells are left, so any checkout can

@@ -68,7 +68,9 @@ const withVote = (timeout: number) => ({
 
 const good: Record<string, Files> = {
   ...Object.fromEntries(
-    published.filter((name) => name !== 'keepalived').map((name) => [`examples/${name}`, filesOf(name)]),
+    published
+      .filter((name) => !['keepalived', 'lost-locks'].includes(name))
+      .map((name) => [`examples/${name}`, filesOf(name)]),
   ),
   'a watchdog that waits for the quorum device': withVote(35),
   heartbeat,

@@ -12,7 +12,7 @@ import { expectOneSeverity } from './severity.ts';
 
 export type Files = Record<string, string>;
 
-/** The folders in examples/. */
+/** The clusters in examples/. */
 export const published = readdirSync(new URL('../../examples', import.meta.url)).filter(
   (name) => !name.endsWith('-client'),
 );

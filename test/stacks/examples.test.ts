@@ -23,3 +23,16 @@ for (const [name, further] of Object.entries(scenarios))
         expect(notPassed(record), JSON.stringify(record.checks)).to.deep.equal([]);
       });
   });
+
+describe('examples/lost-locks', () => {
+  after(() => lab('down', 'lost-locks', '--purge'));
+
+  it('fails hard-halt only for its locks, and passes with the remedy', async () => {
+    const failed = await runOnTwin('hard-halt', example('lost-locks'));
+    expect(failed.checks.filter(({ verdict }) => verdict !== 'pass').map(({ name }) => name)).to.deep.equal([
+      'locks-kept',
+    ]);
+    const remedy = ['server.nfs_shared_infodir=/srv/nfs/nfsinfo', 'server.nfs_server_scope=nfs'];
+    expect(notPassed(await runOnTwin('hard-halt', example('lost-locks'), ...remedy))).to.deep.equal([]);
+  });
+});
