@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { stepsFileText } from '../lab/cli/scenarios/steps-file.ts';
+import { stepsFileText } from '../lab/campaigns/hunt/steps-file.ts';
 import { actionsFor } from '../lab/campaigns/hunt/actions.ts';
 import { findingsIn } from '../lab/campaigns/hunt/findings.ts';
 import { suspectsOf } from '../lab/campaigns/hunt/openings.ts';

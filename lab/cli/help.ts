@@ -1,4 +1,5 @@
 import type { CommandUnknownOpts, Help, Option } from '@commander-js/extra-typings';
+import type { Examples } from './program.ts';
 
 /** Every command, as `lab --help` shows them. */
 export const commandGroups = [
@@ -54,9 +55,8 @@ export const commandGroups = [
   },
 ] as const;
 
-/** Examples at the end of a command's help. */
-export function examples(lines: readonly (readonly [command: string, meaning: string])[]): string {
-  return `\nExamples:\n${columns(lines)}`;
+export function examplesText(examples: Examples): string {
+  return `\nExamples:\n${columns(examples)}`;
 }
 
 /** Replaces commander's layout: description first, and the global options as one line instead of a list. */

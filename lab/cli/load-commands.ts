@@ -1,49 +1,62 @@
-import type { CliContext } from './context.ts';
-import type { Program } from './program.ts';
-import { commandGroups } from './help.ts';
+import { subcommandOf, type CliContext, type Program, type Examples, type Subcommand } from './program.ts';
+import { commandGroups, examplesText } from './help.ts';
 
 type CommandName = (typeof commandGroups)[number]['commands'][number]['name'];
 
-/** Adds a command to the program. */
-type DefineCommand = (program: Program, context: CliContext, all: readonly KnownCommand[]) => void;
+interface CommandModule {
+  define: (subcommand: Subcommand, context: CliContext, all: readonly KnownCommand[]) => void;
+  examples: Examples;
+}
 
 export interface KnownCommand {
   name: string;
   summary: string;
-  load: () => Promise<DefineCommand>;
+  /** Loads the command and adds it to the program. */
+  addTo: (program: Program, context: CliContext) => Promise<void>;
 }
 
 /** A command's module is loaded only when it is asked for, so that lab starts fast. */
-const loaders: Record<CommandName, () => Promise<DefineCommand>> = {
-  audit: async () => (await import('./commands/audit.ts')).defineAudit,
-  baseline: async () => (await import('./commands/baseline.ts')).defineBaseline,
-  collect: async () => (await import('./commands/collect.ts')).defineCollect,
-  compare: async () => (await import('./commands/compare.ts')).defineCompare,
-  completion: async () => (await import('./commands/completion.ts')).defineCompletion,
-  doctor: async () => (await import('./commands/doctor.ts')).defineDoctor,
-  down: async () => (await import('./commands/down.ts')).defineDown,
-  explain: async () => (await import('./commands/explain.ts')).defineExplain,
-  heal: async () => (await import('./commands/heal.ts')).defineHeal,
-  hunt: async () => (await import('./commands/hunt.ts')).defineHunt,
-  image: async () => (await import('./commands/image.ts')).defineImage,
-  inject: async () => (await import('./commands/inject.ts')).defineInject,
-  list: async () => (await import('./commands/list.ts')).defineList,
-  logs: async () => (await import('./commands/logs.ts')).defineLogs,
-  nightly: async () => (await import('./commands/nightly.ts')).defineNightly,
-  plan: async () => (await import('./commands/plan.ts')).definePlan,
-  prune: async () => (await import('./commands/prune.ts')).definePrune,
-  replay: async () => (await import('./commands/replay.ts')).defineReplay,
-  report: async () => (await import('./commands/report.ts')).defineReport,
-  scenario: async () => (await import('./commands/scenario.ts')).defineScenario,
-  ssh: async () => (await import('./commands/ssh.ts')).defineSsh,
-  status: async () => (await import('./commands/status.ts')).defineStatus,
-  sweep: async () => (await import('./commands/sweep.ts')).defineSweep,
-  up: async () => (await import('./commands/up.ts')).defineUp,
-  vagrantfile: async () => (await import('./commands/vagrantfile.ts')).defineVagrantfile,
+const loaders: Record<CommandName, () => Promise<CommandModule>> = {
+  audit: () => import('./commands/audit.ts'),
+  baseline: () => import('./commands/baseline.ts'),
+  collect: () => import('./commands/collect.ts'),
+  compare: () => import('./commands/compare.ts'),
+  completion: () => import('./commands/completion.ts'),
+  doctor: () => import('./commands/doctor.ts'),
+  down: () => import('./commands/down.ts'),
+  explain: () => import('./commands/explain.ts'),
+  heal: () => import('./commands/heal.ts'),
+  hunt: () => import('./commands/hunt.ts'),
+  image: () => import('./commands/image.ts'),
+  inject: () => import('./commands/inject.ts'),
+  list: () => import('./commands/list.ts'),
+  logs: () => import('./commands/logs.ts'),
+  nightly: () => import('./commands/nightly.ts'),
+  plan: () => import('./commands/plan.ts'),
+  prune: () => import('./commands/prune.ts'),
+  replay: () => import('./commands/replay.ts'),
+  report: () => import('./commands/report.ts'),
+  scenario: () => import('./commands/scenario.ts'),
+  ssh: () => import('./commands/ssh.ts'),
+  status: () => import('./commands/status.ts'),
+  sweep: () => import('./commands/sweep.ts'),
+  up: () => import('./commands/up.ts'),
+  vagrantfile: () => import('./commands/vagrantfile.ts'),
 };
 
 export const knownCommands: KnownCommand[] = commandGroups.flatMap((group) =>
-  group.commands.map((command) => ({ ...command, load: loaders[command.name] })),
+  group.commands.map(({ name, summary }) => ({
+    name,
+    summary,
+    addTo: async (program, context) => {
+      const { define, examples } = await loaders[name]();
+      define(
+        subcommandOf(program, name).addHelpText('after', examplesText(examples)),
+        context,
+        knownCommands,
+      );
+    },
+  })),
 );
 
 const optionsWithValue = new Set(['--name', '--provider']);

@@ -1,9 +1,8 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import { setTimeout as pause } from 'node:timers/promises';
 import { InterruptedError, LabError, UsageError, exitCode, messageOf } from '../util/errors.ts';
-import type { CliContext } from './context.ts';
+import { createProgram, type CliContext } from './program.ts';
 import { tell } from './output.ts';
-import { createProgram } from './program.ts';
 import { commandNameOf, knownCommands } from './load-commands.ts';
 
 const flushTimeoutMs = 10_000;
@@ -59,7 +58,7 @@ export async function runCommandLine(
     });
   try {
     for (const known of knownCommands) {
-      if (known.name === wanted) (await known.load())(program, context, knownCommands);
+      if (known.name === wanted) await known.addTo(program, context);
       else program.command(known.name).description(known.summary);
     }
     await program.parseAsync(argv, { from: 'user' });
@@ -118,7 +117,7 @@ function listenForInterrupts(): AbortController {
   return controller;
 }
 
-/** `lab list | head -1` closes our output early; the command still ends in its own way. */
+/** `lab list | head -1` closes the output early. The command still finishes normally. */
 function tolerateClosedReaders(): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {
@@ -130,7 +129,7 @@ const firstScenario = 'lab scenario hard-halt --stack heartbeat-sarge';
 const runs = `'${firstScenario}' runs a scenario`;
 const deletes = "'lab down --purge' deletes a cluster";
 
-/** Commands that people try first, and the one of lab that they mean. */
+/** Hints for commands that users often try, but that lab does not have. */
 const meant: Readonly<Record<string, string>> = {
   run: runs,
   test: runs,

@@ -1,10 +1,9 @@
-import { problemOf } from '../results/health.ts';
 import { styleText } from 'node:util';
+import { problemOf } from '../results/health.ts';
 import type { Health } from '../stack.ts';
 import { printable, printableLines } from '../util/printable.ts';
-import type { CliContext, OutputStream } from './context.ts';
+import type { CliContext, GlobalOptions, OutputStream } from './program.ts';
 import type { Layout, Paint } from '../../reports/shared/terminal-text.ts';
-import type { GlobalOptions } from './program.ts';
 
 /** Prints a result on stdout, which is for results only. Escape sequences in it do not reach the terminal. */
 export function print(context: CliContext, text: string): void {

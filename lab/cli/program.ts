@@ -1,5 +1,6 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { readFileSync } from 'node:fs';
+import type { Readable } from 'node:stream';
 import { labTimes } from '../providers/qemu/virtual-time/choice.ts';
 import { helpLayout } from './help.ts';
 
@@ -34,5 +35,32 @@ export function createProgram() {
     .configureHelp(helpLayout);
 }
 
+export function subcommandOf(program: Program, name: string) {
+  return program.command(name);
+}
+
 export type Program = ReturnType<typeof createProgram>;
 export type GlobalOptions = ReturnType<Program['opts']>;
+
+/** A command of the program before its module has added arguments, options and an action. */
+export type Subcommand = ReturnType<typeof subcommandOf>;
+
+/** The examples at the end of a command's help. */
+export type Examples = readonly (readonly [command: string, meaning: string])[];
+
+/** Streams that may be a terminal. */
+export type InputStream = Readable & { isTTY?: boolean };
+export type OutputStream = NodeJS.WritableStream & { isTTY?: boolean; columns?: number; rows?: number };
+
+/** The parts of the process that a command may use. */
+export interface CliContext {
+  cwd: string;
+  env: NodeJS.ProcessEnv;
+  stdin: InputStream;
+  stdout: OutputStream;
+  stderr: OutputStream;
+  /** Fires at the first Ctrl-C. */
+  signal: AbortSignal;
+  /** Sets the exit code of the process; without a call it is 0. */
+  exitWith(code: number): void;
+}

@@ -131,7 +131,7 @@ export interface ProviderOptions {
   boxFor: (platform: Platform) => Box | undefined;
   /** Where the packages of the system image come from. */
   packages?: PackageSource;
-  /** Of emulated machines. */
+  /** Whether emulated machines run in virtual or real time. */
   time?: LabTime | undefined;
   virtualTime?: VirtualHardware | undefined;
 }

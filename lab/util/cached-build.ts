@@ -8,7 +8,7 @@ import type { Progress } from './progress.ts';
 export interface CachedBuild<T> {
   /** Holds all builds of this kind, finished ones and those under way. */
   folder: string;
-  /** Same for everyone who wants the same thing. */
+  /** Identifies the content; processes that need the same build use the same id. */
   id: string;
   /** Name of the folder that the finished build gets; an older one of this name is replaced. */
   target: string;
@@ -70,7 +70,7 @@ export async function removeKilledBuilds(folder: string): Promise<void> {
       await rm(join(folder, entry), { recursive: true, force: true });
 }
 
-/** Tells whether a folder of the cache is a finished build, or one that is under way or was killed. */
+/** Returns whether a folder of the cache is a finished build, or one that is under way or was killed. */
 export async function stateOfBuild(
   folder: string,
   entry: string,

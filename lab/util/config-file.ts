@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { UsageError, messageOf } from './errors.ts';
+import { ifExists } from './files.ts';
 
 const mostBytes = 1024 * 1024;
 
@@ -10,13 +11,10 @@ const mostBytes = 1024 * 1024;
  * @throws UsageError if it cannot be read, is empty, is not a text, or is larger than 1 MiB
  */
 export async function readConfigFile(file: string, name: string): Promise<string | undefined> {
-  let bytes: Buffer;
-  try {
-    bytes = await readFile(file);
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+  const bytes = await ifExists(readFile(file)).catch((error: unknown) => {
     throw new UsageError(`cannot read ${name}: ${messageOf(error)}`);
-  }
+  });
+  if (bytes === undefined) return undefined;
   if (bytes.length > mostBytes)
     throw new UsageError(`${name} has ${bytes.length} bytes; at most ${mostBytes} are allowed`);
   const text = decoded(bytes, name).replace(/\r\n?/g, '\n');

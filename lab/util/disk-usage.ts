@@ -1,15 +1,18 @@
+import type { Stats } from 'node:fs';
 import { lstat, readdir, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Returns the space that a folder takes on the disk. Holes in files, as disks of machines have them, take none. */
-export async function spaceOf(folder: string): Promise<number> {
+/** Returns the status of all files below a folder. Files that cannot be read are left out. */
+export async function fileStatsIn(folder: string): Promise<Stats[]> {
   const entries = await readdir(folder, { withFileTypes: true, recursive: true }).catch(() => []);
-  const files = await Promise.all(
-    entries
-      .filter((entry) => entry.isFile())
-      .map((entry) => lstat(join(entry.parentPath, entry.name)).catch(() => undefined)),
-  );
-  return files.reduce((sum, file) => sum + (file?.blocks ?? 0) * 512, 0);
+  const files = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
+  const stats = await Promise.all(files.map((file) => lstat(file).catch(() => undefined)));
+  return stats.filter((each) => each !== undefined);
+}
+
+/** Returns the space that a folder takes on the disk. Holes in sparse files, such as disk images, do not count. */
+export async function spaceOf(folder: string): Promise<number> {
+  return (await fileStatsIn(folder)).reduce((sum, { blocks }) => sum + blocks * 512, 0);
 }
 
 /** `812 MiB`, `1.9 GiB`. */

@@ -1,19 +1,21 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { makeFolderSync } from './make-folder.ts';
+import { validJson } from './strict-schema.ts';
+import { readOrEmpty } from './files.ts';
 
 /** How long each step took the last time, in milliseconds, by its path of titles. */
 export interface Durations {
   expectedMs(path: string): number | undefined;
   remember(path: string, ms: number): void;
-  /** Writes what was learnt; a file that cannot be written is no reason to fail. */
+  /** Saves the new durations. Does not throw if the file cannot be written. */
   save(): void;
 }
 
 const Remembered = z.record(z.string(), z.number().nonnegative());
 
-/** Steps of which a duration is kept; the oldest go first. */
+/** The file keeps the durations of this many steps; the oldest are dropped first. */
 const limit = 500;
 
 export function durationsIn(file: string): Durations {
@@ -39,12 +41,7 @@ export function durationsIn(file: string): Durations {
 
 /** A damaged file counts as an empty one. */
 function read(file: string): Map<string, number> {
-  try {
-    const parsed = Remembered.safeParse(JSON.parse(readFileSync(file, 'utf8')));
-    return new Map(parsed.success ? Object.entries(parsed.data) : []);
-  } catch {
-    return new Map();
-  }
+  return new Map(Object.entries(validJson(Remembered, readOrEmpty(file)) ?? {}));
 }
 
 function write(file: string, content: Record<string, number>): void {
@@ -54,6 +51,6 @@ function write(file: string, content: Record<string, number>): void {
     writeFileSync(fresh, `${JSON.stringify(content, null, 1)}\n`);
     renameSync(fresh, file);
   } catch {
-    // Without the file the next run shows no expectation; nothing else depends on it.
+    // Without the file the next run shows no expected times; nothing else depends on it.
   }
 }

@@ -115,3 +115,11 @@ export function inQuotes(text: string): string {
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Turns a failed system call into a HostError whose message begins with `failure`. Other errors pass. */
+export function explainSystemError<T>(failure: string, work: Promise<T>): Promise<T> {
+  return work.catch((error: unknown) => {
+    if (!(error instanceof Error && 'syscall' in error)) throw error;
+    throw new HostError(`${failure}: ${messageOf(error)}`, undefined, error);
+  });
+}

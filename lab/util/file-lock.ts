@@ -36,7 +36,7 @@ interface Claim {
  * holds the lock if no other claim belongs to a running process; otherwise it removes its claim. So at most one of two
  * concurrent processes gets the lock, and neither a killed process nor a reused pid blocks it. Names of claims are unique, so
  * anyone can delete one whose process has ended.
- * @param purpose what the holder is doing, for the error message of others, as is `what`
+ * @param purpose what the holder is doing; other processes show it, and `what`, in their error message
  * @throws HostError naming the holder, after waitMs (default 400)
  */
 export async function holdLock(
@@ -91,7 +91,7 @@ async function tryToHold(
   try {
     const holder = await livingHolder(file, mine, here);
     if (holder !== undefined) return holder;
-    // First, because a claim without a sign of life counts as alive in other containers.
+    // The socket comes first, because other containers treat a claim without one as alive.
     if (here !== undefined || process.platform === 'win32') life = await showLife(mine.socket);
     await writeClaim(mine.file, purpose);
     const rival = await livingHolder(file, mine, here);
@@ -105,7 +105,7 @@ async function tryToHold(
   }
 }
 
-/** Its name is what counts: on a full disk the file stays empty, so that commands that free space still work. */
+/** Only the name of a claim matters. On a full disk the file stays empty, so commands that free space still work. */
 async function writeClaim(file: string, purpose: string): Promise<void> {
   const claim = await open(file, 'wx', 0o600);
   try {
@@ -216,7 +216,7 @@ async function readProcess(pid: number | 'self'): Promise<{ state: string; start
   return { state: fields[0] ?? '', startTime: fields[19] ?? '' };
 }
 
-/** The same without /proc. The start time consists of the digits of the date that ps(1) prints. */
+/** Reads state and start time on systems without /proc. The start time consists of the digits of the date that ps(1) prints. */
 async function askPs(pid: number): ReturnType<typeof readProcess> {
   const options = { env: { LC_ALL: 'C', TZ: 'UTC' }, timeout: 5000 };
   const asking = promisify(execFile)('/bin/ps', ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)], options);

@@ -1,15 +1,24 @@
+import { readdir, lstat, readFile, rename, unlink, writeFile } from 'node:fs/promises';
 import { readFileSync } from 'node:fs';
-import { lstat, readFile, rename, unlink, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Returns the text of a file, or undefined if there is no such file. */
-export async function readIfExists(file: string): Promise<string | undefined> {
-  try {
-    return await readFile(file, 'utf8');
-  } catch (error) {
+/** Returns the result of a file operation, or undefined if there is no such file. */
+export function ifExists<T>(operation: Promise<T>): Promise<T | undefined> {
+  return operation.catch((error: unknown) => {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
     throw error;
-  }
+  });
+}
+
+/** Returns the text of a file, or undefined if there is no such file. */
+export function readIfExists(file: string): Promise<string | undefined> {
+  return ifExists(readFile(file, 'utf8'));
+}
+
+/** Returns the sorted names of the folders in a folder; none if it cannot be read. */
+export async function foldersIn(folder: string): Promise<string[]> {
+  const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
+  return entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort();
 }
 
 /** Returns the text of a file, or an empty text if it cannot be read for any reason. */
@@ -27,7 +36,7 @@ export async function replaceFile(
   text: string,
   { flush = true, mode = 0o666 }: { flush?: boolean; mode?: number } = {},
 ): Promise<void> {
-  // It may be a link that somebody left there.
+  // An old temporary file may be a link, which writing would follow.
   await unlink(`${file}.new`).catch(() => undefined);
   await writeFile(`${file}.new`, text, { flush, mode });
   await renameWhenFree(`${file}.new`, file);

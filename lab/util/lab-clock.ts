@@ -1,4 +1,4 @@
-/** The clock by which things happen in a lab: the host's, unless the lab makes its own time. */
+/** The clock by which things happen in a lab: the host's, unless the lab runs in virtual time. */
 export interface LabClock {
   /** Monotonic, in milliseconds. */
   nowMs(): number;
@@ -10,8 +10,8 @@ export interface LabClock {
 const longestDelayMs = 2000;
 
 /**
- * Makes a clock whose timers wait once more after such a time, at most for as long as that. Otherwise a time limit would be over before
- * this process reads an answer that came meanwhile.
+ * Makes a clock that restarts a timer once, for at most `longestDelayMs`, if it fires that late. Otherwise a time limit would expire
+ * before this process reads an answer that arrived while it was stopped.
  */
 export function patientClock(clock: LabClock): LabClock {
   return {
@@ -48,7 +48,7 @@ export const labClock: LabClock = {
   after: (ms, act) => current.after(ms, act),
 };
 
-/** Makes this the lab's clock in the whole process. @returns a function that makes it the host's again, unless a later one took its place */
+/** Sets the lab's clock for the whole process. @returns a function that restores the host's clock, unless another was set since */
 export function setLabClock(clock: LabClock): () => void {
   current = clock;
   return () => {
@@ -56,7 +56,7 @@ export function setLabClock(clock: LabClock): () => void {
   };
 }
 
-/** Whether the lab makes its own time. Then nothing of the host may reach a guest, so that the same run comes out the same. */
+/** In virtual time, no clock or random number of the host may reach a guest, so that runs repeat exactly. */
 export function hasVirtualTime(): boolean {
   return current !== hostClock;
 }

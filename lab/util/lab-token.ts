@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { hasVirtualTime, labClock } from './lab-clock.ts';
 
 /**
- * Returns hexadecimal digits that no earlier use has, for names and keys inside a lab. In virtual time they follow from the purpose and
+ * Returns unique hexadecimal digits for names and keys inside a lab. In virtual time they follow from the purpose and
  * the millisecond, because a run has to come out the same if it is repeated.
  */
 export function labToken(purpose: string, bytes: number): string {

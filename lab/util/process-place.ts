@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 
-/** Where process ids have a meaning: one PID namespace (pid_namespaces(7)) of one boot of one host. */
+/** The scope in which a process id is valid: one PID namespace (pid_namespaces(7)) of one boot of one host. */
 export interface ProcessPlace {
   host: string;
   boot: string;

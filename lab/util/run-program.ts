@@ -57,11 +57,11 @@ export async function runProgram(
     ...(cwd === undefined ? {} : { cwd }),
     ...(env === undefined ? {} : { env }),
   });
-  let letGo: NodeJS.Timeout | undefined;
+  let closeStreams: NodeJS.Timeout | undefined;
   const stop = (): void => {
-    if (letGo !== undefined) return;
+    if (closeStreams !== undefined) return;
     // A process that it started may survive, and keep its output open.
-    letGo = setTimeout(() => {
+    closeStreams = setTimeout(() => {
       for (const stream of [running.stdout, running.stderr]) stream.destroy();
     }, graceMs + 1000);
     if (running.exitCode === null && running.signalCode === null) endChildren(String(running.pid), endWith);
@@ -77,12 +77,12 @@ export async function runProgram(
     end().finally(() => {
       signal?.removeEventListener('abort', stop);
       clearTimeout(limit);
-      clearTimeout(letGo);
+      clearTimeout(closeStreams);
     }),
   );
   if (isAborted(signal)) throw new InterruptedError();
   const { exitCode: status, stdout, stderr, all: output } = result;
-  const timedOut = letGo !== undefined;
+  const timedOut = closeStreams !== undefined;
   // With setpriv(1) before it, a program that is missing ends with 127 and a line of setpriv.
   const isMissing = result.code === 'ENOENT' && (cwd === undefined || existsSync(cwd));
   if (isMissing || (endWith !== undefined && status === 127 && /^setpriv: /.test(output)))
@@ -107,7 +107,7 @@ function endChildren(pid: string, signal = 'TERM'): void {
   if (process.platform === 'darwin') execaSync('pkill', [`-${signal}`, '-P', pid], options);
 }
 
-/** A function, because the compiler would take what it knew before a wait for what is true after it. */
+/** This is a function because TypeScript assumes that `aborted` cannot change during an await. */
 function isAborted(signal: AbortSignal | undefined): boolean {
   return signal?.aborted === true;
 }

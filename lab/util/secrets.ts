@@ -1,11 +1,11 @@
-/** What stands for every secret, in findings and in the twin. */
+/** Replaces every secret, in findings and in the twin. */
 export const secretStandIn = 'replaced-by-lab';
 
 /** The parameters with secrets in the metadata of the agents of Debian 12 and 13, and names like them. */
 const name = String.raw`[\w.-]{0,60}?(?:(?:passw(?:or)?d|passphrase|secret|community|api[_-]?key|access_?key|[_-]token)[\w-]{0,20}|token(?!=\d+(?!\S))|(?<!operation_|transition-)key|key_value|hexadecimal_kg|(?<!by)pass|pwd?|cookie|webhook)`;
 
 const quoted = String.raw`\{\{[^}\n]*\}\}|<[^>\n]*>|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|\\".*?\\"|&quot;.*?&quot;|&apos;.*?&apos;`;
-/** A character of a value without quotes. The ends of a command of the shell and of a string are none. */
+/** A character of a value without quotes. The end of a shell command or of a string does not match. */
 const plain = String.raw`(?:(?![;&|)}]+(?!\S)|\\"|&quot;)(?:\\ |[^\s"']|'(?=\w)))`;
 /** An empty value, a variable or a command of the shell is no secret, and a script needs it. */
 const isLiteral = String.raw`(?!(?:""|'')(?!\w)|"?(?:\$\(|\x60|\$\{?\w+\}?(?![^\s"',;&)}])))`;
@@ -73,7 +73,7 @@ function replaced(text: string, before: string, secret: string, flags = 'gim'): 
   });
 }
 
-/** The path of a web hook is its password. Links in comments, and what checks ask their own server, stay unless they have a token. */
+/** The path of a web hook is its password. Links in comments and local URLs of health checks stay, unless they have a token. */
 function withoutHooks(line: string): string {
   return line.replace(
     /(\bhttps?:\/\/[^\s/?"'<>]+[/?])([^\s"'<>\\]*[^\s"'<>\\;)])/g,

@@ -7,8 +7,8 @@ export interface SignOfLife {
 }
 
 /**
- * Listens on a Unix socket until this process ends, however it ends. Other processes of this host can see it from any container
- * that has the folder, where process ids tell them nothing. On Windows it is a named pipe.
+ * Listens on a Unix socket until this process ends, however it ends. Unlike a process id, the socket can be checked from any
+ * container of this host that has the folder. On Windows it is a named pipe.
  * @returns undefined where the file system has no sockets
  */
 export async function showLife(path: string): Promise<SignOfLife | undefined> {

@@ -13,7 +13,7 @@ export function sumByName(tables: readonly Readonly<Record<string, number>>[]): 
   return Object.fromEntries(sums);
 }
 
-/** What a handful of measurements says; seconds. */
+/** Summary of a few measurements, in seconds. */
 export interface Distribution {
   count: number;
   least: number;

@@ -56,3 +56,12 @@ export function plainMessage(issue: z.core.$ZodIssue): string {
   if (issue.code === 'invalid_value') return `expected ${issue.values.join(' or ')}`;
   return issue.message;
 }
+
+/** Parses JSON. @returns undefined if the text is not JSON or does not match the schema */
+export function validJson<T>(schema: z.ZodType<T>, text: string): T | undefined {
+  try {
+    return schema.safeParse(JSON.parse(text)).data;
+  } catch {
+    return undefined;
+  }
+}

@@ -56,7 +56,7 @@ async function lookUntilDone<T>(
   }
 }
 
-/** A check keeps the machine busy that it waits for, so the pause is so many times as long, up to a limit. */
+/** A check uses CPU time of the machine that it waits for. So the pause is this many times as long as the check, up to a limit. */
 const politeness = 20;
 const longestPoliteMs = 2000;
 

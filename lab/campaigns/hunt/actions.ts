@@ -2,7 +2,7 @@ import type { Role, Step } from '../../results/hunt-steps.ts';
 import type { Moment } from '../../results/hunt.ts';
 import { hasReplicas, type FaultTargets } from '../../stack/fault-targets.ts';
 
-/** What a step can do. Those that tell most about a cluster come first. Only `disk-full` is left out: every cluster fails writes then. */
+/** The actions of a hunt, the most revealing first. Only `disk-full` is left out, because it makes writes fail on every cluster. */
 export const actions: readonly Step[] = [
   { do: 'partition', on: 'active', with: { peer: 'standby' } },
   { do: 'power-off', on: 'active' },

@@ -11,7 +11,7 @@ import { historyOf, periodsOf, secondsWithoutSafeServer } from '../../results/st
 /** The window with the steps of a try, and the wait after them. */
 export const faultsWindow = 'faults';
 
-/** Clients without an acknowledgement for so long are blocked. */
+/** Clients count as blocked after this long without an acknowledgement. */
 const blockedMs = 10_000;
 
 /** Returns when the last step had ended; undefined if it never came. */
@@ -19,7 +19,7 @@ export function stepsEndedMs({ events }: RunRecord): number | undefined {
   return events.find(({ shows }) => shows === 'rest')?.atMs;
 }
 
-/** Returns true if the try went on without a step, because its server went down. */
+/** Returns true if the try skipped a step, because its server went down. */
 export function skippedStep(record: RunRecord): boolean {
   return stepsEndedMs(record) !== undefined && record.events.some(({ shows }) => shows === 'step-skipped');
 }
@@ -37,7 +37,7 @@ export const stepsTaken: Check = {
         : { verdict: 'pass', message: 'every step was taken' },
 };
 
-/** While the faults last, a server that has none of them, and has every acknowledged write, owes the service. */
+/** While the faults last, the service must run if a server has no fault and has every acknowledged write. */
 export const servedWhenOwed: Check = {
   name: 'served-when-owed',
   judge(record) {
@@ -57,7 +57,7 @@ export const servedWhenOwed: Check = {
         verdict: 'unknown',
         message: 'the clients were blocked, and the states of the servers were not recorded',
       };
-    // A fence device that only takes its time is no excuse.
+    // A fence device that is only slow does not justify an outage.
     const isOnlySlow = record.events.every(
       ({ kind, subject, shows }) =>
         kind !== 'fault-injected' || subject !== 'fence-device' || shows === 'only-slow',
@@ -85,7 +85,7 @@ export const servedWhenOwed: Check = {
   },
 };
 
-/** Only the user's own limit counts, because no budget can be calculated for any sequence of faults. */
+/** Only the user's own limit counts, because no budget can be calculated for an arbitrary sequence of faults. */
 export const stallWhenOwed: Check = {
   name: 'stall-when-owed',
   judge(record) {

@@ -36,7 +36,7 @@ export function findingsIn(tries: readonly Try[]): HuntFinding[] {
   );
 }
 
-/** A step is tried so many seconds later, until the harm is there again. */
+/** Each step is delayed by these numbers of seconds in turn, until the violation occurs again. */
 const delays = [20, 1];
 
 /** Removes the steps that a finding does not need, and finds out how much later the others may come. */
@@ -47,13 +47,13 @@ export async function shrunk(
   let best = finding;
   const withSameViolation = async (steps: Step[]): Promise<HuntFinding | undefined> => {
     const { harm, timeline } = await run(steps);
-    // A cause that only names the actions changes with them.
+    // Without a known cause, the text lists the actions and changes with them, so only the kind is compared.
     const isSame =
       harm?.kind === finding.harm.kind &&
       (harm.causeId === finding.harm.causeId || finding.harm.causeId === undefined);
     return isSame ? { ...finding, harm, steps, timeline } : undefined;
   };
-  // The search only extends tries without a harm, so the last step is needed.
+  // The search only extends tries without a violation, so the last step is needed.
   for (let n = best.steps.length - 2; n >= 0; n--) {
     const [first, ...rest] = best.steps.toSpliced(n, 1);
     if (first === undefined || first.do === 'heal') continue;

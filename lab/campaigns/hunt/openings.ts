@@ -5,7 +5,7 @@ import type { Step } from '../../results/hunt-steps.ts';
 /** A try that a hunt makes before it begins to search. */
 interface Opening {
   steps: Step[];
-  /** What its last step meets; default: `whole`. */
+  /** The situation of the cluster at its last step; default: `whole`. */
   meets?: Situation;
 }
 

@@ -85,7 +85,7 @@ function waitedInVain({ events }: RunRecord): boolean {
   return events.some(({ shows }) => shows === 'event-missed');
 }
 
-/** Returns why a run without a harm does not show that there is none. */
+/** Returns why a run that found no violation is inconclusive; undefined if it is conclusive. */
 function whyInconclusive(record: RunRecord, isMissed: boolean): string | undefined {
   const { checks, events } = record;
   const excused = isMissed
@@ -263,7 +263,7 @@ function situationOf(server: ServerState): string {
   return [
     stateInWords(server),
     power !== 'up' && isBehind(server, Infinity) && 'old data',
-    // A slow fence device is at work from here on, long before it asks the host.
+    // Fencing begins at this point, although a slow fence device sends its request to the host much later.
     power === 'up' && joining === null && declaredDead && 'declared dead',
     fencing !== null && 'being fenced',
     lostQuorum && 'no quorum',

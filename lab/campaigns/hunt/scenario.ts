@@ -25,14 +25,14 @@ import {
 import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 
-/** The actions that are no fault. */
+/** Actions of an operator, which are not faults. */
 const ofOperator = ['heal', 'move', 'reattach', 'run'];
 /** All that a step can do. */
 export const actionNames = [...ofOperator, 'slow-start', ...namedFaults.map(({ name }) => name)];
 
-/** Their server does not run until they are healed. */
+/** These faults stop a server until they are healed. */
 const takeDown = ['power-off', 'halt', 'freeze'];
-/** Their server boots without help. It is only watched again once they count as healed. */
+/** After these faults a server boots without help. It is only monitored again once they are marked as healed. */
 const endAlone = ['reset', 'reboot'];
 
 type Servers = Record<Role, string>;
@@ -85,7 +85,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
 const targetsOf = ({ on }: Step, servers: Servers): string[] =>
   on === 'both' ? Object.values(servers) : [on === 'active' || on === 'standby' ? servers[on] : on];
 
-/** Only servers are watched and repaired, so other machines take commands, and that of a shared disk also its faults. */
+/** Only servers are watched and repaired, so other machines only take commands. The host of a shared disk also takes disk faults. */
 function ensureFits(
   action: string,
   { name, role }: { name: string; role: string },
@@ -157,7 +157,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
       }
     }
   };
-  /** Lets the servers that run have the service again. @returns false if none was barred */
+  /** Removes the bans that moves left on servers without a fault. @returns false if there was none */
   const endMoves = async (): Promise<boolean> => {
     const { forget } = targets.moves;
     const nodes = serversThat(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
@@ -196,18 +196,18 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     await stage
       .clientsWrite()
       .catch(async (error: unknown) => {
-        unlessBroken(error);
-        // A server owes nothing while an operator keeps the service away from it.
+        ignoreNotRecovered(error);
+        // A server is not expected to take over while an operator has banned the service from it.
         if (await endMoves()) await stage.clientsWrite();
       })
-      .catch(unlessBroken);
+      .catch(ignoreNotRecovered);
   });
   await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
     await heal(stage.topology.nodes.flatMap(({ name, role }) => (role === 'helper' ? name : [])));
     await heal(stage.servers);
     for (const node of serversThat(stage.state(), lacksDisk))
       await stage.runCommand(targets.replication.reattach(node)).catch(asFinding);
-    // Whoever repairs a disk, or frees it, also tells the manager. Failures on other servers stay, and are a finding.
+    // After repairing or freeing a disk, an operator also clears its failures in the manager. Failures on other servers stay, and are a finding.
     const repaired = steps.flatMap((step) => (/disk|^busy-/.test(step.do) ? targetsOf(step, servers) : []));
     for (const node of serversThat(stage.state(), ({ failed }) => failed))
       if (targets.clearFailures !== undefined && repaired.includes(node))
@@ -225,7 +225,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   });
 }
 
-/** The cluster may fence a server just as a step acts on it. The try then goes on without that step. */
+/** The cluster may fence a server just as a step acts on it. The try then continues without that step. */
 async function unlessGone(stage: Stage, node: string, error: unknown): Promise<void> {
   if (!(error instanceof InfrastructureError)) throw error;
   const isGone = ({ servers: { [node]: server } }: ClusterState): boolean =>
@@ -249,13 +249,13 @@ async function tellManager(stage: Stage, command: OperatorCommand, triesLeft = 1
   });
 }
 
-/** A command of the repair that hangs or fails says something about the cluster, not about the lab. */
+/** A command of the repair that hangs or fails is a failure of the cluster, not of the test setup. */
 function asFinding(error: unknown): never {
   throw error instanceof TimeoutError || error instanceof CommandError
     ? new NotRecoveredError(error.message)
     : error;
 }
 
-function unlessBroken(error: unknown): void {
+function ignoreNotRecovered(error: unknown): void {
   if (!(error instanceof NotRecoveredError)) throw error;
 }

@@ -5,7 +5,7 @@ import { actions, fits } from './actions.ts';
 import { openingsFor } from './openings.ts';
 
 const mostSteps = 4;
-/** One try in so many is chosen at random. */
+/** One try in this many is chosen at random. */
 const randomEvery = 5;
 const healthy: Moment = {
   when: {},
@@ -25,7 +25,7 @@ interface SearchWork {
 }
 
 /**
- * Runs tries, several at a time, until `goesOn` says no or none is left. Which ones does not depend on how long each takes.
+ * Runs tries, several at a time, until `goesOn` returns false or none is left. The choice of tries does not depend on their duration.
  * @param tries gets them in the order in which they were chosen, also if this throws
  */
 export async function search(
@@ -94,7 +94,7 @@ function nextTry(
         const isOthers = steps.length === 0 && !isOwn(n);
         const all = [...steps, { ...moment.when, ...action }];
         if (isOthers || !fits(action, steps, moment) || tried.has(pairOf(moment.state, all))) return [];
-        // The single faults that are left gain with every try, so that long sequences do not crowd them out.
+        // The score of untried single faults rises with every try, so that long sequences do not crowd them out.
         const score =
           steps.length === 0
             ? 5.5 - n / 4 + Math.max(0, planned.length - 20) / 3
@@ -103,14 +103,14 @@ function nextTry(
       }),
     ),
   );
-  const isLucky = isRandom === true || planned.length % randomEvery === randomEvery - 1;
+  const picksAtRandom = isRandom === true || planned.length % randomEvery === randomEvery - 1;
   const highest = candidates.reduce((most, { score }) => Math.max(most, score), -Infinity);
-  const choices = isLucky ? candidates : candidates.filter(({ score }) => score === highest);
+  const choices = picksAtRandom ? candidates : candidates.filter(({ score }) => score === highest);
   const best = choices[Math.floor(choices.length * drawn(seed, String(planned.length)))];
   return best && { steps: best.steps, state: best.state, servers: best.servers };
 }
 
-/** Where only one server has every write, take that one away, or start the other one without it. */
+/** Scores a step. If only one server has every write, stopping it or starting only the other one scores highest. */
 function danger({ do: action, on }: Step, { down, behind }: Moment): number {
   const [stale] = behind;
   if (stale === undefined || behind.length > 1) return action === 'power-off' || action === 'heal' ? 2 : 1;

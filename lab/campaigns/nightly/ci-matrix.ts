@@ -76,7 +76,7 @@ export function gitlabPipeline(
       `nightly ${name}`,
       {
         stage: 'nightly',
-        // 1 and 2 are verdicts, and the merge gives the one that counts.
+        // Exit codes 1 and 2 are verdicts of this shard. Only the verdict of the merged night counts.
         script: [`${command} nightly ${args} || test $? -le 2`],
         timeout: `${script + aroundMinutes} minutes`,
         variables: {

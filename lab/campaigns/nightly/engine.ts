@@ -15,7 +15,7 @@ export interface AttemptResult {
   hostClass: string | null;
   /** False if the lab did not start. */
   labUp: boolean;
-  /** It did not start for a reason that its other runs would meet, too. */
+  /** True if the lab did not start, for a reason that would also stop its other runs. */
   isLabBroken: boolean;
   /** The reason for a verdict other than pass, in one line. */
   why: string | null;
@@ -113,7 +113,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     );
     running.set(task, ended);
   };
-  const note = async ({ task, attempt, result, error }: Ended): Promise<void> => {
+  const recordEnd = async ({ task, attempt, result, error }: Ended): Promise<void> => {
     running.delete(task);
     idle.add(task.lab);
     if (result === undefined) {
@@ -160,7 +160,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
         pending.push(...further);
         continue;
       }
-      await note(await Promise.race(running.values()));
+      await recordEnd(await Promise.race(running.values()));
     }
   } catch (error) {
     failure ??= { error };

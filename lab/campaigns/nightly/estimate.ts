@@ -5,13 +5,13 @@ import { counted } from '../../util/counted.ts';
 import type { Durations } from '../../util/durations.ts';
 import { median } from '../../util/statistics.ts';
 
-/** What earlier runs say about how long things take on this host. */
+/** Times that were measured on this host. */
 export interface TimesKnown {
   /** Runs on this kind of host, in the order of the history. */
   runs: readonly RunSummary[];
   /** How long it took to provision a lab of this stack the last time. */
   provisionSeconds(stack: string): number | undefined;
-  /** In virtual time: how long a run took on this host the last time, everything included. The length of the run does not tell. */
+  /** In virtual time: how long a run took on this host the last time, everything included. Its virtual length says nothing about that. */
   virtualRunSeconds?(cell: Pick<CellToEstimate, 'stack' | 'scenario'>): number | undefined;
   /** How long it took to restore the lab, read the data back and stop the lab. */
   aroundSeconds(stack: string): number | undefined;

@@ -60,61 +60,60 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
   const { config, lineOf } = read;
   const variants = chosenVariants(read, choice, known);
   refuseUnusedSettings(read, choice, variants);
-  const everyScenario = known.scenarios.map(({ name }) => name);
+  const scenarioAt = (name: string, where: string): Scenario =>
+    namedAt(where, 'scenario', name, known.scenarios);
   const shared =
-    choice.scenarios ??
-    (config.scenarios ?? everyScenario).map((name, i) => checked(name, lineOf(['scenarios', i])));
-  for (const name of choice.scenarios ?? []) checked(name, '--scenarios');
-  function checked(name: string, where: string): string {
-    if (everyScenario.includes(name)) return name;
-    throw new UsageError(`${where}: unknown scenario ${inQuotes(name)}`, didYouMean(name, everyScenario));
-  }
+    choice.scenarios?.map((name) => scenarioAt(name, '--scenarios')) ??
+    (config.scenarios ?? known.scenarios.map(({ name }) => name)).map((name, i) =>
+      scenarioAt(name, lineOf(['scenarios', i])),
+    );
 
   const matrix: Matrix = { cells: [], without: [] };
-  for (const { entry, stack, edition, label, at } of variants) {
-    const { asked, settings } = settingsOf(read, choice, { entry, stack, edition, label, at });
+  for (const variant of variants) {
+    const { entry, stack, edition, label, at } = variant;
+    const ofVariant = { stack: stack.name, edition, label };
+    const { asked, settings } = settingsOf(read, choice, variant);
     ensureRuns(stack, edition, known.provider, lineOf([...at, 'edition']));
     const refusal = refusalOf(known.provider, { stack, edition, settings });
     if (refusal !== undefined) {
       if ((choice.stacks ?? config.stacks) !== undefined) throw refusal;
-      const cell = cellKey({ stack: stack.name, edition, label, scenario: '*' });
+      const cell = cellKey({ ...ofVariant, scenario: '*' });
       matrix.without.push({ cell, why: refusal.message, isUnsupported: true });
       continue;
     }
-    const own = entry.scenarios?.map((name, i) => checked(name, lineOf([...at, 'scenarios', i])));
+    const own = entry.scenarios?.map((name, i) => scenarioAt(name, lineOf([...at, 'scenarios', i])));
     // If the entry has its own scenarios, the command line chooses among those.
-    const wanted =
-      own === undefined ? shared : own.filter((name) => choice.scenarios?.includes(name) ?? true);
-    for (const name of new Set(wanted)) {
-      const scenario = known.scenarios.find((each) => each.name === name);
-      if (scenario === undefined) continue;
-      const key = cellKey({ stack: stack.name, edition, label, scenario: name });
+    const wanted = own?.filter(({ name }) => choice.scenarios?.includes(name) ?? true) ?? shared;
+    const repeats = choice.repeats ?? entry.repeats ?? config.repeats;
+    for (const scenario of new Set(wanted)) {
+      const { name } = scenario;
+      const key = cellKey({ ...ofVariant, scenario: name });
       const lack = unsupported(known.provider, scenario.needs);
       const why = lack ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
       if (why !== undefined && own !== undefined)
         throw new UsageError(
-          `${lineOf([...at, 'scenarios', own.indexOf(name)])}: ${name} does not apply to ${variantOf({ stack: stack.name, edition, label })}: ${why}`,
+          `${lineOf([...at, 'scenarios', own.indexOf(scenario)])}: ${name} does not apply to ${variantOf(ofVariant)}: ${why}`,
           'remove it here, or list it under the top-level `scenarios:`, where combinations that do not apply are skipped',
         );
-      if (why !== undefined) matrix.without.push({ cell: key, why, ...(lack && { isUnsupported: true }) });
-      else
-        matrix.cells.push({
-          cell: {
-            key,
-            stack: stack.name,
-            edition,
-            label,
-            scenario: name,
-            settings: asked,
-            repeats: choice.repeats ?? entry.repeats ?? config.repeats,
-          },
-          stack,
-          scenario,
-          settings,
-        });
+      const cell = { key, ...ofVariant, scenario: name, settings: asked, repeats };
+      if (why === undefined) matrix.cells.push({ cell, stack, scenario, settings });
+      else matrix.without.push({ cell: key, why, ...(lack && { isUnsupported: true }) });
     }
   }
   return matrix;
+}
+
+/** Finds a stack or a scenario. @throws UsageError that begins with `where` and suggests similar names */
+function namedAt<T extends { name: string }>(
+  where: string,
+  kind: string,
+  name: string,
+  all: readonly T[],
+): T {
+  const found = all.find((each) => each.name === name);
+  if (found !== undefined) return found;
+  const names = all.map((each) => each.name);
+  throw new UsageError(`${where}: unknown ${kind} ${inQuotes(name)}`, didYouMean(name, names));
 }
 
 /** The chosen stacks. One that is not in the file has its defaults. */
@@ -124,15 +123,10 @@ function chosenVariants(
   known: KnownParts,
 ): Variant[] {
   const names = known.stacks.map(({ name }) => name);
-  const stackAt = (name: string, where: string): Stack => {
-    const stack = known.stacks.find((each) => each.name === name);
-    if (stack !== undefined) return stack;
-    throw new UsageError(`${where}: unknown stack ${inQuotes(name)}`, didYouMean(name, names));
-  };
   const variants = (config.stacks ?? names).map((given, i): Variant => {
     const entry = typeof given === 'string' ? { stack: given } : given;
     const at = ['stacks', i];
-    const stack = stackAt(entry.stack, lineOf([...at, 'stack']));
+    const stack = namedAt(lineOf([...at, 'stack']), 'stack', entry.stack, known.stacks);
     return { entry, stack, edition: entry.edition ?? 'current', label: entry.label ?? null, at };
   });
   const nameOf = ({ stack, edition, label }: Variant): string =>
@@ -144,10 +138,10 @@ function chosenVariants(
         `${lineOf([...at, 'edition'])}: ${stack.name} has no edition ${edition}`,
         `available: ${stack.editions.join(' and ')}`,
       );
-    const twin = variants.slice(0, i).find((each) => nameOf(each) === nameOf(variant));
-    if (twin !== undefined)
+    const duplicate = variants.slice(0, i).find((each) => nameOf(each) === nameOf(variant));
+    if (duplicate !== undefined)
       throw new UsageError(
-        `${lineOf(at)}: ${nameOf(variant)} is already listed at ${lineOf(twin.at)}`,
+        `${lineOf(at)}: ${nameOf(variant)} is already listed at ${lineOf(duplicate.at)}`,
         'give one of them a different label',
       );
   }
@@ -155,12 +149,12 @@ function chosenVariants(
   return choice.stacks.flatMap((wanted) => {
     const found = variants.filter((each) => nameOf(each) === wanted || each.stack.name === wanted);
     if (found.length > 0) return found;
-    if (!names.includes(wanted))
+    const stack = known.stacks.find(({ name }) => name === wanted);
+    if (stack === undefined)
       throw new UsageError(
         `--stacks: unknown stack ${inQuotes(wanted)}`,
         didYouMean(wanted, [...new Set([...variants.map(nameOf), ...names])]),
       );
-    const stack = stackAt(wanted, '--stacks');
     return [{ entry: { stack: wanted }, stack, edition: 'current' as const, label: null, at: ['stacks'] }];
   });
 }

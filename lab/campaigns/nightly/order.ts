@@ -45,9 +45,9 @@ export function isConspicuous(
  * before ended with, then continues with the lab of the most urgent cell.
  */
 export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCell) => CellPast): Task[] {
-  const ranked = cells.map((cell, i) => {
+  const ranked = cells.map((cell) => {
     const past = pastOf(cell);
-    return { cell, lab: labNameOf(cell), rank: rankOf(past), lastRun: past.lastRun ?? -1, i };
+    return { cell, lab: labNameOf(cell), rank: rankOf(past), lastRun: past.lastRun ?? -1 };
   });
   const mostRepeats = Math.max(0, ...cells.map(({ repeats }) => repeats));
   const passes = [
@@ -60,7 +60,7 @@ export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCe
   ];
   const tasks: Task[] = [];
   for (const pass of passes) {
-    const sorted = [...pass.cells].sort((a, b) => a.rank - b.rank || a.lastRun - b.lastRun || a.i - b.i);
+    const sorted = [...pass.cells].sort((a, b) => a.rank - b.rank || a.lastRun - b.lastRun);
     const before = tasks.at(-1)?.lab;
     const labs = [...new Set(sorted.map(({ lab }) => lab))];
     const inTurn = [...labs.filter((lab) => lab === before), ...labs.filter((lab) => lab !== before)];

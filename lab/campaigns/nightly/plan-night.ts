@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -15,8 +14,10 @@ import { isConspicuous, tasksInOrder, type CellPast, type Task } from './order.t
 import type { Fits } from './schedule.ts';
 import type { RunHost } from '../../run/run-once.ts';
 import type { KnownLab, OwnStack } from '../../run/lab-folder.ts';
+import { validJson } from '../../util/strict-schema.ts';
+import { readOrEmpty } from '../../util/files.ts';
 
-/** What a night needs of the command line that starts it. */
+/** Folders and functions that the command line provides to a night. */
 export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
   /** Stacks that the user wrote, by name. */
   ownStacks?: ReadonlyMap<string, OwnStack | undefined>;
@@ -120,7 +121,7 @@ function thisHost(): Record<string, string> {
   return { cpu: cpus()[0]?.model ?? 'unknown', cores: String(cpus().length) };
 }
 
-const Kept = z.looseObject({ name: z.string() });
+const TestedAccelerator = z.looseObject({ name: z.string() });
 
 /**
  * The accelerator to plan with: that of the newest run on this processor, else the one that was tested here, else emulation, which
@@ -138,10 +139,5 @@ function expectedAccelerator(
       run.provider === provider.name && run.hostClass.endsWith(ending) && !run.hostClass.startsWith('none'),
   );
   if (known !== undefined) return known.hostClass.slice(0, -ending.length);
-  try {
-    const text = readFileSync(join(cache, 'accelerator.json'), 'utf8');
-    return Kept.parse(JSON.parse(text)).name;
-  } catch {
-    return 'tcg';
-  }
+  return validJson(TestedAccelerator, readOrEmpty(join(cache, 'accelerator.json')))?.name ?? 'tcg';
 }

@@ -29,12 +29,12 @@ export interface NewNight {
   read: ReadNightConfig;
   choice: NightChoice;
   shard: Shard | null;
-  /** Undefined if nobody chose one. */
+  /** Undefined if not set. */
   seed: number | undefined;
   maxStallSeconds: number | undefined;
 }
 
-/** Nights in virtual time have the same moments, so that each run can be compared with the same one of an earlier night. */
+/** Nights in virtual time all inject their faults at the same moments, so that each run can be compared with the same one of an earlier night. */
 const virtualSeed = 1;
 
 export function seedOfNight(hostClass: string): number {
@@ -107,7 +107,7 @@ export async function nightOfFailed(
   return { of: last.id, prepared: { night, plan, provider, without: [] } };
 }
 
-/** The cells of a night of which a measured run did not pass, or none could be measured. Cells that never ran do not count. */
+/** Returns the cells in which a measured run did not pass, or no run could be measured. Cells that never ran do not count. */
 export function failedCells(
   { cells, attempts }: Pick<Night, 'cells' | 'attempts'>,
   runs: readonly Pick<RunSummary, 'id' | 'verdict'>[],

@@ -79,7 +79,7 @@ async function runWith(
     budgetSeconds,
     watch: display,
     runOne: async (task, _attempt, either) => {
-      const { cell, repeat, lab: name } = task;
+      const { cell, lab: name } = task;
       const planned = plan.planned.get(cell.key);
       if (planned === undefined) throw new TypeError(`${cell.key} is not planned`);
       const { stack, scenario, settings } = planned;
@@ -98,15 +98,8 @@ async function runWith(
       const record = await timed(durations, planned, display.progressOf(task), async (progress) => {
         // Read again each time: the records of all cells together would take too much memory.
         const earlier = await earlierRuns(out, stack.name, scenario.name, display.note);
-        const timing = { seed: night.seed, run: repeat, of: Math.max(repeat, cell.repeats) };
-        const options = {
-          outDirectory: out,
-          night: night.id,
-          earlier,
-          repeat: timing,
-          progress,
-          signal: either,
-        };
+        const repeat = { seed: night.seed, run: task.repeat, of: Math.max(task.repeat, cell.repeats) };
+        const options = { outDirectory: out, night: night.id, earlier, repeat, progress, signal: either };
         return await runUnattended(spec, scenario, options, runner);
       });
       return resultOf(record);
@@ -191,7 +184,7 @@ function listening(progress: Progress, begins: (id: StepId | undefined) => void)
 /**
  * Remembers how long an attempt took in addition to the run itself: restoring the lab, or provisioning it first.
  * @param steps ids of its steps
- * @param around what it took if nothing was provisioned is remembered under this key
+ * @param around key for the time of an attempt that did not provision the lab
  */
 export function rememberTimes(
   durations: Durations,

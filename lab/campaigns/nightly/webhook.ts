@@ -44,23 +44,19 @@ interface NotifyOptions {
   wait?: typeof pause;
 }
 
-/** With pauses of 1, 2 and 4 s, this takes at most 47 s, and with Retry-After at most 400 s. */
-const usual = { retries: 3, timeoutMs: 10_000, firstPauseMs: 1000, wait: pause };
-
 /** The longest pause that Retry-After can ask for. */
 const longestPauseMs = 120_000;
 
 /**
  * Posts to a webhook. Retries without an answer, and after status 408, 429 and 5xx, not sooner than Retry-After asks for. Does
- * not follow redirects. Never throws.
+ * not follow redirects. Never throws. By default this takes at most 47 s, and with Retry-After at most 400 s.
  * @returns undefined if the server accepted it, else the problem, without the path of the URL, which may contain a secret
  */
 export async function notify(
   url: string,
   body: Notification,
-  { signal, ...options }: NotifyOptions = {},
+  { signal, retries = 3, timeoutMs = 10_000, firstPauseMs = 1000, wait = pause }: NotifyOptions = {},
 ): Promise<string | undefined> {
-  const { retries, timeoutMs, firstPauseMs, wait } = { ...usual, ...options };
   for (let tries = 1; ; tries += 1) {
     const failure = await post(url, JSON.stringify(body), timeoutMs, signal);
     if (failure === undefined) return undefined;

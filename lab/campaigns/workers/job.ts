@@ -28,7 +28,7 @@ export interface ScenarioSource {
   file?: { path: string; changedMs: number };
 }
 
-/** What a worker tells the command. Steps are numbered from 1; 0 is the run itself. */
+/** A message from a worker to the command. Steps are numbered from 1; 0 is the run itself. */
 export type Report =
   | { kind: 'step'; id: number; inside: number; title: string; stepId?: StepId | undefined }
   | { kind: 'step-ended'; id: number; failed: boolean }

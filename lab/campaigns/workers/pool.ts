@@ -15,7 +15,7 @@ import { runInWorker } from './start-worker.ts';
 export interface Pool {
   /** Each run has a worker and a copy of the frozen cluster. If its worker dies, the run is `unknown`. */
   run: typeof runOnce;
-  /** No further run needs this cluster. */
+  /** Deletes the shared copy of a cluster that no further run needs. */
   forget: (spec: LabSpec) => Promise<void>;
   close: () => Promise<void>;
 }
@@ -76,7 +76,7 @@ export async function openPool({ home, program, sourceOf, keepsClusters }: PoolO
       const blow = all.repeat === undefined ? null : drawFaultDelay(spec, scenario.name, all.repeat);
       return await keepRecord({ ...emptyRecord(spec, scenario, broken), blow, workerDied: true }, all);
     } finally {
-      // Also after a worker that was killed.
+      // This also cleans up after a worker that was killed.
       const cleaning =
         place.home === undefined
           ? spec.isTemporary === true && down(spec, { purge: false })

@@ -7,7 +7,7 @@ export interface HostRoom {
   memoryMib: number;
   diskMib: number;
   cores: number;
-  /** Those that other programs leave idle. */
+  /** Cores that other programs leave idle. */
   freeCores: number;
   /** True if machines run in software emulation. */
   emulated: boolean;

@@ -47,16 +47,14 @@ export async function runSweep(work: SweepWork, progress: Progress, signal: Abor
       async ({ lab, run }) => {
         if (signal.aborted) throw new InterruptedError();
         Object.assign(lab, { state: 'used', toBegin: lab.toBegin - 1, running: lab.running + 1 });
-        await progress.step(
-          repeat === 1 ? lab.title : `${lab.title}, run ${run} of ${repeat}`,
-          async (inner) => {
-            const record = await work.run(lab.cell, { seed, run, of: repeat }, inner);
-            lab.running -= 1;
-            if (cannotComeUp(record)) lab.toBegin = 0;
-            if (work.keeps?.(record) === true) lab.state = 'kept';
-            else if (lab.toBegin + lab.running === 0) await end(lab, inner);
-          },
-        );
+        const title = repeat === 1 ? lab.title : `${lab.title}, run ${run} of ${repeat}`;
+        await progress.step(title, async (inner) => {
+          const record = await work.run(lab.cell, { seed, run, of: repeat }, inner);
+          lab.running -= 1;
+          if (cannotComeUp(record)) lab.toBegin = 0;
+          if (work.keeps?.(record) === true) lab.state = 'kept';
+          else if (lab.toBegin + lab.running === 0) await end(lab, inner);
+        });
       },
     );
   } finally {

@@ -12,7 +12,7 @@ import { stopLimitMs, type Job, type Report } from './job.ts';
 
 type Load = (job: Job, signal: AbortSignal) => Promise<{ stack: Stack; scenario: Scenario }>;
 
-/** The life of a worker process: takes one job from the command, and runs it. It stops when the command is gone. */
+/** Main function of a worker process: receives one job from the command and runs it. Stops if the command is gone. */
 export async function work(load: Load): Promise<void> {
   const stop = new AbortController();
   for (const event of ['disconnect', 'SIGTERM', 'SIGINT', 'SIGHUP'])
@@ -46,7 +46,7 @@ export async function work(load: Load): Promise<void> {
   // Nobody waits for this run any more, and the next command may want its cluster.
   const abandoned = new Promise((resolve) => isTemporary && process.on('disconnect', resolve));
   await Promise.race([run().catch(tellFailure), overdue, abandoned]);
-  // Otherwise the command cleans up.
+  // If the command is still there, it cleans up.
   if (!process.connected) {
     if (isTemporary && steps > 0) await provider.destroy(job.spec.name, { purge: false });
     await removeOrphans(dirname(job.pool));

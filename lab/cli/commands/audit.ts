@@ -1,25 +1,21 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { Option } from '@commander-js/extra-typings';
 import { NoTwinError } from '../../../provisioners/twin/input.ts';
 import { auditText } from '../../../reports/audit/text.ts';
 import { audit } from '../../own-cluster/audit/audit.ts';
 import { finding, isGap, keepsFromStarting, type AuditFinding } from '../../own-cluster/audit/finding.ts';
-import type { Edition } from '../../stack/plans/plan.ts';
-import type { Settings, Stack } from '../../stack.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { UsageError, exitCode } from '../../util/errors.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
-import { planRequest } from '../labs/request.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
+import { planRequest, type PlanRequest } from '../labs/request.ts';
 import { setOption } from '../options.ts';
 import { print, printJson } from '../output.ts';
-import type { Program } from '../program.ts';
 import { scenarioNamed, stacks } from '../registry.ts';
-import { filesOfStack } from '../twins/built-in-files.ts';
-import { twinFrom } from '../twins/load-twin.ts';
-import { openCluster, type OpenedCluster } from '../twins/open-cluster.ts';
+import { filesOfStack } from '../load/built-in-files.ts';
+import { twinFrom } from '../load/load-twin.ts';
+import { openCluster, type OpenedCluster } from '../load/open-cluster.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
-import { Option } from '@commander-js/extra-typings';
 import { annotationsOf, sarifOf, type Locate } from '../../../reports/audit/for-ci.ts';
 import { consequences, understood } from '../../own-cluster/audit/summary.ts';
 import { withAccepted } from '../../own-cluster/audit/accept.ts';
@@ -28,9 +24,15 @@ import { catalogue } from '../../own-cluster/audit/catalogue.ts';
 import { asSentence } from '../../util/sentence.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 
-export function defineAudit(program: Program, context: CliContext): void {
-  program
-    .command('audit')
+export const examples: Examples = [
+  ['lab audit ./my-cluster', 'files of one or both servers, see docs/own-clusters.md'],
+  ['lab audit report.tar.bz2 --json', 'a crm report, for a script'],
+  ['lab audit ./my-cluster --format sarif', 'for code scanning'],
+  ['lab audit pacemaker-centos7', 'a built-in stack'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Find problems in the configuration files of a cluster, without starting a machine. Exit code 1 means a serious finding, and 2 that a part could not be checked.',
     )
@@ -46,15 +48,6 @@ export function defineAudit(program: Program, context: CliContext): void {
         'sarif',
         'github',
       ] as const),
-    )
-    .addHelpText(
-      'after',
-      examples([
-        ['lab audit ./my-cluster', 'files of one or both servers, see docs/own-clusters.md'],
-        ['lab audit report.tar.bz2 --json', 'a crm report, for a script'],
-        ['lab audit ./my-cluster --format sarif', 'for code scanning'],
-        ['lab audit pacemaker-centos7', 'a built-in stack'],
-      ]),
     )
     .action(async (given, _options, command) => {
       const { json, format = json === true ? 'json' : 'text', set = [] } = command.optsWithGlobals();
@@ -127,13 +120,8 @@ function locator(path: string, cwd: string): Locate {
   const folder = statSync(path, { throwIfNoEntry: false })?.isFile() === true ? dirname(path) : path;
   return ({ file, line }) => {
     if (existsSync(join(folder, file))) return { file: relative(cwd, join(folder, file)), line };
-    return {
-      file: relative(
-        cwd,
-        folder === path ? join(path, /^.*?\.(?:tar[.\w]*|t[gbx]z2?)(?=\/)/.exec(file)?.[0] ?? file) : path,
-      ),
-      line: 1,
-    };
+    const archive = /^.*?\.(?:tar[.\w]*|t[gbx]z2?)(?=\/)/.exec(file)?.[0] ?? file;
+    return { file: relative(cwd, folder === path ? join(path, archive) : path), line: 1 };
   };
 }
 
@@ -142,7 +130,7 @@ async function aboutTwin(
   opened: OpenedCluster,
   path: string,
   context: CliContext,
-): Promise<{ subject?: { stack: Stack; edition: Edition; settings: Settings }; ofTwin: AuditFinding[] }> {
+): Promise<{ subject?: PlanRequest; ofTwin: AuditFinding[] }> {
   try {
     const stack = await twinFrom(opened, path, context.cwd);
     const settings = resolveSettings({ ...stack, validate: () => [] }, 'current', {});

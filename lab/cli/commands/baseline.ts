@@ -1,18 +1,15 @@
 import { Argument } from '@commander-js/extra-typings';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { acceptByHand } from '../../campaigns/nightly/regressions/accept-by-hand.ts';
-import { resetBaseline } from '../../campaigns/nightly/regressions/accept.ts';
+import { acceptByHand, resetBaseline } from '../../campaigns/nightly/regressions/accept.ts';
 import type { Baseline } from '../../results/baseline.ts';
 import { changeBaseline, readBaseline } from '../../results/store/baseline-file.ts';
 import { counted } from '../../util/counted.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { outOption } from '../options.ts';
 import { print, printJson, printResult, table, tell } from '../output.ts';
-import type { GlobalOptions, Program } from '../program.ts';
 
 export const baselineActions = ['show', 'accept', 'reset'] as const;
 
@@ -23,9 +20,15 @@ interface Asked {
   options: GlobalOptions & { yes?: true };
 }
 
-export function defineBaseline(program: Program, context: CliContext): void {
-  program
-    .command('baseline')
+export const examples: Examples = [
+  ['lab baseline show', 'accepted runs of every cell'],
+  ['lab baseline accept', 'the changes of the newest night are intended'],
+  ['lab baseline accept night-20261121T010000Z', 'accept another night'],
+  ['lab baseline reset heartbeat-sarge/hard-halt --yes', 'start a new history for a cell'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Show or change the accepted runs that nights are compared with. Accepting a night makes its results the new normal. ' +
         'No run is deleted.',
@@ -37,15 +40,6 @@ export function defineBaseline(program: Program, context: CliContext): void {
     )
     .option('--yes', 'confirm the reset')
     .addOption(outOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab baseline show', 'accepted runs of every cell'],
-        ['lab baseline accept', 'the changes of the newest night are intended'],
-        ['lab baseline accept night-20261121T010000Z', 'accept another night'],
-        ['lab baseline reset heartbeat-sarge/hard-halt --yes', 'start a new history for a cell'],
-      ]),
-    )
     .action(async (action, name, _options, command) => {
       const options = command.optsWithGlobals();
       const folder = resolve(context.cwd, options.out);

@@ -7,29 +7,25 @@ import { placeText } from '../../own-cluster/source.ts';
 import { HostError, UsageError, messageOf } from '../../util/errors.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
-import { print, printJson } from '../output.ts';
-import type { Program } from '../program.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
+import { printResult } from '../output.ts';
 
-export function defineCollect(program: Program, context: CliContext): void {
-  program
-    .command('collect')
+export const examples: Examples = [
+  ['lab collect root@nfs1 root@nfs2', 'then: lab audit ./my-cluster'],
+  ['lab collect db1 db2 --sudo --out orders', 'as an ordinary user'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Copy the configuration of your cluster from its servers, with your own ssh. It changes nothing there, and leaves out keys and passwords.',
     )
     .argument('<host...>', 'the servers, as host or user@host')
     .option('--out <dir>', 'new folder for the files', 'my-cluster')
     .option('--sudo', 'read the files with sudo, which must not ask for a password')
-    .addHelpText(
-      'after',
-      examples([
-        ['lab collect root@nfs1 root@nfs2', 'then: lab audit ./my-cluster'],
-        ['lab collect db1 db2 --sudo --out orders', 'as an ordinary user'],
-      ]),
-    )
     .action(async (hosts, _options, command) => {
-      const { out, sudo = false, json } = command.optsWithGlobals();
+      const options = command.optsWithGlobals();
+      const { out, sudo = false } = options;
       const folder = resolve(context.cwd, out);
       if (new Set(hosts.map(folderOfServer)).size < hosts.length)
         throw new UsageError(`a server is named twice: ${hosts.join(' ')}`, 'name each server once');
@@ -51,20 +47,16 @@ export function defineCollect(program: Program, context: CliContext): void {
       const places = written.flatMap(({ server, replaced }) =>
         replaced.map((at) => `  ${server}/${placeText(at)}`),
       );
-      if (json === true) printJson(context, { folder, servers: written });
-      else
-        print(
-          context,
-          [
-            ...written.flatMap(({ server, files }) => [`${server}:`, ...files.map((path) => `  ${path}`)]),
-            '',
-            places.length === 0 ? 'lab found no secret to replace.' : 'Secrets were replaced in these lines:',
-            ...places,
-            'Read the files before you share them. lab cannot recognise a secret in a comment, under an unusual name,',
-            'or among the arguments of your own scripts.',
-            `Next: lab audit ${shellQuote(/^[./]/.test(out) ? out : `./${out}`)}\n`,
-          ].join('\n'),
-        );
+      const lines = [
+        ...written.flatMap(({ server, files }) => [`${server}:`, ...files.map((path) => `  ${path}`)]),
+        '',
+        places.length === 0 ? 'lab found no secret to replace.' : 'Secrets were replaced in these lines:',
+        ...places,
+        'Read the files before you share them. lab cannot recognise a secret in a comment, under an unusual name,',
+        'or among the arguments of your own scripts.',
+        `Next: lab audit ${shellQuote(/^[./]/.test(out) ? out : `./${out}`)}\n`,
+      ];
+      printResult(context, options, { folder, servers: written }, lines.join('\n'));
     });
 }
 

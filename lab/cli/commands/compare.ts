@@ -7,18 +7,20 @@ import { summaryOf } from '../../results/summarise.ts';
 import { compareRuns, type ComparedRun, type RunComparison } from '../../../reports/compare/runs.ts';
 import { compareNights, type ComparedNight, type NightComparison } from '../../../reports/compare/nights.ts';
 import { renderComparison } from '../../../reports/compare/text.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { outOption } from '../options.ts';
 import { layoutOf, printColoured, printJson, tell } from '../output.ts';
-import type { Program } from '../program.ts';
-import { readRun } from '../results/records.ts';
-import { judgedAgain } from './report.ts';
+import { readRun, judgedAgain } from '../results/records.ts';
 import { versionsOf } from '../../campaigns/nightly/regressions/read-nights.ts';
 
-export function defineCompare(program: Program, context: CliContext): void {
-  program
-    .command('compare')
+export const examples: Examples = [
+  ['lab compare', 'the latest run with the one before'],
+  ['lab compare <run> <run>', 'two runs (see: lab list runs)'],
+  ['lab compare night-20261121T010000Z night-20261122T010000Z', 'two nights'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Compare two runs or two nights: verdicts, stalls, phases, errors, losses, settings and versions.',
     )
@@ -28,14 +30,6 @@ export function defineCompare(program: Program, context: CliContext): void {
     )
     .argument('[other]', 'run or night to compare it with (default: the latest run)')
     .addOption(outOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab compare', 'the latest run with the one before'],
-        ['lab compare <run> <run>', 'two runs (see: lab list runs)'],
-        ['lab compare night-20261121T010000Z night-20261122T010000Z', 'two nights'],
-      ]),
-    )
     .action(async (first, second, _options, command) => {
       const options = command.optsWithGlobals();
       const results = resolve(context.cwd, options.out);
@@ -48,7 +42,7 @@ export function defineCompare(program: Program, context: CliContext): void {
     });
 }
 
-/** The latest run, after the one before it of the same scenario on the same stack. @throws UsageError if there is none */
+/** Returns the previous run of the same scenario and stack as the latest run, and the latest run. @throws UsageError if there is none */
 async function newestRuns(results: string): Promise<[string, string]> {
   const runs = await openStore(results).summaries();
   const latest = runs.at(-1);
@@ -93,7 +87,7 @@ async function compared(
   return compareRuns(await runOf(context, results, first), await runOf(context, results, second));
 }
 
-/** Judged with the checks of this release, as every report is. */
+/** Reads a run and judges it with the checks of this release, as reports do. */
 async function runOf(context: CliContext, results: string, asked: string): Promise<ComparedRun> {
   const record = judgedAgain((await readRun(context.cwd, results, asked)).record);
   return { record, summary: summaryOf(record, null) };
@@ -113,12 +107,9 @@ async function comparedNights(
     return { night, runs: runs.filter(({ id }) => own.has(id)) };
   };
   const [first, second] = [of(a), of(b)];
-  // One record tells the versions behind a digest; none is needed where all are the same.
+  // One record for each digest gives its versions. If all runs have the same digest, no record is needed.
   const runOfDigest = new Map([...first.runs, ...second.runs].map((run) => [run.versionsDigest, run.id]));
   const read = await versionsOf(store, runOfDigest.size > 1 ? runOfDigest.values() : []);
-  return compareNights(
-    first,
-    second,
-    new Map([...runOfDigest].map(([digest, run]) => [digest, read.get(run)])),
-  );
+  const versions = new Map([...runOfDigest].map(([digest, run]) => [digest, read.get(run)]));
+  return compareNights(first, second, versions);
 }

@@ -1,12 +1,10 @@
+import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { renderBash } from '../completion/bash.ts';
 import { renderFish } from '../completion/fish.ts';
 import { renderZsh } from '../completion/zsh.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import { createProgram, type CliContext, type Examples, type Subcommand } from '../program.ts';
 import { printResult } from '../output.ts';
-import { createProgram, type Program } from '../program.ts';
 import { choiceOf } from '../options.ts';
-import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { baselineActions } from './baseline.ts';
 import { platformNames, products } from './image.ts';
 import { topics } from './list.ts';
@@ -14,24 +12,21 @@ import { namedFaults } from '../../faults/parts/catalogue.ts';
 import { listFormats } from '../nights/night-list.ts';
 import { providers, scenarios, stacks } from '../registry.ts';
 import type { KnownCommand } from '../load-commands.ts';
-import type { CompletionModel, OptionModel, Values, CommandModel } from '../completion/model.ts';
+import type { CommandModel, CompletionModel, OptionModel, Values } from '../completion/model.ts';
 
 const renderers = { bash: renderBash, zsh: renderZsh, fish: renderFish };
 const shells = ['bash', 'zsh', 'fish'] as const;
 
-export function defineCompletion(program: Program, context: CliContext, all: readonly KnownCommand[]): void {
-  program
-    .command('completion')
+export const examples: Examples = [
+  ['source <(lab completion bash)', 'bash; add this line to ~/.bashrc'],
+  ['source <(lab completion zsh)', 'zsh; add this line to ~/.zshrc, after compinit'],
+  ['lab completion fish | source', 'fish; add this line to ~/.config/fish/config.fish'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext, all: readonly KnownCommand[]): void {
+  subcommand
     .description('Print a script that makes the Tab key complete commands, options and names.')
     .argument('<shell>', 'bash, zsh or fish')
-    .addHelpText(
-      'after',
-      examples([
-        ['source <(lab completion bash)', 'bash; add this line to ~/.bashrc'],
-        ['source <(lab completion zsh)', 'zsh; add this line to ~/.zshrc, after compinit'],
-        ['lab completion fish | source', 'fish; add this line to ~/.config/fish/config.fish'],
-      ]),
-    )
     .action(async (shell, _options, command) => {
       const render = renderers[choiceOf(shells, shell, 'unknown shell')];
       const model = await collectModel(context, all);
@@ -39,10 +34,10 @@ export function defineCompletion(program: Program, context: CliContext, all: rea
     });
 }
 
-/** Everything that can be typed, read from the definitions of the commands themselves. */
+/** Collects all commands, options and values from the definitions of the commands. */
 async function collectModel(context: CliContext, all: readonly KnownCommand[]): Promise<CompletionModel> {
   const program = createProgram();
-  for (const { load } of all) (await load())(program, context, all);
+  for (const { addTo } of all) await addTo(program, context);
   return {
     globals: program.options.map(optionModel),
     commands: [
@@ -91,7 +86,7 @@ const valuesByName: Readonly<Record<string, Values>> = {
   product: words(products),
   platform: words(platformNames),
   edition: words(['current', 'period']),
-  // Of `plan`, then of `nightly`: shells complete a flag alike after every command.
+  // The formats of both `plan` and `nightly`, because a flag has the same completions in every command.
   format: words(['md', 'sh', 'json', ...listFormats]),
   set: words(stacks.flatMap((stack) => stack.settings.map((setting) => `${setting.name}=`))),
   node: words(

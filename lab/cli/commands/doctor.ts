@@ -1,6 +1,6 @@
 import { exitCode, messageOf } from '../../util/errors.ts';
 import { neededMemoryMib } from '../../machines/host/capacity.ts';
-import { diagnose, type Diagnosed, type Diagnosis } from '../../machines/host/diagnose.ts';
+import { diagnose, type Diagnosis } from '../../machines/host/diagnose.ts';
 import { finishedKernel, gatherFindings, type Findings } from '../../machines/host/findings.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
@@ -16,31 +16,25 @@ import { lacksCompiler } from '../../providers/qemu/virtual-time/plugin.ts';
 import { labsHome } from '../../run/lab-folder.ts';
 import type { Progress } from '../../util/progress.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { isLively, painter, printColoured, printJson, table } from '../output.ts';
-import type { Program } from '../program.ts';
-import { progressOf } from '../terminal/progress.ts';
 import { stacks } from '../registry.ts';
+import { withProgress } from '../terminal/progress.ts';
 
-export function defineDoctor(program: Program, context: CliContext): void {
-  program
-    .command('doctor')
+export const examples: Examples = [
+  ['lab doctor', 'check this host'],
+  ['lab doctor --fix', 'install what is missing, then check'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Check what this host can run, and what is missing.\n\nExit status: 0 if clusters can run here, otherwise 69',
     )
     .option('--fix', 'install missing packages (as root on Debian and Ubuntu; otherwise print the command)')
-    .addHelpText(
-      'after',
-      examples([
-        ['lab doctor', 'check this host'],
-        ['lab doctor --fix', 'install what is missing, then check'],
-      ]),
-    )
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
-      const progress = progressOf(context, options);
-      try {
+      const findings = await withProgress(context, options, async (progress) => {
         // Virtual time is optional, so a user who cannot install the compiler gets only a note.
         const compiler = thisHost(context.env).root && (await lacksCompiler()) ? compilerRequirements : [];
         if (options.fix === true && process.platform === 'linux')
@@ -53,16 +47,14 @@ export function defineDoctor(program: Program, context: CliContext): void {
             // Whoever calls this with sudo, e.g. in CI, runs clusters as an ordinary user afterwards.
             wanted: [...requirements, ...compiler].map((each) => ({ ...each, who: 'everyone' })),
           });
-        const findings = await progress.step('check this host', (inner) => look(context, inner));
-        progress.end();
-        const diagnosis = diagnose(findings);
-        if (options.json === true) printJson(context, asData(findings, diagnosis));
-        else
-          printColoured(context, drawn(findings, diagnosis, isLively(context.stdout, context.env, options)));
-        if (!diagnosis.ready) context.exitWith(exitCode.unavailable);
-      } finally {
-        progress.end();
-      }
+        return await progress.step('check this host', (inner) => look(context, inner));
+      });
+      const diagnosis = diagnose(findings);
+      const { rows, ready, provider, pace } = diagnosis;
+      if (options.json === true)
+        printJson(context, { ready, provider, pace, accelerator: findings.accelerator, rows });
+      else printColoured(context, drawn(findings, diagnosis, isLively(context.stdout, context.env, options)));
+      if (!ready) context.exitWith(exitCode.unavailable);
     });
 }
 
@@ -98,10 +90,6 @@ async function proveByBoot(cache: string, progress: Progress): Promise<Findings[
   );
 }
 
-function asData(findings: Findings, { rows, ready, provider, pace }: Diagnosis): unknown {
-  return { ready, provider, pace, accelerator: findings.accelerator, rows };
-}
-
 function drawn({ host }: Findings, diagnosis: Diagnosis, lively: boolean): string {
   const paint = painter(lively);
   const colours = { ok: 'green', missing: 'red', note: 'yellow' } as const;
@@ -110,23 +98,19 @@ function drawn({ host }: Findings, diagnosis: Diagnosis, lively: boolean): strin
     ...diagnosis.rows.map(({ what, found, verdict, follows }) => [what, found, verdict, follows]),
   ]).split('\n');
   const coloured = lines.map((line, i) => {
-    const verdict: Diagnosed['verdict'] = diagnosis.rows[i]?.verdict ?? 'note';
+    const verdict = diagnosis.rows[i]?.verdict ?? 'note';
     return verdict === 'ok' ? line : paint(colours[verdict], line);
   });
-  const mends = diagnosis.rows
+  const fixes = diagnosis.rows
     .filter((row) => row.mend !== '' && !diagnosis.installable.some((each) => each.name.endsWith(row.what)))
     .map((row) => `  ${row.what}: ${row.mend}`);
-  const install =
-    diagnosis.installable.length === 0
-      ? []
-      : [
-          `  ${mendCommand(diagnosis.installable, packageManagerOf(host.osRelease, host.platform), { root: host.root })}`,
-        ];
-  const mending = [...install, ...mends];
+  const manager = packageManagerOf(host.osRelease, host.platform);
+  if (diagnosis.installable.length > 0)
+    fixes.unshift(`  ${mendCommand(diagnosis.installable, manager, { root: host.root })}`);
   return [
     paint('bold', heading),
     ...coloured,
-    ...(mending.length === 0 ? [] : ['', 'To fix:', ...mending]),
+    ...(fixes.length === 0 ? [] : ['', 'To fix:', ...fixes]),
     '',
     diagnosis.ready
       ? `Clusters can run here, with provider ${diagnosis.provider.name} (${diagnosis.provider.why}).\n${diagnosis.pace}`

@@ -5,29 +5,24 @@ import { down } from '../../run/run.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { isRunning, listLabs, providerOfLab } from '../labs/known-labs.ts';
 import { failedLabs, failedLogsDirectory, labDirectory, labsHome } from '../../run/lab-folder.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { printResult } from '../output.ts';
-import type { GlobalOptions, Program } from '../program.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { openProvider } from '../registry.ts';
 import { checkedName, existingLab } from '../labs/request.ts';
 
-export function defineDown(program: Program, context: CliContext): void {
-  program
-    .command('down')
+export const examples: Examples = [
+  ['lab down', 'the only lab in this folder'],
+  ['lab down heartbeat-sarge --purge', 'stop it and delete its files'],
+  ['lab down --all', 'stop everything that lab has started'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description('Stop a cluster. Its snapshot is kept, so that the next start takes only seconds.')
     .argument('[lab]', 'name of the lab (default: --name, or the only lab)')
     .option('--all', 'stop all your labs, in every folder')
     .option('--purge', 'also delete the snapshot, disks and keys')
-    .addHelpText(
-      'after',
-      examples([
-        ['lab down', 'the only lab in this folder'],
-        ['lab down heartbeat-sarge --purge', 'stop it and delete its files'],
-        ['lab down --all', 'stop everything that lab has started'],
-      ]),
-    )
     .action(async (name, _options, command) => {
       const options = command.optsWithGlobals();
       if (options.all === true && name !== undefined)
@@ -88,7 +83,7 @@ async function purgeHere(context: CliContext): Promise<void> {
     await takeDown(home, name, true);
 }
 
-/** A lab that is named may be half-built, and then has no description yet. */
+/** Stops one lab. If it is given by name, it may be half-built and have no description yet. */
 async function takeOneDown(context: CliContext, options: GlobalOptions, purge: boolean): Promise<string[]> {
   const home = labsHome(context.cwd);
   // The path of a twin or of a user's own stack also names its lab.

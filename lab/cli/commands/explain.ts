@@ -1,22 +1,24 @@
-import { resolve } from 'node:path';
 import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { explain } from '../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../reports/run/explain/text.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { outOption } from '../options.ts';
-import { isLively, print, printColoured, printJson } from '../output.ts';
-import type { Program } from '../program.ts';
-import { readRunOrLatest } from '../results/records.ts';
-import { judgedAgain } from './report.ts';
+import { print, printColoured, printJson, layoutOf } from '../output.ts';
+import { readRunOrLatest, judgedAgain } from '../results/records.ts';
 import { ruleText } from '../../../reports/audit/text.ts';
 import { catalogue, isFindingId } from '../../own-cluster/audit/catalogue.ts';
 
-export function defineExplain(program: Program, context: CliContext): void {
-  program
-    .command('explain')
+export const examples: Examples = [
+  ['lab explain', 'the latest run'],
+  ['lab explain <run>', 'another run (see: lab list runs)'],
+  ['lab explain --evidence', 'what was observed, and by whom'],
+  ['lab explain no-fencing', 'a rule of lab audit'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Show where the time of each stall went, which settings affect it, and what else the run recorded.',
     )
@@ -26,15 +28,6 @@ export function defineExplain(program: Program, context: CliContext): void {
     )
     .option('--evidence', 'show what was observed for each line, and all else that the run recorded')
     .addOption(outOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab explain', 'the latest run'],
-        ['lab explain <run>', 'another run (see: lab list runs)'],
-        ['lab explain --evidence', 'what was observed, and by whom'],
-        ['lab explain no-fencing', 'a rule of lab audit'],
-      ]),
-    )
     .action(async (asked, _options, command) => {
       const options = command.optsWithGlobals();
       if (asked !== undefined && isFindingId(asked)) {
@@ -42,19 +35,15 @@ export function defineExplain(program: Program, context: CliContext): void {
         else print(context, ruleText(asked, context.stdout.columns ?? 100));
         return;
       }
-      const { record } = await readRunOrLatest(context.cwd, resolve(context.cwd, options.out), asked);
+      const record = await readRunOrLatest(context, options.out, asked);
       const explanation = explain(judgedAgain(explicable(record)));
+      const layout = {
+        ...layoutOf(context, options),
+        evidence: options.evidence === true || options.verbose === true,
+        command: asked === undefined ? 'lab explain' : `lab explain ${shellQuote(asked)}`,
+      };
       if (options.json === true) printJson(context, explanation);
-      else
-        printColoured(
-          context,
-          renderExplanation(explanation, {
-            colour: isLively(context.stdout, context.env, options),
-            width: context.stdout.columns ?? 100,
-            evidence: options.evidence === true || options.verbose === true,
-            command: asked === undefined ? 'lab explain' : `lab explain ${shellQuote(asked)}`,
-          }),
-        );
+      else printColoured(context, renderExplanation(explanation, layout));
     });
 }
 

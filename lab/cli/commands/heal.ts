@@ -1,26 +1,21 @@
 import { healLab } from '../../faults/parts/heal-lab.ts';
 import { onRunningLab } from '../../run/run.ts';
 import { letSettle } from '../../run/settle.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { printResult } from '../output.ts';
-import type { Program } from '../program.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { existingLab, specOf } from '../labs/request.ts';
 
-export function defineHeal(program: Program, context: CliContext): void {
-  program
-    .command('heal')
+export const examples: Examples = [
+  ['lab heal', 'after lab inject'],
+  ['lab status --health', 'check whether the cluster has recovered'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Undo all faults on a running cluster, including those left by an interrupted scenario. ' +
         'Recovery is then up to the cluster.',
-    )
-    .addHelpText(
-      'after',
-      examples([
-        ['lab heal', 'after lab inject'],
-        ['lab status --health', 'check whether the cluster has recovered'],
-      ]),
     )
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
@@ -34,11 +29,7 @@ export function defineHeal(program: Program, context: CliContext): void {
           }),
         ),
       );
-      printResult(
-        context,
-        options,
-        { healed },
-        healed.length === 0 ? 'nothing was broken' : healed.join('\n'),
-      );
+      const text = healed.length === 0 ? 'nothing was broken' : healed.join('\n');
+      printResult(context, options, { healed }, text);
     });
 }

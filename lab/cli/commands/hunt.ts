@@ -12,8 +12,7 @@ import { faultTargetsOf } from '../../stack/fault-targets.ts';
 import { durationSeconds } from '../../util/duration.ts';
 import { HostError, UsageError, exitCode } from '../../util/errors.ts';
 import { holdLock } from '../../util/file-lock.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import {
   clusterHash,
   expectSameHunt,
@@ -38,18 +37,22 @@ import {
   stackArgument,
 } from '../options.ts';
 import { print, printJson, tell } from '../output.ts';
-import type { GlobalOptions, Program } from '../program.ts';
 import { progressOf } from '../terminal/progress.ts';
-import { findingsOn } from '../twins/built-in-files.ts';
+import { findingsOn } from '../load/built-in-files.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
-/** With up to so many jobs, a seed gives the same hunt. */
+/** With up to this many jobs, a seed gives the same hunt. */
 const usualLag = 4;
 
-export function defineHunt(program: Program, context: CliContext): void {
-  program
-    .command('hunt')
+export const examples: Examples = [
+  ['lab hunt ./my-cluster --for 4h', 'search your own cluster'],
+  ['lab hunt heartbeat-sarge --faults port-cut,power-off --tries 8', 'a short hunt'],
+  ['lab hunt --resume --for 8h', 'continue the latest hunt, up to 8 hours in all'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Search for sequences of faults that lose data or the service. Each finding comes as a few steps, a scenario file and a run that repeats exactly.',
     )
@@ -73,14 +76,6 @@ export function defineHunt(program: Program, context: CliContext): void {
     .addOption(jobsOption)
     .option('--max-stall <seconds>', 'also report longer stalls (default: no limit)')
     .addOption(outOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab hunt ./my-cluster --for 4h', 'search your own cluster'],
-        ['lab hunt heartbeat-sarge --faults port-cut,power-off --tries 8', 'a short hunt'],
-        ['lab hunt --resume --for 8h', 'continue the latest hunt, up to 8 hours in all'],
-      ]),
-    )
     .action(async (word, _options, command) => {
       const options = command.optsWithGlobals();
       const results = resolve(context.cwd, options.out);
@@ -159,7 +154,7 @@ export function defineHunt(program: Program, context: CliContext): void {
         return specOf([...others, ...set], `${spec.name.slice(0, 23)}-advised`);
       };
       const { remedy } = options;
-      // A mistake in it must show before the search.
+      // Check the settings of --remedy before the search begins.
       if (Array.isArray(remedy)) await advisedSpec(remedy);
       const folder = resumed ?? (await newHuntFolder(results, hunt));
       if (options.quiet !== true)

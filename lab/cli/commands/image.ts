@@ -15,12 +15,10 @@ import { centos7 } from '../../machines/platforms/centos-7.ts';
 import { boxProviders, type BoxProvider } from '../../providers/vagrant/box/formats.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { readConfig } from '../labs/config.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { isBox } from '../../providers/vagrant/box/is-box.ts';
-import { refusal } from '../files/write-out.ts';
+import { refusal } from '../write-out.ts';
 import { printResult } from '../output.ts';
-import type { GlobalOptions, Program } from '../program.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { choiceOf } from '../options.ts';
@@ -29,22 +27,19 @@ export const products = ['box', 'system'] as const;
 const platforms: readonly Platform[] = [...currentSystems, debianSarge, centos7];
 export const platformNames: readonly string[] = platforms.map((platform) => platform.name);
 
-export function defineImage(program: Program, context: CliContext): void {
-  program
-    .command('image')
+export const examples: Examples = [
+  ['lab image box --provider libvirt', 'build a box for libvirt and show its path'],
+  ['lab image box --provider virtualbox --out lab.box', 'a copy for another host'],
+  ['lab image system', 'only the image, e.g. for the cache of a CI system'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description('Build the system image that the provider qemu uses, or a Vagrant box from it.')
     .argument('<product>', 'what to build: box or system')
     .option('--platform <name>', 'guest system', debian12.name)
     .option('--out <file>', 'also copy the box to this file')
     .option('--force', 'with --out: overwrite a file that is not a box of lab')
-    .addHelpText(
-      'after',
-      examples([
-        ['lab image box --provider libvirt', 'build a box for libvirt and show its path'],
-        ['lab image box --provider virtualbox --out lab.box', 'a copy for another host'],
-        ['lab image system', 'only the image, e.g. for the cache of a CI system'],
-      ]),
-    )
     .action(async (product, _options, command) => {
       const options = command.optsWithGlobals();
       const build = choiceOf(products, product, 'lab cannot build') === 'box' ? buildBox : buildSystem;

@@ -2,12 +2,10 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { howItEnds } from '../../faults/parts/how-it-ends.ts';
 import { serversOf } from '../../machines/topology.ts';
 import { inject } from '../../run/run.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { faultNamed } from '../../faults/parts/catalogue.ts';
 import { assignments, secondsOf } from '../options.ts';
 import { printResult } from '../output.ts';
-import type { Program } from '../program.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { checkedNode, existingLab, specOf } from '../labs/request.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
@@ -15,9 +13,16 @@ import { faultTargetsOf } from '../../stack/fault-targets.ts';
 /** Faults that end without lab heal last at least this long. */
 const leastTtlMs = 900_000;
 
-export function defineInject(program: Program, context: CliContext): void {
-  program
-    .command('inject')
+export const examples: Examples = [
+  ['lab inject halt nfs01', 'stop the kernel of a server'],
+  ['lab inject partition nfs01 peer=nfs02', 'cut the network between the servers'],
+  ['lab inject delay nfs01 ms=100 peer=nfs02 --for 60', 'add 100 ms of latency for one minute'],
+  ['lab inject kill-daemon nfs01 daemon=heartbeat signal=STOP', 'freeze the cluster manager'],
+  ['lab heal', 'undo all of these'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Break something on a running cluster, and check that it is broken. lab heal undoes it. ' +
         'The next lab up or lab scenario starts with a healthy cluster again.',
@@ -26,16 +31,6 @@ export function defineInject(program: Program, context: CliContext): void {
     .argument('<node>', 'node to break it on, e.g. nfs01')
     .argument('[name=value...]', 'options of the fault')
     .option('--for <seconds>', 'heal the fault after this many seconds (Ctrl-C heals it at once)')
-    .addHelpText(
-      'after',
-      examples([
-        ['lab inject halt nfs01', 'stop the kernel of a server'],
-        ['lab inject partition nfs01 peer=nfs02', 'cut the network between the servers'],
-        ['lab inject delay nfs01 ms=100 peer=nfs02 --for 60', 'add 100 ms of latency for one minute'],
-        ['lab inject kill-daemon nfs01 daemon=heartbeat signal=STOP', 'freeze the cluster manager'],
-        ['lab heal', 'undo all of these'],
-      ]),
-    )
     .action(async (name, node, words, _options, command) => {
       const options = command.optsWithGlobals();
       const wanted = faultNamed(name);
@@ -46,11 +41,8 @@ export function defineInject(program: Program, context: CliContext): void {
       checkedNode(spec, node);
       const targets = faultTargetsOf(spec.stack, spec.edition, spec.settings);
       const topology = spec.stack.topology(spec.edition, spec.settings);
-      const fault = wanted.make(
-        optionsOf(name, words),
-        { node, targets, topology },
-        { ttlMs: Math.max(leastTtlMs, 2 * (holdMs ?? 0)) },
-      );
+      const ttlMs = Math.max(leastTtlMs, 2 * (holdMs ?? 0));
+      const fault = wanted.make(optionsOf(name, words), { node, targets, topology }, { ttlMs });
       const proof = await withProgress(context, options, (progress) =>
         inject(spec, fault, node, {
           progress,

@@ -7,14 +7,12 @@ import { providerCapabilities } from '../../providers/capabilities.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
 import { openStore } from '../../results/store/open-store.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { namedFaults, type NamedFault } from '../../faults/parts/catalogue.ts';
 import { choiceOf, outOption } from '../options.ts';
 import { printResult, table, tell } from '../output.ts';
-import type { Program } from '../program.ts';
 import { providers, scenarios, stacks } from '../registry.ts';
-import { isPath } from '../scenarios/own-file.ts';
+import { isPath } from '../load/own-file.ts';
 import { describeRuns, stackRuns, type StackRuns } from '../results/stack-runs.ts';
 import { worstOf } from '../../results/record.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
@@ -31,9 +29,17 @@ interface Listing {
 export const topics = ['stacks', 'scenarios', 'faults', 'settings', 'providers', 'labs', 'runs'] as const;
 type Topic = (typeof topics)[number];
 
-export function defineList(program: Program, context: CliContext): void {
-  program
-    .command('list')
+export const examples: Examples = [
+  ['lab list', 'stacks, scenarios and providers'],
+  ['lab list faults', 'faults for lab inject, with their options'],
+  ['lab list settings heartbeat-sarge', 'settings for --set, with their defaults'],
+  ['lab list runs', 'all runs with their verdicts, oldest first'],
+  ['lab list runs --stack heartbeat-sarge --scenario hard-halt', 'only some runs'],
+  ['lab list runs --night <id> --json', 'runs of a night, with phases, errors and settings'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(`List ${topics.slice(0, -1).join(', ')} or ${topics.at(-1) ?? ''}.`)
     .argument('[topic]', 'what to list (default: stacks, scenarios and providers)')
     .argument('[stack]', 'same as --stack')
@@ -42,17 +48,6 @@ export function defineList(program: Program, context: CliContext): void {
     .option('--night <id>', 'only runs of this night')
     .option('--rebuild', 'rebuild the index of the runs first')
     .addOption(outOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab list', 'stacks, scenarios and providers'],
-        ['lab list faults', 'faults for lab inject, with their options'],
-        ['lab list settings heartbeat-sarge', 'settings for --set, with their defaults'],
-        ['lab list runs', 'all runs with their verdicts, oldest first'],
-        ['lab list runs --stack heartbeat-sarge --scenario hard-halt', 'only some runs'],
-        ['lab list runs --night <id> --json', 'runs of a night, with phases, errors and settings'],
-      ]),
-    )
     .action(async (topic, stackWord, _options, command) => {
       const options = command.optsWithGlobals();
       const wanted: readonly Topic[] =
@@ -67,7 +62,7 @@ export function defineList(program: Program, context: CliContext): void {
         stackWord ?? (command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined);
       const ownStack =
         topic === 'runs' && named !== undefined && isPath(named)
-          ? (await (await import('../scenarios/own-stack.ts')).stackFrom(named, context)).stack.name
+          ? (await (await import('../load/own-stack.ts')).stackFrom(named, context)).stack.name
           : undefined;
       const { scenario, night } = options;
       if (topic !== 'runs' && (scenario !== undefined || night !== undefined || options.rebuild === true))
@@ -79,7 +74,7 @@ export function defineList(program: Program, context: CliContext): void {
         stack: stackWord ?? options.stack,
         results: resolve(context.cwd, options.out),
         filter: { stack: ownStack ?? named, scenario, night },
-        ownStacks: ownStack === undefined ? [] : [ownStack],
+        ownStack,
         rebuild: options.rebuild === true,
       };
       const lists: [Topic, Listing][] = [];
@@ -93,10 +88,10 @@ export function defineList(program: Program, context: CliContext): void {
 interface Asked {
   stack: string | undefined;
   results: string;
-  /** Which runs are wanted; what is absent lets every run pass. */
+  /** Selects the runs; an undefined value matches every run. */
   filter: Record<'stack' | 'scenario' | 'night', string | undefined>;
   /** Name of the stack that was given by its file. */
-  ownStacks: readonly string[];
+  ownStack: string | undefined;
   rebuild: boolean;
 }
 
@@ -133,11 +128,7 @@ async function listingOf(topic: Topic, context: CliContext, asked: Asked): Promi
 function faultRows({ name, summary, options }: NamedFault): Row[] {
   return [
     { fault: name, option: '', description: summary },
-    ...Object.entries(options).map(([option, description]) => ({
-      fault: '',
-      option: `${option}=`,
-      description,
-    })),
+    ...Object.entries(options).map(([key, description]) => ({ fault: '', option: `${key}=`, description })),
   ];
 }
 
@@ -163,18 +154,18 @@ async function stackListing(context: CliContext, { results }: Asked): Promise<Li
 
 /**
  * --json prints everything that the index has about each run. A run that cannot be read comes last, with the reason; no filter hides
- * it, since nobody knows what it is.
+ * it, since its stack, scenario and night are unknown.
  * @throws UsageError for a name that neither this release nor any run has
  */
 async function runListing(
   context: CliContext,
-  { results, filter, ownStacks, rebuild }: Asked,
+  { results, filter, ownStack, rebuild }: Asked,
 ): Promise<Listing> {
   const store = openStore(results);
   const { runs, setAside, notes } = rebuild ? await store.rebuild() : await store.read();
   for (const note of notes) tell(context, `note: ${note}`);
   const known = {
-    stack: [...stacks.map(({ name }) => name), ...ownStacks],
+    stack: stacks.map(({ name }) => name).concat(ownStack ?? []),
     scenario: scenarios.map(({ name }) => name),
     night: [],
   };
@@ -215,7 +206,7 @@ function runRow(run: RunSummary): Row {
 }
 
 async function stackOf(context: CliContext, asked: string | undefined): Promise<Stack> {
-  const { stackFrom } = await import('../scenarios/own-stack.ts');
+  const { stackFrom } = await import('../load/own-stack.ts');
   if (asked !== undefined) return (await stackFrom(asked, context)).stack;
   const { configFile, readConfig } = await import('../labs/config.ts');
   const { stack } = await readConfig(context.cwd);

@@ -2,11 +2,9 @@ import { messageOf } from '../../util/errors.ts';
 import type { Lab } from '../../provider.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { attach } from '../../run/run.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { countOf } from '../options.ts';
 import { print, printJson } from '../output.ts';
-import type { Program } from '../program.ts';
 import { checkedNode, existingLab, specOf } from '../labs/request.ts';
 
 interface LogPart {
@@ -16,20 +14,17 @@ interface LogPart {
   text: string;
 }
 
-export function defineLogs(program: Program, context: CliContext): void {
-  program
-    .command('logs')
+export const examples: Examples = [
+  ['lab logs nfs01', 'console and log files of one node'],
+  ['lab logs --console -n 200', 'kernel messages of all nodes'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description('Show the last lines of the serial consoles and log files.')
     .argument('[node]', 'name of a node (default: all nodes)')
     .option('-n, --lines <n>', 'number of lines from each console and log file', '40')
     .option('--console', 'only the serial consoles; works even if a node does not respond')
-    .addHelpText(
-      'after',
-      examples([
-        ['lab logs nfs01', 'console and log files of one node'],
-        ['lab logs --console -n 200', 'kernel messages of all nodes'],
-      ]),
-    )
     .action(async (node, _options, command) => {
       const options = command.optsWithGlobals();
       const lines = countOf('--lines', options.lines, 1, 100_000);

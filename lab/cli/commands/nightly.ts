@@ -13,8 +13,7 @@ import { isVirtual } from '../../results/host-class.ts';
 import type { Night } from '../../results/night.ts';
 import { labsHome } from '../../run/lab-folder.ts';
 import { UsageError } from '../../util/errors.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { listLabs } from '../labs/known-labs.ts';
 import { listFormats, printPlan } from '../nights/night-list.ts';
 import { nightProvider, nightRequest, withOwnParts, type NightRequest } from '../nights/night-request.ts';
@@ -31,15 +30,23 @@ import {
 } from '../options.ts';
 import { print, printResult, tell } from '../output.ts';
 import { finishNight } from '../nights/print-night.ts';
-import type { GlobalOptions, Program } from '../program.ts';
 import { withRunner } from '../workers/runner.ts';
 import { styleOf } from '../terminal/progress.ts';
 
+export const examples: Examples = [
+  ['lab nightly --list', 'show what would run and how long it takes'],
+  ['lab nightly --budget 4h', 'the most important runs in four hours'],
+  ['lab nightly --stacks heartbeat-sarge --scenarios hard-halt --repeat 5', 'a small night'],
+  ['lab nightly --resume', 'continue after a crash or Ctrl-C'],
+  ['lab nightly --failed', 'repeat what failed last night'],
+  ['lab nightly --shard 2/3 --seed 7', 'the second of three machines'],
+  ['lab nightly --list --format github --shards 3', 'a job matrix for GitHub Actions'],
+];
+
 export type NightOptions = GlobalOptions & Partial<ReturnType<ReturnType<typeof nightlyCommand>['opts']>>;
 
-function nightlyCommand(program: Program) {
-  return program
-    .command('nightly')
+function nightlyCommand(subcommand: Subcommand) {
+  return subcommand
     .description(
       'Run all scenarios on all stacks, compare the results with earlier nights, and report regressions.',
     )
@@ -71,23 +78,11 @@ function nightlyCommand(program: Program) {
     )
     .option('--shards <n>', 'number of jobs for --format github or gitlab (default: one for each stack)')
     .addOption(notifyOption)
-    .addOption(configuredOutOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab nightly --list', 'show what would run and how long it takes'],
-        ['lab nightly --budget 4h', 'the most important runs in four hours'],
-        ['lab nightly --stacks heartbeat-sarge --scenarios hard-halt --repeat 5', 'a small night'],
-        ['lab nightly --resume', 'continue after a crash or Ctrl-C'],
-        ['lab nightly --failed', 'repeat what failed last night'],
-        ['lab nightly --shard 2/3 --seed 7', 'the second of three machines'],
-        ['lab nightly --list --format github --shards 3', 'a job matrix for GitHub Actions'],
-      ]),
-    );
+    .addOption(configuredOutOption);
 }
 
-export function defineNightly(program: Program, context: CliContext): void {
-  nightlyCommand(program).action(async (_options, command) => {
+export function define(subcommand: Subcommand, context: CliContext): void {
+  nightlyCommand(subcommand).action(async (_options, command) => {
     const options: NightOptions = command.optsWithGlobals();
     if (options.resume !== undefined || options.failed === true) refuseOthers(options);
     const { request, ...parts } = await withOwnParts(

@@ -5,16 +5,22 @@ import { sizeInWords, spaceOf } from '../../util/disk-usage.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Pruning, Retention } from '../../results/store.ts';
 import { openStore } from '../../results/store/open-store.ts';
-import type { CliContext } from '../context.ts';
-import { columns, examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
+import { columns } from '../help.ts';
 import { countOf, outOption } from '../options.ts';
 import { print, printJson, table, tell } from '../output.ts';
-import type { Program } from '../program.ts';
-import { pruneSpace, type CachedImage, type SavedCluster, type Space } from '../pruning/prune-space.ts';
+import { pruneSpace, type CachedImage, type SavedCluster, type Space } from '../labs/prune-space.ts';
 
-export function definePrune(program: Program, context: CliContext): void {
-  program
-    .command('prune')
+export const examples: Examples = [
+  ['lab prune', 'show what takes space on the disk'],
+  ['lab prune --older-than 90d', 'list runs older than 90 days'],
+  ['lab prune --older-than 90d --keep 500 --yes', 'delete them, except for the 500 newest'],
+  ['lab prune --keep 20 --out lab-results/<sweep> --yes', 'delete old runs of a sweep'],
+  ['lab prune --frozen --images --yes', 'delete everything that can be built again'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Show what lab keeps on the disk, and delete what you choose: old runs, frozen clusters, images. ' +
         'Nothing is deleted without --yes. Runs that nights are compared with and whatever a running cluster uses always stay.',
@@ -29,16 +35,6 @@ export function definePrune(program: Program, context: CliContext): void {
     .option('--images', 'delete images that no cluster needs; they are built again when needed')
     .option('--yes', 'delete it')
     .addOption(outOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab prune', 'show what takes space on the disk'],
-        ['lab prune --older-than 90d', 'list runs older than 90 days'],
-        ['lab prune --older-than 90d --keep 500 --yes', 'delete them, except for the 500 newest'],
-        ['lab prune --keep 20 --out lab-results/<sweep> --yes', 'delete old runs of a sweep'],
-        ['lab prune --frozen --images --yes', 'delete everything that can be built again'],
-      ]),
-    )
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
       const retention: Retention = { keepNights: countOf('--keep-nights', options.keepNights, 0) };

@@ -6,13 +6,11 @@ import type { RunRecord } from '../../results/record.ts';
 import { observerVersion } from '../../run/host-facts.ts';
 import { runUntil } from '../../run/run-once.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { aboutKept } from '../labs/kept-cluster.ts';
 import { readyHost } from '../labs/ready-host.ts';
 import { outOption } from '../options.ts';
 import { printResult, tell } from '../output.ts';
-import type { GlobalOptions, Program } from '../program.ts';
 import { momentOf } from '../results/moments.ts';
 import { exitCodeOf } from '../results/print-run.ts';
 import { readRunOrLatest } from '../results/records.ts';
@@ -28,16 +26,22 @@ import { shellQuote } from '../../util/shell-quote.ts';
 import { providerSettings, readConfig } from '../labs/config.ts';
 import type { RequestedLab } from '../labs/request.ts';
 import { openProvider, scenarios, stacks } from '../registry.ts';
-import { scenarioFrom } from '../scenarios/own-scenario.ts';
-import { ensureSuited } from '../scenarios/scenario-support.ts';
+import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
 import { labOf, timingOf } from '../results/failed-runs.ts';
 
 const byAnotherRelease =
   'was recorded by a release of lab that ran other commands in the machines, so the times of the replay may differ';
 
-export function defineReplay(program: Program, context: CliContext): void {
-  program
-    .command('replay')
+export const examples: Examples = [
+  ['lab replay', 'repeat the latest run'],
+  ['lab replay <run> --pcap', 'the same run, now with all its frames'],
+  ['lab replay --until promoted-50ms', 'stop 50 ms before a server becomes DRBD primary'],
+  ['lab replay --until promoted:2', 'stop when that happens the second time'],
+  ['lab replay --until 12.5', 'stop 12.5 s after the fault'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Repeat a run that was recorded in virtual time, and say whether it was the same. With --until, stop at a moment of it and look at the cluster.',
     )
@@ -50,19 +54,9 @@ export function defineReplay(program: Program, context: CliContext): void {
     .option('--keep', 'leave the cluster running afterwards')
     .option('--pcap', 'also save all network traffic')
     .addOption(outOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab replay', 'repeat the latest run'],
-        ['lab replay <run> --pcap', 'the same run, now with all its frames'],
-        ['lab replay --until promoted-50ms', 'stop 50 ms before a server becomes DRBD primary'],
-        ['lab replay --until promoted:2', 'stop when that happens the second time'],
-        ['lab replay --until 12.5', 'stop 12.5 s after the fault'],
-      ]),
-    )
     .action(async (asked, file, _options, command) => {
       const options = command.optsWithGlobals();
-      const { record } = await readRunOrLatest(context.cwd, resolve(context.cwd, options.out), asked);
+      const record = await readRunOrLatest(context, options.out, asked);
       const replay = await replayOf(context, options, record, file);
       const untilMs = options.until === undefined ? undefined : momentOf(record, options.until);
       if (untilMs !== undefined && options.pcap === true)
@@ -211,10 +205,6 @@ async function replayUntil(
     ? `stands still at ${moment(untilMs)}. Its clock only runs while a command uses it, and at the pace of the host during 'lab ssh'`
     : `is still running; the run ended before ${moment(untilMs)}`;
   const broken = faults.map(({ node }) => node);
-  printResult(
-    context,
-    options,
-    { lab: spec.name, atMs: hasStopped ? untilMs : null },
-    aboutKept(spec, state, broken),
-  );
+  const data = { lab: spec.name, atMs: hasStopped ? untilMs : null };
+  printResult(context, options, data, aboutKept(spec, state, broken));
 }

@@ -3,24 +3,27 @@ import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { withProvenPhases } from '../../run/analysis/proven-phases.ts';
-import { judgeRun } from '../../run/judge-run.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { notifyOption, outOption, reportsOption } from '../options.ts';
 import { tell } from '../output.ts';
 import { exitCodeOf, present, printRuns } from '../results/print-run.ts';
-import type { GlobalOptions, Program } from '../program.ts';
-import { sweepsIn } from '../../results/store/sweep-folders.ts';
-import { isNoRun, readRuns, runsIn, type KeptRecord } from '../results/records.ts';
+import { sweepsIn } from '../../results/store/run-folder.ts';
+import { isNoRun, readRuns, runsIn, noRuns, judgedAgain, type KeptRecord } from '../results/records.ts';
 import { drawSweep, printSweep, writeReports } from '../results/run-reports.ts';
-import { scenarios } from '../registry.ts';
 import { drawNight, mergeAndPrint } from '../nights/print-night.ts';
 import { checkedUrl, readNightConfig } from '../../campaigns/nightly/config.ts';
+import { examplesText } from '../help.ts';
 
-export function defineReport(program: Program, context: CliContext): void {
-  const report = program
-    .command('report')
+export const examples: Examples = [
+  ['lab report', 'the latest run'],
+  ['lab report lab-results/*', 'all runs'],
+  ['lab report lab-results/* --summary', 'median, worst and spread of all runs'],
+  ['lab report --night', 'the latest night'],
+  ['lab report merge shards/* --out lab-results', 'join the shards of a night'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  const report = subcommand
     .description(
       'Judge recorded runs again with the checks of this release, and redraw their reports. Records are not changed.',
     )
@@ -30,16 +33,6 @@ export function defineReport(program: Program, context: CliContext): void {
     .addOption(reportsOption)
     .option('--summary', 'summarise all runs together: median, worst and spread')
     .addOption(outOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab report', 'the latest run'],
-        ['lab report lab-results/*', 'all runs'],
-        ['lab report lab-results/* --summary', 'median, worst and spread of all runs'],
-        ['lab report --night', 'the latest night'],
-        ['lab report merge shards/* --out lab-results', 'join the shards of a night'],
-      ]),
-    )
     .action(async (asked, _options, command) => {
       const options = command.optsWithGlobals();
       const results = resolve(context.cwd, options.out);
@@ -67,7 +60,7 @@ export function defineReport(program: Program, context: CliContext): void {
     .addOption(notifyOption)
     .addHelpText(
       'after',
-      examples([
+      examplesText([
         ['lab report merge shards/* --out lab-results', 'add the shards of a night to lab-results'],
         ['lab report merge shards/* --out lab-results --reports night', 'also write the reports to night/'],
       ]),
@@ -97,11 +90,7 @@ async function reportRuns(
 ): Promise<number> {
   const named = asked.length === 1 ? asked : asked.filter((path) => !isNoRun(path));
   const runs = asked.length > 0 ? named : (await runsIn(results)).slice(-1);
-  if (runs.length === 0)
-    throw new UsageError(
-      `there are no runs in ${results}`,
-      "record one with 'lab scenario hard-halt --stack heartbeat-sarge'",
-    );
+  if (runs.length === 0) throw noRuns(results);
   const judgedRuns: KeptRecord[] = [];
   const { kept, leftOut } = await readRuns(context, results, runs);
   for (const { record, directory } of kept) {
@@ -149,9 +138,4 @@ async function reportSweep(
   printSweep(context, options, folder, records);
   await drawSweep(context, folder, records);
   return exitCodeWithout(leftOut, records);
-}
-
-/** Of a scenario that this release does not have, only what holds for every run is judged again. */
-export function judgedAgain(record: RunRecord): RunRecord {
-  return judgeRun(withProvenPhases(record), scenarios.find(({ name }) => name === record.scenario)?.checks);
 }

@@ -1,8 +1,7 @@
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../util/errors.ts';
 import type { RunRecord } from '../../results/record.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import {
   editionOption,
   clientOption,
@@ -21,21 +20,32 @@ import {
   stackOption,
 } from '../options.ts';
 import { print, tell } from '../output.ts';
-import { askedScenarios, type AskedScenarios } from '../scenarios/own-scenario.ts';
+import { askedScenarios, ensureSuited, type AskedScenarios } from '../load/own-scenario.ts';
 import { exitCodeOf, printRuns } from '../results/print-run.ts';
 import { failedBatches, repeatCommand, type Batch } from '../results/failed-runs.ts';
 import { writeReports } from '../results/run-reports.ts';
-import type { GlobalOptions, Program } from '../program.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { labRequest, type Asked } from '../labs/request.ts';
 import { scenarios } from '../registry.ts';
-import { checkOwn, printChecked } from '../scenarios/check-own.ts';
+import { checkOwn } from '../load/check-own.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
-import { ensureSuited, skipReason } from '../scenarios/scenario-support.ts';
 
-export function defineScenario(program: Program, context: CliContext): void {
-  program
-    .command('scenario')
+export const examples: Examples = [
+  ['lab scenario hard-halt --stack heartbeat-sarge', 'start here'],
+  ['lab scenario hard-halt --stack ./my-cluster', 'on a twin of your own cluster'],
+  ['lab scenario hard-halt --set deadtime=5 --repeat 5', 'median and worst of five runs'],
+  ['lab scenario hard-halt --max-stall 30', 'fail if a client waits for more than 30 s'],
+  ['lab scenario hard-halt --load stream', 'while the clients write large files'],
+  ["lab scenario 'kill-*'", 'all that apply to the cluster'],
+  ['lab scenario hard-halt --repeat 20 --keep-failed', 'run until it fails, then look at the cluster'],
+  ['lab scenario --failed', 'repeat what failed last time'],
+  ["lab scenario 'kill-*' --reports reports", 'also as JUnit, Markdown and CSV, for CI'],
+  ['lab scenario ./my-scenario.ts', 'your own scenario, see docs/own-scenarios.md'],
+  ['lab scenario ./my-scenario.ts --check', 'is the file correct?'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description('Run failure scenarios. Each one starts from a healthy cluster and ends with a verdict.')
     .argument('[scenario...]', 'names (see: lab list scenarios), patterns, or files with your own scenarios')
     .addOption(stackOption)
@@ -54,26 +64,10 @@ export function defineScenario(program: Program, context: CliContext): void {
     .option('--pcap', 'also save all network traffic')
     .addOption(outOption)
     .addOption(reportsOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab scenario hard-halt --stack heartbeat-sarge', 'start here'],
-        ['lab scenario hard-halt --stack ./my-cluster', 'on a twin of your own cluster'],
-        ['lab scenario hard-halt --set deadtime=5 --repeat 5', 'median and worst of five runs'],
-        ['lab scenario hard-halt --max-stall 30', 'fail if a client waits for more than 30 s'],
-        ['lab scenario hard-halt --load stream', 'while the clients write large files'],
-        ["lab scenario 'kill-*'", 'all that apply to the cluster'],
-        ['lab scenario hard-halt --repeat 20 --keep-failed', 'run until it fails, then look at the cluster'],
-        ['lab scenario --failed', 'repeat what failed last time'],
-        ["lab scenario 'kill-*' --reports reports", 'also as JUnit, Markdown and CSV, for CI'],
-        ['lab scenario ./my-scenario.ts', 'your own scenario, see docs/own-scenarios.md'],
-        ['lab scenario ./my-scenario.ts --check', 'is the file correct?'],
-      ]),
-    )
     .action(async (names, _options, command) => {
       const options = command.optsWithGlobals();
       if (options.check === true) {
-        printChecked(context, options, await checkOwn(names, options.stack, context));
+        await checkOwn(context, options, names, options.stack);
         return;
       }
       const repeat = repeatOf(options.repeat);
@@ -97,15 +91,10 @@ export function defineScenario(program: Program, context: CliContext): void {
       // LAB_STACK is only a default.
       const flag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
       const stack = oneStack(asked.stack, flag) ?? options.stack;
+      const wanted = { scenarios: [...asked.named, ...asked.matched], onlyThese: names.length > 0 };
       const { batches, isIncomplete } =
         options.failed === true
-          ? await failedBatches(context, options, {
-              out: options.out,
-              stack,
-              scenarios: [...asked.named, ...asked.matched],
-              onlyThese: names.length > 0,
-              repeat,
-            })
+          ? await failedBatches(context, options, { ...wanted, out: options.out, stack, repeat })
           : {
               batches: [await askedBatch(context, { ...options, stack }, asked, repeat)],
               isIncomplete: false,
@@ -126,13 +115,8 @@ export function defineScenario(program: Program, context: CliContext): void {
         printRuns(context, options, records, { asRepeats: repeat > 1 });
       }
       if (options.json !== true) {
-        if (records.length === 0)
-          print(
-            context,
-            isIncomplete
-              ? 'nothing was repeated'
-              : `nothing to repeat: the newest runs in ${options.out} passed`,
-          );
+        const allPassed = `nothing to repeat: the newest runs in ${options.out} passed`;
+        if (records.length === 0) print(context, isIncomplete ? 'nothing was repeated' : allPassed);
         if (batches.flatMap(({ runs }) => runs).length > 1) print(context, tally(records));
         if (records.some(({ verdict }) => verdict !== 'pass'))
           print(context, `Repeat:  ${repeatCommand(names, options)}`);
@@ -156,7 +140,7 @@ async function askedBatch(
   const chosen = [...asked.named];
   // A scenario that was matched by a pattern is skipped if it does not apply.
   for (const scenario of asked.matched) {
-    const why = skipReason(scenario, spec);
+    const why = scenario.unsuited?.({ stack: spec.stack, edition: spec.edition, settings: spec.settings });
     if (why === undefined) chosen.push(scenario);
     else tell(context, `note: ${scenario.name} is skipped: ${why}`);
   }

@@ -10,16 +10,20 @@ import type { ShellAccess } from '../../provider.ts';
 import { atHostPace } from '../../util/lab-clock.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { attach } from '../../run/run.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { secondsOf } from '../options.ts';
 import { printJson } from '../output.ts';
-import type { Program } from '../program.ts';
 import { checkedNode, existingLab, specOf } from '../labs/request.ts';
 
-export function defineSsh(program: Program, context: CliContext): void {
-  program
-    .command('ssh')
+export const examples: Examples = [
+  ['lab ssh nfs01', 'open a shell'],
+  ['lab ssh nfs01 -- cat /proc/drbd', 'run a command'],
+  ["lab ssh nfs01 -- 'mount | grep drbd'", 'quote pipes and redirections'],
+  ["lab ssh nfs01 -- 'cat > /tmp/notes' < notes", 'copy a file to the node'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Open a root shell on a node, or run a command there. The exit status is that of the command.',
     )
@@ -27,15 +31,6 @@ export function defineSsh(program: Program, context: CliContext): void {
     .argument('[command...]', 'command with its arguments, after --')
     .option('--timeout <seconds>', 'time limit for the command', '3600')
     .option('-n, --no-input', 'do not read standard input; needed in "while read" loops')
-    .addHelpText(
-      'after',
-      examples([
-        ['lab ssh nfs01', 'open a shell'],
-        ['lab ssh nfs01 -- cat /proc/drbd', 'run a command'],
-        ["lab ssh nfs01 -- 'mount | grep drbd'", 'quote pipes and redirections'],
-        ["lab ssh nfs01 -- 'cat > /tmp/notes' < notes", 'copy a file to the node'],
-      ]),
-    )
     .action(async (node, words, _options, command) => {
       const options = command.optsWithGlobals();
       const timeoutMs = secondsOf('--timeout', options.timeout);

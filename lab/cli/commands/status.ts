@@ -4,26 +4,21 @@ import { exitCode, messageOf } from '../../util/errors.ts';
 import { listLabs } from '../labs/known-labs.ts';
 import { labsHome, type KnownLab } from '../../run/lab-folder.ts';
 import type { Health } from '../../stack.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { healthLines, printResult, table } from '../output.ts';
-import type { Program } from '../program.ts';
 import { specOf } from '../labs/request.ts';
 
 type Condition = Health[number];
 
-export function defineStatus(program: Program, context: CliContext): void {
-  program
-    .command('status')
+export const examples: Examples = [
+  ['lab status', 'name, stack, provider and state of each lab'],
+  ['lab status --health', 'also the result of each health check'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description('Show the labs in this folder and whether they are running.')
     .option('--health', 'also check the running clusters; exit status 1 if one is unhealthy')
-    .addHelpText(
-      'after',
-      examples([
-        ['lab status', 'name, stack, provider and state of each lab'],
-        ['lab status --health', 'also the result of each health check'],
-      ]),
-    )
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
       const home = labsHome(context.cwd);

@@ -9,11 +9,10 @@ import { ensureAble } from '../../stack/provider-support.ts';
 import { axesOf, cellsOf, type Cell } from '../../stack/settings-grid.ts';
 import { earlierRuns } from '../../results/store/earlier-runs.ts';
 import { openStore } from '../../results/store/open-store.ts';
-import { newSweepFolder } from '../../results/store/sweep-folders.ts';
+import { newSweepFolder } from '../../results/store/run-folder.ts';
 import { HostError } from '../../util/errors.ts';
 import { runSweep, type SweepWork } from '../../campaigns/workers/sweep.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { aboutKept, isWorthKeeping } from '../labs/kept-cluster.ts';
 import { listLabs } from '../labs/known-labs.ts';
 import {
@@ -34,13 +33,11 @@ import {
 } from '../options.ts';
 import { printResult, tell } from '../output.ts';
 import { exitCodeOf } from '../results/print-run.ts';
-import type { GlobalOptions, Program } from '../program.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { readyHost } from '../labs/ready-host.ts';
 import { labRequest, type Asked } from '../labs/request.ts';
-import { scenarioFrom } from '../scenarios/own-scenario.ts';
-import { stackFrom } from '../scenarios/own-stack.ts';
-import { ensureSuited } from '../scenarios/scenario-support.ts';
+import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
+import { stackFrom } from '../load/own-stack.ts';
 import { drawSweep, printSweep } from '../results/run-reports.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
@@ -49,9 +46,14 @@ import { spoken } from '../../util/duration.ts';
 import { summaryOf } from '../../results/summarise.ts';
 import { counted } from '../../util/counted.ts';
 
-export function defineSweep(program: Program, context: CliContext): void {
-  program
-    .command('sweep')
+export const examples: Examples = [
+  ['lab sweep hard-halt --stack heartbeat-sarge --set deadtime=5,10,30', 'three combinations'],
+  ['lab sweep hard-halt --set deadtime=5,10 --set keepalive=1,2 --repeat 5', 'four, five runs each'],
+  ['lab sweep hard-halt --set deadtime=5,30 --dry-run', 'how long would it take?'],
+];
+
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description(
       'Run a scenario with different settings and plot the stall. Each combination of settings gets a cluster of its own.',
     )
@@ -69,14 +71,6 @@ export function defineSweep(program: Program, context: CliContext): void {
     .addOption(keepFailedOption)
     .option('--dry-run', 'check all combinations, show the estimated time and exit')
     .addOption(outOption)
-    .addHelpText(
-      'after',
-      examples([
-        ['lab sweep hard-halt --stack heartbeat-sarge --set deadtime=5,10,30', 'three combinations'],
-        ['lab sweep hard-halt --set deadtime=5,10 --set keepalive=1,2 --repeat 5', 'four, five runs each'],
-        ['lab sweep hard-halt --set deadtime=5,30 --dry-run', 'how long would it take?'],
-      ]),
-    )
     .action(async (name, stackWord, _options, command) => {
       const options = command.optsWithGlobals();
       const scenario = await scenarioFrom(name, context.cwd);
@@ -92,28 +86,18 @@ export function defineSweep(program: Program, context: CliContext): void {
       await refuseTaken(spec);
 
       const results = resolve(context.cwd, options.out);
-      const earlier = await earlierRuns(
-        results,
-        spec.stack.name,
-        scenario.name,
-        tell.bind(undefined, context),
-      );
+      const note = tell.bind(undefined, context);
+      const earlier = await earlierRuns(results, spec.stack.name, scenario.name, note);
       const runs = cells.length * repeat;
       const jobs = await jobsOf(context, options, spec, runs);
-      const { seconds, basis } = estimated(
-        context,
-        { ...spec, scenario: scenario.name },
-        cells,
-        repeat,
-        earlier,
-      );
+      const { seconds, basis } = estimated(context, spec, scenario.name, cells, repeat, earlier);
       const size = `${counted(cells.length, 'combination')}, ${counted(runs, 'run')}`;
       const cost = `${size}${jobs === 1 ? '' : `, ${jobs} at a time`}: about ${spoken(seconds / jobs)} (estimated from ${basis})`;
       if (options.dryRun === true) {
         printResult(context, options, { combinations: cells.map((cell) => cell.at), repeat, cost }, cost);
         return;
       }
-      tell(context, cost);
+      note(cost);
 
       const folder = join(results, newSweepFolder(spec.stack.name, scenario.name));
       // In the order of the combinations, whichever run ends first.
@@ -149,7 +133,7 @@ export function defineSweep(program: Program, context: CliContext): void {
           const isKept = await withRunner(context, place, (runner) =>
             runSweep(workOf(runner), view, context.signal),
           );
-          if (isKept && options.quiet !== true) tell(context, aboutKept(spec));
+          if (isKept && options.quiet !== true) note(aboutKept(spec));
         });
       } finally {
         if (records().length > 0) printSweep(context, options, folder, records());
@@ -161,7 +145,8 @@ export function defineSweep(program: Program, context: CliContext): void {
 /** Returns how long all runs take one after the other, and what this is estimated from. */
 function estimated(
   { env }: CliContext,
-  { stack, edition, scenario }: LabSpec & { scenario: string },
+  { stack, edition }: LabSpec,
+  scenario: string,
   cells: readonly Cell[],
   repeat: number,
   earlier: readonly RunRecord[],

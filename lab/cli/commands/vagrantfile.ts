@@ -2,34 +2,34 @@ import { join, resolve } from 'node:path';
 import { vagrantFolder, vagrantfile } from '../../../Vagrantfile.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
 import { parseBox, type Box } from '../../machines/platforms/box.ts';
-import { HostError, UsageError, inQuotes } from '../../util/errors.ts';
+import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { sourceVariables, type PackageSource } from '../../machines/platforms/package-source.ts';
 import { defaultBox, publicBox, type Platform } from '../../machines/platforms/platform.ts';
 import { providerCapabilities } from '../../providers/capabilities.ts';
 import type { VagrantProvider, VagrantfileRequest } from '../../providers/vagrantfile/request.ts';
 import { configFile, readConfig } from '../labs/config.ts';
-import type { CliContext } from '../context.ts';
-import { examples } from '../help.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
 import { printResult } from '../output.ts';
-import type { Program } from '../program.ts';
 import { checkedName, planRequest, type PlanRequest } from '../labs/request.ts';
 import { standaloneFolder, type StandaloneCluster } from '../../providers/vagrantfile/standalone.ts';
 import type { VagrantFolderFile } from '../../providers/vagrantfile/ruby-files.ts';
-import { writeOut } from '../files/write-out.ts';
+import { writeOut } from '../write-out.ts';
 
 const vagrantProviders: readonly VagrantProvider[] = ['virtualbox', 'libvirt'];
 
-interface BoxOptions {
-  box?: string | undefined;
-  boxVersion?: string | undefined;
-  boxUrl?: string | undefined;
-}
+export const examples: Examples = [
+  ['lab vagrantfile heartbeat-sarge', 'for VirtualBox'],
+  ['lab vagrantfile heartbeat-sarge --provider libvirt', 'for libvirt'],
+  [
+    'lab vagrantfile heartbeat-sarge --standalone --out cluster',
+    'works without lab: cd cluster && vagrant up',
+  ],
+];
 
-export function defineVagrantfile(program: Program, context: CliContext): void {
-  program
-    .command('vagrantfile')
+export function define(subcommand: Subcommand, context: CliContext): void {
+  subcommand
     .description('Write a Vagrantfile for a cluster, for VirtualBox or libvirt.')
     .addArgument(stackArgument)
     .addOption(sameStackOption)
@@ -50,25 +50,12 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
     .option('--disk', 'standalone: real disks for DRBD instead of loop devices')
     .option('--out <dir>', 'write to this folder instead of standard output')
     .option('--force', 'with --out: overwrite existing files')
-    .addHelpText(
-      'after',
-      examples([
-        ['lab vagrantfile heartbeat-sarge', 'for VirtualBox'],
-        ['lab vagrantfile heartbeat-sarge --provider libvirt', 'for libvirt'],
-        [
-          'lab vagrantfile heartbeat-sarge --standalone --out cluster',
-          'works without lab: cd cluster && vagrant up',
-        ],
-      ]),
-    )
     .action(async (stackName, _options, command) => {
       const options = command.optsWithGlobals();
       const config = await readConfig(context.cwd);
       const provider = checkedProvider(options.provider ?? config.provider);
-      const { stack, edition, settings } = await planRequest(context, {
-        ...options,
-        stack: oneStack(stackName, options.stack) ?? context.env['LAB_STACK'],
-      });
+      const asked = { ...options, stack: oneStack(stackName, options.stack) ?? context.env['LAB_STACK'] };
+      const { stack, edition, settings } = await planRequest(context, asked);
       if (stack.twin !== undefined)
         throw new UsageError(
           `${stack.name} is a twin, and twins have no Vagrantfile`,
@@ -83,19 +70,11 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
         box: chosenBox(options, platform, provider, config.boxes?.[platform.name]),
         options: { sources: sharedSources(config.image ?? {}, context.cwd) },
       };
-      const files = filesOf(
-        { stack, edition, settings },
-        request,
-        standaloneOf(options),
-        options.out === undefined,
-      );
-      if (options.out !== undefined) {
-        const folder = resolve(context.cwd, options.out);
-        await writeOut(
-          folder,
-          files.map((file) => ({ ...file, mode: 0o644 })),
-          { force: options.force === true },
-        );
+      const { out, force = false } = options;
+      const files = filesOf({ stack, edition, settings }, request, standaloneOf(options), out === undefined);
+      if (out !== undefined) {
+        const folder = resolve(context.cwd, out);
+        await writeOut(folder, files, { force });
         const written = files.map(({ path }) => join(folder, path));
         printResult(context, options, { provider, written }, written.join('\n'));
       } else printResult(context, options, { provider, files }, files[0]?.text ?? '');
@@ -103,6 +82,8 @@ export function defineVagrantfile(program: Program, context: CliContext): void {
 }
 
 type Standalone = Pick<StandaloneCluster, 'chosen' | 'realDisks'>;
+
+type BoxFlags = Partial<Record<'box' | 'boxVersion' | 'boxUrl', string | undefined>>;
 
 type StandaloneFlags = Partial<
   Record<'memory' | 'cpus' | 'clients' | 'clientPrefix' | 'servers' | 'network', string | undefined> &
@@ -135,11 +116,6 @@ function filesOf(
   oneFile: boolean,
 ): VagrantFolderFile[] {
   const { provider } = request;
-  if (stack.twin !== undefined)
-    throw new HostError(
-      `a twin such as ${stack.name} cannot run without lab`,
-      `lab up starts it with Vagrant if you add --provider ${provider}`,
-    );
   ensureAble({ name: provider, capabilities: providerCapabilities[provider] }, stack, settings);
   if (standalone === undefined)
     return oneFile ? [{ path: 'Vagrantfile', text: vagrantfile(request) }] : vagrantFolder(request);
@@ -175,7 +151,7 @@ function sharedSources(source: PackageSource, cwd: string): Record<string, strin
 }
 
 /** @throws UsageError if no box is given and the platform has none */
-function chosenBox(options: BoxOptions, platform: Platform, provider: string, configured?: Box): Box {
+function chosenBox(options: BoxFlags, platform: Platform, provider: string, configured?: Box): Box {
   const { box: name, boxVersion: version, boxUrl: url } = options;
   // The base box has neither versions nor an address.
   const usual = version === undefined && url === undefined ? defaultBox : publicBox;
@@ -186,7 +162,7 @@ function chosenBox(options: BoxOptions, platform: Platform, provider: string, co
       `give your own box with --box, or set boxes.${platform.name} in ${configFile}`,
     );
   if (version === undefined && url === undefined) return parseBox(known, '--box');
-  // A checksum is that of one file.
+  // The checksum does not apply to another version or address.
   const { checksum: _checksum, ...rest } = known;
   // Vagrant refuses a version for a plain file.
   if (known === publicBox(platform, provider)) delete rest.url;

@@ -21,7 +21,6 @@ export interface CommandModel {
   operands: Values | null;
 }
 
-/** All that can be typed. */
 export interface CompletionModel {
   commands: readonly CommandModel[];
   globals: readonly OptionModel[];
@@ -35,7 +34,7 @@ export function optionsWithValue(model: CompletionModel): OptionModel[] {
   return [...seen.values()];
 }
 
-/** A pattern of `case` for the global options that take a value, which is no command. */
+/** Returns a `case` pattern for the global options that take a value, so that the value is not taken for a command. */
 export function globalsWithValue({ globals }: CompletionModel): string {
   return globals.flatMap(({ flags, values }) => (values === null ? [] : flags)).join('|');
 }
@@ -45,7 +44,7 @@ export function flagsOf(model: CompletionModel, command: CommandModel | undefine
   return [...(command?.options ?? []), ...model.globals].flatMap((option) => option.flags);
 }
 
-/** A value of POSIX single quotes, as bash and zsh read it, of words separated by spaces. */
+/** Joins words with spaces and puts them in single quotes for bash and zsh. */
 export function quotedWords(words: readonly string[]): string {
   return `'${words.join(' ').replaceAll("'", `'\\''`)}'`;
 }

@@ -1,5 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createHash } from 'node:crypto';
 import { huntHtml, huntJunit } from '../../../reports/hunt/formats.ts';
 import { headlineOf } from '../../../reports/hunt/words.ts';
 import { Hunt, findingName } from '../../results/hunt.ts';
@@ -7,8 +8,7 @@ import { UsageError } from '../../util/errors.ts';
 import { readIfExists, replaceFile } from '../../util/files.ts';
 import { idTime } from '../../util/id-time.ts';
 import { reasonOf } from '../../util/strict-schema.ts';
-import { stepsFileText } from '../scenarios/steps-file.ts';
-import { createHash } from 'node:crypto';
+import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
 import { grouped } from '../../campaigns/hunt/findings.ts';
 import type { LabSpec } from '../../run/spec.ts';
 
@@ -89,7 +89,7 @@ function differenceOf(hunts: readonly Hunt[], compared = traits): string | undef
   })[0];
 }
 
-/** @throws UsageError if the stored tries say nothing about the hunt that is asked for now */
+/** @throws UsageError if the stored hunt has another cluster or other options, so that its tries cannot be reused */
 export function expectSameHunt(stored: Hunt, asked: Hunt): void {
   const difference = differenceOf([stored, asked], {
     ...traits,

@@ -18,8 +18,8 @@ import { cannotComeUp } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import { loadScenario } from '../scenarios/own-scenario.ts';
-import { stepsFileText } from '../scenarios/steps-file.ts';
+import { loadScenario } from '../load/own-scenario.ts';
+import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
 import { saveHunt, writeFindings } from './hunt-folder.ts';
 import type { Runner } from '../workers/runner.ts';
 
@@ -162,7 +162,7 @@ function stepsRunner(
   return (title, steps, variant = '', on = cluster) => {
     const key = keyOf(variant, steps);
     const known = hunt.runs[key];
-    // What kept a run from being judged, such as a full disk, may be over when the hunt resumes.
+    // An inconclusive run is repeated, because its cause, such as a full disk, may be gone when the hunt resumes.
     if (known !== undefined && known.doubt === undefined) return Promise.resolve(known);
     const outcome = begun.get(key) ?? slots.use(() => measure(title, steps, variant, on));
     begun.set(key, outcome);
@@ -172,7 +172,7 @@ function stepsRunner(
 
 type Slots = ReturnType<typeof slotsFor>;
 
-/** Lets at most so many runs happen at a time. */
+/** Limits the number of runs at a time. */
 function slotsFor(jobs: number) {
   const running = new Set<Promise<unknown>>();
   const oneEnds = (): Promise<unknown> => Promise.race(running).catch(() => undefined);

@@ -1,11 +1,11 @@
-import type { Candidate } from '../../machines/host/candidates.ts';
 import { release } from 'node:os';
+import type { Candidate } from '../../machines/host/candidates.ts';
 import { kernelOfLastStart } from '../../machines/host/started.ts';
 
 /**
- * The providers through Vagrant, the preferred one first. Without Vagrant that is known at once; with it, asking takes a few
- * seconds, most of them Vagrant's own start.
- * @param wanted a provider that was chosen, of which all that it lacks is found out
+ * Checks the providers that use Vagrant, and returns the preferred one first. If Vagrant is installed, this takes a few seconds,
+ * mostly for Vagrant to start.
+ * @param wanted the provider that the user chose; all of its missing requirements are listed
  */
 export async function vagrantCandidates(env: NodeJS.ProcessEnv, wanted?: string): Promise<Candidate[]> {
   const { diagnoseLibvirt, diagnoseVagrant } = await import('../../providers/vagrant/diagnose.ts');

@@ -6,11 +6,13 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { PackageSource } from '../../machines/platforms/package-source.ts';
 import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
-import { readYaml, yamlComplaint, type LineOf } from '../../util/yaml.ts';
+import { readYaml, yamlComplaint, type LineOf, type YamlPath } from '../../util/yaml.ts';
 import { platforms, type ProviderOptions } from '../registry.ts';
-import { isPath } from '../scenarios/own-file.ts';
+import { isPath } from '../load/own-file.ts';
 import { TwinOptions } from '../../own-cluster/twin-options.ts';
 import { Acceptance } from '../../own-cluster/audit/accept.ts';
+import type { ProviderChoice } from '../../machines/host/candidates.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
 
 export const configFile = 'lab.yaml';
 
@@ -68,21 +70,22 @@ export async function readConfig(cwd: string): Promise<LabConfig> {
 export function parseConfig(text: string): LabConfig {
   const { value, lineOf } = readYaml(text, configFile);
   const parsed = Config.safeParse(value);
-  if (!parsed.success)
-    throw yamlComplaint(parsed.error.issues[0], lineOf, ([key]) =>
-      Object.keys(
-        (
-          { image: PackageSource, virtualTime: VirtualHardware, twin: TwinOptions, accept: Acceptance }[
-            String(key)
-          ] ?? Config
-        ).shape,
-      ),
-    );
+  if (!parsed.success) throw yamlComplaint(parsed.error.issues[0], lineOf, keysAt);
   const { boxes, ...rest } = parsed.data;
   return { ...rest, ...(boxes === undefined ? {} : { boxes: parsedBoxes(boxes, lineOf) }), lineOf };
 }
 
-/** What lab.yaml has for providers. */
+function keysAt([key]: YamlPath): string[] {
+  const sections: Record<string, z.ZodObject> = {
+    image: PackageSource,
+    virtualTime: VirtualHardware,
+    twin: TwinOptions,
+    accept: Acceptance,
+  };
+  return Object.keys((sections[String(key)] ?? Config).shape);
+}
+
+/** Returns the settings of lab.yaml that providers use. */
 export function providerSettings(config: LabConfig): Omit<ProviderOptions, 'home'> {
   return {
     boxFor: (platform) => config.boxes?.[(platform.addsTo ?? platform).name],
@@ -110,4 +113,17 @@ export function labJsonSchema(): z.core.JSONSchema.BaseSchema {
     .optional()
     .describe('Vagrant boxes instead of the default ones, by guest system, e.g. debian-12');
   return { ...z.toJSONSchema(Config.extend({ boxes }), { io: 'input' }), title: 'lab.yaml of lab' };
+}
+
+/** The provider from `--provider`, LAB_PROVIDER or lab.yaml, in this order. */
+export function askedProvider(
+  options: Pick<GlobalOptions, 'provider'>,
+  env: CliContext['env'],
+  config: Pick<LabConfig, 'provider'>,
+): ProviderChoice | undefined {
+  if (options.provider !== undefined) {
+    const fromEnvironment = options.provider === env['LAB_PROVIDER'];
+    return { name: options.provider, why: fromEnvironment ? 'from LAB_PROVIDER' : 'from --provider' };
+  }
+  return config.provider === undefined ? undefined : { name: config.provider, why: `from ${configFile}` };
 }

@@ -13,12 +13,11 @@ import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { ensureQemuParts } from '../../machines/host/qemu-versions.ts';
 import { HostError } from '../../util/errors.ts';
 import { vagrantCandidates } from './candidates.ts';
-import { listLabs } from './known-labs.ts';
-import { rememberHome } from './lab-homes.ts';
+import { listLabs, rememberHome } from './known-labs.ts';
 import { labsHome } from '../../run/lab-folder.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { LabSpec } from '../../run/spec.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext } from '../program.ts';
 import { ensureRunsOn } from '../../stack/arm-support.ts';
 import { ensureAble } from '../../stack/provider-support.ts';
 import { readClientFiles } from '../../run/writers/client-files.ts';
@@ -39,7 +38,7 @@ export async function readyHost(context: CliContext, spec: LabSpec, progress: Pr
   else if (!(await isRunning(spec))) await readyForVagrant(context, spec);
 }
 
-/** @throws HostError for what no installation would change */
+/** @throws HostError if the lab cannot run on this host, whatever is installed */
 function ensurePossible(spec: LabSpec): void {
   const { provider, stack, edition, settings } = spec;
   if (provider.name !== 'virtualbox' && process.platform !== 'linux')

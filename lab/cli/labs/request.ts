@@ -10,14 +10,12 @@ import type { LabSpec } from '../../run/spec.ts';
 import { allSettingsOf, isOfRun } from '../../stack/application-settings.ts';
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
-import { configFile, providerSettings, readConfig, type LabConfig } from './config.ts';
-import type { CliContext } from '../context.ts';
+import { configFile, providerSettings, readConfig, askedProvider, type LabConfig } from './config.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
 import { applicationsOf, assignments, choiceOf, maxStallOf, type ApplicationOptions } from '../options.ts';
-import type { GlobalOptions } from '../program.ts';
-import { askedProvider } from './provider-choice.ts';
 import { openProvider, stackNamed } from '../registry.ts';
-import { stackAt, stackFrom, type ChosenStack } from '../scenarios/own-stack.ts';
-import { ensureFilesTrusted, ensureTrusted } from '../scenarios/trusted-file.ts';
+import { stackAt, stackFrom, type ChosenStack } from '../load/own-stack.ts';
+import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
 
 /** Options that choose the stack and its settings. */
 export interface Asked extends ApplicationOptions {

@@ -9,7 +9,7 @@ import { mostShards } from '../../results/night.ts';
 import { counted } from '../../util/counted.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext } from '../program.ts';
 import type { PreparedNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { NightRequest } from './night-request.ts';
 import type { NightOptions } from '../commands/nightly.ts';
@@ -114,7 +114,7 @@ export function commandInJobs(cwd: string, script: string | undefined): string {
   return inside === undefined ? 'lab' : shellQuote(`./${inside}`);
 }
 
-/** The number of jobs. */
+/** Returns the number of CI jobs: that of --shards, or one for each lab. */
 function shardsOf(options: NightOptions, labs: number, cells: number): number {
   if (options.shard !== undefined)
     throw new UsageError(

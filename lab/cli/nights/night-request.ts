@@ -7,19 +7,17 @@ import { durationSeconds } from '../../util/duration.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';
 import type { Provider } from '../../provider.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
-import { providerSettings, readConfig } from '../labs/config.ts';
-import type { CliContext } from '../context.ts';
+import { providerSettings, readConfig, askedProvider } from '../labs/config.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
 import { applicationsOf, assignments, defaultOut, maxStallOf, repeatOf, seedOf } from '../options.ts';
-import type { GlobalOptions } from '../program.ts';
-import { askedProvider } from '../labs/provider-choice.ts';
 import { openProvider, scenarios, stacks } from '../registry.ts';
 import type { NightOptions } from '../commands/nightly.ts';
 import type { NewNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { Scenario } from '../../scenario.ts';
-import { isPath } from '../scenarios/own-file.ts';
-import { loadScenario } from '../scenarios/own-scenario.ts';
-import { stackFrom, type ChosenStack } from '../scenarios/own-stack.ts';
-import { ensureFilesTrusted, ensureTrusted } from '../scenarios/trusted-file.ts';
+import { isPath } from '../load/own-file.ts';
+import { loadScenario } from '../load/own-scenario.ts';
+import { stackFrom, type ChosenStack } from '../load/own-stack.ts';
+import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
 import type { NightHost } from '../../campaigns/nightly/plan-night.ts';
 
 /** What options, environment and nightly.yaml ask for. */
@@ -82,7 +80,7 @@ export async function nightProvider(
     (named === undefined ? undefined : { name: named, why: `from ${nightlyFile}` }) ??
     askedProvider(options, context.env, labConfig) ??
     bestProvider(await vagrantCandidates(context.env));
-  // All clusters of a night have the same kind of time, also those that are there already.
+  // All clusters of a night have the same kind of time, including those that already exist.
   const time =
     options.time ??
     (choice.name === 'qemu'

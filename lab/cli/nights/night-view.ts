@@ -6,7 +6,7 @@ import type { Task } from '../../campaigns/nightly/order.ts';
 import { forecast, readyLabs, type Fits } from '../../campaigns/nightly/schedule.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { silent } from '../../util/progress.ts';
-import type { OutputStream } from '../context.ts';
+import type { OutputStream } from '../program.ts';
 import { openScreen, type Row } from '../terminal/screen.ts';
 import { flatSteps } from '../terminal/progress.ts';
 import { painter } from '../output.ts';

@@ -12,10 +12,9 @@ import {
 import type { NightReport } from '../../results/night-report.ts';
 import { nightDirectory } from '../../results/store/night-files.ts';
 import { UsageError, exitCode, messageOf } from '../../util/errors.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
 import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
 import { shown } from '../results/print-run.ts';
-import type { GlobalOptions } from '../program.ts';
 import type { Layout } from '../../../reports/shared/terminal-text.ts';
 import { notificationOf, notify } from '../../campaigns/nightly/webhook.ts';
 import { renderNightCsv } from '../../../reports/night/csv.ts';

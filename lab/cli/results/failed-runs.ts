@@ -8,13 +8,12 @@ import type { Scenario } from '../../scenario.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { LabError, UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
 import { labRequest, type RequestedLab } from '../labs/request.ts';
 import { defaultOut } from '../options.ts';
 import { tell } from '../output.ts';
-import type { GlobalOptions } from '../program.ts';
-import { stackFrom } from '../scenarios/own-stack.ts';
-import { ensureSuited } from '../scenarios/scenario-support.ts';
+import { stackFrom } from '../load/own-stack.ts';
+import { ensureSuited } from '../load/own-scenario.ts';
 import type { RunRecord } from '../../results/record.ts';
 
 /** Runs on one cluster, in order. */
@@ -125,7 +124,7 @@ async function failedTimings(
   return [...newest.values()].filter(({ passed }) => !passed).map(({ timing }) => timing);
 }
 
-/** What gives another run the timing of a recorded one. */
+/** Returns the values with which a new run has the same fault timing as a recorded one. */
 export function timingOf(blow: RunRecord['blow']): Repeat | undefined {
   return blow === null ? undefined : { seed: blow.seed, run: blow.run, of: blow.of };
 }

@@ -11,10 +11,9 @@ import { renderRepeats } from '../../../reports/repeats/text.ts';
 import { summariseRepeats } from '../../../reports/repeats/repeats.ts';
 import { renderTerminal } from '../../../reports/run/terminal.ts';
 import { latestLink } from '../../results/store/latest-link.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
 import { defaultOut } from '../options.ts';
 import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
-import type { GlobalOptions } from '../program.ts';
 
 /** The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. */
 export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[]): number {

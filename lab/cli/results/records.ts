@@ -7,15 +7,18 @@ import { isLog, runLogsOf } from '../../results/run-logs.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { latestLink } from '../../results/store/latest-link.ts';
 import { readRecordFile } from '../../results/store/record-files.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext } from '../program.ts';
 import { tell } from '../output.ts';
+import { judgeRun } from '../../run/judge-run.ts';
+import { withProvenPhases } from '../../run/analysis/proven-phases.ts';
+import { scenarios } from '../registry.ts';
 
 export interface KeptRecord {
   record: RunRecord;
   directory: string;
 }
 
-/** Names of the runs in a results folder, oldest first. Those whose record cannot be read come before all others: none is the latest. */
+/** Names of the runs in a results folder, oldest first. Unreadable runs come first, so that they are not taken for the latest one. */
 export async function runsIn(results: string): Promise<string[]> {
   const { runs, setAside } = await openStore(results).read();
   return [...setAside.map(({ run }) => run), ...runs.map(({ id }) => id)];
@@ -31,7 +34,7 @@ export async function readRun(cwd: string, results: string, run: string): Promis
     path.endsWith('.json') ? [path] : [join(path, 'record.json')],
   );
   for (const file of candidates)
-    if (await isFile(file)) {
+    if ((await stat(file).catch(() => undefined))?.isFile() === true) {
       const directory = resolve(file, '..');
       return { record: await withLogs(await readRecordFile(file), directory), directory };
     }
@@ -55,23 +58,21 @@ async function withLogs(record: RunRecord, directory: string): Promise<RunRecord
 }
 
 /** Reads the run that was asked for, by default the latest one. @throws what readRun throws; UsageError if there is no run */
-export async function readRunOrLatest(
-  cwd: string,
-  results: string,
-  asked: string | undefined,
-): Promise<KeptRecord> {
+export async function readRunOrLatest({ cwd }: CliContext, out: string, asked?: string): Promise<RunRecord> {
+  const results = resolve(cwd, out);
   const run = asked ?? (await runsIn(results)).at(-1);
-  if (run !== undefined) return await readRun(cwd, results, run);
-  throw new UsageError(
-    `there are no runs in ${results}`,
-    "record one with 'lab scenario hard-halt --stack heartbeat-sarge'",
-  );
+  if (run === undefined) throw noRuns(results);
+  return (await readRun(cwd, results, run)).record;
+}
+
+export function noRuns(results: string): UsageError {
+  const hint = "record one with 'lab scenario hard-halt --stack heartbeat-sarge'";
+  return new UsageError(`there are no runs in ${results}`, hint);
 }
 
 /**
- * Reads several runs. One whose record cannot be read is reported and left out; where it is the only one, there is nothing else to
- * do than to say so.
- * @throws what readRun throws, where one run was asked for; UsageError for one that there is not
+ * Reads several runs. A run whose record cannot be read is reported and left out.
+ * @throws UsageError for an unknown run; InfrastructureError if the only run cannot be read
  */
 export async function readRuns(
   context: CliContext,
@@ -91,14 +92,12 @@ export async function readRuns(
   return { kept, leftOut };
 }
 
-/** What a results folder holds beside its runs: `lab-results/*` names it too, and means the runs. */
+/** Returns true for the other entries of a results folder, which the pattern `lab-results/*` also matches. */
 export function isNoRun(path: string): boolean {
   return ['index.jsonl', 'baseline.json', 'nights', latestLink, 'runs.html'].includes(basename(path));
 }
 
-async function isFile(path: string): Promise<boolean> {
-  return stat(path).then(
-    (found) => found.isFile(),
-    () => false,
-  );
+/** Judges a record with the checks of this release. If its scenario is not built in, only the general checks are repeated. */
+export function judgedAgain(record: RunRecord): RunRecord {
+  return judgeRun(withProvenPhases(record), scenarios.find(({ name }) => name === record.scenario)?.checks);
 }

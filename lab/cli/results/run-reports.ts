@@ -5,9 +5,8 @@ import type { ListedRun } from '../../../reports/runs/listed-run.ts';
 import { messageOf } from '../../util/errors.ts';
 import { replaceFile, replaceOwnFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
 import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
-import type { GlobalOptions } from '../program.ts';
 import { shown } from './print-run.ts';
 import type { KeptRecord } from './records.ts';
 import type { RunRecord } from '../../results/record.ts';
@@ -57,7 +56,7 @@ export async function writeReports(
     print(context, `All runs: ${shown(context, join(results, runsPage))}`);
 }
 
-/** What each of the formats has. */
+/** Recognises a report that lab wrote, in any of the formats. */
 function isReport(text: string): boolean {
   return /Runs of one command|<testsuites name="lab scenario"|^run,stack,|^\| Scenario \| Stack \| Verdict /m.test(
     text,

@@ -8,7 +8,6 @@ type RunOfStack = Pick<
 >;
 
 export type StackRuns = ReturnType<typeof stackRuns>;
-type ToldRun = ReturnType<typeof newest>;
 
 /**
  * Returns the latest results of each edition. Runs with the verdict `unknown` do not count.
@@ -40,7 +39,7 @@ export function describeRuns({
   newestFail,
 }: StackRuns['editions'][number]): string {
   if (!ran) return edition === 'period' ? 'none; for lab plan only' : 'none yet';
-  const told = (run: ToldRun, how: string): string[] =>
+  const describe = (run: ReturnType<typeof newest>, how: string): string[] =>
     run === null ? [] : [`${run.scenario} ${how} ${run.startedAt.slice(0, 10)}`];
-  return [...told(newestPass, 'passed'), ...told(newestFail, 'failed')].join('; ');
+  return [...describe(newestPass, 'passed'), ...describe(newestFail, 'failed')].join('; ');
 }

@@ -7,18 +7,18 @@ const running = fileURLToPath(new URL('../../..', import.meta.url));
 const isCompiled = import.meta.url.endsWith('.js');
 export const project = isCompiled ? sourcesOf(dirname(running)) : running;
 
-/** Returns the file that runs as this one: a source file of the project has a compiled copy in dist/, unless it is new. */
+/** Returns the file that is executed for a source file of lab, usually its compiled copy in dist/; undefined if there is none. */
 export function runningFile(path: string): string | undefined {
   const inside = relative(project, path)
     .replaceAll(sep, '/')
     .replace(/^dist\//, '');
   if (!/^((lab|provisioners|reports|scenarios)\/|index\.)/.test(inside)) return undefined;
-  const file = join(running, `${whereItIs(inside).replace(/\.[jt]s$/, '')}${isCompiled ? '.js' : '.ts'}`);
+  const file = join(running, `${currentPath(inside).replace(/\.[jt]s$/, '')}${isCompiled ? '.js' : '.ts'}`);
   return existsSync(file) ? file : undefined;
 }
 
-/** The exports of package.json also lead from the earlier paths of folders to today's. */
-function whereItIs(path: string): string {
+/** Translates the old path of a moved folder to the current one, using the exports of package.json. */
+function currentPath(path: string): string {
   const manifest = readFileSync(join(running, 'package.json'), 'utf8');
   const { exports } = JSON.parse(manifest) as { exports: Record<string, unknown> };
   const [, folder = '', rest = ''] = /^(lab\/[^/]+)\/(.*)\.[jt]s$/.exec(path) ?? [];

@@ -1,12 +1,11 @@
 import { join } from 'node:path';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { silent, type Progress } from '../../util/progress.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
 import { durationsIn, type Durations } from '../../util/durations.ts';
 import { openScreen, type ScreenOptions } from './screen.ts';
 import { isLively, painter } from '../output.ts';
 import { printable, printableLines } from '../../util/printable.ts';
-import type { GlobalOptions } from '../program.ts';
 
 /** Progress that is being drawn; `end` leaves the terminal tidy and keeps the durations. */
 export interface DrawnProgress extends Progress {
@@ -15,7 +14,7 @@ export interface DrawnProgress extends Progress {
   end(): void;
 }
 
-/** Progress as the options and the terminal ask for it. */
+/** Returns the progress display that suits the options and the terminal. */
 export function progressOf(context: CliContext, options: GlobalOptions): DrawnProgress {
   if (options.quiet === true) return { ...silent, aside: (work) => work(), end: () => undefined };
   return drawProgress({
@@ -64,7 +63,7 @@ export function drawProgress({
   /** @param onStep called when a step begins in this one, which makes it a section */
   const inside = (path: readonly string[], onStep: () => void): Progress => ({
     note: (text) => {
-      line(`${indent(path.length)}${paint('dim', printableLines(text))}`);
+      line(`${'  '.repeat(path.length)}${paint('dim', printableLines(text))}`);
     },
     step: async (outside, work) => {
       onStep();
@@ -72,7 +71,7 @@ export function drawProgress({
       const title = printable(outside);
       const key = [...path, title].join(' > ');
       const expectedMs = durations.expectedMs(key);
-      const margin = indent(path.length);
+      const margin = '  '.repeat(path.length);
       const startedMs = nowMs();
       const row = { text: `${margin}${title}`, startedMs, expectedMs };
       screen.add(row);
@@ -112,7 +111,7 @@ export function drawProgress({
   };
 }
 
-/** Progress for one line: tells the path of each step when it begins. */
+/** Returns progress that fits in one line: it reports the path of each step when the step begins. */
 export function flatSteps(begins: (step: string) => void, note: (text: string) => void): Progress {
   const inside = (path: readonly string[]): Progress => ({
     note: (text) => {
@@ -130,10 +129,6 @@ export function flatSteps(begins: (step: string) => void, note: (text: string) =
     },
   });
   return inside([]);
-}
-
-function indent(depth: number): string {
-  return '  '.repeat(depth);
 }
 
 function seconds(ms: number): string {

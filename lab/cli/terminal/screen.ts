@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { printable } from '../../util/printable.ts';
-import type { OutputStream } from '../context.ts';
+import type { OutputStream } from '../program.ts';
 
 export interface Row {
   /** May be changed while it is shown. */

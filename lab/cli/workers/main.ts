@@ -1,10 +1,10 @@
 import { work } from '../../campaigns/workers/worker.ts';
 import { HostError } from '../../util/errors.ts';
 import { scenarioNamed } from '../registry.ts';
-import { loadScenario, sourceOf } from '../scenarios/own-scenario.ts';
-import { stackFrom } from '../scenarios/own-stack.ts';
+import { loadScenario, sourceOf } from '../load/own-scenario.ts';
+import { stackFrom } from '../load/own-stack.ts';
 
-// A worker of `--jobs`. It loads the user's own files again, and refuses them if they are not what the command began with.
+// A worker of `--jobs`. It loads the user's own files again, and refuses them if they have changed since the command started.
 await work(async ({ spec, twin, scenario: { name, file } }, signal) => {
   const { env, stdin, stdout, stderr } = process;
   const context = { cwd: process.cwd(), env, stdin, stdout, stderr, signal, exitWith: () => undefined };

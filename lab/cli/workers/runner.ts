@@ -2,9 +2,9 @@ import { cacheFolder } from '../../machines/host/folders.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { Pool, PoolOptions } from '../../campaigns/workers/pool.ts';
 import { hostRoom, jobsFor, reduced, type Jobs } from '../../campaigns/workers/room.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext } from '../program.ts';
 import { tell } from '../output.ts';
-import { sourceOf } from '../scenarios/own-scenario.ts';
+import { sourceOf } from '../load/own-scenario.ts';
 import { runOnce, type RunHost } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import type { Progress } from '../../util/progress.ts';
@@ -22,11 +22,11 @@ export interface Runner extends RunHost {
 interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
   /** Gives each run a process and a copy of the cluster, so that several can happen at a time. */
   inWorkers: boolean;
-  /** Shows the runs, and ends with them. */
+  /** Shows the runs; it is ended when the work ends. */
   view?: DrawnProgress;
 }
 
-/** Lends a runner to the work. However the work ends, the machines and files of the workers are removed afterwards. */
+/** Calls the work with a runner. However the work ends, the machines and files of the workers are removed afterwards. */
 export async function withRunner<T>(
   context: CliContext,
   { inWorkers, view, ...place }: RunnerOptions,
@@ -57,7 +57,7 @@ interface Asked {
   keepFailed?: boolean | undefined;
 }
 
-/** How many of so many runs there are at a time. Says so if they are fewer than the user asked for. */
+/** Returns how many runs are made at a time. Prints a note if that is fewer than the user asked for. */
 export async function jobsOf(
   context: CliContext,
   asked: Asked,
@@ -65,11 +65,8 @@ export async function jobsOf(
   runs: number,
 ): Promise<number> {
   if (runs === 1 || asked.jobs === 1) return 1;
-  const { count, note } = await fitting(
-    context,
-    { ...asked, jobs: asked.jobs && Math.min(asked.jobs, runs) },
-    spec,
-  );
+  const jobs = asked.jobs && Math.min(asked.jobs, runs);
+  const { count, note } = await fitting(context, { ...asked, jobs }, spec);
   if (note !== undefined) tell(context, note);
   return Math.min(count, runs);
 }

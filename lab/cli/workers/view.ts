@@ -1,9 +1,8 @@
 import { spoken } from '../../util/duration.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { median } from '../../util/statistics.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext, GlobalOptions } from '../program.ts';
 import { painter } from '../output.ts';
-import type { GlobalOptions } from '../program.ts';
 import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';
 import { flatSteps, styleOf, type DrawnProgress } from '../terminal/progress.ts';
 
@@ -13,7 +12,7 @@ interface Size {
   jobs: number;
 }
 
-/** Progress for so many runs. @param usual shows them if there is one at a time, or nothing is to be shown */
+/** Returns the progress display for several runs. @param usual is used with --quiet, or if there is one run at a time */
 export function progressOfRuns(
   context: CliContext,
   options: GlobalOptions,

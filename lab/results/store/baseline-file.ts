@@ -16,16 +16,12 @@ export async function readBaseline(folder: string): Promise<Baseline> {
     const text = await readIfExists(file);
     return text === undefined ? emptyBaseline : Baseline.parse(JSON.parse(text));
   } catch (error) {
-    throw unreadable(file, error);
+    throw new HostError(
+      `cannot read the accepted runs from ${file}: ${messageOf(error).replaceAll(/\s+/g, ' ').slice(0, 300)}`,
+      "repair the file, or move it away and accept a night with 'lab baseline accept'",
+      error,
+    );
   }
-}
-
-function unreadable(file: string, error: unknown): HostError {
-  return new HostError(
-    `cannot read the accepted runs from ${file}: ${messageOf(error).replaceAll(/\s+/g, ' ').slice(0, 300)}`,
-    "repair the file, or move it away and accept a night with 'lab baseline accept'",
-    error,
-  );
 }
 
 /**

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, open, readFile, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HostError, UsageError, messageOf } from '../../util/errors.ts';
-import { renameWhenFree } from '../../util/files.ts';
+import { renameWhenFree, ifExists } from '../../util/files.ts';
 import { recordFile, samplesFile } from './record-files.ts';
 import { keepingPrefix, summaryFile } from './run-folder.ts';
 
@@ -39,19 +39,10 @@ export async function filesOfRun(directory: string): Promise<RunFiles> {
 /** Compares record and samples of two runs. Reports may differ. */
 export async function sameRun(a: string, b: string): Promise<boolean> {
   for (const name of [recordFile, samplesFile]) {
-    const [one, other] = await Promise.all([a, b].map((directory) => bytesOf(join(directory, name))));
+    const [one, other] = await Promise.all([a, b].map((run) => ifExists(readFile(join(run, name)))));
     if (one === undefined || other === undefined ? one !== other : !one.equals(other)) return false;
   }
   return true;
-}
-
-async function bytesOf(file: string): Promise<Buffer | undefined> {
-  try {
-    return await readFile(file);
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw error;
-  }
 }
 
 /**

@@ -3,7 +3,7 @@ import { messageOf } from '../../util/errors.ts';
 import type { RunRecord } from '../record.ts';
 import type { Store } from '../store.ts';
 import { openStore } from './open-store.ts';
-import { sweepsIn } from './sweep-folders.ts';
+import { sweepsIn } from './run-folder.ts';
 
 /** More records hardly improve a prediction, and reading them takes time. */
 const mostRecords = 40;

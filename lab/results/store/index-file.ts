@@ -1,10 +1,11 @@
-import { open, rename, truncate } from 'node:fs/promises';
+import { open, rename, truncate, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { RunSummary } from '../run-summary.ts';
 import { readIfExists, replaceFile } from '../../util/files.ts';
+import { validJson } from '../../util/strict-schema.ts';
 
 export const indexFile = 'index.jsonl';
 /** After this many lines, other work gets a turn: a measurement may run in this process. */
@@ -38,19 +39,11 @@ export async function readIndex(folder: string): Promise<IndexText> {
   let damaged = lines.pop() !== '';
   for (const [i, line] of lines.entries()) {
     if (i % linesPerTurn === linesPerTurn - 1) await setImmediate();
-    const entry = parseLine(line);
+    const entry = validJson(IndexEntry, line);
     if (entry === undefined) damaged = true;
     else entries.set(entry.id, entry);
   }
   return { entries, damaged };
-}
-
-function parseLine(line: string): IndexEntry | undefined {
-  try {
-    return IndexEntry.safeParse(JSON.parse(line)).data;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Appends to the index, after removing an unfinished line. Requires its lock. */
@@ -73,8 +66,6 @@ export async function appendToIndex(folder: string, entries: readonly IndexEntry
     await file.close();
   }
 }
-
-type FileHandle = Awaited<ReturnType<typeof open>>;
 
 /** Returns the end of the last complete line. */
 async function wholeLength(file: FileHandle): Promise<number> {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 /** Name of the link to the latest run in a results folder. */
 export const latestLink = 'latest';
-/** The link before it has its name. */
+/** Temporary name of the link while it is replaced. */
 const newLink = '.latest.new';
 
 /**

@@ -61,18 +61,19 @@ export async function mergeFolders(into: string, folders: readonly string[]): Pr
 
   const store = openStore(into);
   await store.makeReady();
-  // Its own runs come first, also if its index has to be made again.
+  // The target's own runs must come first, also if its index has to be rebuilt.
   await store.read();
   for (const night of every) await keepNight(into, night);
   const merged: Merged = { copied: [], present: [], joined, nights, setAside: [] };
   for (const { folder, setAside } of sources)
     merged.setAside.push(...setAside.map((each) => ({ ...each, folder })));
-  for (const [i, run] of inOrderOfNights(runs, every).entries())
-    if (run.present) merged.present.push(run.id);
-    else {
-      await copyRun(run.from, into, run.id, run.files, besideCopy(run, i + 1, nightOf.get(run.id)));
-      merged.copied.push(run.id);
+  for (const [i, { id, from, files, summary, present }] of inOrderOfNights(runs, every).entries()) {
+    if (!present) {
+      const entry = summary && { sequence: i + 1, ...summary, night: nightOf.get(id) ?? summary.night };
+      await copyRun(from, into, id, files, entry && besideRecord(entry, recordBytes(from, id) ?? 0));
     }
+    (present ? merged.present : merged.copied).push(id);
+  }
   await updateNights(store, nightOf);
   if (merged.copied.length > 0) await linkLatest(into, (await store.summaries()).at(-1)?.id);
   return merged;
@@ -119,7 +120,7 @@ function mergedNights(
 ): { joined: Night[]; nights: Night[] } {
   const byId = fullest(found);
   const shards = [...byId.values()].filter(({ shard }) => shard !== null);
-  const joined = fullest(nightsOfShards(shards).map((group) => asCalledThere(joinShards(group), there)));
+  const joined = fullest(nightsOfShards(shards).map((group) => withEarlierId(joinShards(group), there)));
   const nights = fullest([...byId.values()].filter(({ shard }) => shard === null));
   for (const id of joined.keys())
     if (nights.has(id))
@@ -132,7 +133,7 @@ function mergedNights(
 }
 
 /** Keeps the id that the night got when other shards were merged earlier. */
-function asCalledThere(night: Night, there: readonly Night[]): Night {
+function withEarlierId(night: Night, there: readonly Night[]): Night {
   const runs = new Set(night.attempts.map(({ run }) => run));
   const before = there.find(
     ({ shard, attempts }) => shard === null && attempts.some(({ run }) => runs.has(run)),
@@ -191,15 +192,6 @@ function inOrderOfNights(runs: readonly Run[], nights: readonly Night[]): Run[] 
     ordered.add(run);
   }
   return [...ordered];
-}
-
-function besideCopy(
-  { id, from, summary }: Run,
-  sequence: number,
-  night: string | undefined,
-): string | undefined {
-  if (summary === undefined) return undefined;
-  return besideRecord({ sequence, ...summary, night: night ?? summary.night }, recordBytes(from, id) ?? 0);
 }
 
 /** Updates the night of each run in the index. */

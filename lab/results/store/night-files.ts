@@ -1,10 +1,10 @@
-import { readFile, readdir } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { HostError, UsageError, inQuotes, messageOf } from '../../util/errors.ts';
 import { Night } from '../night.ts';
 import { reasonOf } from '../../util/strict-schema.ts';
-import { replaceFile } from '../../util/files.ts';
+import { replaceFile, foldersIn } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
 const nightFile = 'night.json';
@@ -46,11 +46,7 @@ export async function readNights(
 ): Promise<{ nights: Night[]; setAside: { night: string; problem: string }[] }> {
   const nights: Night[] = [];
   const setAside: { night: string; problem: string }[] = [];
-  const names = (await readdir(join(folder, 'nights'), { withFileTypes: true }).catch(() => []))
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => name)
-    .sort();
-  for (const name of names)
+  for (const name of await foldersIn(join(folder, 'nights')))
     try {
       const night = Night.parse(
         JSON.parse(await readFile(join(nightDirectory(folder, name), nightFile), 'utf8')),

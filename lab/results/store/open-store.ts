@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { HostError, messageOf } from '../../util/errors.ts';
+import { HostError, messageOf, explainSystemError } from '../../util/errors.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import type { RunRecord } from '../record.ts';
 import type { RunExtras, Store, StoreContents } from '../store.ts';
@@ -19,6 +19,7 @@ const lockWaitMs = 60_000;
 
 /** Opens a results folder, which does not have to exist. Keeps no file open. */
 export function openStore(folder: string): Store {
+  const failure = `cannot write the index of ${folder}`;
   return {
     folder,
     read: () => read(folder),
@@ -30,11 +31,11 @@ export function openStore(folder: string): Store {
     },
     makeReady: () => makeReady(folder),
     keep: (record, extras = {}) => keep(folder, record, extras),
-    add: (record, night = null) => explained(folder, add(folder, record, night)),
+    add: (record, night = null) => explainSystemError(failure, add(folder, record, night)),
     rebuild: () => rebuild(folder),
     prune: (retention, options) =>
-      explained(
-        folder,
+      explainSystemError(
+        failure,
         withIndexLock(folder, 'removing runs', () => pruneRuns(folder, retention, options)),
       ),
   };
@@ -47,16 +48,6 @@ export async function withIndexLock<T>(folder: string, purpose: string, work: ()
     return await work();
   } finally {
     await lock.release();
-  }
-}
-
-/** Turns errors of the file system into a HostError. */
-async function explained<T>(folder: string, work: Promise<T>): Promise<T> {
-  try {
-    return await work;
-  } catch (error) {
-    if (!(error instanceof Error && 'syscall' in error)) throw error;
-    throw new HostError(`cannot write the index of ${folder}: ${messageOf(error)}`, undefined, error);
   }
 }
 
@@ -94,7 +85,7 @@ async function bringUpToDate(
 }
 
 async function persist(folder: string, found: Reconciled, { whole }: { whole: boolean }): Promise<void> {
-  for (const entry of found.unsaid) await writeBesideRecord(folder, entry);
+  for (const entry of found.needSummaryFile) await writeBesideRecord(folder, entry);
   if (whole) await writeIndex(folder, found.entries);
   else await appendToIndex(folder, found.fresh);
 }

@@ -7,7 +7,8 @@ import { linkLatest } from './latest-link.ts';
 import { nightsOfRuns, reconcile } from './reconcile.ts';
 import { chooseRuns } from './retention.ts';
 import { keepingPrefix } from './run-folder.ts';
-import { readIfExists } from '../../util/files.ts';
+import { readIfExists, ifExists } from '../../util/files.ts';
+import { fileStatsIn } from '../../util/disk-usage.ts';
 
 /** Prefix of a folder that is being deleted. */
 const removingPrefix = '.removing-';
@@ -65,16 +66,12 @@ async function acceptedRuns(folder: string, runs: ReadonlySet<string>): Promise<
     });
     return named;
   } catch (error) {
-    throw unreadable(file, error);
+    throw new HostError(
+      `cannot read the accepted runs from ${file}: ${messageOf(error)}`,
+      'nothing was deleted; repair the file, or move it away',
+      error,
+    );
   }
-}
-
-function unreadable(file: string, error: unknown): HostError {
-  return new HostError(
-    `cannot read the accepted runs from ${file}: ${messageOf(error)}`,
-    'nothing was deleted; repair the file, or move it away',
-    error,
-  );
 }
 
 /** Nights that lose their last run. A night without any run stays, because its runs may be in another folder. */
@@ -95,23 +92,20 @@ async function leftovers(folder: string, now: Date): Promise<string[]> {
   const names = (await readdir(folder)).filter((name) =>
     [keepingPrefix, removingPrefix, capturingPrefix].some((prefix) => name.startsWith(prefix)),
   );
-  const old = await Promise.all(
-    names.map(async (name) => {
-      if (name.startsWith(removingPrefix)) return true;
-      const found = await stat(join(folder, name)).catch(() => undefined);
-      return found !== undefined && now.getTime() - found.mtimeMs > leftoverMs;
-    }),
-  );
-  return names.filter((_, i) => old[i] === true).sort();
+  const old: string[] = [];
+  for (const name of names.sort()) {
+    const found = await stat(join(folder, name)).catch(() => undefined);
+    const isOld = found !== undefined && now.getTime() - found.mtimeMs > leftoverMs;
+    if (isOld || name.startsWith(removingPrefix)) old.push(name);
+  }
+  return old;
 }
 
 /** @throws HostError */
 async function removeWhole(folder: string, parent: string, name: string): Promise<void> {
   const leaving = join(folder, `${removingPrefix}${name}`);
   try {
-    await rename(join(parent, name), leaving).catch((error: unknown) => {
-      if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) throw error;
-    });
+    await ifExists(rename(join(parent, name), leaving));
     await rm(leaving, { recursive: true, force: true });
   } catch (error) {
     throw new HostError(`cannot delete ${join(parent, name)}: ${messageOf(error)}`, undefined, error);
@@ -119,11 +113,5 @@ async function removeWhole(folder: string, parent: string, name: string): Promis
 }
 
 async function sizeOf(directory: string): Promise<number> {
-  const entries = await readdir(directory, { withFileTypes: true, recursive: true }).catch(() => []);
-  const sizes = await Promise.all(
-    entries
-      .filter((entry) => entry.isFile())
-      .map((entry) => stat(join(entry.parentPath, entry.name)).catch(() => undefined)),
-  );
-  return sizes.reduce((sum, found) => sum + (found?.size ?? 0), 0);
+  return (await fileStatsIn(directory)).reduce((sum, { size }) => sum + size, 0);
 }

@@ -9,6 +9,7 @@ import { summaryOf } from '../summarise.ts';
 import type { IndexEntry } from './index-file.ts';
 import { readRecordFile, recordFile } from './record-files.ts';
 import { readBesideRecord, recordBytes, runFolders } from './run-folder.ts';
+import { validJson } from '../../util/strict-schema.ts';
 
 /** After this many folders, other work gets a turn: a measurement may run in this process. */
 const foldersPerTurn = 100;
@@ -17,7 +18,7 @@ export interface Reconciled {
   /** Sorted by sequence. */
   entries: IndexEntry[];
   /** Entries whose summary.json is missing or has another sequence. */
-  unsaid: IndexEntry[];
+  needSummaryFile: IndexEntry[];
   /** Entries that the index lacks. */
   fresh: IndexEntry[];
   setAside: SetAside[];
@@ -27,8 +28,7 @@ interface Found {
   summary: RunSummary;
   /** The sequence in summary.json. */
   own: number | undefined;
-  /** Whether summary.json is valid. */
-  said: boolean;
+  hasValidFile: boolean;
 }
 
 /** Results by folder: a run, the reason why its record cannot be read, or undefined without a record. */
@@ -48,11 +48,11 @@ export async function reconcile(
   { trusted, except, looks = new Map() }: { trusted: boolean; except?: string; looks?: Looks },
 ): Promise<Reconciled> {
   const entries: IndexEntry[] = [];
-  const unsaid: IndexEntry[] = [];
+  const needSummaryFile: IndexEntry[] = [];
   const fresh: IndexEntry[] = [];
   const setAside: SetAside[] = [];
   const unknown: Found[] = [];
-  const nightOf = lazily(() => nightsOfRuns(folder));
+  let nights: Map<string, string> | undefined;
   let looked = 0;
   for (const run of await runFolders(folder)) {
     if (run === except) continue;
@@ -63,7 +63,8 @@ export async function reconcile(
     }
     if (!looks.has(run)) {
       if (++looked % foldersPerTurn === 0) await setImmediate();
-      const night = async (): Promise<string | null> => (await nightOf()).get(run) ?? entry?.night ?? null;
+      const night = async (): Promise<string | null> =>
+        (nights ??= await nightsOfRuns(folder)).get(run) ?? entry?.night ?? null;
       looks.set(run, await look(folder, run, night));
     }
     const found = looks.get(run);
@@ -73,20 +74,20 @@ export async function reconcile(
     else {
       const now = { ...found.summary, sequence: entry.sequence };
       entries.push(now);
-      if (!found.said || found.own !== entry.sequence) unsaid.push(now);
+      if (!found.hasValidFile || found.own !== entry.sequence) needSummaryFile.push(now);
     }
   }
   entries.sort((a, b) => a.sequence - b.sequence);
   unknown.sort((a, b) => (a.own ?? 0) - (b.own ?? 0) || (a.summary.id < b.summary.id ? -1 : 1));
   let last = entries.at(-1)?.sequence ?? 0;
-  for (const { summary, own, said } of unknown) {
+  for (const { summary, own, hasValidFile } of unknown) {
     last = Math.max(last + 1, own ?? 0);
     const entry = { sequence: last, ...summary };
     entries.push(entry);
     fresh.push(entry);
-    if (!said || own !== last) unsaid.push(entry);
+    if (!hasValidFile || own !== last) needSummaryFile.push(entry);
   }
-  return { entries, unsaid, fresh, setAside };
+  return { entries, needSummaryFile, fresh, setAside };
 }
 
 async function look(
@@ -97,12 +98,12 @@ async function look(
   const bytes = recordBytes(folder, run);
   if (bytes === undefined) return undefined;
   const { sequence: own, summary } = readBesideRecord(folder, run, bytes);
-  if (summary !== undefined) return { summary, own, said: true };
+  if (summary !== undefined) return { summary, own, hasValidFile: true };
   try {
     const record = await readRecordFile(join(folder, run, recordFile));
     if (record.id !== run)
       return `it contains the record of ${record.id}, which does not match the name of the folder`;
-    return { summary: summaryOf(record, await nightOf()), own, said: false };
+    return { summary: summaryOf(record, await nightOf()), own, hasValidFile: false };
   } catch (error) {
     return messageOf(error).split('\n')[0] ?? '';
   }
@@ -113,18 +114,10 @@ const NightOfRuns = z.looseObject({ id: z.string(), attempts: z.array(z.looseObj
 /** Returns the night of each run. Unreadable nights are ignored. */
 export async function nightsOfRuns(folder: string): Promise<Map<string, string>> {
   const runs = new Map<string, string>();
-  for (const night of (await readdir(join(folder, 'nights')).catch(() => [])).sort())
-    try {
-      const text = await readFile(join(folder, 'nights', night, 'night.json'), 'utf8');
-      const { id, attempts } = NightOfRuns.parse(JSON.parse(text));
-      for (const { run } of attempts) runs.set(run, id);
-    } catch {
-      continue;
-    }
+  for (const name of (await readdir(join(folder, 'nights')).catch(() => [])).sort()) {
+    const text = await readFile(join(folder, 'nights', name, 'night.json'), 'utf8').catch(() => '');
+    const night = validJson(NightOfRuns, text);
+    if (night !== undefined) for (const { run } of night.attempts) runs.set(run, night.id);
+  }
   return runs;
-}
-
-function lazily<T>(make: () => Promise<T>): () => Promise<T> {
-  let made: Promise<T> | undefined;
-  return () => (made ??= make());
 }

@@ -1,5 +1,5 @@
-import { readFileSync, statSync } from 'node:fs';
-import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { HostError, messageOf } from '../../util/errors.ts';
@@ -7,8 +7,10 @@ import { worstOf, type RunRecord } from '../record.ts';
 import { RunSummary } from '../run-summary.ts';
 import type { IndexEntry } from './index-file.ts';
 import { recordFile, writeRecord } from './record-files.ts';
-import { renameWhenFree, replaceFile } from '../../util/files.ts';
+import { renameWhenFree, replaceFile, foldersIn, readOrEmpty } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
+import { validJson } from '../../util/strict-schema.ts';
+import { idTime } from '../../util/id-time.ts';
 
 export const summaryFile = 'summary.json';
 /** Prefix of the folder while a run is being written. */
@@ -67,15 +69,8 @@ function resultOf({ verdict, windows }: RunRecord): string {
 
 /** Names of folders that can be runs, without sweeps, nights and unfinished ones. */
 export async function runFolders(folder: string): Promise<string[]> {
-  const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
-  return entries
-    .filter((entry) => entry.isDirectory() && isRunName(entry.name))
-    .map((entry) => entry.name)
-    .sort();
-}
-
-function isRunName(name: string): boolean {
-  return !name.startsWith('.') && !name.startsWith('sweep-') && name !== 'nights';
+  const names = await foldersIn(folder);
+  return names.filter((name) => !name.startsWith('.') && !name.startsWith('sweep-') && name !== 'nights');
 }
 
 /** Size of a run's record; undefined if there is none. */
@@ -85,13 +80,7 @@ export function recordBytes(folder: string, run: string): number | undefined {
 }
 
 export function readBesideRecord(folder: string, run: string, bytes: number): BesideRecord {
-  let json: unknown;
-  try {
-    json = JSON.parse(readFileSync(join(folder, run, summaryFile), 'utf8'));
-  } catch {
-    return { sequence: undefined, summary: undefined };
-  }
-  const beside = SummaryBesideRecord.safeParse(json).data;
+  const beside = validJson(SummaryBesideRecord, readOrEmpty(join(folder, run, summaryFile)));
   const summary = beside?.recordBytes === bytes ? RunSummary.safeParse(beside.summary).data : undefined;
   return { sequence: beside?.sequence, summary: summary?.id === run ? summary : undefined };
 }
@@ -105,4 +94,14 @@ export async function writeBesideRecord(folder: string, entry: IndexEntry): Prom
 /** The text of summary.json. @param bytes size of the record */
 export function besideRecord({ sequence, ...summary }: IndexEntry, bytes: number): string {
   return `${JSON.stringify({ sequence, recordBytes: bytes, summary })}\n`;
+}
+
+/** Name of the folder of a sweep that starts now, in the results folder. */
+export function newSweepFolder(stack: string, scenario: string): string {
+  return `sweep-${idTime(new Date())}-${stack}-${scenario}`;
+}
+
+/** Names of the folders of sweeps in a results folder, oldest first. */
+export async function sweepsIn(results: string): Promise<string[]> {
+  return (await foldersIn(results)).filter((name) => name.startsWith('sweep-'));
 }

@@ -9,19 +9,15 @@ export async function accepted(argv: readonly string[]): Promise<void> {
   if (verb === undefined) throw new Error(`there is no command ${String(argv[0])}`);
   const program = createProgram();
   const nowhere = { write: () => true } as unknown as NodeJS.WritableStream;
-  (await verb.load())(
-    program,
-    {
-      cwd: '/',
-      env: {},
-      stdin: Readable.from([]),
-      stdout: nowhere,
-      stderr: nowhere,
-      signal: new AbortController().signal,
-      exitWith: () => undefined,
-    },
-    knownCommands,
-  );
+  await verb.addTo(program, {
+    cwd: '/',
+    env: {},
+    stdin: Readable.from([]),
+    stdout: nowhere,
+    stderr: nowhere,
+    signal: new AbortController().signal,
+    exitWith: () => undefined,
+  });
   const ended = { writeErr: () => undefined, outputError: () => undefined };
   program.exitOverride().configureOutput(ended);
   for (const command of program.commands)

@@ -1,8 +1,13 @@
 import type { AcceptedRuns, Baseline } from '../../../results/baseline.ts';
-import type { CellJudgement, Judgement } from '../../../results/judgement.ts';
+import { Rules, type CellJudgement, type Judgement } from '../../../results/judgement.ts';
 import type { Night } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import { emptyBaseline } from '../../../results/store/baseline-file.ts';
+import { emptyBaseline, changeBaseline } from '../../../results/store/baseline-file.ts';
+import { nightNamed } from '../../../results/store/night-files.ts';
+import { openStore } from '../../../results/store/open-store.ts';
+import { UsageError } from '../../../util/errors.ts';
+import { judgeNight } from './judge-night.ts';
+import { nightsInOrder } from './read-nights.ts';
 
 /** After a reset, this many runs become the anchor that slow growth is measured against. */
 const anchorRuns = 10;
@@ -101,8 +106,6 @@ interface HistoryAsked {
   baseline: Baseline;
   /** All runs of the store, in its order. */
   runs: readonly RunSummary[];
-  /** Only runs of this kind of host. */
-  hostClass?: string;
   /** Only runs before this night. */
   before?: string;
 }
@@ -118,7 +121,7 @@ export function anchorsOf(asked: HistoryAsked): Map<string, RunSummary[]> {
 }
 
 function runsOf(
-  { baseline, runs, hostClass, before }: HistoryAsked,
+  { baseline, runs, before }: HistoryAsked,
   choose: (accepted: AcceptedRuns) => readonly string[],
 ): Map<string, RunSummary[]> {
   const first = before === undefined ? -1 : runs.findIndex(({ night }) => night === before);
@@ -128,10 +131,36 @@ function runsOf(
     const classOf = new Map(
       Object.entries(hosts).flatMap(([each, accepted]) => choose(accepted).map((id) => [id, each] as const)),
     );
-    const wanted = earlier.filter(
-      (run) => classOf.get(run.id) === run.hostClass && (hostClass ?? run.hostClass) === run.hostClass,
-    );
+    const wanted = earlier.filter((run) => classOf.get(run.id) === run.hostClass);
     if (wanted.length > 0) found.set(cell, wanted);
   }
   return found;
+}
+
+/**
+ * Accepts all measured runs of a night as the new normal.
+ * @param id default: the newest night
+ * @param note gets a line for each record or night that cannot be read
+ * @throws UsageError if there is no such night
+ */
+export async function acceptByHand(
+  folder: string,
+  id: string | undefined,
+  note: (text: string) => void,
+): Promise<{ night: Night; acceptance: Acceptance }> {
+  const { runs, setAside } = await openStore(folder).read();
+  for (const { run, problem } of setAside) note(`note: ${run} is skipped: ${problem}`);
+  const nights = await nightsInOrder(folder, runs, note);
+  const night = id === undefined ? nights.at(-1) : nightNamed(id, nights);
+  if (night === undefined) throw new UsageError(`there are no nights in ${folder}`, "'lab nightly' runs one");
+
+  let acceptance: Acceptance = { baseline: emptyBaseline, accepted: [], left: [] };
+  await changeBaseline(folder, (baseline) => {
+    const asked = { baseline, runs, before: night.id };
+    const known = { history: historyOf(asked), anchors: anchorsOf(asked), versionsOf: () => undefined };
+    const judgement = judgeNight({ night, runs, rules: Rules.parse({}), ...known });
+    acceptance = acceptNight({ baseline, night, runs, judgement, by: 'hand' });
+    return acceptance.baseline;
+  });
+  return { night, acceptance };
 }

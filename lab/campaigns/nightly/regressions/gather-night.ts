@@ -72,13 +72,10 @@ export function judgedNight(
   judgement: Judgement,
 ): NightReport {
   const verdictOf = new Map(judgement.cells.map(({ cell, verdict }) => [cell, verdict]));
+  const withVerdict = (key: string, point: NightPoint): NightPoint =>
+    point.night === gathered.night.id ? { ...point, judged: verdictOf.get(key) ?? null } : point;
   const trend = new Map(
-    [...gathered.trend].map(([key, points]) => [
-      key,
-      points.map((point) =>
-        point.night === gathered.night.id ? { ...point, judged: verdictOf.get(key) ?? null } : point,
-      ),
-    ]),
+    [...gathered.trend].map(([key, points]) => [key, points.map((point) => withVerdict(key, point))]),
   );
   return { ...gathered, trend, judgement };
 }

@@ -29,8 +29,7 @@ export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules
   );
   const wasAllowed = history.some((run) => lossOf(run) > 0 && run.verdict === 'pass');
   if (forbidden.length > 0 && !wasAllowed) return [lossFinding(forbidden, 'regression', '')];
-  if (losing.length === 0) return [];
-  if (history.some((run) => lossOf(run) > 0)) return [];
+  if (losing.length === 0 || history.some((run) => lossOf(run) > 0)) return [];
   return history.length < rules.leastHistory
     ? [lossFinding(losing, 'notice', ', which this scenario allows')]
     : [lossFinding(losing, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
@@ -55,7 +54,7 @@ function lossFinding(
   };
 }
 
-/** Two active servers, for a time that accepted runs ignored. */
+/** Reports runs in which two servers were active for a time so short that accepted runs ignored it. */
 export function shortOverlaps({ runs, history }: CellFigures): NightFinding[] {
   const short = runs.filter((run) => wasIgnored(run, history));
   if (short.length === 0) return [];
@@ -105,12 +104,12 @@ export function newErrors({ runs, history }: CellFigures, rules: Rules): NightFi
  */
 export function verdictRate({ runs, history }: CellFigures, level: number, rules: Rules): NightFinding[] {
   if (history.length < rules.leastHistory || runs.length === 0) return [];
-  const newsOf = (run: RunSummary): string[] => comparableFails(run, history, rules);
-  const fails = runs.filter((run) => run.verdict === 'fail' && newsOf(run).length > 0);
+  const failsOf = (run: RunSummary): string[] => comparableFails(run, history, rules);
+  const fails = runs.filter((run) => run.verdict === 'fail' && failsOf(run).length > 0);
   const before = history.map((run) => failedByNow(run, runs[0]?.budgets ?? []));
   const failedBefore = before.filter((names) => names.length > 0).length;
   const knownChecks = new Set(before.flat());
-  const newChecks = new Set(fails.flatMap(newsOf).filter((name) => !knownChecks.has(name)));
+  const newChecks = new Set(fails.flatMap(failsOf).filter((name) => !knownChecks.has(name)));
   // Lost writes have their own finding.
   newChecks.delete(lossCheck);
   const rates =
@@ -118,7 +117,7 @@ export function verdictRate({ runs, history }: CellFigures, level: number, rules
     `compared with ${failedBefore} of ${counted(history.length, 'accepted run')}`;
   if (newChecks.size > 0 || (fails.length > 0 && failedBefore === 0)) {
     const shown = fails.filter(
-      (run) => failedBefore === 0 || newsOf(run).some((name) => newChecks.has(name)),
+      (run) => failedBefore === 0 || failsOf(run).some((name) => newChecks.has(name)),
     );
     const which = newChecks.size === 0 ? '' : `; failed for the first time: ${listed([...newChecks].sort())}`;
     return [{ kind: 'verdict-rate', weight: 'regression', message: `${rates}${which}`, runs: idsOf(shown) }];
@@ -205,7 +204,7 @@ function wasUnseen(run: RunSummary, history: readonly RunSummary[]): boolean {
   );
 }
 
-/** The same for a time with two active servers. */
+/** Returns true if two servers were active for so short a time that all accepted runs would have ignored it. */
 function wasIgnored({ overlapMs }: RunSummary, history: readonly RunSummary[]): boolean {
   return (
     overlapMs > 0 &&

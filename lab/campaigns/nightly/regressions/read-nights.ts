@@ -9,7 +9,7 @@ import type { SetAside, Store } from '../../../results/store.ts';
 import { versionsBehind } from '../../../results/summarise.ts';
 import { nightDirectory, readNights } from '../../../results/store/night-files.ts';
 import type { NightSources } from './gather-night.ts';
-import { reasonOf } from '../../../util/strict-schema.ts';
+import { reasonOf, validJson } from '../../../util/strict-schema.ts';
 import { replaceFile } from '../../../util/files.ts';
 import { inOrderOfHistory, type Night } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
@@ -26,12 +26,8 @@ type KeptJudgement = z.infer<typeof KeptJudgement>;
 
 /** Returns the stored judgement; undefined if it is missing or unreadable. */
 export async function readJudgement(folder: string, night: string): Promise<KeptJudgement | undefined> {
-  try {
-    const text = await readFile(join(nightDirectory(folder, night), judgementFile), 'utf8');
-    return KeptJudgement.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
+  const text = await readFile(join(nightDirectory(folder, night), judgementFile), 'utf8').catch(() => '');
+  return validJson(KeptJudgement, text);
 }
 
 export async function keepJudgement(folder: string, judgement: Judgement): Promise<void> {

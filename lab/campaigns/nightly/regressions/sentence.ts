@@ -1,4 +1,4 @@
-import type { CellJudgement, NightFinding, Judgement } from '../../../results/judgement.ts';
+import type { CellJudgement, Judgement, NightFinding } from '../../../results/judgement.ts';
 import { counted, listed } from '../../../util/counted.ts';
 import { changeText } from './words.ts';
 
@@ -36,7 +36,7 @@ function sentence(...parts: string[]): string {
   return `${clauses(...parts)}.`;
 }
 
-/** Joins the parts that have something to say. */
+/** Joins the parts that are not empty. */
 function clauses(...parts: (string | false)[]): string {
   return parts.filter(Boolean).join('; ');
 }
@@ -46,7 +46,7 @@ function keysOf(cells: readonly CellJudgement[]): string {
 }
 
 /** The most serious first. */
-const gravity: readonly NightFinding['kind'][] = [
+const bySeverity: readonly NightFinding['kind'][] = [
   'lost-write',
   'lost-lock',
   'verdict-rate',
@@ -70,13 +70,13 @@ function suspectsText(suspects: readonly string[]): string {
 }
 
 function rank(cell: CellJudgement): number {
-  return gravity.indexOf(worstFinding(cell)?.kind ?? 'slower');
+  return bySeverity.indexOf(worstFinding(cell)?.kind ?? 'slower');
 }
 
 function worstFinding({ findings }: CellJudgement): NightFinding | undefined {
   return findings
     .filter(({ weight }) => weight === 'regression')
-    .sort((a, b) => gravity.indexOf(a.kind) - gravity.indexOf(b.kind))[0];
+    .sort((a, b) => bySeverity.indexOf(a.kind) - bySeverity.indexOf(b.kind))[0];
 }
 
 function comparedText(cells: readonly CellJudgement[]): string {

@@ -11,7 +11,7 @@ type Phase = NonNullable<CellJudgement['phase']>;
 
 interface StallFindings {
   findings: NightFinding[];
-  /** Of the first window. */
+  /** Change of the stall in the first window. */
   shift: CellJudgement['shift'];
   phase: Phase | null;
 }
@@ -177,7 +177,7 @@ function wayOf({ now, before }: CellFigures['series'][number], rules: Rules): Di
   return now.length === 0 || before.length === 0 ? 'same' : changeOf(now, before, rules).way;
 }
 
-/** In the order of the run. */
+/** Returns the phases and stalls that differ, in the order in which they occurred. */
 function differencesOf(now: RunSummary, before: RunSummary | undefined, rules: Rules): Difference[] {
   if (before === undefined) return [];
   const earlier = new Map(timesOf(before).map(({ name, seconds }) => [name, seconds]));

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { readStepsFile, stepsFileText } from '../../../../lab/cli/scenarios/steps-file.ts';
+import { readStepsFile, stepsFileText } from '../../../../lab/campaigns/hunt/steps-file.ts';
 import { findingsIn } from '../../../../lab/campaigns/hunt/findings.ts';
 import { scenarioOf } from '../../../../lab/campaigns/hunt/scenario.ts';
 import { withServers } from '../../../../lab/results/hunt-ids.ts';
@@ -17,7 +17,8 @@ import {
 import { fakeTargets, fakeStage } from '../../../fakes/stage.ts';
 import { inFolder, runLab } from '../../cli/run-lab.ts';
 import { simulated } from './simulated-cluster.ts';
-import { isPath, ownExports } from '../../../../lab/cli/scenarios/own-file.ts';
+import { isPath, ownExports } from '../../../../lab/cli/load/own-file.ts';
+import { scenarios } from '../../../../lab/cli/registry.ts';
 
 const steps: Step[] = [
   { do: 'port-cut', on: 'standby' },
@@ -28,7 +29,7 @@ describe('a scenario in YAML', () => {
   it('takes its steps, lets the cluster come to rest, and switches servers on before it heals the rest', () =>
     inFolder(async (cwd) => {
       writeFileSync(join(cwd, 'stale.yaml'), stepsFileText(steps));
-      const scenario = await readStepsFile(join(cwd, 'stale.yaml'));
+      const scenario = await readStepsFile(join(cwd, 'stale.yaml'), scenarios);
       expect(scenario).to.include({
         name: 'stale',
         title: 'replication is cut on the second server; 5 s later, the first server loses power',
@@ -53,7 +54,7 @@ describe('a scenario in YAML', () => {
       ] as const) {
         mkdirSync(join(cwd, folder));
         writeFileSync(join(cwd, folder, 'scenario.yaml'), stepsFileText(steps));
-        expect(await readStepsFile(join(cwd, folder, 'scenario.yaml'))).to.include({ name });
+        expect(await readStepsFile(join(cwd, folder, 'scenario.yaml'), scenarios)).to.include({ name });
       }
     }));
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { vagrantCandidates } from '../../../../lab/cli/labs/candidates.ts';
-import { askedProvider } from '../../../../lab/cli/labs/provider-choice.ts';
+import { askedProvider } from '../../../../lab/cli/labs/config.ts';
 import { openProvider } from '../../../../lab/cli/registry.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { failureOf } from '../../../fakes/failure.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { hardHalt } from '../../../../scenarios/hard-halt.ts';
 import { linkFlap } from '../../../../scenarios/link-flap.ts';
 import { failedBatches, newestSeries, repeatCommand } from '../../../../lab/cli/results/failed-runs.ts';
-import type { CliContext } from '../../../../lab/cli/context.ts';
+import type { CliContext } from '../../../../lab/cli/program.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import { openStore } from '../../../../lab/results/store/open-store.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { isPath } from '../../../../lab/cli/scenarios/own-file.ts';
+import { isPath } from '../../../../lab/cli/load/own-file.ts';
 import { stateFolder } from '../../../../lab/machines/host/folders.ts';
 import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { boxOfNodes } from '../../../../lab/providers/vagrant/source-box.ts';

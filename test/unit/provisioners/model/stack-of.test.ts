@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { loadStack } from '../../../../lab/cli/scenarios/own-stack.ts';
+import { loadStack } from '../../../../lab/cli/load/own-stack.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import { inFolder } from '../../cli/run-lab.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { Baseline } from '../../../../../lab/results/baseline.ts';
-import type { CellJudgement, NightFinding, Judgement } from '../../../../../lab/results/judgement.ts';
+import type { CellJudgement, Judgement, NightFinding } from '../../../../../lab/results/judgement.ts';
 import {
   acceptNight,
   anchorsOf,
@@ -133,12 +133,9 @@ describe('the history', () => {
     expect(idsOf(anchorsOf({ baseline: before, runs }).get(key))).to.deep.equal(['old-1', 'old-2']);
   });
 
-  it('is of one kind of host where that is asked for, and never of one that a run is not of', () => {
+  it('has only runs that were accepted for their own kind of host', () => {
     const kvm = runsOf('kvm', [9], { hostClass: 'kvm / other' });
     const runs = [...old, ...kvm];
-    expect(idsOf(historyOf({ baseline: before, runs, hostClass: 'kvm / other' }).get(key))).to.deep.equal([
-      'kvm-1',
-    ]);
     const wrong = runs.map((run) => ({ ...run, hostClass: 'kvm / other' }));
     expect(idsOf(historyOf({ baseline: before, runs: wrong }).get(key))).to.deep.equal(['kvm-1']);
   });

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { UsageError } from '../../../../lab/util/errors.ts';
-import { importOwnModule } from '../../../../lab/cli/scenarios/own-module.ts';
+import { importOwnModule } from '../../../../lab/cli/load/own-module.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { inFolder } from '../run-lab.ts';
 

@@ -13,7 +13,7 @@ import { readIfExists, replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import type { Progress } from '../../util/progress.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext } from '../program.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, type LabConfig } from '../labs/config.ts';
 import { openProvider } from '../registry.ts';
@@ -32,7 +32,7 @@ const topology: Topology = {
 };
 
 /** The sandbox of the machine is its whole system. As on a host, crmsh needs hacluster to be root there. */
-export const machineSetup = String.raw`mount --bind / /mnt &&
+const machineSetup = String.raw`mount --bind / /mnt &&
   sed -i -E 's/^hacluster:x:[0-9]+:[0-9]+/hacluster:x:0:0/; s/^haclient:x:[0-9]+/haclient:x:0/' /etc/passwd /etc/group`;
 
 /** Returns why the tools of the audit run in a machine; undefined if they run on this host. */
@@ -44,7 +44,7 @@ export function whyInMachine(
   return env['LAB_AUDIT_MACHINE'] === 'on' ? 'LAB_AUDIT_MACHINE is on' : undefined;
 }
 
-/** Gives the work a machine, and removes that afterwards. */
+/** Starts a machine for the work, and removes it afterwards. */
 export type WithMachine = (work: (machine: Machine) => Promise<void>) => Promise<void>;
 
 /**
@@ -61,7 +61,7 @@ export async function withMachineTools<T>(
   const finished = new Promise<void>((resolve) => (finish = resolve));
   let life: Promise<void> | undefined;
   let machine: Promise<Machine> | undefined;
-  /** Questions take turns, so that none is asked twice, and its time limit does not include the others. */
+  /** Requests run one at a time, so that none runs twice and waiting does not count towards its time limit. */
   let turn = Promise.resolve('');
   const start = (): Promise<Machine> =>
     new Promise((resolve, reject) => {
@@ -82,9 +82,9 @@ export async function withMachineTools<T>(
       const { stdout } = await (
         await (machine ??= start())
       ).exec(line, { input, signal, timeoutMs: 600_000 });
-      // A time limit of Python says something about this host, not about the files.
+      // A timeout in Python is caused by this host, not by the files, so the answer is not cached.
       if (stdout.includes(' timed out after ')) return stdout;
-      // Answers quote the user's files.
+      // The cache is private, because answers quote the user's files.
       await makeFolder(folder, { mode: 0o700 });
       await replaceFile(file, stdout, { mode: 0o600 });
       return stdout;

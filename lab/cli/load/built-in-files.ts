@@ -4,7 +4,7 @@ import type { Collected } from '../../own-cluster/input/collect.ts';
 import { kindOf } from '../../own-cluster/input/file-kinds.ts';
 import type { Source } from '../../own-cluster/source.ts';
 import { LabError } from '../../util/errors.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext } from '../program.ts';
 import type { PlanRequest } from '../labs/request.ts';
 import { tell } from '../output.ts';
 import { openCluster } from './open-cluster.ts';

@@ -1,7 +1,7 @@
 import { readdir, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { whyInMachine, withMachineTools, type WithMachine } from '../../../../lab/cli/twins/tools-machine.ts';
+import { whyInMachine, withMachineTools, type WithMachine } from '../../../../lab/cli/load/tools-machine.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeLab, type FakeShell } from '../../../fakes/lab.ts';
 import { inFolder } from '../run-lab.ts';

@@ -9,11 +9,14 @@ import type { ScenarioSource } from '../../campaigns/workers/job.ts';
 import { checkedExport, isPath, ownExports } from './own-file.ts';
 import { oneOf, strictShape } from '../../util/strict-schema.ts';
 import { scenarioNamed, scenarios, stacks } from '../registry.ts';
+import type { LabSpec } from '../../run/spec.ts';
+import { whyNoLoad } from '../../stack/application-settings.ts';
+import { resolveSettings } from '../../stack/settings.ts';
 
 const stackNames = stacks.map(({ name }) => name);
 const words = z.string().min(1, 'must not be empty');
-const isFunction = <T>(what: string): z.ZodType<T> =>
-  z.custom<T>((value) => typeof value === 'function', `expected a function: ${what}`);
+const isFunction = (what: string): z.ZodType =>
+  z.custom((value) => typeof value === 'function', `expected a function: ${what}`);
 
 /** A scenario from a user's file, whose types have not been checked. */
 const OwnScenario = strictShape({
@@ -21,12 +24,10 @@ const OwnScenario = strictShape({
   title: words,
   question: words,
   needs: z.array(oneOf(capabilities)),
-  unsuited: isFunction<NonNullable<Scenario['unsuited']>>('why it makes no sense on a cluster').optional(),
-  run: isFunction<Scenario['run']>('what happens, with a stage'),
+  unsuited: isFunction('why it makes no sense on a cluster').optional(),
+  run: isFunction('what happens, with a stage'),
   checks: z
-    .array(
-      z.looseObject({ name: words, judge: isFunction<Scenario['checks'][number]['judge']>('a verdict') }),
-    )
+    .array(z.looseObject({ name: words, judge: isFunction('a verdict') }))
     .min(1, 'without a check every run is unknown'),
 });
 
@@ -35,7 +36,7 @@ export async function scenarioFrom(text: string, cwd: string): Promise<Scenario>
   if (isPath(text)) return await loadScenario(resolve(cwd, text));
   const names = scenarios.map(({ name }) => name);
   const [stack] = nearest(text, stackNames);
-  // The name of a stack can stand beside those of scenarios.
+  // The arguments may include the name of a stack, so the word may be a misspelt stack.
   if (stack !== undefined && !names.includes(text) && nearest(text, names).length === 0)
     throw new UsageError(`unknown scenario or stack ${inQuotes(text)}`, `did you mean ${stack}?`);
   return scenarioNamed(text);
@@ -93,8 +94,29 @@ export async function loadScenario(
   return scenario;
 }
 
-/** What another process needs to find the same scenario. */
+/** Returns the name and file with which a worker loads the same scenario. */
 export function sourceOf(scenario: Scenario): ScenarioSource {
   const file = scenarioFiles.get(scenario);
   return { name: scenario.name, ...(file && { file }) };
+}
+
+type Cluster = Pick<LabSpec, 'stack' | 'edition' | 'settings'>;
+
+/** @throws UsageError if the scenario does not apply to the cluster; the hint names stacks to which it does */
+export function ensureSuited(scenario: Scenario, { stack, edition, settings }: Cluster): void {
+  const noLoad = whyNoLoad(stack, settings);
+  if (noLoad !== undefined)
+    throw new UsageError(`--load does not apply to ${stack.name}: ${noLoad}`, 'use --client instead');
+  const reason = scenario.unsuited?.({ stack, edition, settings });
+  if (reason === undefined) return;
+  const suited = stacks.filter((other) => {
+    const defaults = resolveSettings(other, 'current', {});
+    return scenario.unsuited?.({ stack: other, edition: 'current', settings: defaults }) === undefined;
+  });
+  throw new UsageError(
+    `${scenario.name} does not apply to ${stack.name}: ${reason}`,
+    suited.length === 0
+      ? 'it applies to none of the stacks'
+      : `use it with --stack ${suited.map((each) => each.name).join(' or --stack ')}`,
+  );
 }

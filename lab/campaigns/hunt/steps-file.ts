@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path';
 import { Document, isSeq, type YAMLMap } from 'yaml';
 import { z } from 'zod';
-import { actionNames, scenarioOf } from '../../campaigns/hunt/scenario.ts';
+import { actionNames, scenarioOf } from './scenario.ts';
 import { OwnStep, stepInWords, type Step } from '../../results/hunt-steps.ts';
 import type { Scenario } from '../../scenario.ts';
 import { readConfigFile } from '../../util/config-file.ts';
@@ -9,7 +9,6 @@ import { didYouMean } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { strictShape } from '../../util/strict-schema.ts';
 import { readYaml, yamlComplaint } from '../../util/yaml.ts';
-import { scenarios } from '../registry.ts';
 
 const StepsFile = strictShape({
   title: z.string().min(1).optional(),
@@ -17,7 +16,7 @@ const StepsFile = strictShape({
 });
 
 /** Reads a scenario that is written as steps in YAML. @throws UsageError with the line of a mistake */
-export async function readStepsFile(file: string): Promise<Scenario> {
+export async function readStepsFile(file: string, builtIn: readonly Scenario[]): Promise<Scenario> {
   const { value, lineOf } = readYaml((await readConfigFile(file, file)) ?? '', file);
   const parsed = StepsFile.safeParse(value);
   if (!parsed.success)
@@ -36,15 +35,15 @@ export async function readStepsFile(file: string): Promise<Scenario> {
         'write for example { do: run, on: active, command: exportfs -ra }',
       );
   }
-  return scenarioOf({ name: nameOf(file), ...parsed.data });
+  return scenarioOf({ name: nameOf(file, builtIn), ...parsed.data });
 }
 
-/** Returns the name of the file, or for scenario.yaml that of its folder, if a scenario may have it. */
-function nameOf(file: string): string {
+/** Names a scenario after its file. A scenario.yaml is named after its folder, if that name is valid and not built in. */
+function nameOf(file: string, builtIn: readonly Scenario[]): string {
   const [own = '', folder = ''] = [basename(file).replace(/\.ya?ml$/i, ''), basename(dirname(file))].map(
     (each) => each.toLowerCase().replace(/[^a-z0-9]+/g, '-'),
   );
-  const isFree = /^\w.{0,40}$/.test(folder) && !scenarios.some(({ name }) => name === folder);
+  const isFree = /^\w.{0,40}$/.test(folder) && !builtIn.some(({ name }) => name === folder);
   return own === 'scenario' && isFree ? folder : own;
 }
 

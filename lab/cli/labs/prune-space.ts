@@ -1,17 +1,16 @@
-import { cacheFolder } from '../../machines/host/folders.ts';
-import { openFiles, spaceOf } from '../../util/disk-usage.ts';
-import { HostError, messageOf } from '../../util/errors.ts';
-import type { CliContext } from '../context.ts';
-import { knownHomes } from '../labs/lab-homes.ts';
 import { existsSync } from 'node:fs';
 import { readdir, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { cacheFolder } from '../../machines/host/folders.ts';
+import { openFiles, spaceOf } from '../../util/disk-usage.ts';
+import type { CliContext } from '../program.ts';
+import { knownHomes, isRunning, providerOfLab } from './known-labs.ts';
 import { qemuProvider } from '../../providers/qemu.ts';
 import { failedLogsDirectory, labDirectory, withLock } from '../../run/lab-folder.ts';
 import { lockPurpose } from '../../util/file-lock.ts';
-import { isRunning, providerOfLab } from '../labs/known-labs.ts';
 import { filesBelow } from '../../providers/qemu/disk-chain.ts';
 import { stateOfBuild } from '../../util/cached-build.ts';
+import { explainSystemError } from '../../util/errors.ts';
 
 /** A folder that takes space on the disk. */
 interface Stored {
@@ -47,7 +46,7 @@ type Asked<T> = T & {
   remove: boolean;
 };
 
-/** What clusters and images take on the disk, and which of them go. */
+/** What clusters and images take on the disk, and which of them are deleted. */
 export interface Space {
   frozen: Asked<SavedCluster>[];
   images: Asked<CachedImage>[];
@@ -60,23 +59,16 @@ export async function pruneSpace(context: CliContext, request: SpaceRequest): Pr
     isAsked && inUse === null && now - usedAt.getTime() >= (request.olderThanDays ?? 0) * 86_400_000;
   const clusters = await savedClusters(await knownHomes(context));
   const frozen = clusters.map((each) => ({ ...each, remove: isGoing(request.frozen, each) }));
-  if (request.remove)
-    for (const each of frozen) if (each.remove) each.remove = await explained(each.path, deleteCluster(each));
+  for (const each of frozen)
+    if (request.remove && each.remove)
+      each.remove = await explainSystemError(`cannot delete ${each.path}`, deleteCluster(each));
   const staying = frozen.filter((each) => !each.remove);
   const found = await cachedImages(cacheFolder(context.env), staying);
   const images = found.map((each) => ({ ...each, remove: isGoing(request.images, each) }));
-  if (request.remove)
-    for (const each of images) if (each.remove) await explained(each.path, deleteImage(each));
+  for (const each of images)
+    if (request.remove && each.remove)
+      await explainSystemError(`cannot delete ${each.path}`, deleteImage(each));
   return { frozen, images };
-}
-
-async function explained<T>(path: string, work: Promise<T>): Promise<T> {
-  try {
-    return await work;
-  } catch (error) {
-    if (!(error instanceof Error && 'syscall' in error)) throw error;
-    throw new HostError(`cannot delete ${path}: ${messageOf(error)}`, undefined, error);
-  }
 }
 
 /** Lists the clusters of all these folders. Those of Vagrant are missing, because their disks belong to the hypervisor. */
@@ -112,7 +104,7 @@ async function whyInUse(home: string, name: string, open: ReadonlySet<string>): 
   return (await runs(home, name, open)) ? 'running' : null;
 }
 
-/** Its runtime folder is elsewhere for a cron job, for which open files show that it runs. */
+/** Also checks open files, because a cluster that a cron job started has its runtime folder elsewhere. */
 async function runs(home: string, name: string, open: ReadonlySet<string>): Promise<boolean> {
   if (await isRunning(home, { name, provider: 'qemu' })) return true;
   const path = labDirectory(home, name);

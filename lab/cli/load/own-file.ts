@@ -3,6 +3,9 @@ import type { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
 import { complaints } from '../../util/strict-schema.ts';
 import { importOwnModule } from './own-module.ts';
+import { scenarios } from '../registry.ts';
+
+const exampleHint = 'docs/own-scenarios.md has a complete example';
 
 /** Whether a word is the path of a file and not the name of something built in. */
 export function isPath(text: string): boolean {
@@ -14,7 +17,9 @@ export async function ownExports(file: string): Promise<Record<string, unknown>>
   if (!existsSync(file))
     throw new UsageError(`there is no file ${file}`, "'lab list' shows the built-in stacks and scenarios");
   if (/\.ya?ml$/i.test(file))
-    return { scenario: await (await import('./steps-file.ts')).readStepsFile(file) };
+    return {
+      scenario: await (await import('../../campaigns/hunt/steps-file.ts')).readStepsFile(file, scenarios),
+    };
   let module: Record<string, unknown>;
   try {
     module = await importOwnModule(file);
@@ -44,14 +49,12 @@ export function checkedExport(
       kind === 'scenario' && 'stack' in exported ? `to use the stack, add --stack ${file}` : exampleHint,
     );
   const parsed = schema.safeParse(value);
-  // Not parsed.data: methods may use `this`.
+  // The original is returned instead of parsed.data, because its methods may use `this`.
   if (parsed.success) return value;
-  throw new UsageError(
-    `${file}: not a valid ${kind}:${complaints(parsed.error)
-      .map((each) => `\n  ${each}`)
-      .join('')}`,
-    exampleHint,
-  );
+  throw invalidFile(file, `not a valid ${kind}`, complaints(parsed.error));
 }
 
-export const exampleHint = 'docs/own-scenarios.md has a complete example';
+/** Returns the error for a user's file, with one line for each problem. */
+export function invalidFile(file: string, summary: string, problems: readonly string[]): UsageError {
+  return new UsageError([`${file}: ${summary}:`, ...problems].join('\n  '), exampleHint);
+}

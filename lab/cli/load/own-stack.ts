@@ -11,10 +11,10 @@ import { resolveSettings } from '../../stack/settings.ts';
 import { LabError, UsageError, messageOf } from '../../util/errors.ts';
 import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
 import { stackNamed, stacks } from '../registry.ts';
-import { checkedExport, exampleHint, isPath, ownExports } from './own-file.ts';
-import { placeOf } from './own-line.ts';
+import { checkedExport, isPath, ownExports, invalidFile } from './own-file.ts';
+import { placeOf } from './own-module.ts';
 import { ensureTrusted } from './trusted-file.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext } from '../program.ts';
 
 /** A stack and, if a user wrote it, where it comes from. */
 export interface ChosenStack {
@@ -83,7 +83,7 @@ const StackShape = strictShape({
 /**
  * Returns a stack.
  * @param text name of a built-in stack, or path of a file that exports one, or of the files of a cluster
- * @param namedIn a file that has this path; without it the user typed it
+ * @param namedIn the configuration file that contains `text`; undefined if it comes from the command line
  */
 export async function stackFrom(text: string, context: CliContext, namedIn?: string): Promise<ChosenStack> {
   const { cwd } = context;
@@ -99,7 +99,7 @@ export async function stackFrom(text: string, context: CliContext, namedIn?: str
 /** The stack that a module exports, or the twin of the cluster in any other file or folder. */
 export async function stackAt(path: string, context: CliContext): Promise<Stack> {
   if (/\.[cm]?[jt]sx?$/.test(path)) return await loadStack(path);
-  return await (await import('../twins/load-twin.ts')).loadTwin(path, context);
+  return await (await import('./load-twin.ts')).loadTwin(path, context);
 }
 
 /**
@@ -114,15 +114,12 @@ export async function loadStack(file: string, exported?: Readonly<Record<string,
   for (const each of stack.editions) {
     const problems = problemsOf(file, stack, each);
     if (problems.length > 0)
-      throw new UsageError(
-        `${file}: the ${each} edition of ${stack.name} is not valid:${problems.map((problem) => `\n  ${problem}`).join('')}`,
-        exampleHint,
-      );
+      throw invalidFile(file, `the ${each} edition of ${stack.name} is not valid`, problems);
   }
   return stack;
 }
 
-/** What contradicts each other in an edition. */
+/** Returns the contradictions in an edition of a stack. */
 function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
   let doing = 'settings';
   try {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { existsSync } from 'node:fs';
 import { mkdir, open, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { rememberHome } from '../../../../lab/cli/labs/lab-homes.ts';
+import { rememberHome } from '../../../../lab/cli/labs/known-labs.ts';
 import { withLock } from '../../../../lab/run/lab-folder.ts';
 import { openStore } from '../../../../lab/results/store/open-store.ts';
 import { overlay } from '../../../fixtures/overlay.ts';

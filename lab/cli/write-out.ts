@@ -1,19 +1,18 @@
 import { dirname, join } from 'node:path';
-import { HostError, UsageError, messageOf } from '../../util/errors.ts';
-import { readIfExists, replaceFile } from '../../util/files.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { HostError, UsageError, messageOf } from '../util/errors.ts';
+import { readIfExists, replaceFile } from '../util/files.ts';
+import { makeFolder } from '../util/make-folder.ts';
 
 /** A file for a folder that the user named with --out. */
-interface OutFile {
+export interface OutFile {
   /** Relative to the folder. */
   path: string;
   text: string;
-  mode: number;
 }
 
 interface OutOptions {
-  /** With --force. */
   force: boolean;
+  mode?: number;
   /** Whether an earlier run of the command wrote this text, which may then be replaced. */
   isOwn?: (text: string) => boolean;
 }
@@ -25,7 +24,7 @@ interface OutOptions {
 export async function writeOut(
   folder: string,
   files: readonly OutFile[],
-  { force, isOwn = () => false }: OutOptions,
+  { force, mode = 0o644, isOwn = () => false }: OutOptions,
 ): Promise<void> {
   try {
     const changed: OutFile[] = [];
@@ -35,7 +34,7 @@ export async function writeOut(
       if (present !== undefined && !force && !isOwn(present)) throw refusal(join(folder, file.path));
       changed.push(file);
     }
-    for (const { path, text, mode } of changed) {
+    for (const { path, text } of changed) {
       const target = join(folder, path);
       await makeFolder(dirname(target));
       await replaceFile(target, text, { mode });

@@ -2,7 +2,7 @@ import type { Scenario, Stage } from '../../scenario.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { inQuotes } from '../../util/errors.ts';
 
-/** Everything that a stage has. */
+/** All members of a stage. */
 const known = Object.keys({
   settings: true,
   timeouts: true,
@@ -38,8 +38,8 @@ const known = Object.keys({
 } satisfies Record<keyof Stage, true>);
 
 /**
- * What `run` wants of its stage that no stage has, found in its source text. It is not executed: it may do anything. An unusual
- * way to read the stage is not recognised.
+ * Returns a message for each unknown member of the stage that `run` uses. Only the source text is searched, because running it could
+ * have any effect. Unusual ways to access the stage are not recognised.
  */
 export function unknownStageWords({ run }: Pick<Scenario, 'run'>): string[] {
   return [...new Set(wordsOf(run.toString()))]

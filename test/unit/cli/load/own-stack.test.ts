@@ -1,11 +1,11 @@
-import type { CliContext } from '../../../../lab/cli/context.ts';
+import type { CliContext } from '../../../../lab/cli/program.ts';
 import { chmod, copyFile, writeFile } from 'node:fs/promises';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { stacks } from '../../../../lab/cli/registry.ts';
-import { loadStack, stackFrom } from '../../../../lab/cli/scenarios/own-stack.ts';
+import { loadStack, stackFrom } from '../../../../lab/cli/load/own-stack.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { inFolder, runLab } from '../run-lab.ts';

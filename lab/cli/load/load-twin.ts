@@ -1,4 +1,6 @@
-import { basename } from 'node:path';
+import { basename, join, resolve } from 'node:path';
+import { createHash } from 'node:crypto';
+import { readFile, readdir } from 'node:fs/promises';
 import { twinOf } from '../../../provisioners/twin/stack.ts';
 import { withDefault } from '../../../provisioners/twin/tunables.ts';
 import type { Stack } from '../../stack.ts';
@@ -6,18 +8,21 @@ import { applicationSettings } from '../../stack/application-settings.ts';
 import { rememberFile } from '../../stack/settings-command.ts';
 import { checkedSettings } from '../../stack/settings.ts';
 import { UsageError } from '../../util/errors.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext } from '../program.ts';
 import { stacks } from '../registry.ts';
 import { openCluster, type OpenedCluster } from './open-cluster.ts';
-import { ownPackages } from './own-packages.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
+import type { OwnPackages } from '../../machines/platforms/platform.ts';
+import { readConfigFile } from '../../util/config-file.ts';
+import { configFile, type LabConfig } from '../labs/config.ts';
+import { ensureTrusted } from './trusted-file.ts';
 
 /** Returns the twin of the cluster in a folder or an archive. */
 export async function loadTwin(path: string, context: CliContext): Promise<Stack> {
   return await twinFrom(await openCluster(await collect(path), context), path, context.cwd);
 }
 
-/** The lab.yaml among the files gives the defaults; that of the working folder comes before it. */
+/** Builds a twin. The lab.yaml among the cluster's files sets its defaults; the one in the working folder overrides them. */
 export async function twinFrom(
   { cluster, own, config, tools }: OpenedCluster,
   path: string,
@@ -61,4 +66,39 @@ function nameOf(path: string): string {
     .match(/[a-z0-9]+/g) ?? ['twin'];
   const name = words.join('-').slice(0, 31);
   return stacks.some((stack) => stack.name === name) ? `${name}-twin` : name;
+}
+
+/** Returns the packages that the lab.yaml of the working folder adds to the image of twins. */
+async function ownPackages({ twin, lineOf }: LabConfig, cwd: string): Promise<OwnPackages | undefined> {
+  const { debs, apt } = twin ?? {};
+  if (debs === undefined && apt === undefined) return undefined;
+  ensureTrusted(
+    join(cwd, configFile),
+    debs ?? apt?.source ?? '',
+    'if you trust these packages, make the file your own',
+  );
+  const files = debs === undefined ? [] : await debsIn(resolve(cwd, debs), lineOf(['twin', 'debs']));
+  if (apt === undefined) return { debs: files };
+  const key = await readConfigFile(resolve(cwd, apt.key), apt.key);
+  if (key?.includes('BEGIN PGP PUBLIC KEY BLOCK') !== true)
+    throw new UsageError(
+      `${lineOf(['twin', 'apt', 'key'])}: there is no public key in ${apt.key}`,
+      'save it with gpg --export --armor',
+    );
+  return { debs: files, apt: { ...apt, key } };
+}
+
+async function debsIn(folder: string, line: string): Promise<OwnPackages['debs']> {
+  const names = (await readdir(folder).catch(() => [])).filter((name) => name.endsWith('.deb')).sort();
+  if (names.length === 0)
+    throw new UsageError(`${line}: there is no .deb file in ${folder}`, 'check the path');
+  return await Promise.all(
+    names.map(async (name) => {
+      const file = join(folder, name);
+      const content = await readFile(file);
+      if (content.toString('latin1', 0, 21) !== '!<arch>\ndebian-binary')
+        throw new UsageError(`${file} is no Debian package`, 'download it again');
+      return { file, sha256: createHash('sha256').update(content).digest('hex') };
+    }),
+  );
 }

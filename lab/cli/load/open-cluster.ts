@@ -7,16 +7,16 @@ import type { Collected } from '../../own-cluster/input/collect.ts';
 import { readCluster } from '../../own-cluster/read-cluster.ts';
 import { toolsIn, type Tools } from '../../own-cluster/tools/sandbox.ts';
 import { ensureTools } from '../../own-cluster/tools/build.ts';
-import type { CliContext } from '../context.ts';
+import type { CliContext } from '../program.ts';
 import { parseConfig, readConfig, type LabConfig } from '../labs/config.ts';
-import { progressOf } from '../terminal/progress.ts';
 import { vagrantMachine, whyInMachine, withMachineTools } from './tools-machine.ts';
+import { withProgress } from '../terminal/progress.ts';
 
 export interface OpenedCluster {
   cluster: OwnCluster;
   /** The lab.yaml among its files. */
   own: LabConfig | undefined;
-  /** That of the working folder. */
+  /** The lab.yaml of the working folder. */
   config: LabConfig;
   tools: Tools;
 }
@@ -50,15 +50,12 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
   return { cluster: await readCluster(collected, tools), own, config, tools };
 }
 
-async function readyTools(context: CliContext, config: LabConfig): Promise<Tools> {
+function readyTools(context: CliContext, config: LabConfig): Promise<Tools> {
   const { env, signal } = context;
-  const progress = progressOf(context, { colour: true });
-  try {
+  return withProgress(context, { colour: true }, async (progress) => {
     const host = thisHost(env);
     if (missingRequirements(host).length > 0)
       await ensureHostPackages({ host, env, folder: cacheFolder(env), progress, signal });
     return toolsIn(await ensureTools(progress, signal, config.image), signal);
-  } finally {
-    progress.end();
-  }
+  });
 }

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import type * as Compiler from 'esbuild';
+import { pathToFileURL, fileURLToPath } from 'node:url';
 import type { BuildFailure, Loader, OutputFile, Plugin } from 'esbuild';
-import { UsageError } from '../../util/errors.ts';
-import { ownLine } from './own-line.ts';
-import { project, runningFile } from './running-file.ts';
+import { UsageError, messageOf } from '../../util/errors.ts';
+import { project, runningFile, isOfLab } from '../scenarios/running-file.ts';
+import { didYouMean } from '../../util/did-you-mean.ts';
+import type * as Compiler from 'esbuild';
 
 /** `failover-lab`, `failover-lab/lab/scenario.ts`; the package was called `lab` before. */
 const packagePath = /^(?:failover-)?lab(?:\/(.+))?$/;
@@ -114,4 +114,33 @@ function exportedFile(request: string): string | undefined {
   const path = match[1] ?? 'index.ts';
   // `lab/scenario.ts` is a file in the folder lab, too.
   return runningFile(join(project, path)) ?? runningFile(join(project, 'lab', path));
+}
+
+/** Describes an error that a user's file threw: the file, the line if it is known, and the cause. */
+async function ownLine(error: unknown, file: string): Promise<string> {
+  const missing = /'([^']+)' does not provide an export named '([^']+)'/.exec(messageOf(error));
+  if (missing !== null) {
+    const [, module = '', name = ''] = missing;
+    const exported = Object.keys((await import(module)) as object);
+    return `${atWord(file, name)}: there is no '${name}' to import; ${didYouMean(name, exported)}`;
+  }
+  return `${placeOf(error) ?? file}: ${messageOf(error)}`;
+}
+
+/** Returns the first place in a stack trace that is in the user's code, not in lab or Node. */
+export function placeOf(error: unknown): string | undefined {
+  const frames = error instanceof Error ? (error.stack ?? '').matchAll(framePattern) : [];
+  for (const [, place = '', line = ''] of frames) {
+    const path = place.startsWith('file:') ? fileURLToPath(place) : place;
+    if (!isOfLab(path) && !/[/\\]node_modules[/\\]/.test(path)) return `${path}, line ${line}`;
+  }
+  return undefined;
+}
+
+const framePattern = /^ +at (?:.* \()?((?:(?:file:\/\/)?\/|[A-Za-z]:\\|\\\\).+?):(\d+):\d+\)?$/gm;
+
+function atWord(file: string, word: string): string {
+  const lines = readFileSync(file, 'utf8').split('\n');
+  const at = lines.findIndex((line) => line.split(/[^\w$]+/).includes(word));
+  return at === -1 ? file : `${file}, line ${at + 1}`;
 }

@@ -3,8 +3,8 @@ import { leavesOf } from '../../stack/settings.ts';
 import { UsageError } from '../../util/errors.ts';
 
 /**
- * A file with code that another file names is loaded only if the other one belongs to the user or root. On a shared host it
- * could be anybody's, e.g. in /tmp.
+ * Checks that a configuration file that names code to load belongs to the user or to root. On a shared host, anybody could have
+ * written it, e.g. in /tmp.
  * @throws UsageError with its owner
  */
 export function ensureTrusted(namedIn: string, path: string, hint: string): void {
@@ -17,7 +17,7 @@ export function ensureTrusted(namedIn: string, path: string, hint: string): void
   throw new UsageError(`${path} is not loaded, because ${namedIn}, which names it, ${why}`, hint);
 }
 
-/** The same for the files of a client, which a run would read and might quote. @param settings as a YAML file has them */
+/** Makes the same check if a configuration file sets `client.files`, which a run would read and might quote. @param settings as a YAML file has them */
 export function ensureFilesTrusted(namedIn: string, settings: unknown): void {
   if (leavesOf(settings).some(({ path }) => path.join('.') === 'client.files'))
     ensureTrusted(namedIn, 'client.files', 'if you trust it, make the file your own');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { scenarios } from '../../../../lab/cli/registry.ts';
-import { unknownStageWords } from '../../../../lab/cli/scenarios/stage-words.ts';
+import { unknownStageWords } from '../../../../lab/cli/load/stage-words.ts';
 import type { Scenario } from '../../../../lab/scenario.ts';
 import { inFolder, runLab } from '../run-lab.ts';
 
