@@ -56,7 +56,7 @@ function cluster(values: Settings): ClusterModel {
     furtherScripts: ha ? 1 : 0,
   });
   return {
-    // Without iscsi.ha, no timer ends the stall: the clients wait for a server that nobody replaces.
+    // Without iscsi.ha, no timer ends the stall: the clients wait until the failed server returns.
     manager: ha
       ? manager
       : { ...manager, delays: (...args) => termsOf(manager.delays(...args)), timerSettings: [] },

@@ -11,8 +11,7 @@ import { volumeOf } from './parts/cluster/machines.ts';
 import { heartbeat } from './parts/heartbeat/manager.ts';
 import { safeguarded } from './parts/heartbeat/safeguards.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
-import { parseConsoleLine } from './parts/vm/vm-console.ts';
-import { consoleLog, consoleTag } from './parts/vm/vm-host.ts';
+import { consoleLog, parseConsoleLine } from './parts/vm/vm-host.ts';
 
 /** Virtual machines on DRBD, moved by heartbeat over a cable: "Redundante Servervirtualisierung" of 2009. */
 export const heartbeatLennyVm: Stack = withPeriodEdition(
@@ -41,7 +40,7 @@ function cluster(values: Settings): ClusterModel {
     manager: {
       ...manager,
       logs: [...manager.logs, consoleLog],
-      parse: (line) => parseConsoleLine(line, consoleTag) ?? manager.parse(line),
+      parse: (line) => parseConsoleLine(line) ?? manager.parse(line),
     },
     volumes: [volumeOf(layout, 'crossover', values)],
     services: [vmService(values)],

@@ -15,8 +15,9 @@ import {
   hasPortblock,
   nfsVersion,
   recommended,
-} from './pacemaker-centos7/safeguards.ts';
-import { settings, validate } from './pacemaker-centos7/settings.ts';
+  settings,
+  validate,
+} from './pacemaker-centos7/settings.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
 import { kernelTimes } from './parts/nfs/nfs-client.ts';
 import { exportPart, nfsdPart, nfsService } from './parts/nfs/service.ts';
@@ -26,7 +27,7 @@ import { pacemaker } from './parts/pacemaker/manager.ts';
 import { agentMonitorCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
-/** DRBD where nothing says otherwise: 1.6 MB/s, as the article's own status shows (1,720 K/sec). */
+/** The default resync rate of DRBD in MiB/s, as the status in the article shows it (1,720 K/sec). */
 const ownResyncMib = 1.6;
 
 const stack = stackOf({

@@ -45,7 +45,7 @@ function cluster(values: Settings): ClusterModel {
       promotable: 'drbd-master',
       fences: fences(values),
       fenceDelays: () => [{ setting: 'fencing.delay', seconds: numberSetting(values, 'fencing.delay') }],
-      // The ping of the clients: its interval, its attempts and dampen.
+      // These times cover the resource that pings the clients: its interval, its attempts and its dampen time.
       monitors: { intervalSeconds: 20, timeoutSeconds: 90 },
       failureTimeouts: [600],
       joinDelaySeconds: bootDelayOf(values),

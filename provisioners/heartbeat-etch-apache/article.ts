@@ -34,7 +34,7 @@ export const article: Article = {
   preferred: 'debian1',
 };
 
-/** Section titles of the article, as it prints them, without the colon behind. */
+/** Section titles of the article, as it prints them, without the trailing colon. */
 export const section = {
   principle: '1.1 Principe de fonctionnement',
   background: '1.2 Background technique',

@@ -4,7 +4,7 @@ import type { Secrets, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import { guestProgram } from '../../lab/util/guest-program.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
+import { drbdResourceStep, firstStart, whileMounted } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
 import { clients, first, hostsStep, second, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
@@ -120,14 +120,11 @@ function content(): PlanSection {
       run(
         [first],
         'Create a page and the folder for uploads',
-        [
-          `mount -t ext4 ${device} ${mountPoint}`,
+        whileMounted(layout, 'ext4', [
           `mkdir -p ${documentRoot}${uploads}`,
           `echo 'This page moves with heartbeat.' > ${documentRoot}/index.html`,
           `chown www-data: ${documentRoot}${uploads}`,
-          `umount ${mountPoint}`,
-          `drbdadm secondary ${resource}`,
-        ],
+        ]),
         { why: 'heartbeat will promote and mount the device, so it must be unmounted and Secondary.' },
       ),
     ],

@@ -23,16 +23,16 @@ export const layout = {
   mountPoint: '/mnt/repl',
   copyMount: '-t ext4',
   documentRoot: '/mnt/repl/www',
-  /** Folder of the web server that takes uploads; its path for clients. */
+  /** The URL path of the folder that accepts uploads. */
   uploads: '/lab',
   secondService: '192.168.33.100',
   port: 80,
   crossoverNic: 'eth2',
-  /** Of the serial line; the article's. */
+  /** The speed of the serial line, as in the article. */
   baud: 9600,
   haLog: '/var/log/ha.log',
   mailLog: '/var/log/mail.log',
-  /** Who gets heartbeat's alerts, and where that mail is kept. */
+  /** The host, the user and the mailbox that receive the alerts of heartbeat. */
   mailHost: 'sv01',
   mailUser: 'admin',
   mailbox: '/var/mail/admin',

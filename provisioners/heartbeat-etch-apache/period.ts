@@ -10,7 +10,7 @@ import { section } from './article.ts';
 
 const servers = ['debian1', 'debian2'];
 
-/** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 4.0. */
+/** The article's own commands and files. They are only printed, because no archive has a box of Debian 4.0. */
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Serveur Linux haute disponibilité, on Debian Etch (4.0)',

@@ -43,7 +43,7 @@ export const settings: readonly Setting[] = [
   recommendedSetting,
 ];
 
-/** Rules between settings. */
+/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   return [...brokenHeartbeat(values, layout.baud), ...brokenHttpTimeout(values)];
 }

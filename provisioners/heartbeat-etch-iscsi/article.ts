@@ -39,7 +39,7 @@ export const article: Article = {
   preferred: 'master',
 };
 
-/** Section titles of the article, as it prints them, without the colon behind. */
+/** Section titles of the article, as it prints them, without the trailing colon. */
 export const section = {
   motivation: 'Motivation',
   goal: 'Goal',

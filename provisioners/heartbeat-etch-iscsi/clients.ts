@@ -20,13 +20,13 @@ import { diskOf, layout, lunFiles, lunOf, portal } from './layout.ts';
 
 const mountPoint = layout.clientMountPoint;
 
-const moving: Advice = {
+const enableHa: Advice = {
   change: 'iscsi.ha=on: the target moves with the service, so clients need not wait for the failed server',
   risk: 'the LUNs then share the bandwidth and the space of the replicated device',
   source: 'the description of the setting',
 };
 
-const unmoved = {
+const noFailoverTerm = {
   name: 'the LUNs',
   seconds: 0,
   from: 'iscsi.ha=off: the target does not fail over, so clients wait until its server returns; no budget covers that',
@@ -37,10 +37,13 @@ const unmoved = {
 export function lunClients(settings: Settings): Clients {
   const ha = flagSetting(settings, 'iscsi.ha');
   const at = portal(ha);
-  const usual = initiators(initiatorTimes(settings), ha ? undefined : [moving]);
+  const usual = initiators(initiatorTimes(settings), ha ? undefined : [enableHa]);
   return {
     ...usual,
-    terms: (awaySeconds, takeover) => [...usual.terms(awaySeconds, takeover), ...(ha ? [] : [unmoved])],
+    terms: (awaySeconds, takeover) => [
+      ...usual.terms(awaySeconds, takeover),
+      ...(ha ? [] : [noFailoverTerm]),
+    ],
     workload: {
       kind: 'block-append',
       directory: mountPoint,
@@ -57,7 +60,7 @@ export function lunClients(settings: Settings): Clients {
         ...writers.map(({ client }) => awaitDisk(diskOf(client, ha))),
         printRecords(writers, (client) => diskOf(client, ha)),
       ].join('\n'),
-    // A file system on a LUN belongs to one client. A new login leaves nothing of it in any cache.
+    // Only one client may mount the file system on a LUN. Logging out and in again empties all caches.
     whileReading: async (lab, signal, work) => {
       const onAll = (command: string): Promise<unknown> =>
         Promise.all(clients.map((name) => lab.machine(name).exec(command, { timeoutMs: 120_000, signal })));
@@ -77,7 +80,7 @@ export function lunClients(settings: Settings): Clients {
   };
 }
 
-/** After a boot of a client: the login, which is by hand, and both mounts. It can be repeated. */
+/** Returns the command that logs a client in and mounts both file systems after a boot. It is safe to repeat. */
 function clientStartCommand(client: string, settings: Settings): string {
   const ha = flagSetting(settings, 'iscsi.ha');
   return [
@@ -101,7 +104,7 @@ export function storedInLuns(ha: boolean): Stored {
   };
 }
 
-/** The kernel's own view of the session, and the file system on the disk. */
+/** Checks that each client is logged in, and has mounted the file system on its LUN. */
 async function sessionHealth(
   lab: Reachable,
   { iqn, address }: Portal,
@@ -138,9 +141,9 @@ async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health
 }
 
 /**
- * `records <disk or file> <name>` prints a file of the file system there as one line of base64, or `-` where there is none. It
- * reads a copy, in which mounting replays the journal as it would for the client: one whose writes had failed for a while leaves
- * there what it could not write elsewhere, the names of files included. The original stays as it is.
+ * `records <disk or file> <name>` prints a file of that file system as one line of base64, or `-` if the file is missing. It mounts a
+ * copy, which replays the journal and leaves the original unchanged. After failed writes, some data and file names may exist only in the
+ * journal.
  */
 const records = `records() (
   set -e

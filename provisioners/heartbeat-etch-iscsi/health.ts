@@ -2,10 +2,10 @@ import type { Health, Settings } from '../../lab/stack.ts';
 import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Reachable } from '../model/cluster-model.ts';
 import { ask, serverNames } from '../model/server-state.ts';
-import { bondFaults, parseBond } from '../parts/guest/bonding.ts';
+import { bondProblems, parseBond } from '../parts/guest/bonding.ts';
 import { condition, unlessWrong } from '../parts/guest/conditions.ts';
-import { mysqlFaults, mysqlQuery, parseMysql } from '../parts/guest/mysql.ts';
-import { parseTarget, showTarget, targetFaults } from '../parts/iscsi/iscsi-target.ts';
+import { mysqlProblems, mysqlQuery, parseMysql } from '../parts/guest/mysql.ts';
+import { parseTarget, showTarget, targetProblems } from '../parts/iscsi/iscsi-target.ts';
 import { layout } from './layout.ts';
 import { mysqlOptions, targetOf } from './settings.ts';
 
@@ -31,28 +31,28 @@ export async function serverHealth(
         unlessWrong(
           `${server}: ${bond.name} is up with ${bond.slaves.join(', ')}`,
           `${bond.name} of ${server} is degraded`,
-          bondFaults(parseBond(answer.output('bond')), bond, textSetting(settings, 'bond.mode')),
+          bondProblems(parseBond(answer.output('bond')), bond, textSetting(settings, 'bond.mode')),
         ),
       ),
       unlessWrong(
         `${server}: MySQL runs with ${mysql.isolation}, reachable at ${mysql.bindAddress} only`,
         `MySQL on ${server} does not run as configured`,
-        mysqlFaults(parseMysql(answer.output('mysql')), mysql),
+        mysqlProblems(parseMysql(answer.output('mysql')), mysql),
       ),
     ];
   });
   const targets = answers.map((answer) => ({
     server: answer.server,
-    faults:
+    problems:
       'error' in answer
         ? ['no answer']
-        : targetFaults(parseTarget(answer.output('target')), targetOf(settings)),
+        : targetProblems(parseTarget(answer.output('target')), targetOf(settings)),
   }));
-  const serving = targets.filter(({ faults }) => faults.length === 0).map(({ server }) => server);
+  const serving = targets.filter(({ problems }) => problems.length === 0).map(({ server }) => server);
   const luns = layout.lunNames.join(', ');
   const found =
     serving.join(' and ') ||
-    targets.map(({ server, faults }) => `${server}: ${faults.join(', ')}`).join('; ');
+    targets.map(({ server, problems }) => `${server}: ${problems.join(', ')}`).join('; ');
   const isRight =
     serving.length === 1 && (flagSetting(settings, 'iscsi.ha') || serving[0] === layout.preferred);
   const problem =

@@ -57,13 +57,13 @@ export function lunFiles(ha: boolean): string[] {
   return layout.lunNames.map((name) => `${folder}/${name}`);
 }
 
-/** Where the clients reach the target: at the service address when it moves, else at the one server that has it. */
+/** Returns where the clients reach the target: at the service address with iscsi.ha=on, otherwise at the first server. */
 export function portal(ha: boolean): Portal {
   const own = current.nodes.find(({ name }) => name === layout.preferred)?.bonds?.[0]?.address ?? '';
   return { iqn: layout.iqn, address: ha ? layout.service : (own.split('/')[0] ?? '') };
 }
 
-/** Which of the files a client has for itself, counted from 0: a file system may be mounted by one machine only. */
+/** Returns the index of a client's own LUN file. Only one machine may mount each file system. */
 export function lunOf(client: string): number {
   return Math.max(0, clients.indexOf(client));
 }

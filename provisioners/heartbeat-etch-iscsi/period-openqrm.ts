@@ -1,62 +1,83 @@
 import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
+import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import { bondModes } from '../parts/guest/bonding.ts';
 import { file, packages, run } from '../parts/guest/steps.ts';
 import { section } from './article.ts';
 import { layout } from './layout.ts';
-import { periodFiles } from './period-files.ts';
+import { bondOptions } from './settings.ts';
 
 /** What the article prepares for openQRM, in its chapters "Preparation of the Cluster" and "Setup of ISCSI". */
 
 const servers = ['master', 'slave'];
 
-export function mysql(nodes: readonly string[], settings: Settings): PlanSection {
+export function mysql(settings: Settings): PlanSection {
   const isolation = textSetting(settings, 'mysql.isolation').replace('-', ' ');
   return {
     title: 'MySQL',
     articleSection: section.mysql,
     steps: [
-      run(nodes, 'Take the password of root away', [
+      run(servers, 'Take the password of root away', [
         `mysql -u root mysql -e "UPDATE user SET Password=PASSWORD('') WHERE user='root'; FLUSH PRIVILEGES;"`,
       ]),
-      run(nodes, 'Change the isolation level', [
+      run(servers, 'Change the isolation level', [
         `mysql -u root -e "SET GLOBAL TRANSACTION ISOLATION LEVEL ${isolation};"`,
       ]),
-      run(nodes, 'Link the socket', ['ln -s /var/run/mysqld/mysqld.sock /var/lib/mysql/mysql.sock'], {
+      run(servers, 'Link the socket', ['ln -s /var/run/mysqld/mysqld.sock /var/lib/mysql/mysql.sock'], {
         why: 'Mended: /var/run/mysql, as printed, does not exist.',
       }),
-      run(nodes, 'See that the network is disabled', ['cat /etc/mysql/my.cnf']),
+      run(servers, 'See that the network is disabled', ['cat /etc/mysql/my.cnf']),
     ],
   };
 }
 
 export function bondingSection(settings: Settings): PlanSection {
-  const mode = bondModes.indexOf(textSetting(settings, 'bond.mode'));
-  const miimonMs = numberSetting(settings, 'bond.miimon');
-  const own = {
-    master: { address: '192.168.178.2', mac: '00:03:B3:48:50:2C', replication: '192.168.2.1' },
-    slave: { address: '192.168.178.3', mac: '00:03:B3:48:50:2D', replication: '192.168.2.2' },
-  };
+  const { mode, miimonMs, downdelayMs, updelayMs } = bondOptions(settings);
+  const options = `options bonding mode=${bondModes.indexOf(mode)} miimon=${miimonMs}`;
+  const aliases = `alias bond0 bonding\nalias eth0 tg3\nalias eth1 tg3\nalias eth2 tg3\n${options}\n`;
+  const arch = `alias bond0 bonding\n${options} downdelay=${downdelayMs} updelay=${updelayMs}\n`;
+  const master = interfaces('192.168.178.2', '00:03:B3:48:50:2C', '192.168.2.1');
+  const slave = interfaces('192.168.178.3', '00:03:B3:48:50:2D', '192.168.2.2');
   return {
     title: 'NIC bonding',
     articleSection: section.bonding,
     steps: [
-      file(servers, '/etc/modutils/aliases', periodFiles.modutilsAliases(mode, miimonMs)),
-      file(
-        servers,
-        '/etc/modprobe.d/arch/i386',
-        periodFiles.modprobeArch(mode, {
-          miimonMs,
-          downdelayMs: numberSetting(settings, 'bond.downdelay'),
-          updelayMs: numberSetting(settings, 'bond.updelay'),
-        }),
-      ),
-      file(['master'], '/etc/network/interfaces', periodFiles.interfaces(own.master)),
-      file(['slave'], '/etc/network/interfaces', periodFiles.interfaces(own.slave)),
+      file(servers, '/etc/modutils/aliases', aliases),
+      file(servers, '/etc/modprobe.d/arch/i386', arch),
+      file(['master'], '/etc/network/interfaces', master),
+      file(['slave'], '/etc/network/interfaces', slave),
       run(servers, 'Reboot', ['reboot'], { why: 'Mended: -n, as printed, leaves out the sync.' }),
     ],
   };
+}
+
+function interfaces(address: string, mac: string, replication: string): string {
+  return `# This file describes the network interfaces available on your system
+# and how to activate them. For more information, see interfaces(5).
+
+# The loopback network interface
+auto lo
+iface lo inet loopback
+
+# iSCSI-IF (IET)
+auto bond0
+iface bond0 inet static
+address ${address}
+netmask 255.255.255.0
+network 192.168.178.0
+broadcast 192.168.178.255
+gateway 192.168.178.1
+hwaddress ether ${mac}
+post-up ifenslave bond0 eth0 eth1 eth2
+
+# LAN-IF
+auto eth3
+iface eth3 inet static
+address ${replication}
+netmask 255.255.255.0
+network 192.168.2.0
+broadcast 192.168.2.255
+`;
 }
 
 export function targetSection(settings: Settings): PlanSection {
@@ -66,6 +87,8 @@ export function targetSection(settings: Settings): PlanSection {
     `mkdir ${folder}`,
     ...layout.lunNames.map((name) => `dd if=/dev/zero of=${folder}/${name} bs=1024 count=40000`),
   ];
+  const ioMode = flagSetting(settings, 'iscsi.writeCache') ? ',IOMode=wb' : '';
+  const luns = layout.lunNames.map((name, n) => `Lun ${n} Path=${folder}/${name},Type=fileio${ioMode}\n`);
   return {
     title: 'The iSCSI target',
     articleSection: section.target,
@@ -89,11 +112,8 @@ export function targetSection(settings: Settings): PlanSection {
       run(['master'], 'Create the files', creation, {
         why: 'Mended: the article makes no folder, and only the first of three files.',
       }),
-      file(
-        ha ? servers : ['master'],
-        '/etc/ietd.conf',
-        periodFiles.ietdConf(folder, flagSetting(settings, 'iscsi.writeCache')),
-      ),
+      // The article has a space after the name of the target.
+      file(ha ? servers : ['master'], '/etc/ietd.conf', `Target ${layout.iqn} \n${luns.join('')}`),
       ha
         ? run(servers, 'Remove its start links', ['update-rc.d -f iscsi-target remove'])
         : run(['master'], 'Start the target', ['/etc/init.d/iscsi-target start'], {

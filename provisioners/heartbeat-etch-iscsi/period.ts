@@ -9,16 +9,17 @@ import {
   nfsStateSteps,
   nfsSteps,
   timeSection,
+  howtoDrbdConf,
 } from '../parts/heartbeat/nfs-howto-period.ts';
 import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
-import { periodFiles } from './period-files.ts';
 import { bondingSection, initiatorSection, mysql, targetSection } from './period-openqrm.ts';
 
 const servers = ['master', 'slave'];
 
-/** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 4.0. */
+/** The article's own commands and files. They are only printed, because no archive has a box of Debian 4.0. */
 export function periodPlan(settings: Settings): PlanContent {
+  const target = flagSetting(settings, 'iscsi.ha') ? ' iscsi-target' : '';
   return {
     title:
       'Building up a High-Available Server-environment hosting Windows- and Linux-Server, on Debian Etch (4.0)',
@@ -43,12 +44,19 @@ export function periodPlan(settings: Settings): PlanContent {
       },
       base,
       timeSection(servers, section.time),
-      { title: 'The NFS server', articleSection: section.nfs, steps: nfsSteps(servers, periodFiles.exports) },
+      {
+        title: 'The NFS server',
+        articleSection: section.nfs,
+        steps: nfsSteps(
+          servers,
+          '/data/export/ 192.168.178.0/255.255.255.0(rw,no_root_squash,no_all_squash,sync)\n',
+        ),
+      },
       drbdInstall(settings),
       drbdSetup,
       heartbeatSection(servers, section.heartbeat, settings, {
-        haCfEnd: periodFiles.haCfEnd,
-        haresources: periodFiles.haresources(flagSetting(settings, 'iscsi.ha')),
+        haCfEnd: ['bcast bond0', 'node MASTER SLAVE'],
+        haresources: `MASTER  IPaddr::192.168.178.174/24/bond0 drbddisk::r0   Filesystem::/dev/drbd0::/data::ext3 nfs-kernel-server${target}\n`,
       }),
       tests,
       {
@@ -60,7 +68,7 @@ export function periodPlan(settings: Settings): PlanContent {
           ]),
         ],
       },
-      mysql(servers, settings),
+      mysql(settings),
       bondingSection(settings),
       targetSection(settings),
       initiatorSection(settings),
@@ -118,9 +126,18 @@ function drbdInstall(settings: Settings): PlanSection {
         { why: 'Mended: the packages of kernel headers are called linux-headers since Etch.' },
       ),
       buildModuleStep(servers),
-      drbdConfStep(servers, settings, periodFiles.drbdConf),
+      drbdConfStep(servers, settings, drbdConf),
     ],
   };
+}
+
+/** This article prints the file without its first empty line, without indentation, and with single spaces. */
+function drbdConf(protocol: string, rateMib: number): string {
+  const text = howtoDrbdConf(protocol, rateMib, '/dev/dm-0', [
+    { name: 'MASTER', label: 'MASTER', address: '192.168.2.1' },
+    { name: 'SLAVE', label: 'SLAVE', address: '192.168.2.2' },
+  ]);
+  return text.replace('\n\n', '\n').replace(/^ +/gm, '').replace(/ +/g, ' ');
 }
 
 const drbdSetup: PlanSection = {

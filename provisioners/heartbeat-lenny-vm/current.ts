@@ -3,7 +3,7 @@ import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
+import { drbdResourceStep, firstStart, whileMounted } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
 import { clients, first, hostsStep, peerOf, second, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
@@ -173,20 +173,10 @@ function vmSection(settings: Settings): PlanSection {
       file([first], paths.network, guestNetwork(guest)),
       file([first], paths.shutdown, guestShutdown()),
       file([first], paths.inittab, guestInittab(guest)),
-      run(
-        [first],
-        `Create the disk of ${layout.vm}`,
-        [
-          `mount -t ext4 ${device} ${mountPoint}`,
-          ...guestDisk(guest, paths),
-          `umount ${mountPoint}`,
-          `drbdadm secondary ${resource}`,
-        ],
-        {
-          why: 'The programs on it are copies of the server’s. heartbeat will promote and mount the device, so it must be unmounted and Secondary.',
-          timeoutMs: 300_000,
-        },
-      ),
+      run([first], `Create the disk of ${layout.vm}`, whileMounted(layout, 'ext4', guestDisk(guest, paths)), {
+        why: 'The programs on it are copies of the server’s. heartbeat will promote and mount the device, so it must be unmounted and Secondary.',
+        timeoutMs: 300_000,
+      }),
     ],
   };
 }

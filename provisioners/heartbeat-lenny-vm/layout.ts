@@ -25,7 +25,7 @@ export const layout = {
   /** Interface of the node that leads to the virtual machine. */
   tap: 'vm0',
   vm: 'vm1',
-  /** Where the plan keeps what the virtual machine's disk is made of. */
+  /** The folder for the files that are copied to the disk of the virtual machine. */
   guestFiles: '/usr/local/lib/vm',
   haLog: '/var/log/ha.log',
 } as const;

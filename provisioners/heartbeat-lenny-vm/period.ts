@@ -12,7 +12,7 @@ const main = 'hauptserver';
 const backup = 'ausfallserver';
 const servers = [main, backup];
 
-/** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 5.0, nor VMware Server. */
+/** The article's own commands and files. They are only printed, because no archive has a box of Debian 5.0, nor VMware Server. */
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Redundante Servervirtualisierung, on Debian Lenny (5.0)',
@@ -103,7 +103,7 @@ function drbd(settings: Settings): PlanSection {
   };
 }
 
-/** The article's file, character by character where no setting changes it. A rate of 0 writes no syncer section, as there. */
+/** The article's file, unchanged except for the settings. With a rate of 0 it has no syncer section, as in the article. */
 const drbdConf = (protocol: string, rate: number): string => `global {
   usage-count no;
 }
@@ -143,7 +143,7 @@ function heartbeat(settings: Settings): PlanSection {
       'node    ausfallserver',
       '',
     ].join('\n');
-  // Without the backslashes, which belong to a line break that the article has lost.
+  // The backslashes in the article are left over from a line break, so they are omitted.
   const haresources = 'hauptserver drbddisk::r0 Filesystem::/dev/drbd0::/data::ext3\n';
   return {
     title: 'heartbeat',

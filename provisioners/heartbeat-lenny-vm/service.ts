@@ -23,7 +23,7 @@ const disk = belowRoot(guest.image, layout);
  */
 const bootSeconds = { emulated: 45, accelerated: 10 };
 
-const unforced: Advice = {
+const skipCleanCheck: Advice = {
   change: 'no setting: without -f, e2fsck skips a file system that is marked clean',
   risk: 'damage that the journal does not record stays undetected',
   source: 'e2fsck(8), -f',
@@ -56,7 +56,7 @@ export function vmService(settings: Settings): ServiceModel {
       ...storagePhases(on, 'vm'),
       phase('address', { on, ends: [['address-announced'], ['address-holder']] }),
       phase('boot', { on, governedBy: 'the kernel of the virtual machine' }),
-      phase('fsck', { on, governedBy: 'e2fsck -f in the virtual machine', shorten: [unforced] }),
+      phase('fsck', { on, governedBy: 'e2fsck -f in the virtual machine', shorten: [skipCleanCheck] }),
       phase('serve', { on }),
     ],
     terms: (takeover) => vmTerms(takeover, settings),
@@ -70,7 +70,7 @@ export function vmService(settings: Settings): ServiceModel {
   };
 }
 
-/** If nothing starts the virtual machine, the budget stays the same, so that a run fails on it. */
+/** The budget is the same with vm.autostart=off, so that a run fails if nothing starts the virtual machine. */
 function vmTerms({ cause, emulated }: Takeover, settings: Settings): Budget['terms'] {
   const host = emulated ? 'emulated' : 'accelerated';
   const seconds = numberSetting(settings, 'vm.stopSeconds');

@@ -70,7 +70,7 @@ export const settings: readonly Setting[] = [
   recommendedSetting,
 ];
 
-/** Rules between settings. */
+/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   const size = numberSetting(values, 'drbd.size');
   return [

@@ -26,20 +26,28 @@ const machines = topology();
 
 /** The article's architecture on a current system. */
 export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
+  const serial = hasSerialLine(settings);
   return {
     title: `A highly available NFS server with DRBD and heartbeat, on ${systemTitle(settings)}`,
     introduction: [
       'DRBD mirrors a disk between two servers. heartbeat starts the NFS server and the service address on one of them. The ' +
         'sections follow the article.',
       `The host names and the addresses on ${layout.nic} are already set.` +
-        (hasSerialLine(settings)
-          ? ' A null-modem cable connects the second serial ports of the servers.'
-          : ''),
+        (serial ? ' A null-modem cable connects the second serial ports of the servers.' : ''),
       'Differences from the article: ext4 instead of ext3, loop devices instead of partitions, no initial sync, our own ' +
         'resource script for the NFS server, and hard NFSv3 mounts over TCP instead of the defaults.',
     ],
     sections: [
-      setup(),
+      {
+        title: 'Machines',
+        articleSection: section.setup,
+        text: `${servers.join(' and ')} are the servers, ${clients.join(' and ')} the clients. The active server has the service address, ${layout.service}.`,
+        steps: [
+          hostsStep(machines, [{ name: 'nfs', address: layout.service }], {
+            why: 'The server refuses a mount if the name and the address of the client do not match (section 10 of the article).',
+          }),
+        ],
+      },
       disks(settings),
       timeSection(machines, layout.haLog, section.time),
       nfsServerSection(section.nfs, settings, nfsTimes(settings)),
@@ -56,22 +64,14 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
         text: nfsStateText,
         steps: nfsStateSteps(),
       },
-      heartbeat(settings, secrets),
+      {
+        title: 'heartbeat',
+        articleSection: section.heartbeat,
+        text: `Both servers have the same files. heartbeat uses ${layout.nic}${serial ? ' and the serial line' : ''}.`,
+        steps: heartbeatSteps(machines, layout.nic, settings, secrets),
+      },
       checkSection(section.tests, layout.nic),
       client(settings),
-    ],
-  };
-}
-
-function setup(): PlanSection {
-  return {
-    title: 'Machines',
-    articleSection: section.setup,
-    text: `${servers.join(' and ')} are the servers, ${clients.join(' and ')} the clients. The active server has the service address, ${layout.service}.`,
-    steps: [
-      hostsStep(machines, [{ name: 'nfs', address: layout.service }], {
-        why: 'The server refuses a mount if the name and the address of the client do not match (section 10 of the article).',
-      }),
     ],
   };
 }
@@ -83,16 +83,6 @@ function disks(settings: Settings): PlanSection {
     articleSection: section.base,
     text: 'Files behind loop devices replace the two partitions of the article, one for the data and one for the meta-data of DRBD.',
     steps: loopDiskSteps([data, metaDisk(data.sizeMib)]),
-  };
-}
-
-function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
-  const serial = hasSerialLine(settings);
-  return {
-    title: 'heartbeat',
-    articleSection: section.heartbeat,
-    text: `Both servers have the same files. heartbeat uses ${layout.nic}${serial ? ' and the serial line' : ''}.`,
-    steps: heartbeatSteps(machines, layout.nic, settings, secrets),
   };
 }
 

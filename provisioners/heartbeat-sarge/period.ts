@@ -10,13 +10,14 @@ import {
   nfsStateSteps,
   nfsSteps,
   timeSection,
+  howtoDrbdConf,
 } from '../parts/heartbeat/nfs-howto-period.ts';
 import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 
 const servers = ['server1', 'server2'];
 
-/** The article's own commands and files. Rendered, not run: no archive holds a box of Debian 3.1. */
+/** The article's own commands and files. They are only printed, because no archive has a box of Debian 3.1. */
 export function periodPlan(settings: Settings): PlanContent {
   const serialLine = hasSerialLine(settings) ? [`baud ${defaultBaud}`, `serial ${serialPort}`] : [];
   return {
@@ -40,7 +41,11 @@ export function periodPlan(settings: Settings): PlanContent {
       },
       drbdInstall(settings),
       drbdSetup,
-      nfsState,
+      {
+        title: 'Some further NFS configuration',
+        articleSection: section.nfsState,
+        steps: nfsStateSteps(['server1', 'server2']),
+      },
       heartbeatSection(servers, section.heartbeat, settings, {
         haCfEnd: [...serialLine, 'bcast   eth0', 'node server1 server2'],
         haresources:
@@ -79,49 +84,12 @@ function drbdInstall(settings: Settings): PlanSection {
   };
 }
 
-/** The article's file, character by character where no setting changes it. */
-const drbdConf = (protocol: string, rateMib: number): string => `resource r0 {
-
- protocol ${protocol};
- incon-degr-cmd "halt -f";
-
- startup {
-    degr-wfc-timeout 120;    # 2 minutes.
-  }
-
-  disk {
-    on-io-error   detach;
-  }
-
-  net {
-
-  }
-
-  syncer {
-
-    rate ${rateMib}M;
-
-    group 1;
-
-    al-extents 257;
-  }
-
- on server1 {                # ** EDIT ** the hostname of server 1 (uname -n)
-   device     /dev/drbd0;        #
-   disk       /dev/sda8;         # ** EDIT ** data partition on server 1
-   address    192.168.0.172:7788; # ** EDIT ** IP address on server 1
-   meta-disk  /dev/sda7[0];      # ** EDIT ** 128MB partition for DRBD on server 1
-  }
-
- on server2 {                # ** EDIT ** the hostname of server 2 (uname -n)
-   device    /dev/drbd0;         #
-   disk      /dev/sda8;          # ** EDIT ** data partition on server 2
-   address   192.168.0.173:7788;  # ** EDIT ** IP address on server 2
-   meta-disk /dev/sda7[0];       # ** EDIT ** 128MB partition for DRBD on server 2
-  }
-
+function drbdConf(protocol: string, rateMib: number): string {
+  return howtoDrbdConf(protocol, rateMib, '/dev/sda8', [
+    { name: 'server1', label: 'server 1', address: '192.168.0.172' },
+    { name: 'server2', label: 'server 2', address: '192.168.0.173' },
+  ]);
 }
-`;
 
 const drbdSetup: PlanSection = {
   title: 'Configuring DRBD',
@@ -138,12 +106,6 @@ const drbdSetup: PlanSection = {
     run(servers, 'Look how far it is', ['cat /proc/drbd']),
     initialSyncStep(servers, 12, 'It takes hours, by the size of /dev/sda8.'),
   ],
-};
-
-const nfsState: PlanSection = {
-  title: 'Some further NFS configuration',
-  articleSection: section.nfsState,
-  steps: nfsStateSteps(['server1', 'server2']),
 };
 
 const tests: PlanSection = {

@@ -7,20 +7,19 @@ import {
   resyncRateSetting,
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import {
-  both,
-  mountOptions,
-  oneOf,
-  softMeaning,
-  zeroOrMillisecondsBetween,
-} from '../parts/guest/setting-values.ts';
+import { both, zeroOrMillisecondsBetween } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
 import { safeguarded, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { brokenHeartbeat } from '../parts/heartbeat/settings.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
-import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
+import {
+  brokenNfsTimes,
+  nfsTimeSettings,
+  mountOptionsSetting,
+  nfsVersionSetting,
+} from '../parts/nfs/nfs-settings.ts';
 
 export const settings: readonly Setting[] = [
   ...heartbeatSettings,
@@ -32,21 +31,14 @@ export const settings: readonly Setting[] = [
   protocolSetting,
   sizeSetting(26_624, 'The period edition ignores it and replicates the 26 GB partition of the article.'),
   resyncRateSetting(10),
-  {
-    name: 'nfs.version',
-    description:
-      'NFS version that the clients mount with. The period edition uses the default of the client, as the article does.',
-    defaults: both('3'),
-    schema: oneOf('3', '4.1', '4.2'),
-  },
-  {
-    name: 'nfs.mountOptions',
-    description:
-      'Options with which the clients mount the export (nfs(5)), without the version. The article has none. ' +
-      softMeaning,
-    defaults: { period: '', current: 'hard,proto=tcp' },
-    schema: mountOptions,
-  },
+  nfsVersionSetting(
+    'NFS version that the clients mount with. The period edition uses the default of the client, as the article does.',
+  ),
+  mountOptionsSetting(
+    'Options with which the clients mount the export (nfs(5)), without the version. The article has none.',
+    'hard,proto=tcp',
+    '',
+  ),
   ...nfsTimeSettings('; the period edition cannot change it'),
   {
     ...writeIntervalSetting,
@@ -60,23 +52,21 @@ export const settings: readonly Setting[] = [
   recommendedSetting,
 ];
 
-/** Also against long waits for locks. */
+/** The safeguards of heartbeat, and shorter NFS times so that clients wait less for their locks. */
 export const recommended: Settings = {
   ...safeguarded,
   'nfs.leaseTime': 30,
   'nfs.graceTime': 30,
 };
 
-const defaultIntervalMs = { version3: 200, version4: 250 };
-
 /** Returns the time between two writes of a client. */
 export function writeIntervalMs(values: Settings): number {
   const given = numberSetting(values, 'probe.intervalMs');
   if (given > 0) return given;
-  return defaultIntervalMs[textSetting(values, 'nfs.version') === '3' ? 'version3' : 'version4'];
+  return textSetting(values, 'nfs.version') === '3' ? 200 : 250;
 }
 
-/** Rules between settings. */
+/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   return [
     ...brokenHeartbeat(values),

@@ -10,13 +10,13 @@ export function termsOf(delays: readonly Delay[]): Budget['terms'] {
   });
 }
 
-/** Each term in tenths of a second, upwards: a budget is an upper bound, and people read it. */
+/** Rounds each term up to a tenth of a second, because a budget is an upper bound and should be easy to read. */
 export function budgetOf(terms: Budget['terms']): Budget {
   const rounded = terms.map((term) => ({ ...term, seconds: inTenths(term.seconds, Math.ceil) }));
   return { seconds: inTenths(sum(rounded), Math.round), terms: rounded };
 }
 
-/** The tiny part that a sum of decimal fractions is off by in binary does not count. */
+/** Rounds to tenths of a second, ignoring floating-point error. */
 function inTenths(seconds: number, round: (tenths: number) => number): number {
   return round(Number((seconds * 10).toFixed(6))) / 10;
 }

@@ -18,9 +18,9 @@ import type { Timing } from '../../lab/stack/prediction.ts';
 /** What a cluster consists of, with given settings. `stackOf` derives everything that a run needs from it. */
 export interface ClusterModel {
   manager: Manager;
-  /** Faults of disks and of replication aim at the first one. */
+  /** Disk and replication faults target the first volume. */
   volumes: readonly Volume[];
-  /** Instead of volumes. */
+  /** Set if the cluster has a shared disk instead of DRBD volumes. */
   sharedDisk?: SharedDisk | undefined;
   /** Scenarios aim at the first one. */
   services: readonly [ServiceModel, ...ServiceModel[]];
@@ -65,7 +65,7 @@ export interface Manager {
   waits: Waits;
   /** The phases of a takeover until the service starts. */
   phases(takeover: Takeover): PhaseMarker[];
-  /** What keeps the service away. Budget and prediction both follow from it. @param starts the phases in which it starts */
+  /** Returns the delays of a takeover, for both budget and prediction. @param starts the phases in which the service starts */
   delays(takeover: Takeover, starts: readonly string[]): Delay[];
   /** The settings whose effect on a stall is in its timers. */
   timerSettings: Timing['settings'];
@@ -128,7 +128,7 @@ export interface ServiceModel {
   mountPoint: string;
   /** A server is active if it has all of them, and is primary. They must not depend on settings. */
   parts: readonly Part[];
-  /** A further condition of the active server. */
+  /** An additional health check of the active server. */
   whileActive?: ((server: string) => Reading<Health>) | undefined;
   /** What to follow on each server, beside DRBD, the kernel and the manager. */
   monitors?: ((server: string) => Monitor[]) | undefined;
@@ -157,7 +157,7 @@ export interface Clients {
   workload: Workload;
   /** The phases from the start of the service on a server to the next write. */
   phases(server: string): PhaseMarker[];
-  /** What they add to a stall at most. */
+  /** Returns the longest time that the clients add to a stall. */
   terms(awaySeconds: number, takeover: Takeover): Budget['terms'];
   /** What the prediction needs to know beside these terms. */
   timing(takeover: Takeover): Omit<Timing['clients'], 'mostSeconds'>;
@@ -184,7 +184,7 @@ export interface Part extends Reading<{ here: boolean; found: string } | undefin
   shared?: boolean;
 }
 
-/** `thorough` adds conditions that write. It does not throw if a node is silent. */
+/** `thorough` adds checks that write. A health check does not throw if a node fails to respond. */
 export type HealthCheck = (
   lab: Reachable,
   asked: { thorough: boolean; active: readonly string[]; signal?: AbortSignal },

@@ -14,8 +14,8 @@ const isRedundant = ({ minor }: Volume): string =>
   `grep -q '^ *${minor}: cs:Connected .* ds:UpToDate/UpToDate ' /proc/drbd`;
 
 /**
- * Compares every block of the replicas. Equal checksums settle it. Others may come from a write in between, so then DRBD decides,
- * which takes several times as long.
+ * Compares every block of the replicas. Equal checksums prove that they are identical. Different ones may be due to a concurrent write,
+ * so DRBD's online verify then decides, which takes several times as long.
  */
 export async function compareReplicas(
   lab: Reachable,
@@ -40,7 +40,7 @@ export async function compareReplicas(
     : await verify(lab, server, volume, signal);
 }
 
-/** Tells whether all replicas were read to their end, are equal, and are still in sync. */
+/** Returns whether all replicas were read completely, are equal, and are still in sync. */
 export function haveOneChecksum(printed: readonly string[], minor: number): boolean {
   const sums = printed.map((text) => {
     const state = parseProcDrbd(text, minor);
@@ -86,7 +86,7 @@ async function verify(
   }
 }
 
-/** Returns what an online verify found. One that did not start, did not end, or lost a replica shows nothing. */
+/** Returns the result of an online verify. There is none if it did not start, did not finish, or lost a replica. */
 export function judgeVerify(
   printed: string,
   minor: number,

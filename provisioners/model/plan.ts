@@ -2,7 +2,7 @@ import { addressesOf, type Topology } from '../../lab/machines/topology.ts';
 import type { Plan } from '../../lab/stack/plans/plan.ts';
 import { run } from '../parts/guest/steps.ts';
 
-/** What a stack says in its plan. */
+/** The parts of a plan that a stack writes itself. */
 export type PlanContent = Pick<Plan, 'title' | 'introduction' | 'sections'>;
 
 /** Adds the rest of a plan, which follows from the stack and its machines. */

@@ -20,7 +20,7 @@ export async function readBack(
 ): Promise<ReadBackResult> {
   const all: ReadBackResult[] = [];
   for (const service of services) {
-    // The first service answers for the volumes that no other one uses.
+    // Volumes that no service uses are compared with those of the first service.
     const own = volumes.filter(
       ({ minor }) => (services.find(({ minors }) => minors.includes(minor)) ?? services[0]) === service,
     );
@@ -95,12 +95,8 @@ async function compareAll(
   let replicas: ReadBackResult['replicas'] = null;
   for (const volume of volumes) {
     const servers = serverNames(lab, volume);
-    replicas = await compareReplicas(
-      lab,
-      servers.includes(active) ? active : (servers[0] ?? active),
-      volume,
-      signal,
-    );
+    const server = servers.includes(active) ? active : (servers[0] ?? active);
+    replicas = await compareReplicas(lab, server, volume, signal);
     if (replicas === null || !('identical' in replicas) || !replicas.identical) break;
   }
   return replicas;

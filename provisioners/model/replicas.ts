@@ -8,7 +8,7 @@ import { serverNames } from './server-state.ts';
 
 type Texts = ReadBackResult['texts'];
 
-/** Where the data of a DRBD device is, whose lower device is an image file. */
+/** The location of the data of a DRBD device that is backed by an image file. */
 export interface Replica {
   /** Absent for a shared disk, whose only copy is on a helper. */
   minor?: number | undefined;
@@ -98,7 +98,7 @@ export function storedOn(replica: Replica, script: (writers: readonly WriterData
   };
 }
 
-/** What a failed command printed, without the command. */
+/** Returns the output of a failed command, without the command itself. */
 export function complaintOf(error: unknown): string {
   const [command = '', ...printed] = messageOf(error).split('\n');
   return printed.length === 0 ? command : printed.join(' ');
@@ -133,7 +133,7 @@ export async function whileFrozen<T>(
   }
 }
 
-/** What mounting and reading a replica may change in its snapshot: a replayed journal, above all. */
+/** Room for the changes that mounting a snapshot makes, mainly by replaying the journal. */
 const changesMib = 64;
 
 /**

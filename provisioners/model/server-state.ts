@@ -53,7 +53,7 @@ export async function ask(
   );
 }
 
-/** Takes the output of the script of `ask` apart: name -> text. */
+/** Splits the output of the script of `ask` into the output of each named command. */
 function parseSections(text: string): Map<string, string> {
   const sections = new Map<string, string>();
   let name: string | undefined;
@@ -73,7 +73,7 @@ function drbdOf(output: Output, minor: number): DrbdState | undefined {
   return parseProcDrbd(output('drbd'), minor);
 }
 
-/** Returns what a server has of a service. An idle one may still be primary: DRBD can allow two. */
+/** Returns which parts of a service a server has. An idle server may still be primary, because DRBD can allow two primaries. */
 export function holding(
   { parts, minors }: ServiceModel,
   output: Output,

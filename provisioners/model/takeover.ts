@@ -52,7 +52,7 @@ export function takeoverTiming(
   };
 }
 
-/** A boot, on emulated machines. */
+/** The time limit for booting an emulated machine. */
 const bootSeconds = 240;
 
 /** Returns the time limits of waits; they do not affect the verdict. */

@@ -1,22 +1,33 @@
+import { posix } from 'node:path';
 import type { PlanSection, PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
+import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { drbdResourceStep, equalReplicas } from '../parts/cluster/drbd-steps.ts';
+import { drbdResourceStep, equalReplicas, whileMounted } from '../parts/cluster/drbd-steps.ts';
 import { coverCommands, createImagesStep, dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
 import { clients, first, hostsStep, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
-import { packages, run } from '../parts/guest/steps.ts';
+import { packages, run, file, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 import { kernelTimes, mountRespondsStep } from '../parts/nfs/nfs-client.ts';
 import { nfs4ServerSteps, unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
-import { drbdFencing, fences } from '../parts/pacemaker/fencing.ts';
-import { mountCommand } from '../parts/pacemaker/nfs-cluster.ts';
-import { connectionsListedStep } from '../parts/pacemaker/portblock-agent.ts';
+import { bootDelaySeconds } from '../parts/pacemaker/corosync-unit.ts';
+import { drbdFencing, fences, fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
+import {
+  mountCommand,
+  corosyncSteps,
+  removeFirstPlaceStep,
+  serviceRunsStep,
+  standbyStep,
+  loadConfigurationStep,
+} from '../parts/pacemaker/nfs-cluster.ts';
+import { patchAgent } from '../parts/pacemaker/nfsserver-agent.ts';
+import { idleCommand } from '../parts/pacemaker/pacemaker-steps.ts';
+import { connectionsListedStep, portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import { section } from './article.ts';
-import { clusterSections } from './current-cluster.ts';
 import { layout, topology } from './layout.ts';
-import { hasNfsdcld, hasPortblock, nfsVersion } from './safeguards.ts';
+import { cibOf } from './resources.ts';
+import { hasNfsdcld, hasPortblock, nfsVersion } from './settings.ts';
 
 const machines = topology();
 
@@ -43,7 +54,11 @@ export function currentPlan(settings: Settings): PlanContent {
       timeSection(machines, layout.clusterLog),
       softwareSection(settings),
       drbdSection(settings),
-      ...clusterSections(settings),
+      corosync(settings),
+      agent(),
+      ...(fences(settings) ? [fencing()] : []),
+      ...(hasPortblock(settings) ? [portblock()] : []),
+      pacemaker(settings),
       clientsSection(settings),
       {
         title: 'Failures',
@@ -138,21 +153,92 @@ function drbdSection(settings: Settings): PlanSection {
       run(
         [first],
         'Create the directories of the export and of the NFS state',
-        [
-          `mount -t xfs ${device} ${mountPoint}`,
+        whileMounted(layout, 'xfs', [
           `mkdir -p ${layout.exported}/${layout.recordsFolder} ${layout.infoDirectory}/sm ${layout.infoDirectory}/sm.bak`,
           `touch ${layout.infoDirectory}/state`,
           `chown -R statd ${layout.infoDirectory}/sm ${layout.infoDirectory}/sm.bak ${layout.infoDirectory}/state`,
           ...(hasNfsdcld(settings) ? [`mkdir -p ${layout.clientsDirectory}`] : []),
           ...(hasPortblock(settings) ? [`mkdir -p ${layout.connectionsDirectory}`] : []),
-          `umount ${mountPoint}`,
-          `drbdadm secondary ${resource}`,
-        ],
+        ]),
         {
           why: 'On Debian statd runs as the owner of these files. The resource agent expects the user rpcuser of CentOS and would fail to start statd.',
         },
       ),
       run(servers, 'Stop DRBD', [`drbdadm down ${resource}`], { why: 'Pacemaker will start it.' }),
+    ],
+  };
+}
+
+function corosync(settings: Settings): PlanSection {
+  return {
+    title: 'Corosync',
+    articleSection: section.corosync,
+    text: 'Pacemaker also starts Corosync.',
+    steps: [
+      run(servers, 'Create the log folder', [`mkdir -p ${posix.dirname(layout.corosyncLog)}`]),
+      ...corosyncSteps(machines, settings, {
+        logFile: layout.corosyncLog,
+        atBoot: flagSetting(settings, 'autostart'),
+        bootDelaySeconds: bootDelaySeconds(settings),
+        why: 'Unlike in the article, nodes have names, and the log also goes to syslog. rrp_mode, bindnetaddr and mcastaddr are not needed with udpu and a node list.',
+      }),
+    ],
+  };
+}
+
+function agent(): PlanSection {
+  return {
+    title: 'Resource agent of the NFS server',
+    articleSection: section.monitorStarts,
+    text: 'In CentOS 7.2 the monitor action of this agent could start the NFS server. If the installed version does that, it is patched as in the article.',
+    steps: [
+      run(
+        servers,
+        'Patch the agent if its monitor action starts daemons',
+        patchAgent(layout.nfsserverAgent),
+        {
+          why: 'The article does this last. Here it comes before the resources, so that monitoring cannot start a second server on the standby.',
+        },
+      ),
+    ],
+  };
+}
+
+function fencing(): PlanSection {
+  return {
+    title: 'Fencing',
+    text: 'This is not in the article. Before a server takes over, the host switches the lost server off and on, so that it can no longer write. Each server reaches the host through a port that needs no network.',
+    steps: fenceAgentSteps(servers),
+  };
+}
+
+function portblock(): PlanSection {
+  return {
+    title: 'Closing the port of NFS',
+    text: 'This is not in the article. While the service moves, clients get no answer instead of an error.',
+    steps: [packages(servers, ['iptables']), portblockStep(servers)],
+  };
+}
+
+function pacemaker(settings: Settings): PlanSection {
+  const { device, mountPoint, cib } = layout;
+  const exported = textSetting(settings, 'nfsserver') === 'cloned' ? mountPoint : layout.exported;
+  return {
+    title: 'Pacemaker',
+    articleSection: section.pacemaker,
+    text: 'One file contains all properties, resources and constraints of the article. They are loaded together, so nothing starts before its constraints are known.',
+    steps: [
+      file([first], cib, cibOf(settings), {
+        why: 'Pacemaker 2.1 calls the roles of DRBD Promoted and Unpromoted. The group follows the Promoted instance; in the article it is the other way round.',
+      }),
+      loadConfigurationStep(settings),
+      serviceRunsStep(exported, `grep -q '^${device} ${mountPoint} ' /proc/mounts`),
+      removeFirstPlaceStep('From now on, as in the article, no server is preferred.'),
+      standbyStep(device),
+      wait([first], 'Pacemaker to be idle', idleCommand, {
+        why: 'As in the article, the first monitor action of DRBD is delayed by a minute. Until then Pacemaker would not react to a failure.',
+        timeoutMs: 180_000,
+      }),
     ],
   };
 }
@@ -176,7 +262,7 @@ function clientsSection(settings: Settings): PlanSection {
         timeoutMs: 180_000,
       }),
       mountRespondsStep(layout),
-      ...(hasPortblock(settings) ? [connectionsListedStep(layout.preferred, clients, layout)] : []),
+      ...(hasPortblock(settings) ? [connectionsListedStep(layout)] : []),
     ],
   };
 }

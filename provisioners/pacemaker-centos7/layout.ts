@@ -14,7 +14,7 @@ export const layout = {
   copyMount: '-t xfs -o nouuid',
   exported: '/drbd/nfs/nfsroot',
   infoDirectory: '/drbd/nfs/var-lib-nfs',
-  /** With nfsdcld=on: who may reclaim locks after a takeover. */
+  /** With nfsdcld=on, this lists the clients that may reclaim locks after a takeover. */
   clientsDirectory: '/drbd/nfs/nfs/nfsdcld',
   /** With portblock=on: TCP connections that the next server resets. */
   connectionsDirectory: '/drbd/nfs/nfs/connections',

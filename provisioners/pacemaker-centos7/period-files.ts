@@ -1,20 +1,13 @@
 import { pacemakerHandlers, type DrbdFencing } from '../parts/cluster/drbd.ts';
 
-/** Sections that the article lacks: a rate of the resync stands where DRBD 8.4 has it, and only when one is asked for. */
+/** Returns the sections that the article lacks, if the settings ask for a resync rate or for fencing. */
 function diskAndHandlers(rateMib: number, fencing: DrbdFencing): string {
-  const disk = [
-    ...(rateMib === 0 ? [] : [`resync-rate ${rateMib}M; c-plan-ahead 0;`]),
-    ...(fencing === 'dont-care' ? [] : [`fencing ${fencing};`]),
-  ];
-  const handlers = fencing === 'dont-care' ? [] : Object.entries(pacemakerHandlers);
-  return [
-    ...(disk.length === 0 ? [] : [`    disk { ${disk.join(' ')} }`]),
-    ...(handlers.length === 0
-      ? []
-      : ['    handlers {', ...handlers.map(([event, command]) => `        ${event} "${command}";`), '    }']),
-  ]
-    .map((line) => `${line}\n`)
-    .join('');
+  const rate = rateMib === 0 ? '' : `resync-rate ${rateMib}M; c-plan-ahead 0; `;
+  if (fencing === 'dont-care') return rate === '' ? '' : `    disk { ${rate}}\n`;
+  const handlers = Object.entries(pacemakerHandlers).map(
+    ([event, command]) => `        ${event} "${command}";\n`,
+  );
+  return `    disk { ${rate}fencing ${fencing}; }\n    handlers {\n${handlers.join('')}    }\n`;
 }
 
 /** The article's files, character by character where no setting changes them. */

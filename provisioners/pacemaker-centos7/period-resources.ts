@@ -11,15 +11,15 @@ export function propertyCommands(settings: Settings): string[] {
     'sudo pcs property set start-failure-is-fatal="false"',
     ...(numberSetting(settings, 'loadThreshold') === 80
       ? []
-      : [`sudo pcs property set load-threshold="${number(settings, 'loadThreshold')}%"`]),
-    `sudo pcs resource defaults migration-threshold="${number(settings, 'migrationThreshold')}"`,
+      : [`sudo pcs property set load-threshold="${numberSetting(settings, 'loadThreshold')}%"`]),
+    `sudo pcs resource defaults migration-threshold="${numberSetting(settings, 'migrationThreshold')}"`,
     `sudo pcs resource defaults resource-stickiness="${String(settings['stickiness'])}"`,
-    `sudo pcs resource defaults failure-timeout="${number(settings, 'failureTimeout')}s"`,
+    `sudo pcs resource defaults failure-timeout="${numberSetting(settings, 'failureTimeout')}s"`,
   ];
 }
 
 export function drbdCommand(settings: Settings): string {
-  const interval = number(settings, 'drbd.monitorInterval');
+  const interval = numberSetting(settings, 'drbd.monitorInterval');
   const delay = numberSetting(settings, 'drbd.monitorDelay');
   return [
     'sudo pcs -f output.cib resource create drbd ocf:linbit:drbd \\',
@@ -32,8 +32,8 @@ export function drbdCommand(settings: Settings): string {
 }
 
 export function groupCommands(settings: Settings): string[] {
-  const interval = number(settings, 'monitorInterval');
-  const delay = number(settings, 'nfsserver.monitorDelay');
+  const interval = numberSetting(settings, 'monitorInterval');
+  const delay = numberSetting(settings, 'nfsserver.monitorDelay');
   return [
     [
       'sudo pcs -f output.cib resource create fs ocf:heartbeat:Filesystem \\',
@@ -52,9 +52,9 @@ export function groupCommands(settings: Settings): string[] {
     [
       'sudo pcs -f output.cib resource create nfsserver ocf:heartbeat:nfsserver \\',
       '  nfs_shared_infodir="/drbd/nfs/var-lib-nfs" \\',
-      `    op start timeout="${number(settings, 'nfsserver.startTimeout')}s" \\`,
-      `    op stop  timeout="${number(settings, 'nfsserver.stopTimeout')}s" \\`,
-      `    op monitor interval="${interval}s" timeout="${number(settings, 'nfsserver.monitorTimeout')}s" on-fail="restart" start-delay="${delay}s"`,
+      `    op start timeout="${numberSetting(settings, 'nfsserver.startTimeout')}s" \\`,
+      `    op stop  timeout="${numberSetting(settings, 'nfsserver.stopTimeout')}s" \\`,
+      `    op monitor interval="${interval}s" timeout="${numberSetting(settings, 'nfsserver.monitorTimeout')}s" on-fail="restart" start-delay="${delay}s"`,
     ].join('\n'),
     [
       'sudo pcs -f output.cib resource create exportfs ocf:heartbeat:exportfs \\',
@@ -69,7 +69,7 @@ export function groupAddCommand(settings: Settings): string {
   return `sudo pcs -f output.cib resource group add group-nfs ${members}`;
 }
 
-/** Not of the article. */
+/** Returns the commands that add fencing, which the article does not have. */
 export function fenceCommands(servers: readonly string[]): string[] {
   return servers.flatMap((server) => [
     `sudo pcs -f output.cib stonith create ${fenceDeviceOf(server)} fence_lab pcmk_host_list="${server}" pcmk_host_check="static-list" op monitor interval="60s"`,
@@ -77,7 +77,7 @@ export function fenceCommands(servers: readonly string[]): string[] {
   ]);
 }
 
-/** The article's last section: the NFS server on both nodes. Empty where the agent has it. */
+/** Returns the commands of the article's last section, which runs the NFS server on both nodes; none with nfsserver=agent. */
 export function clonedCommands(settings: Settings): string[] {
   const form = textSetting(settings, 'nfsserver');
   if (form === 'agent') return [];
@@ -113,8 +113,4 @@ export function clonedCommands(settings: Settings): string[] {
     'sudo pcs constraint colocation add group-nfs with nfsserver-clone INFINITY',
     'sudo pcs constraint order start nfsserver-clone then start group-nfs',
   ];
-}
-
-function number(settings: Settings, name: string): string {
-  return String(numberSetting(settings, name));
 }

@@ -1,26 +1,25 @@
 import type { Settings } from '../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
-import { nfsConfiguration } from '../parts/pacemaker/nfs-cluster.ts';
+import { attribute, type Element } from '../../lab/own-cluster/tools/element.ts';
+import { nfsCib } from '../parts/pacemaker/nfs-cluster.ts';
 import {
   primitive,
-  type Clone,
+  clone,
+  follows,
+  group,
+  timeouts,
   type ClusterConfiguration,
   type Operation,
-  type Primitive,
-  type Resource,
 } from '../parts/pacemaker/pacemaker-cib.ts';
 import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-agent.ts';
 import { layout } from './layout.ts';
-import { fencingDelaySeconds, hasNfsdcld, hasPortblock } from './safeguards.ts';
+import { fencingDelaySeconds, hasNfsdcld, hasPortblock } from './settings.ts';
 
-/** The article's properties, defaults, resources and constraints, and where the service is to come up. */
-export function clusterConfiguration(
-  settings: Settings,
-  nodes: ClusterConfiguration['nodes'],
-): ClusterConfiguration {
+/** Returns the CIB with the article's properties, defaults, resources and constraints. */
+export function cibOf(settings: Settings): string {
   const { resources, constraints } = inGroups(settings);
   const delay = fencingDelaySeconds(settings);
-  return nfsConfiguration(settings, '100', {
+  return nfsCib(settings, '100', {
     properties: {
       ...(delay > 0 ? { 'priority-fencing-delay': `${delay}s` } : {}),
       'start-failure-is-fatal': 'false',
@@ -31,7 +30,6 @@ export function clusterConfiguration(
       'resource-stickiness': String(settings['stickiness']),
       'failure-timeout': `${numberSetting(settings, 'failureTimeout')}s`,
     },
-    nodes,
     resources: [drbd(settings), ...resources],
     constraints,
   });
@@ -46,111 +44,88 @@ export function groupOrder(settings: Settings): string[] {
   return hasPortblock(settings) ? ['block', ...members, 'unblock'] : members;
 }
 
-/** The group, and what runs on both servers beside it. */
+/** Returns the group, and the clone of the NFS server if there is one. */
 function inGroups(settings: Settings): Pick<ClusterConfiguration, 'resources' | 'constraints'> {
   const all = [fs(settings), vip(settings), nfsserver(settings), exportfs(settings), ...portblocks(settings)];
-  const group: Resource = {
-    kind: 'group',
-    id: 'group-nfs',
-    members: groupOrder(settings).flatMap((id) => all.filter((primitive) => primitive.id === id)),
-  };
-  const onBoth = (clone: string, of: Clone['of']): ReturnType<typeof inGroups> => ({
-    resources: [{ kind: 'clone', id: clone, meta: {}, of }, group],
-    constraints: [
-      { kind: 'colocation', resource: 'group-nfs', with: clone, score: 'INFINITY' },
-      { kind: 'order', first: clone, firstAction: 'start', then: 'group-nfs' },
-    ],
+  const members = groupOrder(settings).flatMap((id) => all.filter((each) => attribute(each, 'id') === id));
+  const moving = group('group-nfs', members);
+  const onBoth = (id: string, resource: Element): ReturnType<typeof inGroups> => ({
+    resources: [clone(id, resource), moving],
+    constraints: follows('group-nfs', id, 'start'),
   });
   switch (textSetting(settings, 'nfsserver')) {
     case 'cloned':
-      return onBoth('group-nfsserver-clone', {
-        kind: 'group',
-        id: 'group-nfsserver',
-        members: [clonedServer, exportfs(settings)],
-      });
+      return onBoth('group-nfsserver-clone', group('group-nfsserver', [clonedServer, exportfs(settings)]));
     case 'cloned-subdir':
       return onBoth('nfsserver-clone', clonedServer);
     default:
-      return { resources: [group], constraints: [] };
+      return { resources: [moving], constraints: [] };
   }
 }
 
-function drbd(settings: Settings): Resource {
-  return {
-    kind: 'clone',
-    id: 'drbd-master',
-    // The fencing delay spares the server whose resources have the higher priority.
-    meta: {
-      promotable: 'true',
-      notify: 'true',
-      ...(fencingDelaySeconds(settings) > 0 ? { priority: '1' } : {}),
-    },
-    of: primitive('drbd', 'ocf:linbit:drbd', {
-      params: { drbd_resource: layout.resource, drbdconf: '/etc/drbd.conf' },
-      operations: [
-        { name: 'start', interval: 0, timeout: 240, onFail: 'restart' },
-        { name: 'stop', interval: 0, timeout: 100, onFail: 'block' },
-        // The article leaves these three to pcs, which takes them from the agent.
-        { name: 'promote', interval: 0, timeout: 90 },
-        { name: 'demote', interval: 0, timeout: 90 },
-        { name: 'notify', interval: 0, timeout: 90 },
-        {
-          name: 'monitor',
-          interval: numberSetting(settings, 'drbd.monitorInterval'),
-          timeout: 20,
-          onFail: 'restart',
-          startDelay: numberSetting(settings, 'drbd.monitorDelay'),
-        },
-      ],
-    }),
-  };
+function drbd(settings: Settings): Element {
+  const resource = primitive('drbd', 'ocf:linbit:drbd', {
+    params: { drbd_resource: layout.resource, drbdconf: '/etc/drbd.conf' },
+    operations: [
+      { name: 'start', interval: 0, timeout: 240, onFail: 'restart' },
+      { name: 'stop', interval: 0, timeout: 100, onFail: 'block' },
+      // The article leaves these three to pcs, which takes them from the agent.
+      ...timeouts({ promote: 90, demote: 90, notify: 90 }),
+      {
+        name: 'monitor',
+        interval: numberSetting(settings, 'drbd.monitorInterval'),
+        timeout: 20,
+        onFail: 'restart',
+        startDelay: numberSetting(settings, 'drbd.monitorDelay'),
+      },
+    ],
+  });
+  // The fencing delay spares the server whose resources have the higher priority.
+  const priority = fencingDelaySeconds(settings) > 0 ? { priority: '1' } : {};
+  return clone('drbd-master', resource, { promotable: 'true', notify: 'true', ...priority });
 }
 
-function fs(settings: Settings): Primitive {
+function fs(settings: Settings): Element {
   return primitive('fs', 'ocf:heartbeat:Filesystem', {
     params: { device: layout.device, directory: layout.mountPoint, fstype: 'xfs' },
-    operations: [...startStop(60), watched(settings, 60)],
+    operations: [...startStop(60), monitor(settings, 60)],
   });
 }
 
-function vip(settings: Settings): Primitive {
+function vip(settings: Settings): Element {
   return primitive('vip', 'ocf:heartbeat:IPaddr2', {
     params: { ip: layout.service, cidr_netmask: '24', nic: layout.nic },
-    operations: [...startStop(20), watched(settings, 20)],
+    operations: [...startStop(20), monitor(settings, 20)],
   });
 }
 
-function portblocks(settings: Settings): Primitive[] {
+function portblocks(settings: Settings): Element[] {
   return Object.entries(portblockParams(layout)).map(([id, params]) =>
-    primitive(id, portblockAgent, { params, operations: [...startStop(60), watched(settings, 60)] }),
+    primitive(id, portblockAgent, { params, operations: [...startStop(60), monitor(settings, 60)] }),
   );
 }
 
-function nfsserver(settings: Settings): Primitive {
+function nfsserver(settings: Settings): Element {
   return primitive('nfsserver', 'ocf:heartbeat:nfsserver', {
     params: hasNfsdcld(settings) ? { nfsv4_only: 'true' } : { nfs_shared_infodir: layout.infoDirectory },
     operations: [
       { name: 'start', interval: 0, timeout: numberSetting(settings, 'nfsserver.startTimeout') },
       { name: 'stop', interval: 0, timeout: numberSetting(settings, 'nfsserver.stopTimeout') },
       {
-        ...watched(settings, numberSetting(settings, 'nfsserver.monitorTimeout')),
+        ...monitor(settings, numberSetting(settings, 'nfsserver.monitorTimeout')),
         startDelay: numberSetting(settings, 'nfsserver.monitorDelay'),
       },
     ],
   });
 }
 
-const clonedServer: Primitive = primitive('nfsserver', 'systemd:nfs-server', {
+const clonedServer = primitive('nfsserver', 'systemd:nfs-server', {
   params: {},
   // The article leaves start and stop to pcs, which takes 100 s for systemd's.
-  operations: [
-    { name: 'start', interval: 0, timeout: 100 },
-    { name: 'stop', interval: 0, timeout: 100 },
-    { name: 'monitor', interval: 30, timeout: 100 },
-  ],
+  operations: [...timeouts({ start: 100, stop: 100 }), { name: 'monitor', interval: 30, timeout: 100 }],
 });
 
-function exportfs(settings: Settings): Primitive {
+function exportfs(settings: Settings): Element {
   const server = textSetting(settings, 'nfsserver');
   return primitive('exportfs', 'ocf:heartbeat:exportfs', {
     params: {
@@ -161,8 +136,7 @@ function exportfs(settings: Settings): Primitive {
     },
     // Where the article says nothing, pcs takes the agent's values.
     operations: [
-      { name: 'start', interval: 0, timeout: 40 },
-      { name: 'stop', interval: 0, timeout: 120 },
+      ...timeouts({ start: 40, stop: 120 }),
       server === 'agent'
         ? { name: 'monitor', interval: numberSetting(settings, 'monitorInterval'), timeout: 20 }
         : { name: 'monitor', interval: 30, timeout: 20 },
@@ -177,7 +151,7 @@ function startStop(timeout: number): Operation[] {
   ];
 }
 
-function watched(settings: Settings, timeout: number): Operation {
+function monitor(settings: Settings, timeout: number): Operation {
   return {
     name: 'monitor',
     interval: numberSetting(settings, 'monitorInterval'),

@@ -1,27 +1,51 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
-import { textSetting } from '../../lab/stack/settings.ts';
+import { textSetting, numberSetting } from '../../lab/stack/settings.ts';
+import { withImplied } from '../../lab/results/implied-settings.ts';
 import {
   writeIntervalSetting,
   protocolSetting,
   resyncRateSetting,
+  recommendedSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
 import {
   both,
   flag,
   mebibytesBetween,
-  mountOptions,
   oneOf,
   scoreAbove0,
-  softMeaning,
   wholeNumberBetween,
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
-import { drbdFencing, fences } from '../parts/pacemaker/fencing.ts';
+import { mountOptionsSetting, nfsVersionSetting } from '../parts/nfs/nfs-settings.ts';
+import { corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
+import { drbdFencing, fences, fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
-import { brokenSafeguards, nfsVersion, safeguardSettings } from './safeguards.ts';
+
+/** The safeguards that the article does not have. */
+const safeguards: readonly Setting[] = [
+  fencingDelaySetting(0),
+  ...corosyncUnitSettings(false),
+  {
+    name: 'portblock',
+    description:
+      'Whether the port of NFS is closed while the service moves, so that clients wait instead of being refused. The new ' +
+      'server then resets their connections, and they return at once.',
+    defaults: both(false),
+    schema: flag,
+  },
+  nfsVersionSetting('NFS version that the clients mount with.'),
+  {
+    name: 'nfsdcld',
+    description:
+      'Whether the server lists its NFSv4 clients on the replicated disk. They then keep their locks, and the grace period ' +
+      'ends as soon as all of them are back.',
+    defaults: both(false),
+    schema: flag,
+  },
+];
 
 export const settings: readonly Setting[] = [
   tokenSetting(4000),
@@ -171,35 +195,67 @@ export const settings: readonly Setting[] = [
     defaults: { period: 0, current: 10 },
     schema: mebibytesBetween(0, 4096),
   },
-  {
-    name: 'nfs.mountOptions',
-    description:
-      'Options with which the clients mount the export (nfs(5)). The current edition adds the version. ' +
-      softMeaning,
-    defaults: both('rw,rsize=8192,wsize=8192,soft,intr,timeo=20,retrans=3'),
-    schema: mountOptions,
-  },
+  mountOptionsSetting(
+    'Options with which the clients mount the export (nfs(5)). The current edition adds the version.',
+    'rw,rsize=8192,wsize=8192,soft,intr,timeo=20,retrans=3',
+  ),
   {
     ...writeIntervalSetting,
     description: `${writeIntervalSetting.description} Without hardware virtualisation, the 100 ms of the article are too short.`,
     defaults: { period: 100, current: 200 },
   },
   systemSetting,
-  ...safeguardSettings,
+  ...safeguards.map((each) => ({
+    ...each,
+    description: `${each.description} The period edition ignores it.`,
+  })),
+  recommendedSetting,
 ];
 
-/** Rules between settings. */
+/**
+ * These settings prevent a split brain, stale data, client errors, lost locks, and a minute after each start in which Pacemaker does not
+ * react.
+ */
+export const recommended: Settings = {
+  fencing: 'host',
+  'fencing.delay': 3,
+  'corosync.bootDelay': true,
+  'corosync.stopsWithPacemaker': true,
+  'drbd.fencing': 'resource-and-stonith',
+  'drbd.monitorDelay': 0,
+  'nfsserver.monitorDelay': 0,
+  portblock: true,
+  nfsdcld: true,
+  'nfs.version': '4.2',
+  'nfs.mountOptions': 'hard',
+};
+
+export const hasPortblock = (values: Settings): boolean => values['portblock'] === true;
+export const hasNfsdcld = (values: Settings): boolean => values['nfsdcld'] === true;
+export const nfsVersion = (values: Settings): string => textSetting(withImplied(values), 'nfs.version');
+export const fencingDelaySeconds = (values: Settings): number =>
+  numberSetting(withImplied(values), 'fencing.delay');
+
+/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
-  return [
-    ...(textSetting(values, 'nfsserver') === 'cloned' && textSetting(values, 'order') !== 'article'
-      ? ['order=export-before-address has no effect with nfsserver=cloned, where both servers always export']
-      : []),
-    ...(drbdFencing(values) === 'resource-and-stonith' && !fences(values)
-      ? [
-          'drbd.fencing=resource-and-stonith needs fencing=host: otherwise writes would wait for ever after a failure',
-        ]
-      : []),
-    ...brokenMountOptions(textSetting(values, 'nfs.mountOptions'), nfsVersion(values)),
-    ...brokenSafeguards(values),
-  ];
+  const broken: string[] = [];
+  const version = nfsVersion(values);
+  if (textSetting(values, 'nfsserver') === 'cloned' && textSetting(values, 'order') !== 'article')
+    broken.push(
+      'order=export-before-address has no effect with nfsserver=cloned, where both servers always export',
+    );
+  if (drbdFencing(values) === 'resource-and-stonith' && !fences(values))
+    broken.push(
+      'drbd.fencing=resource-and-stonith needs fencing=host: otherwise writes would wait for ever after a failure',
+    );
+  broken.push(...brokenMountOptions(textSetting(values, 'nfs.mountOptions'), version));
+  if (fencingDelaySeconds(values) > 0 && values['fencing'] !== 'host')
+    broken.push(`fencing.delay=${fencingDelaySeconds(values)} needs fencing=host`);
+  if (hasNfsdcld(values) && version === '3')
+    broken.push('nfsdcld=on needs nfs.version=4.1 or 4.2: it knows nothing about NFSv3 clients');
+  if (version !== '3' && values['nfsserver'] !== 'agent')
+    broken.push(
+      `nfs.version=${version} needs nfsserver=agent: clients can reclaim their state only from a server that has just started`,
+    );
+  return broken;
 }

@@ -1,7 +1,7 @@
 import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { drbdResourceStep, firstStart } from '../parts/cluster/drbd-steps.ts';
+import { drbdResourceStep, firstStart, whileMounted } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
 import { clients, first, hostsStep, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
@@ -11,21 +11,18 @@ import { mountRespondsStep, nfsTimes } from '../parts/nfs/nfs-client.ts';
 import { nfs4ServerSteps } from '../parts/nfs/nfs-server.ts';
 import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
 import {
-  clusterNodes,
   corosyncSteps,
   mountCommand,
   removeFirstPlaceStep,
   serviceRunsStep,
   standbyStep,
+  loadConfigurationStep,
 } from '../parts/pacemaker/nfs-cluster.ts';
-import { cibXml } from '../parts/pacemaker/pacemaker-cib.ts';
-import { idleCommand, loadConfigurationStep } from '../parts/pacemaker/pacemaker-steps.ts';
+import { idleCommand } from '../parts/pacemaker/pacemaker-steps.ts';
 import { connectionsListedStep, portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import { layout, machines } from './layout.ts';
-import { clusterConfiguration } from './resources.ts';
+import { cibOf } from './resources.ts';
 import { bootDelayOf } from './settings.ts';
-
-const nodes = clusterNodes(machines, ['crossover']);
 
 export function currentPlan(settings: Settings): PlanContent {
   return {
@@ -68,7 +65,7 @@ function nfsSection(settings: Settings): PlanSection {
 }
 
 function drbdSection(settings: Settings): PlanSection {
-  const { device, exported, mountPoint, recordsFolder, resource } = layout;
+  const { exported, mountPoint, recordsFolder, resource } = layout;
   return {
     title: 'DRBD',
     text: 'DRBD replicates a file behind a loop device over the cable. It is set up here once; from then on Pacemaker starts it.',
@@ -81,12 +78,13 @@ function drbdSection(settings: Settings): PlanSection {
       }),
       ...firstStart(resource),
       run(servers, `Create ${mountPoint}`, [`mkdir -p ${mountPoint}`]),
-      run([first], 'Create the folders of the service', [
-        `mount -t ext4 ${device} ${mountPoint}`,
-        `mkdir -p ${exported}/${recordsFolder} ${layout.clientsDirectory} ${layout.connectionsDirectory}`,
-        `umount ${mountPoint}`,
-        `drbdadm secondary ${resource}`,
-      ]),
+      run(
+        [first],
+        'Create the folders of the service',
+        whileMounted(layout, 'ext4', [
+          `mkdir -p ${exported}/${recordsFolder} ${layout.clientsDirectory} ${layout.connectionsDirectory}`,
+        ]),
+      ),
       run(servers, 'Stop DRBD', [`drbdadm down ${resource}`], { why: 'Pacemaker will start it.' }),
     ],
   };
@@ -98,7 +96,7 @@ function corosync(settings: Settings): PlanSection {
     text: 'The servers hear each other over both networks, so the failure of one network is not the loss of a server. Pacemaker also starts Corosync.',
     steps: [
       packages(servers, ['pacemaker', 'pacemaker-cli-utils', 'corosync', 'resource-agents', 'iptables']),
-      ...corosyncSteps(nodes, settings, {
+      ...corosyncSteps(machines, settings, {
         logFile: layout.corosyncLog,
         atBoot: true,
         bootDelaySeconds: bootDelayOf(settings),
@@ -123,8 +121,8 @@ function pacemaker(settings: Settings): PlanSection {
     title: 'Pacemaker',
     text: 'One file contains all properties, resources and constraints. They are loaded together, so nothing starts before its constraints are known.',
     steps: [
-      file([first], cib, cibXml(clusterConfiguration(settings, nodes))),
-      loadConfigurationStep(first, cib, fences(settings)),
+      file([first], cib, cibOf(settings)),
+      loadConfigurationStep(settings),
       serviceRunsStep(exported),
       removeFirstPlaceStep('From now on, the service stays where it is.'),
       standbyStep(`${device} ${mountPoint}`),
@@ -143,7 +141,7 @@ function clientsSection(settings: Settings): PlanSection {
         timeoutMs: 180_000,
       }),
       mountRespondsStep(layout),
-      connectionsListedStep(layout.preferred, clients, layout),
+      connectionsListedStep(layout),
     ],
   };
 }

@@ -13,7 +13,7 @@ export const layout = {
   mountPoint: '/data',
   copyMount: '-t ext4',
   exported: '/data/export',
-  /** Who may reclaim locks after a takeover (nfsdcld). */
+  /** Where nfsdcld lists the clients that may reclaim locks after a takeover. */
   clientsDirectory: '/data/nfs/nfsdcld',
   /** TCP connections that the next server resets, so that clients notice it at once. */
   connectionsDirectory: '/data/nfs/connections',

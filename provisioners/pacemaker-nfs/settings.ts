@@ -7,10 +7,10 @@ import {
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
-import { both, mountOptions, oneOf, softMeaning } from '../parts/guest/setting-values.ts';
+import { both, oneOf } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
-import { brokenNfsTimes, nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
+import { brokenNfsTimes, nfsTimeSettings, mountOptionsSetting } from '../parts/nfs/nfs-settings.ts';
 import { bootDelaySeconds, corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
 import { drbdFencing, fences, fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
@@ -39,21 +39,19 @@ export const settings: readonly Setting[] = [
   protocolSetting,
   sizeSetting(64),
   resyncRateSetting(10),
-  {
-    name: 'nfs.mountOptions',
-    description: `Options with which the clients mount the export (nfs(5)), without the version. ${softMeaning}`,
-    defaults: both('hard'),
-    schema: mountOptions,
-  },
+  mountOptionsSetting(
+    'Options with which the clients mount the export (nfs(5)), without the version.',
+    'hard',
+  ),
   ...nfsTimeSettings(),
   { ...writeIntervalSetting, defaults: both(250) },
   systemSetting,
 ];
 
-/** Without fencing, no server is back too soon. */
+/** The boot delay is only needed with fencing. */
 export const bootDelayOf = (values: Settings): number => (fences(values) ? bootDelaySeconds(values) : 0);
 
-/** Rules between settings. */
+/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   return [
     ...(drbdFencing(values) === 'resource-and-stonith' && !fences(values)

@@ -12,7 +12,7 @@ import { file, wait } from './guest/steps.ts';
 export interface Article extends NonNullable<Stack['article']> {
   platform: Platform;
   topology: (settings?: Settings) => Topology;
-  /** Where they differ from the current edition. */
+  /** The service and the preferred server, if they differ from the current edition. */
   service?: Partial<Service>;
   preferred?: string;
 }
@@ -55,7 +55,7 @@ export function drbdConfStep(
   return file(servers, '/etc/drbd.conf', text);
 }
 
-/** Sentences of their introductions. */
+/** Sentences that the introductions of the period plans share. */
 export const notRun =
   'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.';
 export const cardsOfVagrant =

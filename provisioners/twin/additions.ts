@@ -13,7 +13,7 @@ export const corosyncSections = {
   quorum: words('two_node wait_for_all auto_tie_breaker last_man_standing'),
 };
 
-/** The same for DRBD 8.4. */
+/** The options of DRBD 8.4 that can be added, by section. */
 export const drbdSections = {
   net: words('protocol timeout ko-count ping-int ping-timeout after-sb-0pri after-sb-1pri after-sb-2pri'),
   disk: words('fencing on-io-error disk-timeout resync-rate c-min-rate c-max-rate'),
@@ -25,7 +25,7 @@ export function sectionOf(sections: Record<string, string[]>, name: string): str
   return Object.keys(sections).find((section) => sections[section]?.includes(name));
 }
 
-/** A large cluster has thousands of them. */
+/** A cache, because a large cluster has thousands of these settings. */
 const known = new WeakMap<Configuration, Setting[]>();
 
 /** Returns a setting for each option that the programs know and the files lack. */
@@ -39,7 +39,7 @@ function lackingIn(configuration: Configuration): Setting[] {
   const lacking = (prefix: string, names: readonly string[], written?: readonly Option[]): string[] =>
     names
       .filter((name) => optionOf(written, name) === undefined && (name === 'fsid' || !structural.test(name)))
-      // Records keep all settings.
+      // Settings are stored in records, so a secret must not become one.
       .filter((name) => withoutSecrets(`${name}=x`) === `${name}=x`)
       .map((name) => prefix + name);
   const ofResource = (resource: Resource): string[] => {
@@ -83,7 +83,7 @@ function lackingIn(configuration: Configuration): Setting[] {
   }));
 }
 
-/** Returns the names and values of those that are set. */
+/** Returns the names and values of the added settings that are set. */
 export function addedValues(configuration: Configuration, settings: Settings): [string, string][] {
   return additionsOf(configuration).flatMap(({ name }) =>
     name in settings ? [[name, String(settings[name])]] : [],

@@ -27,7 +27,7 @@ export function bootScriptSteps(
   ];
 }
 
-/** Starts a unit, and prints the log if that fails. */
+/** Returns a command that starts a unit, and prints the log if that fails. */
 export function startUnit(unit: string): string {
   return `systemctl start ${unit} || { journalctl -n 20 -o cat >&2; exit 1; }`;
 }

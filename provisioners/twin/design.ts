@@ -2,25 +2,32 @@ import { audit } from '../../lab/own-cluster/audit/audit.ts';
 import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
-import { collectHint } from '../../lab/own-cluster/input/collect.ts';
+import { collectHint, reactorManages } from '../../lab/own-cluster/input/collect.ts';
 import { secretStandIn } from '../../lab/util/secrets.ts';
-import { managerOf, membersOf } from '../../lab/own-cluster/resources.ts';
+import {
+  managerOf,
+  membersOf,
+  isPromotable,
+  resourcesOf,
+  type ResourceKind,
+} from '../../lab/own-cluster/resources.ts';
 import { linesOf, valueOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { versionsOf } from '../../lab/own-cluster/versions.ts';
+import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
+import { clusterFileSystems } from '../../lab/own-cluster/audit/storage.ts';
 import { withGiven } from './given.ts';
-import { keepalivedManager } from './keepalived/manager.ts';
 import { heartbeatManager } from './heartbeat/manager.ts';
 import { NoTwinError, type Input } from './input.ts';
+import { keepalivedManager } from './keepalived/manager.ts';
 import { layoutOf, type Layout } from './layout.ts';
 import { topologyOf } from './machines.ts';
 import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
 import { usedServices, type UsedService } from './services/choose.ts';
-import { ensureSupported } from './storage.ts';
 import { systems, type System } from './system.ts';
 
-/** All that is decided about a twin before its settings are known. */
+/** The parts of a twin that do not depend on its settings. */
 export interface Design extends Layout {
   topology: Topology;
   manager: ManagerDesign;
@@ -103,4 +110,51 @@ function reportSystem({ configuration, options, system, start, standIn }: Input)
       standIn(at, `Your ${name} is ${value}, that of the twin ${versions[name]}.`);
   const secret = configuration.sources.flatMap(linesOf).find(({ text }) => text.includes(secretStandIn));
   if (secret !== undefined) standIn(secret.at, 'Passwords and shared secrets are replaced.');
+}
+
+/** Refuses what twins cannot run. This comes before any complaint about missing files, because adding them would not help. */
+function ensureSupported({ configurations: [configuration], unchecked }: OwnCluster): void {
+  const reactor = unchecked.find(({ text }) => text === reactorManages);
+  if (reactor !== undefined && managerOf(configuration) === undefined)
+    throw new NoTwinError(
+      reactor.at,
+      'twins have no drbd-reactor',
+      'they run Pacemaker, heartbeat or keepalived',
+    );
+  const guest = resourcesOf(configuration).find(({ type }) =>
+    /^(?:VirtualDomain|Xen|xendomains)$/.test(type),
+  );
+  const has = (...kinds: ResourceKind[]): boolean => resourcesOf(configuration, ...kinds).length > 0;
+  if (guest !== undefined && !has('filesystem', 'lun'))
+    throw new NoTwinError(
+      guest.at,
+      `${guest.id} is a virtual machine on a raw device, and twins keep their data on a file system or a LUN`,
+      'the stack heartbeat-lenny-vm shows the failover of a virtual machine',
+    );
+  const unknown = resourcesOf(configuration).find(isUnknownStorage);
+  if (unknown !== undefined && !has('filesystem', 'lun'))
+    throw new NoTwinError(
+      unknown.at,
+      `twins have no ${unknown.type}`,
+      'they keep data on ext4, XFS or a LUN',
+    );
+  const { needs9 } = configuration.drbd ?? {};
+  if (needs9 !== undefined)
+    throw new NoTwinError(
+      needs9.at,
+      'only DRBD 9 can do what this line asks for, and twins have DRBD 8.4',
+      'remove it in a copy of the files, if you want to see the cluster without it',
+    );
+  const [own] = selfReplicating(configuration).filter(isPromotable);
+  if (own !== undefined && !has('drbd', 'filesystem', 'lun'))
+    throw new NoTwinError(
+      own.at,
+      `${own.id} replicates itself`,
+      'twins keep data on DRBD or on a shared disk',
+    );
+  for (const { params, at } of resourcesOf(configuration, 'filesystem')) {
+    const type = valueOf(params, 'fstype') ?? '';
+    if (clusterFileSystems.includes(type))
+      throw new NoTwinError(at, `twins have no ${type}`, 'twins have one active server');
+  }
 }

@@ -5,8 +5,9 @@ import { exportsOf, movingWith, resourcesOf } from '../../lab/own-cluster/resour
 import type { Source } from '../../lab/own-cluster/source.ts';
 import { childrenOf, element } from '../../lab/own-cluster/tools/element.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
+import { setAgent } from '../parts/pacemaker/pacemaker-cib.ts';
 import type { Input } from './input.ts';
-import { setAgent, setPairs } from './pacemaker/pairs.ts';
+import { setPairs } from './pacemaker/pairs.ts';
 
 /** Returns the cluster with the address and the export of lab.yaml, if its files have none. */
 export function withGiven(cluster: OwnCluster, options: TwinOptions, standIn: Input['standIn']): OwnCluster {
@@ -31,7 +32,7 @@ export function withGiven(cluster: OwnCluster, options: TwinOptions, standIn: In
       own.sources.push(source);
       own.exports = readExports(source).map((each) => ({ ...each, at: data.at }));
     }
-    // A new object, because what is known about its resources is kept for each.
+    // Results about resources are cached for each configuration object, so a new object is needed.
     return { ...own };
   };
   if (options.address === undefined && options.export === undefined) return cluster;

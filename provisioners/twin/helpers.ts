@@ -22,7 +22,7 @@ export interface Helper {
   routed?: string;
 }
 
-/** Tells whether the file systems are on disks of which no file says that they are DRBD. */
+/** Returns whether the file systems are on shared disks, which is assumed if no file mentions DRBD. */
 export function hasSharedData(configuration: Configuration): boolean {
   const devices = resourcesOf(configuration, 'filesystem').map(
     ({ params }) => valueOf(params, 'device') ?? '',
@@ -35,7 +35,7 @@ export function hasSharedData(configuration: Configuration): boolean {
   );
 }
 
-/** Tells whether the cluster only moves addresses and services that need no disk. A script that is missing might mount one. */
+/** Returns whether the cluster only moves addresses and services that need no disk. A script that is missing might mount one. */
 export function keepsNoData(configuration: Configuration): boolean {
   const { drbd, keepalived } = configuration;
   const checks = keepalived?.checks.map(({ options }) => optionOf(options, 'script')?.at) ?? [];

@@ -10,7 +10,7 @@ export interface Input {
   configuration: Configuration;
   options: TwinOptions;
   system: System;
-  /** The place for what no file says. */
+  /** The file and line to cite in messages that concern no particular line. */
   start: Place;
   /** Reports where the twin differs from the cluster. */
   standIn: (at: Place, text: string) => void;

@@ -30,7 +30,7 @@ export function takeAddress(address: string, prefix: number, taken: Set<string>)
   return free;
 }
 
-/** Tells whether an address is in the network of these addresses. */
+/** Returns whether an address is in the network of these addresses. */
 export function isWithin(
   { addresses, prefix }: { addresses: readonly string[]; prefix: number },
   address: string,

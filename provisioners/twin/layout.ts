@@ -22,7 +22,7 @@ export interface Layout extends Input, TwinService {
   servers: Servers;
   /** Their names in the lab. */
   nodes: string[];
-  /** All that have data, and that the clients can reach. */
+  /** All services that have data and that the clients can reach. */
   services: TwinService[];
   networks: Networks;
   storage: Storage;
@@ -52,7 +52,7 @@ export function layoutOf(cluster: OwnCluster, input: Input): Layout {
   return { ...input, ...first, servers, nodes: servers.map(({ node }) => node), services, networks, storage };
 }
 
-/** Returns the layout as one of its further services sees it. */
+/** Returns the layout with one of the other services as its service. */
 export function layoutFor(layout: Layout, service: TwinService): Layout {
   return {
     ...layout,
@@ -69,7 +69,7 @@ export function foldersOf({ storage, group }: Layout): string[] {
     .map(({ directory }) => directory.replace(/(?<=.)\/$/, ''));
 }
 
-const ipOf = ({ params }: Resource): string => valueOf(params, 'ip') ?? '';
+export const ipOf = ({ params }: Resource): string => valueOf(params, 'ip') ?? '';
 
 function hasData(group: readonly Resource[]): boolean {
   return group.some((each) => ['drbd', 'filesystem', 'lun'].includes(kindOf(each)));
@@ -83,17 +83,13 @@ function serviceAddress({ configuration, options, start }: Input): Resource {
     options.address === undefined
       ? (all.find((each) => ipOf(each) !== '' && hasData(movingWith(configuration, each))) ?? all[0])
       : all.find((each) => ipOf(each) === options.address);
-  if (chosen === undefined)
-    throw new NoTwinError(
-      start,
-      `the service address ${options.address === undefined ? '' : `${options.address} `}is missing; found ${
-        resourcesOf(configuration)
-          .map(({ id }) => id)
-          .join(', ') || 'no resource'
-      }`,
-      all.length === 0
-        ? 'give the whole configuration, or set twin.address in lab.yaml'
-        : `set twin.address to ${all.map(ipOf).join(' or ')}`,
-    );
-  return chosen;
+  if (chosen !== undefined) return chosen;
+  const found = resourcesOf(configuration).map(({ id }) => id);
+  throw new NoTwinError(
+    start,
+    `the service address ${options.address === undefined ? '' : `${options.address} `}is missing; found ${found.join(', ') || 'no resource'}`,
+    all.length === 0
+      ? 'give the whole configuration, or set twin.address in lab.yaml'
+      : `set twin.address to ${all.map(ipOf).join(' or ')}`,
+  );
 }

@@ -4,11 +4,11 @@ import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import { complaints } from '../../lab/util/strict-schema.ts';
 import { node } from '../parts/cluster/machines.ts';
 import { file, run } from '../parts/guest/steps.ts';
+import { bootScriptSteps } from './boot-script.ts';
 import type { Helper } from './helpers.ts';
-import { layoutFor, type Layout } from './layout.ts';
 import { NoTwinError } from './input.ts';
 import { nthAddress } from './ipv4.ts';
-import { bootScriptSteps } from './boot-script.ts';
+import { ipOf, type Layout } from './layout.ts';
 
 /** The address by which the provider reaches the machine, and a mark that it came by DHCP. */
 const [addressFile, leaseFile] = ['/usr/local/lib/lab/address', '/usr/local/lib/lab/address-is-leased'];
@@ -95,10 +95,7 @@ export function topologyOf(layout: Layout, clients: readonly Client[]): Topology
 export function machinesSection(layout: Layout, clients: readonly Client[]): PlanSection {
   const { servers, networks } = layout;
   const [first] = networks.all;
-  const services = [
-    networks.service,
-    ...layout.services.slice(1).map((each) => layoutFor(layout, each).networks.service),
-  ];
+  const services = [networks.service, ...layout.services.slice(1).map((each) => ipOf(each.address))];
   const all = [...clients, ...hostsOf(layout)].map(({ name }) => name);
   const up = (nic: string, prefix: number, addresses: readonly string[]): string[] => [
     ...addresses.map((address) => `ip address add ${address}/${prefix} broadcast + dev ${nic}`),
@@ -158,7 +155,7 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
   };
 }
 
-/** In two steps, because a new name may be the old one of another card. */
+/** Returns commands that rename the network cards. This takes two steps, because a new name may be the old name of another card. */
 function renamed(nics: readonly string[]): string[] {
   return [
     `for n in $(seq 0 ${nics.length}); do`,

@@ -23,19 +23,13 @@ import { storedRecords } from './stored-records.ts';
 export function modelOf(design: Design, settings: Settings): ClusterModel {
   const { manager, storage } = design;
   const [first, ...further] = design.used;
-  const helper =
-    storage.resources.length === 0 && storage.devices.length > 0 ? storageHelper(design) : undefined;
+  const isShared = storage.resources.length === 0 && storage.devices.length > 0;
+  const helper = isShared ? storageHelper(design) : undefined;
+  const mountPoints = design.used.flatMap(({ layout }) => foldersOf(layout));
   return {
     manager: managerOf(design, settings),
     volumes: volumesOf(design, settings),
-    sharedDisk:
-      helper === undefined
-        ? undefined
-        : {
-            node: helper,
-            dataDisk: backingDisk(0),
-            mountPoints: design.used.flatMap(({ layout }) => foldersOf(layout)),
-          },
+    sharedDisk: helper === undefined ? undefined : { node: helper, dataDisk: backingDisk(0), mountPoints },
     services: [
       serviceOf(first, design, settings),
       ...further.map((each) => serviceOf(each, design, settings)),

@@ -7,7 +7,7 @@ import { NoTwinError, type Input } from './input.ts';
 import { prefixOfMask } from './ipv4.ts';
 import type { Servers } from './servers.ts';
 
-/** What one line says about a network. No file describes the networks, so they are put together from these. */
+/** What one line of the user's files reveals about a network. No file describes the networks, so they are derived from these hints. */
 export interface Hint {
   use: 'service' | 'replication' | 'heartbeat' | 'storage' | 'other';
   nic?: string | undefined;
@@ -35,7 +35,7 @@ export function resolved({ configuration }: Input, name: string): string {
 }
 
 /** @param service the address that the clients use */
-export function networkHints(input: Input, servers: Servers, service: Resource | undefined): Hint[] {
+export function networkHints(input: Input, servers: Servers, service: Resource): Hint[] {
   const { configuration } = input;
   const hints: Hint[] = [
     ...resourcesOf(configuration, 'address')

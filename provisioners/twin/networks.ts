@@ -25,7 +25,7 @@ export interface Network {
 
 export interface Networks {
   all: [Network, ...Network[]];
-  /** Those over which the servers hear each other. */
+  /** The networks that carry the heartbeats. */
   heartbeat: Network[];
   service: string;
   /** Addresses for the clients, of which not all may be needed. */
@@ -42,7 +42,7 @@ export interface Networks {
 /** The address by which QEMU and VirtualBox reach each machine. */
 const managementAddress = '10.0.2.15';
 
-export function networksOf(input: Input, servers: Servers, service: Resource | undefined): Networks {
+export function networksOf(input: Input, servers: Servers, service: Resource): Networks {
   const hints = networkHints(input, servers, service);
   const addressesIn = (those: readonly Hint[]): string[] =>
     those
@@ -191,7 +191,7 @@ function grouped(
   const known = groups
     .filter((group) => addressesIn(group).length > 0)
     .sort((a, b) => Number(has(b, 'service')) - Number(has(a, 'service')));
-  // A path of which only the card or host names are known takes a network that has no heartbeats yet. Clients mostly use the first card.
+  // A heartbeat link with only a card or host names joins a network that has no heartbeats yet. Clients mostly use the first card.
   for (const vague of groups.filter((group) => addressesIn(group).length === 0)) {
     const free = known.filter((group) => !has(group, 'heartbeat') && !(isNamed(group) && isNamed(vague)));
     const chosen = (vague[0]?.nic ?? '0').endsWith('0') ? free[0] : free.at(-1);

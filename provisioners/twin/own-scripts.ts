@@ -1,13 +1,13 @@
 import { basename, dirname } from 'node:path/posix';
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import { kindOf, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
-import type { Source } from '../../lab/own-cluster/source.ts';
+import { linesOf, uncommented, type Source } from '../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { words } from '../../lab/own-cluster/audit/known-options.ts';
 import { file, run } from '../parts/guest/steps.ts';
 import type { Input } from './input.ts';
 import type { Layout } from './layout.ts';
-import { missingProgramOf } from './missing-programs.ts';
 
 /** The unit of each service in the twin. Other systems have other names for them. */
 const units: Partial<Record<ResourceKind, string>> = {
@@ -34,7 +34,7 @@ export function unitOf({ services }: Layout, resource: Resource): string | undef
 const harmless =
   /^(?:Dummy|Delay|Stateful|IPsrcaddr|SendArp|symlink|nfsnotify|nfs-mountd|nfs-idmapd|rpcbind|rpc-statd)(?:\.service)?$/;
 
-/** Tells whether it runs in the twin as it is. */
+/** Returns whether a resource runs unchanged in the twin. */
 export function staysAsItIs(input: Input, resource: Resource): boolean {
   return (
     isProvided(input, resource) ||
@@ -42,7 +42,7 @@ export function staysAsItIs(input: Input, resource: Resource): boolean {
   );
 }
 
-/** Tells whether the twin has nothing like it. */
+/** Returns whether the twin replaces a resource with a stand-in that does nothing. */
 export function doesNothing(input: Input, resource: Resource): boolean {
   return (
     kindOf(resource) === 'other' &&
@@ -55,23 +55,49 @@ function isScriptOf({ type }: Resource, source: Source): boolean {
   return source.kind === 'copied' && [type, `${type}.service`].includes(basename(source.file));
 }
 
-/** Tells whether the user provides its script, agent or unit, with the program that it starts. */
+/** Returns whether the user provides its script, agent or unit, with the program that it starts. */
 function isProvided(input: Input, resource: Resource): boolean {
   const script = input.configuration.sources.find((each) => isScriptOf(resource, each));
   return (
     input.options.keep?.includes(resource.id) === true ||
-    (kindOf(resource) === 'other' && script !== undefined && lackOf(input, script) === undefined)
+    (kindOf(resource) === 'other' && script !== undefined && missingProgramOf(input, script) === undefined)
   );
 }
 
-/** The user's own packages may have any program. */
-function lackOf({ configuration, options }: Input, script: Source): string | undefined {
-  return (options.debs ?? options.apt) === undefined
-    ? missingProgramOf(script, configuration.sources)
-    : undefined;
+/** The programs of the image that units and scripts commonly start. */
+const ofImage =
+  words(`sh bash dash env perl python3 true false sleep echo test touch rm mkdir cp mv ln cat chown chmod kill logger
+  date mount umount ip socat systemctl exportfs drbdadm nice timeout start-stop-daemon`);
+
+/** What a unit runs, and what a script calls its daemon. */
+const started =
+  /^\s*(?:Exec(?:Start|StartPre)=[-@+!:]*|(?:DAEMON|daemon|exec|prog)=["']?|.*--exec\s+)([\w./+-]+)/;
+/** Programs outside of the system's folders, also as the argument of an interpreter. */
+const ofUser =
+  /(?<![\w$}./-])\/(?:opt|home|usr\/local)\/(?:[\w./+-]*\.(?:sh|py|pl|jar)|(?:[\w./+-]+\/)?s?bin\/[\w.+-]+)(?![\w./])/g;
+
+/** Returns the first program that a unit or a script needs, and that neither the image nor the files have. */
+function missingProgramOf(
+  { configuration: { sources }, options }: Input,
+  script: Source,
+): string | undefined {
+  // The user's own packages may have any program.
+  if ((options.debs ?? options.apt) !== undefined) return undefined;
+  const isUnit = script.file.endsWith('.service');
+  return linesOf(script)
+    .map(({ text }) => uncommented(text))
+    .flatMap((text) => [
+      ...(started.exec(text)?.slice(1) ?? []).filter((path) => isUnit || path.startsWith('/')),
+      ...(text.match(ofUser) ?? []),
+    ])
+    .find(
+      (path) =>
+        !(/^(?:(?:\/usr)?\/s?bin\/)?[^/]+$/.test(path) && ofImage.includes(basename(path))) &&
+        !(path.startsWith('/usr/local/') && sources.some(({ file }) => `/${file}`.endsWith(path))),
+    );
 }
 
-/** Copies the user's own scripts to the servers. Those of another system's packages would not work there. */
+/** Copies the user's own scripts to the servers. Scripts from the packages of another system are left out; they would not work. */
 export function ownScriptSteps(layout: Layout): PlanStep[] {
   const own = resourcesOf(layout.configuration).filter((each) => isProvided(layout, each));
   return layout.servers.flatMap(({ node, configuration }) =>
@@ -92,7 +118,7 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
         if (user === undefined) return [];
         const change =
           kindOf(user) === 'other'
-            ? `The twin does not have ${lackOf(layout, source) ?? ''}, so your ${user.type} gets a stand-in`
+            ? `The twin does not have ${missingProgramOf(layout, source) ?? ''}, so your ${user.type} gets a stand-in`
             : `Debian's ${user.type} runs instead of your copy`;
         layout.standIn(user.at, `${change}; twin.keep in lab.yaml changes that.`);
         return [];

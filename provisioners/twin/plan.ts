@@ -8,6 +8,7 @@ import { timeSection } from '../parts/guest/clock.ts';
 import { file, wait } from '../parts/guest/steps.ts';
 import { correctionSteps } from './corrections.ts';
 import type { Design } from './design.ts';
+import { foldersOf } from './layout.ts';
 import { machinesSection } from './machines.ts';
 import { clusterLog } from './manager.ts';
 import { ownScriptSteps } from './own-scripts.ts';
@@ -15,24 +16,24 @@ import { prepareDatabases } from './services/database-servers.ts';
 import { prepareIscsi } from './services/iscsi-targets.ts';
 import { prepareNfs } from './services/nfs-server.ts';
 import { storageSection } from './storage-steps.ts';
-import { foldersOf } from './layout.ts';
 import { minorsOf, replicatedFor } from './storage.ts';
 
 export function sectionsOf(design: Design, settings: Settings, secrets: Secrets): PlanSection[] {
   const { nodes, networks, used, manager, topology } = design;
   const [{ usage }] = used;
+  const clients = used.flatMap((each) => each.usage.clients);
   const prepared = [
     prepareNfs(design, settings),
     prepareIscsi(design),
     ...prepareDatabases(design),
     ...used.flatMap((each) => each.usage.preparation ?? []),
   ];
-  const tickling = resourcesOf(design.configuration, 'portblock').flatMap((resource) => {
+  const tickleFolders = resourcesOf(design.configuration, 'portblock').flatMap((resource) => {
     const folder = valueOf(resource.params, 'tickle_dir');
     return folder === undefined ? [] : [{ resource, folder: shellQuote(folder) }];
   });
   const time = timeSection(topology, clusterLog);
-  const listed = tickling
+  const listed = tickleFolders
     .filter(
       ({ resource: { params, operations } }) =>
         valueOf(params, 'ip') === networks.service &&
@@ -47,10 +48,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       ),
     );
   return [
-    machinesSection(
-      design,
-      used.flatMap((each) => each.usage.clients),
-    ),
+    machinesSection(design, clients),
     {
       ...time,
       steps: [
@@ -68,7 +66,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
     },
     storageSection(design, settings, [
       ...prepared.flatMap(({ fill }) => fill),
-      ...tickling.map(({ folder }) => `mkdir -p ${folder}`),
+      ...tickleFolders.map(({ folder }) => `mkdir -p ${folder}`),
     ]),
     manager.section(settings, secrets, servesCommand(design)),
     // Only clients that mount something stay connected.

@@ -17,7 +17,7 @@ export interface Server {
   configuration: Configuration;
 }
 
-/** Those with DRBD come first. */
+/** The servers with DRBD come first. */
 export type Servers = readonly [Server, Server, ...Server[]];
 
 /** With more, a run would need too much memory and time. */

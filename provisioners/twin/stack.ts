@@ -20,7 +20,7 @@ import { sectionsOf } from './plan.ts';
 import { tunablesOf, withDefault } from './tunables.ts';
 import { changedTunables, citableLines, settingLines } from './tuned-files.ts';
 
-/** Every twin has all of them. */
+/** The packages whose versions a record notes. Every twin has all of them installed. */
 const notedPackages = [
   'heartbeat',
   'corosync',

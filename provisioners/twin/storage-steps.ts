@@ -31,30 +31,23 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
     .filter(({ path, minor, logical }) => logical === undefined && path !== deviceOf(minor))
     .map(({ path, minor }) => `mkdir -p ${dirname(path)}; ln -sfn ${deviceOf(minor)} ${path}`);
   const shared = sharedDisks(layout, settings);
-  const disks = servers.map((server) => {
+  const atBoot = (server: Server): string[] => {
     const own = [
       ...replicaCommands(storage.resources, server, numberSetting(settings, 'drbd.size')),
       ...links,
     ];
     return [
-      server.node,
-      [
-        'modprobe -a loop dm-mod',
-        ...shared.attach(server.node),
-        ...(storage.holders.includes(server) ? own : []),
-      ],
-    ] as const;
-  });
+      'modprobe -a loop dm-mod',
+      ...shared.attach(server.node),
+      ...(storage.holders.includes(server) ? own : []),
+    ];
+  };
+  const disks = new Map(servers.map((server) => [server.node, atBoot(server)]));
+  const diskSteps = [...shared.steps, ...bootScriptSteps('disks', disks, managerUnits)];
   const onDrbd = (...commands: string[]): string[] => (isShared ? [] : commands);
   // SBD may still have a disk.
   if (isShared && storage.devices.length === 0)
-    return {
-      title: 'Shared disks',
-      steps:
-        shared.steps.length === 0
-          ? []
-          : [...shared.steps, ...bootScriptSteps('disks', new Map(disks), managerUnits)],
-    };
+    return { title: 'Shared disks', steps: shared.steps.length === 0 ? [] : diskSteps };
   return {
     title: isShared ? 'Shared disks' : 'DRBD',
     text: `Your disks are links to files behind loop devices.${isShared ? '' : ' Both replicas start as zeroes, so they need no initial sync.'}`,
@@ -62,8 +55,7 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
       ...(groups.length === 0
         ? []
         : [file(nodes, '/etc/lvm/lvmlocal.conf', lvmConf(deviceOf(0).slice(0, -1)))]),
-      ...shared.steps,
-      ...bootScriptSteps('disks', new Map(disks), managerUnits),
+      ...diskSteps,
       run(nodes, 'Make the mount points', [
         `mkdir -p /mnt ${storage.mounts.map(({ directory }) => directory).join(' ')}`,
       ]),

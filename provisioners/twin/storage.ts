@@ -1,17 +1,6 @@
-import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
-import { clusterFileSystems } from '../../lab/own-cluster/audit/storage.ts';
-import type { OwnCluster, Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
+import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
-import { reactorManages } from '../../lab/own-cluster/input/collect.ts';
-import {
-  isBelow,
-  isPromotable,
-  managerOf,
-  minorOf,
-  movingWith,
-  resourcesOf,
-  type ResourceKind,
-} from '../../lab/own-cluster/resources.ts';
+import { isBelow, minorOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { hasSharedData, keepsNoData } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
@@ -24,7 +13,7 @@ export interface Storage {
   holders: readonly Server[];
   /** The one under the first service comes first. There are none if the disks are shared, or if there is no disk. */
   resources: DrbdResource[];
-  /** Those that the files lack. */
+  /** The resources that the twin adds, because the files lack them. */
   added: DrbdResource[];
   /** Each device that a file system or a LUN is on. */
   devices: Device[];
@@ -34,10 +23,10 @@ export interface Storage {
 export interface Device {
   path: string;
   user: Resource;
-  /** The number of the DRBD device or shared disk that it is, or that is under its volume group. */
+  /** The number of the DRBD device or shared disk; for a logical volume, of the one below its volume group. */
   minor: number;
   logical?: { group: string; name: string };
-  /** Of a path below /dev/drbd/by-res, if the files of DRBD are missing. */
+  /** Set for a path below /dev/drbd/by-res if the files of DRBD are missing. */
   volume?: { resource: string; number: number };
 }
 
@@ -70,53 +59,6 @@ export function replicatedFor(
       devices.some(({ user, minor }) => group.includes(user) && minorsOf(resource).includes(minor)) ||
       drbdNames(group).includes(resource.name),
   );
-}
-
-/** Names the limits that no further file would lift, before anything is missed. */
-export function ensureSupported({ configurations: [configuration], unchecked }: OwnCluster): void {
-  const reactor = unchecked.find(({ text }) => text === reactorManages);
-  if (reactor !== undefined && managerOf(configuration) === undefined)
-    throw new NoTwinError(
-      reactor.at,
-      'twins have no drbd-reactor',
-      'they run Pacemaker, heartbeat or keepalived',
-    );
-  const guest = resourcesOf(configuration).find(({ type }) =>
-    /^(?:VirtualDomain|Xen|xendomains)$/.test(type),
-  );
-  const has = (...kinds: ResourceKind[]): boolean => resourcesOf(configuration, ...kinds).length > 0;
-  if (guest !== undefined && !has('filesystem', 'lun'))
-    throw new NoTwinError(
-      guest.at,
-      `${guest.id} is a virtual machine on a raw device, and twins keep their data on a file system or a LUN`,
-      'the stack heartbeat-lenny-vm shows the failover of a virtual machine',
-    );
-  const unknown = resourcesOf(configuration).find(isUnknownStorage);
-  if (unknown !== undefined && !has('filesystem', 'lun'))
-    throw new NoTwinError(
-      unknown.at,
-      `twins have no ${unknown.type}`,
-      'they keep data on ext4, XFS or a LUN',
-    );
-  const { needs9 } = configuration.drbd ?? {};
-  if (needs9 !== undefined)
-    throw new NoTwinError(
-      needs9.at,
-      'only DRBD 9 can do what this line asks for, and twins have DRBD 8.4',
-      'remove it in a copy of the files, if you want to see the cluster without it',
-    );
-  const [own] = selfReplicating(configuration).filter(isPromotable);
-  if (own !== undefined && !has('drbd', 'filesystem', 'lun'))
-    throw new NoTwinError(
-      own.at,
-      `${own.id} replicates itself`,
-      'twins keep data on DRBD or on a shared disk',
-    );
-  for (const { params, at } of resourcesOf(configuration, 'filesystem')) {
-    const type = valueOf(params, 'fstype') ?? '';
-    if (clusterFileSystems.includes(type))
-      throw new NoTwinError(at, `twins have no ${type}`, 'twins have one active server');
-  }
 }
 
 /** @param group the resources of the measured service */
@@ -251,7 +193,7 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
   });
 }
 
-/** People often post the resources without the files of DRBD. */
+/** Returns DRBD resources for devices that the files do not define. Configurations from forums often lack the files of DRBD. */
 function addedResources(
   { configuration, start, standIn }: Input,
   servers: readonly Server[],

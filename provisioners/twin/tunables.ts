@@ -29,7 +29,7 @@ export const word = z.coerce
   .regex(/^[\w.,:/*%=+ -]+$/, 'expected letters, digits and . , : / * % = + - _')
   .transform((text) => (/^[1-9]\d{0,9}$/.test(text) ? Number(text) : text));
 
-/** The twin is built around these. */
+/** Options that cannot be settings, because the machines and disks of the twin depend on them. */
 export const structural =
   /^(?:ip|nic|cidr_netmask|device|directory|fstype|drbd_resource|clientspec|fsid|path|lun|\w*iqn|implementation|host_list|pcmk_host_\w+|datadir|pgdata|pgport|nfsd_args|volgrpname|vgname|promotable|dc-version|cluster-(?:name|infrastructure)|last-lrm-refresh|have-watchdog|devices|sbd_device)$/;
 
@@ -73,17 +73,11 @@ function corosyncOptions({ corosync }: Configuration, names: RegExp): Option[] {
 }
 
 function plain(name: string, description: string, ...written: Option[]): Tunable[] {
-  const value = word.safeParse(written.at(-1)?.value);
+  const { data: value } = word.safeParse(written.at(-1)?.value);
+  if (written[0] === undefined || structural.test(written[0].name)) return [];
   // A path would have to exist in the twin.
-  if (String(value.data).startsWith('/')) return [];
-  if (
-    written.length === 0 ||
-    !value.success ||
-    value.data === secretStandIn ||
-    structural.test(written[0]?.name ?? '')
-  )
-    return [];
-  return [{ setting: withDefault({ name, description, schema: word }, value.data), written }];
+  if (value === undefined || value === secretStandIn || String(value).startsWith('/')) return [];
+  return [{ setting: withDefault({ name, description, schema: word }, value), written }];
 }
 
 /** The defaults are those of heartbeat 3. */

@@ -13,7 +13,7 @@ import type { Settings } from '../../lab/stack.ts';
 import { addedValues, corosyncSections, drbdSections, sectionOf } from './additions.ts';
 import { tunablesOf, type Tunable } from './tunables.ts';
 
-/** Returns those whose value is not that of the files, each with its new text. */
+/** Returns the tunables whose value differs from the files, each with its new text. */
 export function changedTunables(
   configuration: Configuration,
   settings: Settings,
@@ -27,7 +27,7 @@ export function changedTunables(
   });
 }
 
-/** Cuts a line around the value of an option. */
+/** Returns the text of a line before and after the value of an option. */
 function around(line: string, { name, value }: Option): Pick<SettingLine, 'before' | 'after'> | undefined {
   const [, before, after = ''] =
     new RegExp(`^(.*?${wordPattern(name)}(?:" value)?[\\s:="']+)${wordPattern(value)}(.*)$`, 'i').exec(

@@ -3,7 +3,7 @@ import { noFailback, shorterDetections, type Tuning } from '../../../lab/results
 import type { Settings } from '../../../lab/stack.ts';
 
 /** Advice on a shorter failure detection; none if it is short already. */
-export function soonerDead(settings: Settings): Advice[] {
+export function fasterDetection(settings: Settings): Advice[] {
   return adviceOn(shorterDetections(settings)[0], 'the other server takes over sooner');
 }
 

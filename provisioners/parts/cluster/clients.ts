@@ -13,7 +13,7 @@ export function clientKernelLog(client: string): Monitor[] {
   return [followLogs(client, [common.kernelLog], parseKernelLine)];
 }
 
-/** A condition of each client. @param judge returns what is wrong with the output of the command */
+/** Checks a condition on each client. @param judge returns what is wrong with the output of the command */
 export async function onEachClient(
   lab: Reachable,
   [what, failure]: readonly [string, string],

@@ -17,21 +17,23 @@ export function drbdEvents(node: string): Monitor {
 }
 
 /**
- * A line of `drbdsetup events2 --timestamps`. Of the state at the beginning (`exists`), only the role has a kind of its own, so that it
- * is known who was Primary before.
+ * Parses a line of `drbdsetup events2 --timestamps`. Of the initial state (`exists`), only the role gets an event kind, so that the
+ * record shows which server was Primary at the start.
  */
 export function parseDrbdEvent(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);
   const text = stamped?.rest ?? line;
   const [, action, object, rest] = /^(exists|change|destroy) ([a-z-]+) (.*)$/.exec(text) ?? [];
-  if (action === undefined || object === undefined || rest === undefined) return undefined;
-  if (object === '-') return undefined;
+  if (action === undefined || object === undefined || rest === undefined || object === '-') return undefined;
   const isChange = action === 'change' || (action === 'exists' && object === 'resource');
-  const kind = isChange ? kindOf(object, fieldsOf(rest)) : undefined;
+  const fields = new Map(
+    [...rest.matchAll(/([^ :]*):([^ ]*)/g)].map(([, name = '', value = '']) => [name, value]),
+  );
+  const kind = isChange ? kindOf(object, fields) : undefined;
   return {
     source: 'drbd',
     kind: kind ?? 'log',
-    subject: fieldsOf(rest).get('name') ?? 'drbd',
+    subject: fields.get('name') ?? 'drbd',
     text,
     ...(stamped === undefined ? {} : { guestMs: stamped.guestMs }),
   };
@@ -60,13 +62,4 @@ function kindOf(object: string, fields: ReadonlyMap<string, string>): EventKind 
   if (object === 'peer-device' && (replication === 'SyncSource' || replication === 'SyncTarget'))
     return 'resync-started';
   return undefined;
-}
-
-function fieldsOf(text: string): Map<string, string> {
-  return new Map(
-    text.split(' ').map((word) => {
-      const colon = word.indexOf(':');
-      return [word.slice(0, colon), word.slice(colon + 1)] as const;
-    }),
-  );
 }

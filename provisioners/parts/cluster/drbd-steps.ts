@@ -14,14 +14,14 @@ export interface DrbdOptions {
   disk?: string;
   /** Default: `internal`. */
   metaDisk?: string;
-  /** Where an init script starts it; a cluster manager decides when to wait and when to give up. */
+  /** Set if an init script starts DRBD. Otherwise the cluster manager decides how long to wait for the peer. */
   init?: {
     /** What to do when the only copy left is inconsistent. */
     inconsistentCommand?: string;
   };
   /** What DRBD does to its peer when replication breaks. */
   fencing?: DrbdFencing;
-  /** Programs that do it. Default: those of Pacemaker. */
+  /** The handlers that fence the peer. Default: those of Pacemaker. */
   fencingHandlers?: Readonly<Record<string, string>>;
   /** Extents of 4 MiB that may be written to without a note in the meta-data. */
   activityLogExtents?: number;
@@ -94,7 +94,7 @@ export function equalReplicas(resource: string): PlanStep[] {
   ];
 }
 
-/** Does the same, then makes the first server Primary and creates an ext4 file system on the device. */
+/** Brings up equal replicas, makes the first server Primary, and creates an ext4 file system on the device. */
 export function firstStart(resource: string): PlanStep[] {
   return [
     ...equalReplicas(resource),
@@ -111,4 +111,14 @@ export function firstStart(resource: string): PlanStep[] {
       },
     ),
   ];
+}
+
+/** Returns commands that mount the device on the Primary for these commands, and leave the server Secondary. */
+export function whileMounted(
+  { mountPoint, resource }: { mountPoint: string; resource: string },
+  type: string,
+  commands: readonly string[],
+): string[] {
+  const mount = `mount -t ${type} ${common.device} ${mountPoint}`;
+  return [mount, ...commands, `umount ${mountPoint}`, `drbdadm secondary ${resource}`];
 }

@@ -1,6 +1,6 @@
-/** How long a server that boots alone waits for its peer, where it had none when it went down: 2 minutes, as in the articles. */
+/** How long a booting server waits for its peer if it was already degraded when it went down: 2 minutes, as in the articles. */
 export const degradedWaitSeconds = 120;
-/** The same where it had its peer. DRBD takes a longer degr-wfc-timeout for this one, as its init script says at boot. */
+/** How long it waits if it was connected. This also caps degr-wfc-timeout, as DRBD's init script reports at boot. */
 export const peerWaitSeconds = 60;
 /** ping-int 10 s and ping-timeout 0.5 s of DRBD (drbd.conf-8.4(5)): for this long a Primary waits for a silent replica. */
 export const drbdSilenceMs = 10_500;
@@ -69,7 +69,7 @@ export function drbdProblems(state: DrbdState | undefined, server: string, peer:
     : [`DRBD on ${server} is still in ${connection}`];
 }
 
-/** As people know it: `Connected Primary/Secondary UpToDate/UpToDate`. */
+/** Returns the state in the usual notation, e.g. `Connected Primary/Secondary UpToDate/UpToDate`. */
 export function describeDrbd(state: DrbdState | undefined): string {
   return state === undefined
     ? 'unconfigured'

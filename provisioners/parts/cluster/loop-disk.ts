@@ -10,10 +10,7 @@ export interface LoopDisk {
   device: string;
   image: string;
   sizeMib: number;
-  /**
-   * Name of a device-mapper device that covers it, one linear target: /dev/mapper/<name> is then what is used, and can be
-   * made to fail or to stall while it is in use.
-   */
+  /** The name of a linear device-mapper device on top of it, which can be made to fail or stall while it is in use. */
   covered?: string;
 }
 
@@ -86,7 +83,7 @@ export function bootUnit(head: readonly string[], commands: readonly string[]): 
   return ['[Unit]', ...head, '', ...service, '', '[Install]', 'WantedBy=multi-user.target', ''].join('\n');
 }
 
-/** Commands that cover the disks that are to be; device-mapper counts in sectors of 512 bytes. */
+/** Returns the commands that create the device-mapper devices on top of the disks. Sizes are in sectors of 512 bytes. */
 export function coverCommands(disks: readonly LoopDisk[]): string[] {
   return disks.flatMap(({ covered, device, sizeMib }) =>
     covered === undefined

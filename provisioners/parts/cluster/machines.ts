@@ -29,7 +29,7 @@ export const common = {
   kernelLog: '/var/log/kern.log',
 } as const;
 
-/** What their services have in common. */
+/** What the services of the current editions have in common. */
 export const commonService = {
   addresses: [common.service],
   network: 'cluster',
@@ -37,7 +37,7 @@ export const commonService = {
   minors: [common.minor],
 } as const satisfies Partial<ServiceModel>;
 
-/** Returns their only volume. @param usualRateMib of a resync, if no rate is set */
+/** Returns the only volume of a current edition. @param usualRateMib the resync rate if none is set */
 export function volumeOf(
   { resource, minor, drbdPort, dataDisk }: Pick<Volume, 'resource' | 'minor' | 'drbdPort' | 'dataDisk'>,
   network: string,

@@ -3,17 +3,17 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { file, run } from './steps.ts';
 
 export interface BondOptions {
-  /** As ip-link(8) calls it. */
+  /** The name of the mode in ip-link(8). */
   mode: string;
-  /** Milliseconds between two looks at the carrier of a slave, and until a change of it counts. */
+  /** The interval between link checks, and the delays before a link counts as up or down. */
   miimonMs: number;
   updelayMs: number;
   downdelayMs: number;
 }
 
 /**
- * A bond of interfaces(5), made by ip(8): no ifenslave takes part. A NIC can be joined only while it is down. Address and
- * broadcast address come from ifupdown, as for a NIC.
+ * Returns the interfaces(5) entry of a bond. It uses ip(8) instead of ifenslave. A NIC must be down to join a bond. ifupdown sets the
+ * address and the broadcast address, as for a NIC.
  */
 export function bondInterface(
   { name, slaves, address }: Bond,
@@ -54,7 +54,7 @@ export function bondSteps(nodes: readonly Node[], options: BondOptions): PlanSte
   ];
 }
 
-/** What /proc/net/bonding/<name> says. */
+/** The content of /proc/net/bonding/<name>. */
 export interface BondState {
   mode: string;
   up: boolean;
@@ -74,15 +74,15 @@ export function parseBond(text: string): BondState | undefined {
   };
 }
 
-/** Modes that the lab's switch carries, which forms no groups of ports, and the kernel's words for them in /proc/net/bonding. */
+/** The modes that work without link aggregation in the switch, with their names in /proc/net/bonding. */
 const modeTitles: Readonly<Record<string, string>> = {
   'balance-rr': 'load balancing (round-robin)',
   'active-backup': 'fault-tolerance (active-backup)',
 };
 export const bondModes = Object.keys(modeTitles);
 
-/** What is wrong with a bond; empty when it is up in its mode with every slave. */
-export function bondFaults(
+/** Returns the problems of a bond; none if it is up in the right mode with all its slaves. */
+export function bondProblems(
   state: BondState | undefined,
   bond: Pick<Bond, 'name' | 'slaves'>,
   mode: string,

@@ -2,7 +2,7 @@ import { addressOn, type Topology } from '../../../lab/machines/topology.ts';
 import type { PlanSection } from '../../../lab/stack/plans/plan.ts';
 import { file, packages, run, wait } from './steps.ts';
 
-/** What chrony.conf(5) has on every node. */
+/** The part of chrony.conf(5) that all nodes share. */
 const chronyConf = `driftfile /var/lib/chrony/chrony.drift
 # Step whenever the clock is off by more than 0.1 s: a machine that was restored wakes up in the past.
 makestep 0.1 -1

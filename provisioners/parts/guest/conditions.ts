@@ -20,7 +20,7 @@ export function unlessWrong(what: string, failure: string, wrong: readonly strin
   return wrong.length === 0 ? condition(what, 'yes', false) : condition(what, found, `${failure}: ${found}`);
 }
 
-/** The same for work that returns what is wrong, or throws. */
+/** Returns a condition that holds if `work` neither finds a problem nor throws. */
 export async function tried(
   what: string,
   failure: string,

@@ -12,7 +12,7 @@ export function followLogs(node: string, files: readonly string[], parse: Monito
   };
 }
 
-/** What the lines of a log mean that match a pattern. Its group `subject` says what the event is about. */
+/** The event kind of the log lines that match each pattern. The capture group `subject` becomes the subject of the event. */
 export type Meanings = readonly { pattern: RegExp; kind: EventKind }[];
 
 /** Returns the event of the first pattern that a line matches. */

@@ -18,7 +18,7 @@ export function mysqlConf({ isolation, bindAddress }: MysqlOptions): string {
   ].join('\n');
 }
 
-/** A server that is no part of the cluster: started at boot, on every node. */
+/** Installs MySQL outside the cluster: it starts at boot on every node. */
 export function mysqlSteps(nodes: readonly string[], options: MysqlOptions): PlanStep[] {
   return [
     packages(nodes, ['mariadb-server']),
@@ -34,7 +34,7 @@ export function mysqlSteps(nodes: readonly string[], options: MysqlOptions): Pla
   ];
 }
 
-/** Asks the running server, as root over its socket, for isolation level and bind address, then for sockets that listen. */
+/** Prints the isolation level and the bind address of the running server, and then its listening sockets. */
 export const mysqlQuery =
   "mysql -N -B -e 'select @@global.tx_isolation, @@global.bind_address'; ss -H -l -t -n 'sport = :3306'";
 
@@ -53,8 +53,8 @@ export function parseMysql(text: string): MysqlState | undefined {
   return { isolation, bindAddress, listens };
 }
 
-/** What is wrong with it; empty when it answers with that level and is reached over loopback only. */
-export function mysqlFaults(
+/** Returns the problems of a MySQL server; none if it has this isolation level and listens only on this address. */
+export function mysqlProblems(
   state: MysqlState | undefined,
   { isolation, bindAddress }: MysqlOptions,
 ): string[] {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { SettingValue } from '../../../lab/stack/plans/plan.ts';
 import type { Setting } from '../../../lab/stack.ts';
 
-/** Values of settings, from the text of `--set` or from YAML. Every refusal says the rule. */
+/** Schemas for the values of settings, from `--set` or from YAML. Every error message states the rule. */
 
 /** The same default in both editions. */
 export const both = (value: SettingValue): Setting['defaults'] => ({ period: value, current: value });
@@ -26,7 +26,7 @@ export function millisecondsBetween(min: number, max: number): z.ZodType<number>
   return quantity(rule, min, max, { '': 1, ms: 1, s: 1000 }).refine(Number.isInteger, rule);
 }
 
-/** The same, or 0, which then has a meaning of its own. */
+/** Like `millisecondsBetween`, but also accepts 0, which has a special meaning. */
 export function zeroOrMillisecondsBetween(min: number, max: number): z.ZodType<number> {
   const rule = `0, or whole milliseconds from ${min} to ${max}`;
   return quantity(rule, 0, max, { '': 1, ms: 1, s: 1000 }).refine(
@@ -40,7 +40,7 @@ export function wholeNumberBetween(min: number, max: number): z.ZodType<number> 
   return quantity(rule, min, max, { '': 1 }).refine(Number.isInteger, rule);
 }
 
-/** A score of Pacemaker that favours: INFINITY, which is 1000000, or less. */
+/** A positive score of Pacemaker, up to INFINITY (1000000). */
 export const scoreAbove0 = schemaOf('INFINITY or a whole number from 1 to 1000000', (value) =>
   value === 'INFINITY' ? value : wholeNumberBetween(1, 1_000_000).safeParse(value).data,
 );
@@ -51,7 +51,7 @@ export function mebibytesBetween(min: number, max: number): z.ZodType<number> {
   return quantity(rule, min, max, { '': 1, M: 1, MiB: 1, G: 1024, GiB: 1024 }).refine(Number.isInteger, rule);
 }
 
-/** One of a few words; numbers count as their text, for YAML reads 4.1 as a number. */
+/** Accepts one of these words. Numbers are compared as text, because YAML reads 4.1 as a number. */
 export function oneOf(...words: readonly string[]): z.ZodType<string> {
   return schemaOf(`one of ${words.join(', ')}`, (value) => {
     const text = typeof value === 'number' ? String(value) : value;
@@ -65,27 +65,14 @@ export const flag = schemaOf('on or off', (value) => {
   return undefined;
 });
 
-/** Comma separated words, nothing that a shell, fstab(5) or haresources could read otherwise. */
-function optionWords(rule: string): z.ZodType<string> {
+/** Accepts comma-separated options without characters that are special to a shell, fstab(5) or haresources. */
+export function optionWords(rule: string): z.ZodType<string> {
   return z
     .string(rule)
     .regex(/^(?:[a-z0-9_]+(?:=[A-Za-z0-9_.:-]+)?(?:,[a-z0-9_]+(?:=[A-Za-z0-9_.:-]+)?)*)?$/, rule);
 }
 
-/** Words of nfs(5). */
-export const mountOptions: z.ZodType<string> = optionWords(
-  'must be mount options of nfs(5), separated by commas, e.g. hard,proto=tcp',
-).refine(
-  (text) =>
-    !text.split(',').some((word) => /^(?:vers|nfsvers|minorversion|v[234](?:\.\d)?)(?:=|$)/.test(word)),
-  'use the setting nfs.version for the protocol version',
-);
-
-/** What a soft mount means, for descriptions of settings. */
-export const softMeaning =
-  'With soft or softerr, an operation fails if the server does not respond within timeo × (retrans + 1).';
-
-/** Words of mount(8); heartbeat separates arguments by two colons. */
+/** Options of mount(8). In haresources, two colons separate arguments. */
 export const fileSystemOptions: z.ZodType<string> = optionWords(
   'must be mount options of mount(8), separated by commas, e.g. sync,noatime',
 ).refine((text) => !text.includes('::'), 'must not contain ::, which separates arguments in haresources');

@@ -1,6 +1,6 @@
 import type { FileStep, PlanStep, RunStep, WaitStep } from '../../../lab/stack/plans/plan.ts';
 
-/** Steps of a plan from few words. Paths, commands and packages are the stack's own; values in them are validated settings. */
+/** Shorthands for the steps of a plan. They quote nothing: paths, commands and packages come from the stack or from validated settings. */
 
 type Extra = Pick<PlanStep, 'why' | 'onReplacement' | 'forMeasuring'>;
 

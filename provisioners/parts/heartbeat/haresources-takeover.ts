@@ -2,7 +2,7 @@ import type { PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Delay, Timer } from '../../model/cluster-model.ts';
-import { avoidFailback, soonerDead } from '../cluster/advice.ts';
+import { avoidFailback, fasterDetection } from '../cluster/advice.ts';
 import { defaultBaud, serialLineTimers } from './heartbeat-media.ts';
 
 /** What a takeover by heartbeat depends on, beside the settings. */
@@ -20,13 +20,13 @@ export interface TakeoverOptions {
 const scriptsSeconds = { emulated: 25, accelerated: 8 };
 const furtherScriptSeconds = { emulated: 7.5, accelerated: 2 };
 /**
- * Releasing the service, from when the servers agree on it: stop the server, unmount, demote, drop the address, tell the other one.
- * Emulated machines took 4 to 18 s, with five scripts up to 36 s.
+ * How long releasing the service may take once the servers agree on it: stopping the server, unmounting, demoting, removing the address
+ * and notifying the peer. Emulated machines took 4 to 18 s, with five scripts up to 36 s.
  */
 const releaseSeconds = { emulated: 20, accelerated: 5 };
 /**
- * A write that waits already when the release is ordered: heartbeat orders it while a server which has just come back is still
- * resynchronised, and DRBD lets writes to an area wait while it is. Emulated machines took 5 to 8 s.
+ * How long a write may already have waited when the release begins. heartbeat begins it while the returning server still resyncs, and
+ * DRBD blocks writes to the area that is being resynced. Emulated machines took 5 to 8 s.
  */
 const heldUpSeconds = { emulated: 10, accelerated: 3 };
 
@@ -34,7 +34,7 @@ const heldUpSeconds = { emulated: 10, accelerated: 3 };
 export function takeoverBegins({ cause, from, to, restarts }: Takeover, settings: Settings): PhaseMarker[] {
   if (restarts === true) return restartsFirst(to, numberSetting(settings, 'deadtime'));
   return cause === 'node-lost'
-    ? [phase('detect', { on: to, about: from, settings, shorten: soonerDead(settings) })]
+    ? [phase('detect', { on: to, about: from, settings, shorten: fasterDetection(settings) })]
     : [
         phase('held-up', { on: from }),
         phase('release', { on: to, settings, shorten: avoidFailback(settings) }),
@@ -42,8 +42,8 @@ export function takeoverBegins({ cause, from, to, restarts }: Takeover, settings
 }
 
 /**
- * Two servers that took each other for dead and meet again give everything up. Then heartbeat replaces itself, after a sleep of
- * deadtime and a second: "make sure they notice we're dead" (restart_heartbeat in heartbeat.c of 3.0.6).
+ * When a partition ends, both servers release all resources. heartbeat then sleeps for deadtime plus a second and restarts itself: "make
+ * sure they notice we're dead" (restart_heartbeat in heartbeat.c of 3.0.6).
  */
 function restartsFirst(node: string, deadtime: number): PhaseMarker[] {
   return [
@@ -68,7 +68,7 @@ export function storagePhases(on: string, next: string): PhaseMarker[] {
 }
 
 /**
- * Returns what keeps the service away. A planned takeover has no timers, only scripts.
+ * Returns the delays of a takeover. A planned one has no timers, only scripts.
  * @param starts the phases in which scripts start resources
  */
 export function takeoverDelays(

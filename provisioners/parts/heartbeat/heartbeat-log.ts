@@ -24,7 +24,7 @@ const meanings: Meanings = [
   { pattern: /\bConfiguration validated\. Starting heartbeat\b/, kind: 'manager-started' },
 ];
 
-/** A line of /var/log/ha-log: `<RFC 3339 stamp> <node> <tag>: <text>`; lines that tell nothing new are left out. */
+/** Parses a line of /var/log/ha-log: `<RFC 3339 stamp> <node> <tag>: <text>`. Routine lines give no event. */
 export function parseHeartbeatLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed === undefined) return undefined;

@@ -37,7 +37,7 @@ export function haResourcesStep(resources: readonly (readonly string[])[], why: 
   return file(servers, '/etc/ha.d/haresources', `${line}\n`, { why });
 }
 
-/** @throws TypeError when the caller made no secret authkeys: a known one would be worse than none */
+/** @throws TypeError if the secret `authkeys` is missing; a built-in default would be public */
 export function authKeysStep(servers: readonly string[], secrets: Secrets): PlanStep {
   const secret = secrets['authkeys'];
   if (secret === undefined) throw new TypeError('no secret authkeys was given');
@@ -64,13 +64,9 @@ export function wholeMessagesStep(servers: readonly string[]): PlanStep {
   );
 }
 
-export function startClusterSteps(servers: readonly string[]): PlanStep[] {
-  return [restartSurvivesStep(servers), startStep(servers)];
-}
-
 /**
- * A heartbeat that sees its peer come back after a partition, or itself too late, replaces itself and goes on as a process of another
- * number. The packaged unit (Type=simple) takes that for the end of the service and runs its ExecStop, which stops the new one.
+ * heartbeat restarts itself under a new process id when its peer returns after a partition, or when its own heartbeats are late. The
+ * packaged unit (Type=simple) takes that for the end of the service and runs its ExecStop, which stops the new process.
  */
 function restartSurvivesStep(servers: readonly string[]): PlanStep {
   return file(
@@ -83,7 +79,7 @@ function restartSurvivesStep(servers: readonly string[]): PlanStep {
   );
 }
 
-function startStep(servers: readonly string[]): PlanStep {
+export function startHeartbeatStep(servers: readonly string[]): PlanStep {
   return run(
     servers,
     'Start DRBD and heartbeat, now and at every boot',
@@ -96,6 +92,10 @@ function startStep(servers: readonly string[]): PlanStep {
     ],
     { timeoutMs: 180_000 },
   );
+}
+
+export function startClusterSteps(servers: readonly string[]): PlanStep[] {
+  return [restartSurvivesStep(servers), startHeartbeatStep(servers)];
 }
 
 /** Waits until the servers see each other. */

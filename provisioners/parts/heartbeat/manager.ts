@@ -1,5 +1,4 @@
 import type { Health, Settings } from '../../../lab/stack.ts';
-import type { FaultTargets } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager, Reading } from '../../model/cluster-model.ts';
@@ -28,8 +27,12 @@ const usualDrbdWait = {
 
 /** Heartbeat 3.0.6 with haresources, which has two servers. */
 export function heartbeat(settings: Settings, options: HeartbeatOptions): Manager {
-  const { networks, log, fences = false } = options;
-  const alone = bootAlone(settings, options);
+  const { networks, log, fences = false, drbdWait = usualDrbdWait } = options;
+  const initdead = numberSetting(settings, 'initdead');
+  const bootAlone = {
+    waitMs: 1000 * (drbdWait.seconds + initdead),
+    from: `${drbdWait.from}, then initdead=${initdead} of heartbeat`,
+  };
   const detectionMs = 1000 * numberSetting(settings, 'deadtime');
   return {
     packages: ['heartbeat'],
@@ -38,18 +41,18 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
     files: [log, '/etc/ha.d/ha.cf', '/etc/ha.d/haresources'],
     status: (server, [peer = server]) => peerStatus(server, peer, options),
     networks: { heartbeat: networks, ...(hasSerialLine(settings) && { serialLine: true }) },
-    targets: { ...targets, fences, bootAlone: alone },
+    targets: { ...targets, fences, bootAlone },
     detectionMs,
     heartbeatIntervalMs: 1000 * numberSetting(settings, 'keepalive'),
     failsBack: flagSetting(settings, 'autoFailback'),
-    joinSeconds: numberSetting(settings, 'initdead') + (options.drbdWait?.seconds ?? 0),
-    // It monitors nothing, and never tries again. When it restarts itself, it first sleeps for deadtime and a second.
+    joinSeconds: initdead + (options.drbdWait?.seconds ?? 0),
+    // heartbeat neither monitors resources nor retries. Before it restarts itself, it sleeps for deadtime plus a second.
     waits: {
       quietMs: detectionMs + 1000,
       faultyMs: 0,
-      startMs: alone.waitMs,
+      startMs: bootAlone.waitMs,
       retryMs: { resource: [], fencing: [] },
-      governedBy: { 'wait-for-peer': alone.from },
+      governedBy: { 'wait-for-peer': bootAlone.from },
     },
     phases: (takeover) => [
       ...takeoverBegins(takeover, settings),
@@ -77,17 +80,6 @@ const targets: Omit<Manager['targets'], 'fences' | 'bootAlone'> = {
     takeover: (to) => commandOn(to, `${to} asks for the service`, '/usr/share/heartbeat/hb_takeover all'),
   },
 };
-
-function bootAlone(
-  settings: Settings,
-  { drbdWait = usualDrbdWait }: HeartbeatOptions,
-): FaultTargets['bootAlone'] {
-  const initdead = numberSetting(settings, 'initdead');
-  return {
-    waitMs: 1000 * (drbdWait.seconds + initdead),
-    from: `${drbdWait.from}, then initdead=${initdead} of heartbeat`,
-  };
-}
 
 function peerStatus(server: string, peer: string, { links, memberOf }: HeartbeatOptions): Reading<Health> {
   const member = memberOf?.(peer) ?? peer;

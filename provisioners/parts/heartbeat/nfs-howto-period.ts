@@ -37,6 +37,60 @@ export function buildModuleStep(servers: readonly string[]): PlanStep {
   ]);
 }
 
+/** `label` is what the comments in drbd.conf call the server. */
+type DrbdHost = Record<'name' | 'label' | 'address', string>;
+
+/** Returns the drbd.conf of both articles, spaced as in that of heartbeat-sarge. */
+export function howtoDrbdConf(
+  protocol: string,
+  rateMib: number,
+  disk: string,
+  [one, other]: readonly [DrbdHost, DrbdHost],
+): string {
+  return `resource r0 {
+
+ protocol ${protocol};
+ incon-degr-cmd "halt -f";
+
+ startup {
+    degr-wfc-timeout 120;    # 2 minutes.
+  }
+
+  disk {
+    on-io-error   detach;
+  }
+
+  net {
+
+  }
+
+  syncer {
+
+    rate ${rateMib}M;
+
+    group 1;
+
+    al-extents 257;
+  }
+
+ on ${one.name} {                # ** EDIT ** the hostname of ${one.label} (uname -n)
+   device     /dev/drbd0;        #
+   disk       ${disk};         # ** EDIT ** data partition on ${one.label}
+   address    ${one.address}:7788; # ** EDIT ** IP address on ${one.label}
+   meta-disk  /dev/sda7[0];      # ** EDIT ** 128MB partition for DRBD on ${one.label}
+  }
+
+ on ${other.name} {                # ** EDIT ** the hostname of ${other.label} (uname -n)
+   device    /dev/drbd0;         #
+   disk      ${disk};          # ** EDIT ** data partition on ${other.label}
+   address   ${other.address}:7788;  # ** EDIT ** IP address on ${other.label}
+   meta-disk /dev/sda7[0];       # ** EDIT ** 128MB partition for DRBD on ${other.label}
+  }
+
+}
+`;
+}
+
 /** Puts the state of NFS on the replicated device, from an ext3 on /dev/drbd0. */
 export function nfsStateSteps(servers: readonly [first: string, second: string]): PlanStep[] {
   const [first, second] = servers;

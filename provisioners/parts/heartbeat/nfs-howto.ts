@@ -1,13 +1,13 @@
 import type { Topology } from '../../../lab/machines/topology.ts';
 import type { PlanSection, PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Setting, Settings } from '../../../lab/stack.ts';
-import { drbdResourceStep, type DrbdOptions } from '../cluster/drbd-steps.ts';
+import { drbdResourceStep, whileMounted, type DrbdOptions } from '../cluster/drbd-steps.ts';
 import { metaDiskMib } from '../cluster/drbd.ts';
 import type { LoopDisk } from '../cluster/loop-disk.ts';
 import { common, first, second, servers } from '../cluster/machines.ts';
 import { file, packages, run, wait } from '../guest/steps.ts';
-import type { ClientState } from '../nfs/nfs-client.ts';
 import { systemOf } from '../guest/system.ts';
+import type { ClientState } from '../nfs/nfs-client.ts';
 import { nfsResourceScript, nfsScopeStep, nfsUnits, unusedNfsUnits } from '../nfs/nfs-server.ts';
 import { authKeysStep, haCfOf, haResourcesStep, seeEachOther, startClusterSteps } from './heartbeat-steps.ts';
 import { dopdFencing, dopdSteps, haltWithoutData } from './safeguards.ts';
@@ -136,15 +136,12 @@ export function nfsStateSteps(
     run(
       [first],
       title,
-      [
-        `mount -t ext4 ${device} ${mountPoint}`,
+      whileMounted(howtoLayout, 'ext4', [
         `mv /var/lib/nfs ${mountPoint}/nfs`,
         `ln -s ${mountPoint}/nfs /var/lib/nfs`,
         `mkdir -p ${exported}/${recordsFolder}`,
         ...commands,
-        `umount ${mountPoint}`,
-        `drbdadm secondary ${resource}`,
-      ],
+      ]),
       { why: 'mv keeps the owner of the files, as which statd runs.', onReplacement: link, ...limit },
     ),
     run([second], 'Link /var/lib/nfs to the same place', link, { onReplacement: link }),

@@ -2,11 +2,12 @@ import { addressOn, clientsOf, type Topology } from '../../../lab/machines/topol
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
+import type { DrbdOptions } from '../cluster/drbd-steps.ts';
 import { both, flag } from '../guest/setting-values.ts';
 import { run } from '../guest/steps.ts';
 import { hasSerialLine } from './heartbeat-media.ts';
 
-/** Programs of heartbeat that the articles leave out. They need a connection that outlives the one they watch. */
+/** dopd and ipfail, which the articles do not use. Both need a second connection that survives a failure of the network. */
 
 const programs = '/usr/libexec/heartbeat';
 
@@ -29,7 +30,7 @@ export const safeguardSettings: readonly Setting[] = [
   },
 ];
 
-/** Against a split brain, old data, a server without clients, and a second outage at the failback. */
+/** These settings prevent a split brain, stale data, an active server that clients cannot reach, and a second outage at failback. */
 export const safeguarded: Settings = {
   'heartbeat.media': 'eth+serial',
   'heartbeat.dopd': true,
@@ -39,10 +40,6 @@ export const safeguarded: Settings = {
 
 function hasDopd(settings: Settings): boolean {
   return settings['heartbeat.dopd'] === true;
-}
-
-function hasIpfail(settings: Settings): boolean {
-  return settings['heartbeat.ipfail'] === true;
 }
 
 /** Checks that another connection is left when the network fails. */
@@ -61,7 +58,9 @@ export function brokenSafeguards(settings: Settings): string[] {
 export function safeguardLines(settings: Settings, machines: Topology): string[] {
   const pinged = addressOn(machines, clientsOf(machines)[0]?.name ?? '', 'cluster');
   return [
-    ...(hasIpfail(settings) ? [`ping ${pinged}`, `respawn hacluster ${programs}/ipfail`] : []),
+    ...(settings['heartbeat.ipfail'] === true
+      ? [`ping ${pinged}`, `respawn hacluster ${programs}/ipfail`]
+      : []),
     ...(hasDopd(settings)
       ? [`respawn hacluster ${programs}/dopd`, 'apiauth dopd gid=haclient uid=hacluster']
       : []),
@@ -69,10 +68,7 @@ export function safeguardLines(settings: Settings, machines: Topology): string[]
 }
 
 /** Returns the options with which DRBD asks dopd on the other server to mark its replica as outdated. */
-export function dopdFencing(settings: Settings): {
-  fencing?: 'resource-only';
-  fencingHandlers?: { 'fence-peer': string };
-} {
+export function dopdFencing(settings: Settings): Pick<DrbdOptions, 'fencing' | 'fencingHandlers'> {
   if (!hasDopd(settings)) return {};
   return {
     fencing: 'resource-only',

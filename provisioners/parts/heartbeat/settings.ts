@@ -40,12 +40,12 @@ export function autoFailbackSetting(value: boolean, note = ''): Setting {
   };
 }
 
-/** Returns the rules between the times, media and safeguards of heartbeat that are broken. */
+/** Returns a message for each conflict between the times, media and safeguards of heartbeat. */
 export function brokenHeartbeat(values: Settings, baud = defaultBaud): string[] {
   return [...brokenTimes(values), ...brokenMedia(values, baud), ...brokenSafeguards(values)];
 }
 
-/** Returns the rules between the times of heartbeat that are broken. */
+/** Returns a message for each conflict between the times of heartbeat. */
 export function brokenTimes(values: Settings): string[] {
   const value = (name: string): number => numberSetting(values, name);
   const broken: string[] = [];

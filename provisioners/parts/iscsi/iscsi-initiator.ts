@@ -13,7 +13,7 @@ import { both, wholeSecondsBetween } from '../guest/setting-values.ts';
 export interface InitiatorTimes {
   /** How long commands wait for a session that was lost before they fail. */
   replacementTimeout: number;
-  /** Silence after which the target is pinged, and how long the answer may take; 0 and 0 ping never. */
+  /** The silence after which the target is pinged, and how long the answer may take. If both are 0, there are no pings. */
   noopInterval: number;
   noopTimeout: number;
   loginTimeout: number;
@@ -92,7 +92,7 @@ export function awaitDisk(disk: string): string {
 
 /** A refused connection is tried again after this long (ISCSI_CONN_ERR_REOPEN_DELAY, usr/initiator.c of open-iscsi). */
 const reopenSeconds = 3;
-/** Login, and the disk's queue running again. */
+/** The allowance for logging in and restarting the queue of the disk. */
 const resumeSeconds = { emulated: 10, accelerated: 3 };
 
 /** What initiators add to a stall, at most, once the target is there again after `awaySeconds`. */
@@ -129,10 +129,10 @@ export function initiatorTerms(
   return terms.map((term) => ({ ...term, phases: ['reconnect'] }));
 }
 
-/** What all clients with open-iscsi have in common. @param shorten instead of the advice on their times */
+/** Returns what all clients with open-iscsi have in common. @param shorten replaces the advice on their timeouts */
 export function initiators(
   times: InitiatorTimes,
-  shorten = soonerLoggedIn(times),
+  shorten = fasterReconnect(times),
 ): Pick<Clients, 'phases' | 'terms' | 'timing' | 'monitors'> {
   const { noopInterval, noopTimeout, loginTimeout } = times;
   const governedBy = `iscsi.noopInterval=${noopInterval}, iscsi.noopTimeout=${noopTimeout}, iscsi.loginTimeout=${loginTimeout}`;
@@ -154,8 +154,8 @@ export function initiators(
   };
 }
 
-/** How initiators are back sooner, as far as iscsid.conf says it. */
-function soonerLoggedIn({ noopInterval }: InitiatorTimes): Advice[] {
+/** Returns advice on the options of iscsid.conf that make initiators reconnect sooner. */
+function fasterReconnect({ noopInterval }: InitiatorTimes): Advice[] {
   return [
     {
       change: 'a smaller iscsi.loginTimeout: a login without a response is repeated sooner',

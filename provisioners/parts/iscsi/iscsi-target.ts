@@ -11,8 +11,8 @@ export interface FileTarget {
 export const firstLun = 1;
 
 /**
- * targets.conf(5) of tgt. Target and LUNs have fixed numbers, of which tgt makes their SCSI identities: the same disks on either
- * server. Without a write cache tgt calls fdatasync before it says that a write is done (usr/bs_rdwr.c).
+ * Returns targets.conf(5) of tgt. tgt derives SCSI identities from the numbers of the target and the LUNs, so fixed numbers give the
+ * same disks on both servers. Without a write cache, tgt calls fdatasync before it confirms a write (usr/bs_rdwr.c).
  */
 export function targetConf({ iqn, files, writeCache }: FileTarget): string {
   return [
@@ -32,12 +32,12 @@ export function targetConf({ iqn, files, writeCache }: FileTarget): string {
 }
 
 /**
- * Drop-in of tgt.service for a target that moves (tgt 1.0.85). Its start: as packaged, the port is open while the LUNs are still
- * being made, and each connection is accepted and closed, upon which an initiator waits for its whole login timeout. Here the
- * clients' address is listened on last. Its stop: as packaged, the sessions are told to end and the target is deleted before
- * they have, which fails; tgtd then ignores SIGTERM until systemd's time limit is reached. Killed at once, it leaves nothing behind:
- * what it has acknowledged is written, and a client sends again what it has not.
- * @param address of the service, which is there before the target starts
+ * Returns a drop-in of tgt.service for a target that fails over (tgt 1.0.85).
+ * The packaged unit opens the port before the LUNs exist and closes each connection, so an initiator waits for its whole login timeout.
+ * Here tgtd listens on the service address last.
+ * The packaged unit also fails to delete a target whose sessions are still ending, and tgtd then ignores SIGTERM until systemd's time
+ * limit. Killing it at once is safe: confirmed writes are on disk, and clients resend the others.
+ * @param address the service address, which is up before the target starts
  */
 export function targetDropIn(address: string): string {
   return [
@@ -86,8 +86,8 @@ export function parseTarget(text: string): TargetState | undefined {
   };
 }
 
-/** What is wrong with a target; empty when it serves every file under its number. */
-export function targetFaults(state: TargetState | undefined, { iqn, files }: FileTarget): string[] {
+/** Returns the problems of a target; none if it serves every file as the right LUN. */
+export function targetProblems(state: TargetState | undefined, { iqn, files }: FileTarget): string[] {
   if (state === undefined) return ['no target'];
   return [
     ...(state.iqn === iqn ? [] : [`it is called ${state.iqn}`]),

@@ -65,12 +65,6 @@ export interface NfsMount {
   graceEndsEarly?: boolean;
 }
 
-/** What governs how soon a client is back. */
-export function reconnectGovernedBy({ options }: NfsMount): string {
-  const { timeoSeconds } = nfsTimeouts(options);
-  return `timeo=${timeoSeconds * 10} of the mount, and the back-off of TCP`;
-}
-
 /** What the clients of an NFS service add to a stall, at most, once the service is there again after `awaySeconds`. */
 export function nfsClientTerms(
   awaySeconds: number,
@@ -85,7 +79,7 @@ export function nfsClientTerms(
   );
 }
 
-/** What they add in a prediction: at least nothing, since the next attempt can come the moment the service is there. */
+/** Returns what the clients add in a prediction. The minimum is 0, because a retry may come just as the service returns. */
 export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): ReturnType<Clients['timing']> {
   const grace =
     mount.state === undefined
@@ -106,7 +100,7 @@ export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): Retu
   };
 }
 
-/** For the grace period, which ends early if all clients have reclaimed. */
+/** Advice on the grace period, which ends early if all clients have reclaimed their state. */
 export const graceAdvice: Advice = {
   change:
     'a smaller nfs.graceTime, down to nfs.leaseTime; this helps only if the grace period did not end early',
@@ -126,14 +120,14 @@ const refused = {
   from: 'the client waits this long after a refused connection, because the address is up before the NFS server',
 };
 
-/** The longer one of two waits: for an answer that will never come, and for the next attempt of TCP. */
+/** Returns the longer of two waits: for the answer to a lost request, and for the next retransmission of TCP. */
 function retransmission(awaySeconds: number, { options, state }: NfsMount): Budget['terms'][number] {
   const { timeoSeconds, retrans, givesUpSeconds } = nfsTimeouts(options);
   const renewalSeconds = state === undefined ? Infinity : (2 / 3) * state.leaseSeconds;
   const silentSeconds = Math.min(timeoSeconds, renewalSeconds);
-  const anew = givesUpSeconds < awaySeconds;
+  const reconnects = givesUpSeconds < awaySeconds;
   const backoffSeconds = Math.min(
-    anew ? awaySeconds - givesUpSeconds : awaySeconds,
+    reconnects ? awaySeconds - givesUpSeconds : awaySeconds,
     slowestAttemptSeconds,
     latestRetrySeconds(awaySeconds) - awaySeconds,
   );
@@ -151,13 +145,13 @@ function retransmission(awaySeconds: number, { options, state }: NfsMount): Budg
     seconds: backoffSeconds,
     from:
       'TCP doubles the time between retries, so the next one comes after at most another outage, and at most 120 s (TCP_RTO_MAX)' +
-      (anew
+      (reconnects
         ? `; the client opens a new connection after timeo × (retrans + 1) = ${timeoSeconds} s × ${retrans + 1}`
         : ''),
   };
 }
 
-/** When a client has tried again at the latest, from the beginning of the outage: each pause is twice as long as the one before. */
+/** Returns the latest time of a client's next retry, from the start of the outage. Each pause is twice as long as the one before. */
 function latestRetrySeconds(awaySeconds: number): number {
   let pauses = 1;
   while (pauses * firstPauseSeconds.least < awaySeconds) pauses = 2 * pauses + 1;

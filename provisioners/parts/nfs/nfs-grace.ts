@@ -1,9 +1,9 @@
 import type { Monitor, MonitorEvent, PhaseMarker } from '../../../lab/stack.ts';
 import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
 import { stampOf } from '../../../lab/results/log-lines.ts';
-import { graceAdvice, graceRetrySeconds, type ClientState } from './nfs-client.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import { graceAdvice, graceRetrySeconds, type ClientState } from './nfs-client.ts';
 
 const everySeconds = 0.1;
 
@@ -18,18 +18,23 @@ export function graceWatch(node: string): Monitor {
 }
 
 /**
- * The way back of an NFSv4 client to a server that has just begun. A grace period begins with the server, but holds up only a
- * client that is there: until the server accepts its connection, it is on its way back, however long the period has run by then.
+ * Returns the phases in which an NFSv4 client returns to a server that has just started. The grace period starts with the server, but
+ * only delays clients that are connected. So the time until the server accepts the connection counts as reconnecting.
  * @param to the server
- * @param reconnecting the phase of a client that nothing holds up once it is connected
+ * @param reconnecting the reconnect phase, as it would be without a grace period
  */
-export function backWithGrace(
+export function gracePhases(
   to: string,
   { graceSeconds }: ClientState,
   reconnecting: PhaseMarker,
 ): PhaseMarker[] {
+  const isAccepted: PhaseMarker['matches'] = ({ kind, node, subject }, client) =>
+    kind === ('connection-accepted' satisfies EventKind) &&
+    node === to &&
+    subject !== undefined &&
+    subject === client;
   return [
-    { ...reconnecting, matches: acceptsClient(to) },
+    { ...reconnecting, matches: isAccepted },
     phase('grace', {
       on: to,
       setting: 'nfs.graceTime',
@@ -42,16 +47,7 @@ export function backWithGrace(
   ];
 }
 
-/** The server accepts a connection of the client whose stall is cut. */
-function acceptsClient(server: string): PhaseMarker['matches'] {
-  return ({ kind, node, subject }, client) =>
-    kind === ('connection-accepted' satisfies EventKind) &&
-    node === server &&
-    subject !== undefined &&
-    subject === client;
-}
-
-/** Reads a line of that program. */
+/** Parses a line of nfs-grace.pl. */
 export function parseGraceLine(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);
   const state = /^grace (over|runs|none)$/.exec(stamped?.rest ?? '')?.[1];

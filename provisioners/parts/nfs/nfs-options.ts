@@ -1,8 +1,8 @@
 /** What the options of an NFS mount say about a server that does not answer (nfs(5)). */
 export interface NfsTimeouts {
-  /** How long a request waits for its answer before the client does something about it. */
+  /** How long the client waits for an answer before it retries. */
   timeoSeconds: number;
-  /** How often the client does so before it counts the server as gone. */
+  /** How often the client retries before it considers the server unreachable. */
   retrans: number;
   /** timeo × (retrans + 1): a soft mount then fails the operation, and TCP gives the connection up (TCP_USER_TIMEOUT). */
   givesUpSeconds: number;
@@ -15,11 +15,11 @@ const tcpDefaults = { timeo: 600, retrans: 2 };
 const mostTimeo = 6000;
 /** CONFIG_NFS_DISABLE_UDP_SUPPORT of Linux 5.6 and later; Debian 12 has it. */
 const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the budget of a takeover is that of TCP';
-/** What NFSv4 does not have: protocols of its own for mounting and locking. */
+/** Options of the separate mount and lock protocols, which NFSv4 does not have. */
 const beforeVersion4 = ['mountport', 'mountproto', 'mounthost', 'mountvers', 'lock', 'nolock', 'local_lock'];
 const sinceVersion4 = ['clientaddr', 'migration', 'nomigration'];
 
-/** Of options that are given twice the last one counts, as for mount. */
+/** If an option is given twice, the last one counts, as in mount(8). */
 export function nfsTimeouts(mountOptions: string): NfsTimeouts {
   const options = words(mountOptions);
   const number = (name: string, otherwise: number): number => {
@@ -36,10 +36,7 @@ export function nfsTimeouts(mountOptions: string): NfsTimeouts {
   };
 }
 
-/**
- * Rules between the options of a mount, its protocol version (3, 4.1 ...) and what a lab does with it; each message is a
- * sentence of its own.
- */
+/** Returns a message for each mount option that conflicts with another one, with the NFS version (3, 4.1 ...), or with the writers. */
 export function brokenMountOptions(mountOptions: string, version: string): string[] {
   const options = words(mountOptions);
   const names = [...options.keys()];
@@ -77,7 +74,7 @@ function opposites(options: ReadonlyMap<string, string>): string[] {
   ];
 }
 
-/** Name -> value; '' for an option without one. */
+/** Returns the value of each option by name; '' for an option without one. */
 function words(mountOptions: string): Map<string, string> {
   return new Map(
     mountOptions

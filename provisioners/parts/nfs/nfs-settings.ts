@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { both, wholeSecondsBetween } from '../guest/setting-values.ts';
+import { both, wholeSecondsBetween, oneOf, optionWords } from '../guest/setting-values.ts';
 
 /** Times for which a server keeps the state of NFSv4 clients. `note` is an addition to the descriptions. */
 export const nfsTimeSettings = (note = ''): Setting[] => [
@@ -23,7 +23,7 @@ export const nfsTimeSettings = (note = ''): Setting[] => [
   },
 ];
 
-/** Returns the rules between them that are broken. */
+/** Returns a message if the grace time conflicts with the lease time. */
 export function brokenNfsTimes(values: Settings): string[] {
   return numberSetting(values, 'nfs.graceTime') < numberSetting(values, 'nfs.leaseTime')
     ? [
@@ -31,4 +31,25 @@ export function brokenNfsTimes(values: Settings): string[] {
           'graceTime must be at least leaseTime, or clients may notice the restart too late to reclaim their locks',
       ]
     : [];
+}
+
+const mountOptions = optionWords(
+  'must be mount options of nfs(5), separated by commas, e.g. hard,proto=tcp',
+).refine(
+  (text) =>
+    !text.split(',').some((word) => /^(?:vers|nfsvers|minorversion|v[234](?:\.\d)?)(?:=|$)/.test(word)),
+  'use the setting nfs.version for the protocol version',
+);
+
+export function mountOptionsSetting(description: string, current: string, period = current): Setting {
+  return {
+    name: 'nfs.mountOptions',
+    description: `${description} With soft or softerr, an operation fails if the server does not respond within timeo × (retrans + 1).`,
+    defaults: { period, current },
+    schema: mountOptions,
+  };
+}
+
+export function nfsVersionSetting(description: string): Setting {
+  return { name: 'nfs.version', description, defaults: both('3'), schema: oneOf('3', '4.1', '4.2') };
 }

@@ -8,14 +8,8 @@ import { filesOn, printEncoded, type Replica } from '../../model/replicas.ts';
 import { clientKernelLog, clientsReadEachOther, filesIn, onEachClient } from '../cluster/clients.ts';
 import { common, commonService } from '../cluster/machines.ts';
 import { condition } from '../guest/conditions.ts';
-import {
-  nfsClientTerms,
-  nfsClientTiming,
-  reconnectGovernedBy,
-  type ClientState,
-  type NfsMount,
-} from './nfs-client.ts';
-import { backWithGrace, graceWatch } from './nfs-grace.ts';
+import { nfsClientTerms, nfsClientTiming, type ClientState, type NfsMount } from './nfs-client.ts';
+import { gracePhases, graceWatch } from './nfs-grace.ts';
 import { nfsTimeouts } from './nfs-options.ts';
 
 /** nfs-server.service requires nfs-mountd.service, so a restart of it restarts nfsd, whose clients then lose their locks. */
@@ -81,11 +75,12 @@ export function nfsClients(mountPoint: string, recordsFolder: string, use: NfsUs
   return {
     workload: { kind: 'nfs-append', directory, intervalMs: use.intervalMs },
     phases: (server) => {
+      const timeo = `timeo=${nfsTimeouts(use.options).timeoSeconds * 10} of the mount, and the back-off of TCP`;
       const reconnect = phase('reconnect', {
-        governedBy: use.isReset === true ? resetByServer : reconnectGovernedBy(use),
+        governedBy: use.isReset === true ? resetByServer : timeo,
         timer: use.isReset === true ? 'reset' : 'timeo',
       });
-      return use.state === undefined ? [reconnect] : backWithGrace(server, use.state, reconnect);
+      return use.state === undefined ? [reconnect] : gracePhases(server, use.state, reconnect);
     },
     terms: (awaySeconds, { cause }) => nfsClientTerms(awaySeconds, use, cause),
     timing: ({ cause }) => nfsClientTiming(use, cause),

@@ -1,8 +1,7 @@
-export interface CorosyncOptions {
-  clusterName: string;
+interface CorosyncOptions {
   tokenMs: number;
-  /** With addresses on further networks, the servers hear each other over all of them. */
-  nodes: readonly { id: number; name: string; address: string; further?: readonly string[] }[];
+  /** Each address of a node is one link. */
+  nodes: readonly { id: number; name: string; addresses: readonly string[] }[];
   /** The whole section `quorum` (default: that of two nodes). */
   quorum?: string | undefined;
   logFile: string;
@@ -10,14 +9,14 @@ export interface CorosyncOptions {
   facility: string;
 }
 
-/** corosync.conf(5) of Corosync 3, every key and brace on a line of its own: its parser knows no other form. */
+/** Returns corosync.conf(5) of Corosync 3. Its parser needs every key and brace on a separate line. */
 export function corosyncConf(options: CorosyncOptions): string {
   // Only knet has several links (corosync.conf(5)).
-  const redundant = options.nodes.some(({ further = [] }) => further.length > 0);
+  const redundant = options.nodes.some(({ addresses }) => addresses.length > 1);
   return [
     'totem {',
     '    version: 2',
-    `    cluster_name: ${options.clusterName}`,
+    '    cluster_name: lab',
     '    crypto_cipher: none',
     '    crypto_hash: none',
     `    token: ${options.tokenMs}`,
@@ -43,9 +42,9 @@ export function corosyncConf(options: CorosyncOptions): string {
     '}',
     '',
     'nodelist {',
-    ...options.nodes.flatMap(({ id, name, address, further = [] }) => [
+    ...options.nodes.flatMap(({ id, name, addresses }) => [
       '    node {',
-      ...[address, ...further].map((each, link) => `        ring${link}_addr: ${each}`),
+      ...addresses.map((each, link) => `        ring${link}_addr: ${each}`),
       `        name: ${name}`,
       `        nodeid: ${id}`,
       '    }',

@@ -3,10 +3,11 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { textSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
+import { element, type Element } from '../../../lab/own-cluster/tools/element.ts';
 import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
 import { both, wholeSecondsBetween } from '../guest/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
-import type { ClusterConfiguration } from './pacemaker-cib.ts';
+import { primitive, timeouts } from './pacemaker-cib.ts';
 
 /**
  * A fence agent (ClusterLabs, FenceAgentAPI.md): options on standard input, or as arguments when a person runs it. Status 0 is
@@ -17,7 +18,7 @@ export function fenceAgent(): string {
   return guestProgram(new URL('fence-agent.pl', import.meta.url), { fenceDevice });
 }
 
-/** The agent on every server, and the proof that the host answers it. */
+/** Installs the fence agent on every server, and checks that the host answers it. */
 export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
   const proof = [`test -c ${fenceDevice}`, `${fenceAgentPath} -o list`];
   return [
@@ -45,27 +46,18 @@ export function fenceDeviceOf(server: string): string {
   return `fence-${server}`;
 }
 
-/** One device for each server; a device runs on a server that it is not to fence. */
-export function fenceDevices(
-  servers: readonly string[],
-): Pick<ClusterConfiguration, 'resources' | 'constraints'> {
-  return {
-    resources: servers.map((server) => ({
-      kind: 'primitive',
-      id: fenceDeviceOf(server),
-      agent: 'stonith:fence_lab',
-      params: { pcmk_host_list: server, pcmk_host_check: 'static-list' },
-      operations: [
-        { name: 'start', interval: 0, timeout: 60 },
-        { name: 'monitor', interval: 60, timeout: 60 },
-      ],
-    })),
-    constraints: servers.map((server) => ({
-      kind: 'ban',
-      resource: fenceDeviceOf(server),
-      node: server,
-    })),
-  };
+/** Returns the device that fences a server. */
+export function fenceResource(server: string): Element {
+  return primitive(fenceDeviceOf(server), 'stonith:fence_lab', {
+    params: { pcmk_host_list: server, pcmk_host_check: 'static-list' },
+    operations: [...timeouts({ start: 60 }), { name: 'monitor', interval: 60, timeout: 60 }],
+  });
+}
+
+/** Returns the constraint that keeps a device off the server that it fences. */
+export function fenceBan(server: string): Element {
+  const rsc = fenceDeviceOf(server);
+  return element('rsc_location', { id: `${rsc}-not-on-${server}`, rsc, node: server, score: '-INFINITY' });
 }
 
 /**

@@ -5,6 +5,7 @@ import type { FaultTargets, OperatorCommand } from '../../../lab/stack/fault-tar
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
+import { othersThan } from '../../model/server-state.ts';
 import { condition } from '../guest/conditions.ts';
 import { parsePacemakerLine } from './pacemaker-log.ts';
 import { parseStatus, statusCommand } from './pacemaker-status.ts';
@@ -64,10 +65,7 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
         waitMs: 1000 * dcDeadtimeSeconds,
         from: `dc-deadtime=${dcDeadtimeSeconds}s of Pacemaker, which looks for another controller as long`,
       },
-      moves:
-        options.anyOf === undefined
-          ? movesOf(promotable, memberOf)
-          : movesAmong(options.anyOf, promotable, memberOf),
+      moves: movesOf(promotable, options.anyOf, memberOf),
     },
     detectionMs: detectionMs(settings, options),
     heartbeatIntervalMs: tokenRetransmitMs(numberSetting(settings, 'token')),
@@ -112,43 +110,29 @@ function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
 }
 
 /**
- * A server is banned from the promoted role until the ban is cleared (crm_resource(8)). A preference would not do: it weighs no more
- * than an infinite stickiness.
+ * Moves the service with bans, which last until they are cleared (crm_resource(8)). A preference would not do: it weighs no more than
+ * an infinite stickiness. With `anyOf`, the service is banned from all servers but one; otherwise one is banned from the promoted role.
  */
-function movesOf(promotable: string, memberOf: (server: string) => string): FaultTargets['moves'] {
-  const ban = (node: string): string =>
-    `crm_resource --ban --resource ${promotable} --promoted --node ${memberOf(node)}`;
-  const clear = `crm_resource --clear --resource ${promotable}`;
-  return {
-    standby: (from) => commandOn(from, `the operator moves the service away from ${from}`, ban(from)),
-    takeover: (to, from) =>
-      commandOn(to, `the operator moves the service to ${to}`, `${clear} && ${ban(from)}`),
-    forget: (node) => commandOn(node, 'the operator lifts the ban', clear),
-  };
-}
-
-/** The service is banned from all servers but one. */
-function movesAmong(
-  servers: readonly string[],
-  service: string,
+function movesOf(
+  resource: string,
+  anyOf: readonly string[] | undefined,
   memberOf: (server: string) => string,
 ): FaultTargets['moves'] {
-  const clear = `crm_resource --clear --resource ${service}`;
-  const only = (to: string): OperatorCommand => {
-    const bans = servers
-      .filter((each) => each !== to)
-      .map((each) => `crm_resource --ban --resource ${service} --node ${memberOf(each)}`);
-    return commandOn(
-      to,
-      `the operator moves the service to ${to}`,
-      [`${clear} --node ${memberOf(to)}`, ...bans].join(' && '),
-    );
-  };
-  return {
-    standby: (from) => only(servers.find((each) => each !== from) ?? from),
-    takeover: only,
-    forget: (node) => commandOn(node, 'the operator lifts the ban', clear),
-  };
+  const clear = `crm_resource --clear --resource ${resource}`;
+  const ban = (node: string): string =>
+    `crm_resource --ban --resource ${resource}${anyOf === undefined ? ' --promoted' : ''} --node ${memberOf(node)}`;
+  const moveTo = (to: string, commands: readonly string[]): OperatorCommand =>
+    commandOn(to, `the operator moves the service to ${to}`, commands.join(' && '));
+  const forget = (node: string): OperatorCommand => commandOn(node, 'the operator lifts the ban', clear);
+  if (anyOf === undefined)
+    return {
+      standby: (from) => commandOn(from, `the operator moves the service away from ${from}`, ban(from)),
+      takeover: (to, from) => moveTo(to, [clear, ban(from)]),
+      forget,
+    };
+  const only = (to: string): OperatorCommand =>
+    moveTo(to, [`${clear} --node ${memberOf(to)}`, ...othersThan(to, anyOf).map(ban)]);
+  return { standby: (from) => only(othersThan(from, anyOf)[0] ?? from), takeover: only, forget };
 }
 
 function statusConditions(

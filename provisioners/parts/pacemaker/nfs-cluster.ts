@@ -8,9 +8,9 @@ import { file, run, wait } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
 import { nfsMountOptions } from '../nfs/nfs-client.ts';
 import { corosyncUnitSteps } from './corosync-unit.ts';
-import { corosyncConf, type CorosyncOptions } from './corosync.ts';
-import { fenceDevices, fences, quorumPolicy } from './fencing.ts';
-import type { ClusterConfiguration } from './pacemaker-cib.ts';
+import { corosyncConf } from './corosync.ts';
+import { fences, quorumPolicy, fenceBan, fenceResource } from './fencing.ts';
+import { cibXml, follows, locationRule, type ClusterConfiguration } from './pacemaker-cib.ts';
 import { fencePeerStep, membersStep } from './pacemaker-steps.ts';
 
 /** Steps and settings of clusters in which Pacemaker moves an NFS server. */
@@ -23,7 +23,7 @@ export const pacemakerLayout = {
   clientMountPoint: '/mnt',
   /** Folder of the writers, below the export. */
   recordsFolder: 'lab',
-  /** What Corosync, Pacemaker and its agents tell syslog, with microseconds. */
+  /** The syslog messages of Corosync, Pacemaker and its agents, with timestamps in microseconds. */
   clusterLog: '/var/log/ha-log',
   /** Where the plan leaves the configuration of Pacemaker. */
   cib: '/root/lab-cib.xml',
@@ -44,15 +44,7 @@ export function tokenSetting(ms: number): Setting {
   };
 }
 
-/** @param further networks besides `cluster` over which the servers hear each other */
-export function clusterNodes(machines: Topology, further: readonly string[] = []): CorosyncOptions['nodes'] {
-  return servers.map((name, n) => ({
-    id: n + 1,
-    name,
-    address: addressOn(machines, name, 'cluster'),
-    further: further.map((network) => addressOn(machines, name, network)),
-  }));
-}
+const nodes = servers.map((name, n) => ({ id: n + 1, name }));
 
 interface CorosyncStart {
   logFile: string;
@@ -62,14 +54,18 @@ interface CorosyncStart {
   why?: string;
 }
 
-/** Configures Corosync, starts it with Pacemaker, and waits until all servers are members. */
+/** Configures Corosync on all networks, starts it with Pacemaker, and waits until all servers are members. */
 export function corosyncSteps(
-  nodes: CorosyncOptions['nodes'],
+  machines: Topology,
   settings: Settings,
   { logFile, atBoot, bootDelaySeconds, ...remark }: CorosyncStart,
 ): PlanStep[] {
   const tokenMs = numberSetting(settings, 'token');
-  const conf = corosyncConf({ clusterName: 'lab', tokenMs, nodes, logFile, facility: 'local0' });
+  const members = nodes.map((node) => ({
+    ...node,
+    addresses: machines.networks.map(({ name }) => addressOn(machines, node.name, name)),
+  }));
+  const conf = corosyncConf({ tokenMs, nodes: members, logFile, facility: 'local0' });
   const start = 'systemctl start pacemaker.service';
   return [
     file(servers, '/etc/corosync/corosync.conf', conf, remark),
@@ -87,46 +83,42 @@ export function corosyncSteps(
 }
 
 /**
- * Completes a configuration that has the resources drbd-master and group-nfs. It adds fencing, ties the group to the promoted
+ * Returns the CIB for a configuration that has the resources drbd-master and group-nfs. It adds fencing, ties the group to the promoted
  * replica, and chooses the first server.
  * @param score how strongly the first server is preferred
  */
-export function nfsConfiguration(
-  settings: Settings,
-  score: string,
-  own: ClusterConfiguration,
-): ClusterConfiguration {
+export function nfsCib(settings: Settings, score: string, own: Omit<ClusterConfiguration, 'nodes'>): string {
   const fenced = fences(settings);
-  const devices = fenceDevices(fenced ? servers : []);
-  return {
-    ...own,
+  const victims = fenced ? servers : [];
+  const isFirst = { id: `${firstPlace}-node`, attribute: '#uname', operation: 'eq', value: first };
+  return cibXml({
     properties: {
       'stonith-enabled': String(fenced),
       'no-quorum-policy': quorumPolicy(fenced),
       ...own.properties,
     },
-    resources: [...own.resources, ...devices.resources],
+    defaults: own.defaults,
+    nodes,
+    resources: [...own.resources, ...victims.map(fenceResource)],
     constraints: [
-      {
-        kind: 'colocation',
-        resource: 'group-nfs',
-        with: 'drbd-master',
-        withRole: 'Promoted',
-        score: 'INFINITY',
-      },
-      { kind: 'order', first: 'drbd-master', firstAction: 'promote', then: 'group-nfs' },
+      ...follows('group-nfs', 'drbd-master', 'promote'),
       ...own.constraints,
-      ...devices.constraints,
-      {
-        kind: 'location',
-        id: firstPlace,
-        resource: 'drbd-master',
-        role: 'Promoted',
-        node: first,
-        score,
-      },
+      ...victims.map(fenceBan),
+      locationRule(firstPlace, 'drbd-master', { role: 'Promoted', score }, isFirst),
     ],
-  };
+  });
+}
+
+/** Replaces the configuration of the cluster with the one in the CIB file. */
+export function loadConfigurationStep(settings: Settings): PlanStep {
+  const { cib } = pacemakerLayout;
+  const push = `cibadmin --replace --scope configuration --xml-file ${cib}`;
+  const title = 'Verify and load the configuration';
+  if (!fences(settings)) return run([first], title, [`crm_verify --xml-file ${cib}`, push]);
+  const verify = `sed '/name="stonith-enabled"/s/value="true"/value="false"/' ${cib} | crm_verify --xml-pipe`;
+  return run([first], title, [verify, push], {
+    why: 'The file contains no server state. With STONITH enabled, crm_verify would warn that both servers need fencing.',
+  });
 }
 
 /** @param afterwards a sentence on where the service runs without the constraint */

@@ -1,17 +1,17 @@
 /**
- * The resource-agents of CentOS 7.2 start the NFS daemons in `monitor` when they are down
- * (bz1304370-nfsserver-fix-systemd-status-detection.patch), so that a look at the standby starts a second server. This is
- * the line by which such an agent is known.
+ * In the resource-agents of CentOS 7.2, `monitor` starts the NFS daemons if they are down
+ * (bz1304370-nfsserver-fix-systemd-status-detection.patch), so monitoring the standby starts a second server. This line identifies such
+ * an agent.
  */
 const startsInMonitor = 'nfsserver_start frommonitor';
 
-/** Prints `passive`, or `starts-daemons` where `monitor` of the agent does so. */
+/** Returns a command that prints `starts-daemons` if the agent has this bug, and otherwise `passive`. */
 export function agentMonitorCommand(agent: string): string {
   return `if grep -q '${startsInMonitor}' ${agent} 2>/dev/null && grep -q 'tries=1' ${agent}; then echo starts-daemons; else echo passive; fi`;
 }
 
-/** Commands that find out, mend the agent as the article does where it needs it, and say in the log what they found. */
-export function mendAgent(agent: string): string[] {
+/** Returns commands that patch the agent as the article does, if it has this bug, and log the result. */
+export function patchAgent(agent: string): string[] {
   return [
     `found=$(${agentMonitorCommand(agent)})`,
     'done="left as it is"',

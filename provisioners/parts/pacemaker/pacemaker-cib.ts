@@ -1,214 +1,139 @@
-/** Pacemaker's configuration as data, and as the XML that cibadmin(8) takes. */
+import { attribute, element, xmlOf, type Element } from '../../../lab/own-cluster/tools/element.ts';
 
+/** Functions that build the configuration of Pacemaker as the XML that cibadmin(8) takes. */
+
+type Values = Readonly<Record<string, string>>;
+
+/** All times are in seconds. */
 export interface Operation {
-  name: 'start' | 'stop' | 'promote' | 'demote' | 'notify' | 'monitor';
-  /** Seconds; 0 for operations that do not recur. */
+  name: string;
+  /** 0 for operations that do not recur. */
   interval: number;
-  /** Seconds. */
   timeout: number;
   role?: 'Promoted' | 'Unpromoted';
   onFail?: 'restart' | 'block';
-  /** Seconds. */
   startDelay?: number;
 }
 
-export interface Primitive {
-  kind: 'primitive';
-  id: string;
-  /** `ocf:heartbeat:Filesystem`, `systemd:nfs-server`, `stonith:fence_lab`. */
-  agent: string;
-  params: Readonly<Record<string, string>>;
-  operations: readonly Operation[];
-}
-
-export interface Group {
-  kind: 'group';
-  id: string;
-  members: readonly Primitive[];
-}
-
-export interface Clone {
-  kind: 'clone';
-  id: string;
-  meta: Readonly<Record<string, string>>;
-  of: Primitive | Group;
-}
-
-export type Resource = Primitive | Group | Clone;
-
-export type Constraint =
-  | { kind: 'colocation'; resource: string; with: string; withRole?: 'Promoted'; score: string }
-  /** Never on this node. */
-  | { kind: 'ban'; resource: string; node: string }
-  | { kind: 'location'; id: string; resource: string; role: 'Promoted'; node: string; score: string }
-  /** The more of a node attribute, the sooner there; where a node has none, nothing changes. */
-  | { kind: 'attribute'; resource: string; role: 'Promoted'; attribute: string }
-  | { kind: 'order'; first: string; firstAction: 'start' | 'promote'; then: string };
-
 export interface ClusterConfiguration {
-  properties: Readonly<Record<string, string>>;
-  defaults: Readonly<Record<string, string>>;
+  properties: Values;
+  defaults: Values;
   /** The nodes with Corosync's ids. */
   nodes: readonly { id: number; name: string }[];
-  resources: readonly Resource[];
-  constraints: readonly Constraint[];
+  resources: readonly Element[];
+  constraints: readonly Element[];
+}
+
+/** Returns a whole CIB with an empty status section. */
+export function cibXml({
+  properties,
+  defaults,
+  nodes,
+  resources,
+  constraints,
+}: ClusterConfiguration): string {
+  const configuration = element(
+    'configuration',
+    {},
+    element('crm_config', {}, ...nvset('cluster_property_set', 'cib-bootstrap-options', properties)),
+    element('nodes', {}, ...nodes.map(({ id, name }) => element('node', { id: String(id), uname: name }))),
+    element('resources', {}, ...resources),
+    element('constraints', {}, ...constraints),
+    element('rsc_defaults', {}, ...nvset('meta_attributes', 'rsc-defaults', defaults)),
+  );
+  const version = { 'validate-with': 'pacemaker-3.9', admin_epoch: '0', epoch: '1', num_updates: '0' };
+  const cib = element('cib', version, configuration, element('status', {}));
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${xmlOf(cib)}`;
 }
 
 export function primitive(
   id: string,
   agent: string,
-  rest: Pick<Primitive, 'params' | 'operations'>,
-): Primitive {
-  return { kind: 'primitive', id, agent, ...rest };
-}
-
-/** A whole CIB with an empty status section, indented; every value is escaped. */
-export function cibXml(configuration: ClusterConfiguration): string {
-  const { properties, defaults, nodes, resources, constraints } = configuration;
-  const lines = element(
-    'cib',
-    { 'validate-with': 'pacemaker-3.9', admin_epoch: '0', epoch: '1', num_updates: '0' },
-    [
-      ...element('configuration', {}, [
-        ...element('crm_config', {}, nvset('cluster_property_set', 'cib-bootstrap-options', properties)),
-        ...element(
-          'nodes',
-          {},
-          nodes.flatMap(({ id, name }) => element('node', { id: String(id), uname: name })),
-        ),
-        ...element('resources', {}, resources.flatMap(resourceXml)),
-        ...element('constraints', {}, constraints.flatMap(constraintXml)),
-        ...element('rsc_defaults', {}, nvset('meta_attributes', 'rsc-defaults', defaults)),
-      ]),
-      ...element('status', {}),
-    ],
-  );
-  return ['<?xml version="1.0" encoding="UTF-8"?>', ...lines, ''].join('\n');
-}
-
-function resourceXml(resource: Resource): string[] {
-  switch (resource.kind) {
-    case 'primitive':
-      return primitiveXml(resource);
-    case 'group':
-      return element('group', { id: resource.id }, resource.members.flatMap(primitiveXml));
-    case 'clone':
-      return element('clone', { id: resource.id }, [
-        ...resourceXml(resource.of),
-        ...nvset('meta_attributes', `${resource.id}-meta`, resource.meta),
-      ]);
-  }
-}
-
-function primitiveXml({ id, agent, params, operations }: Primitive): string[] {
-  const words = agent.split(':');
-  const [kind = '', type = ''] = [words[0], words.at(-1)];
-  const provider = words.length === 3 ? { provider: words[1] ?? '' } : {};
-  return element('primitive', { id, class: kind, ...provider, type }, [
+  { params, operations }: { params: Values; operations: readonly Operation[] },
+): Element {
+  const children = [
     ...nvset('instance_attributes', `${id}-params`, params),
-    ...element(
-      'operations',
-      {},
-      operations.flatMap((operation) => operationXml(id, operation)),
-    ),
-  ]);
+    element('operations', {}, ...operations.map((each) => operation(id, each))),
+  ];
+  return setAgent(element('primitive', { id }, ...children), agent);
 }
 
-function operationXml(resource: string, operation: Operation): string[] {
-  const { name, interval, timeout, role, onFail, startDelay } = operation;
-  const id = [resource, name, ...(role === undefined ? [] : [role.toLowerCase()]), seconds(interval)].join(
-    '-',
-  );
-  return element('op', {
-    id,
-    name,
-    interval: seconds(interval),
-    timeout: seconds(timeout),
-    ...(role === undefined ? {} : { role }),
-    ...(onFail === undefined ? {} : { 'on-fail': onFail }),
-    ...(startDelay === undefined || startDelay === 0 ? {} : { 'start-delay': seconds(startDelay) }),
-  });
+/** @param agent such as ocf:pacemaker:Dummy or systemd:nginx */
+export function setAgent(primitive: Element, agent: string): Element {
+  const [standard = '', provider = '', type] = agent.split(':');
+  primitive.attributes = {
+    id: attribute(primitive, 'id'),
+    class: standard,
+    ...(type === undefined ? { type: provider } : { provider, type }),
+  };
+  return primitive;
 }
 
-function constraintXml(constraint: Constraint): string[] {
-  if (constraint.kind === 'order') {
-    const { first, firstAction, then } = constraint;
-    return element('rsc_order', {
-      id: `order-${first}-${then}`,
-      first,
-      'first-action': firstAction,
-      then,
-      'then-action': 'start',
-    });
-  }
-  if (constraint.kind === 'ban') {
-    const { resource, node } = constraint;
-    return element('rsc_location', {
-      id: `${resource}-not-on-${node}`,
+/** Returns operations that do not recur, from their time limits in seconds. */
+export function timeouts(
+  seconds: Partial<Record<'start' | 'stop' | 'promote' | 'demote' | 'notify', number>>,
+): Operation[] {
+  return Object.entries(seconds).map(([name, timeout]) => ({ name, interval: 0, timeout }));
+}
+
+export function group(id: string, members: readonly Element[]): Element {
+  return element('group', { id }, ...members);
+}
+
+export function clone(id: string, resource: Element, meta: Values = {}): Element {
+  return element('clone', { id }, resource, ...nvset('meta_attributes', `${id}-meta`, meta));
+}
+
+/** Returns the constraints that start a resource where another one has been started or promoted. */
+export function follows(
+  resource: string,
+  leader: string,
+  action: 'start' | 'promote',
+  ids = { colocation: `colocation-${resource}-${leader}`, order: `order-${leader}-${resource}` },
+): Element[] {
+  return [
+    element('rsc_colocation', {
+      id: ids.colocation,
       rsc: resource,
-      node,
-      score: '-INFINITY',
-    });
-  }
-  if (constraint.kind === 'location') {
-    const { id, resource, role, node, score } = constraint;
-    return element('rsc_location', { id, rsc: resource }, [
-      ...element('rule', { id: `${id}-rule`, role, score }, [
-        ...element('expression', { id: `${id}-node`, attribute: '#uname', operation: 'eq', value: node }),
-      ]),
-    ]);
-  }
-  if (constraint.kind === 'attribute') {
-    const { resource, role, attribute } = constraint;
-    const id = `${resource}-by-${attribute}`;
-    return element('rsc_location', { id, rsc: resource }, [
-      ...element('rule', { id: `${id}-rule`, role, 'score-attribute': attribute }, [
-        ...element('expression', { id: `${id}-known`, attribute, operation: 'defined' }),
-      ]),
-    ]);
-  }
-  const { resource, with: other, withRole, score } = constraint;
-  return element('rsc_colocation', {
-    id: `colocation-${resource}-${other}`,
-    rsc: resource,
-    'with-rsc': other,
-    ...(withRole === undefined ? {} : { 'with-rsc-role': withRole }),
-    score,
+      'with-rsc': leader,
+      ...(action === 'promote' && { 'with-rsc-role': 'Promoted' }),
+      score: 'INFINITY',
+    }),
+    element('rsc_order', {
+      id: ids.order,
+      first: leader,
+      'first-action': action,
+      then: resource,
+      'then-action': 'start',
+    }),
+  ];
+}
+
+/** Returns a location constraint that has one rule with one expression. */
+export function locationRule(id: string, resource: string, rule: Values, expression: Values): Element {
+  const condition = element('rule', { id: `${id}-rule`, ...rule }, element('expression', expression));
+  return element('rsc_location', { id, rsc: resource }, condition);
+}
+
+function operation(
+  resource: string,
+  { name, interval, timeout, role, onFail, startDelay = 0 }: Operation,
+): Element {
+  return element('op', {
+    id: `${resource}-${name}${role === undefined ? '' : `-${role.toLowerCase()}`}-${interval}s`,
+    name,
+    interval: `${interval}s`,
+    timeout: `${timeout}s`,
+    ...(role && { role }),
+    ...(onFail && { 'on-fail': onFail }),
+    ...(startDelay !== 0 && { 'start-delay': `${startDelay}s` }),
   });
 }
 
-function nvset(name: string, id: string, values: Readonly<Record<string, string>>): string[] {
-  const pairs = Object.entries(values);
-  if (pairs.length === 0) return [];
-  return element(
-    name,
-    { id },
-    pairs.flatMap(([key, value]) => element('nvpair', { id: `${id}-${key}`, name: key, value })),
+/** Returns a set of names and values, or nothing if it would be empty. */
+function nvset(tag: string, id: string, values: Values): Element[] {
+  const pairs = Object.entries(values).map(([name, value]) =>
+    element('nvpair', { id: `${id}-${name}`, name, value }),
   );
-}
-
-function element(
-  name: string,
-  attributes: Readonly<Record<string, string>>,
-  children: readonly string[] = [],
-): string[] {
-  const head = [name, ...Object.entries(attributes).map(([key, value]) => `${key}="${escaped(value)}"`)].join(
-    ' ',
-  );
-  if (children.length === 0) return [`<${head}/>`];
-  return [`<${head}>`, ...children.map((line) => `  ${line}`), `</${name}>`];
-}
-
-function escaped(text: string): string {
-  return text
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;')
-    .replaceAll('\n', '&#10;')
-    .replaceAll('\t', '&#9;');
-}
-
-function seconds(value: number): string {
-  return `${value}s`;
+  return pairs.length === 0 ? [] : [element(tag, { id }, ...pairs)];
 }

@@ -36,12 +36,12 @@ const meanings: Meanings = [
   { pattern: /\bINFO: directory (?<subject>\/\S+) exported$/, kind: 'serving' },
 ];
 
-/** A line of the cluster's log: `<RFC 3339 stamp> <node> <tag>: <text>`; lines that tell nothing new are left out. */
+/** Parses a line of the cluster's log: `<RFC 3339 stamp> <node> <tag>: <text>`. Routine lines give no event. */
 export function parsePacemakerLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed === undefined) return undefined;
   const { guestMs, tag } = parsed;
-  // Every daemon of Pacemaker says the same of a node; the controller is the one that acts upon it.
+  // Every daemon of Pacemaker logs the state of a node, but only the controller acts on it.
   if (/^pacemaker-(?:attrd|based|fenced)$/.test(tag) && / state is now /.test(parsed.text)) return undefined;
   const text = parsed.text.trim();
   const event = eventIn({ text, guestMs }, 'cluster', meanings);

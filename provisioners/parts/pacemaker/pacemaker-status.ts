@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import type * as FastXmlParser from 'fast-xml-parser';
 import { z } from 'zod';
 
-/** What crm_mon says of the cluster, seen from one node. */
+/** The status of the cluster, as crm_mon reports it on one node. */
 export interface ClusterStatus {
   /** Names of the nodes that are online and take part. */
   online: string[];

@@ -11,17 +11,6 @@ export function membersStep(servers: readonly string[]): WaitStep {
   );
 }
 
-/** Replaces the configuration of the cluster by that in a file. */
-export function loadConfigurationStep(server: string, file: string, fenced: boolean): RunStep {
-  const push = `cibadmin --replace --scope configuration --xml-file ${file}`;
-  const title = 'Verify and load the configuration';
-  if (!fenced) return run([server], title, [`crm_verify --xml-file ${file}`, push]);
-  const verify = `sed '/name="stonith-enabled"/s/value="true"/value="false"/' ${file} | crm_verify --xml-pipe`;
-  return run([server], title, [verify, push], {
-    why: 'The file contains no server state. With STONITH enabled, crm_verify would warn that both servers need fencing.',
-  });
-}
-
 /** Succeeds when the designated controller is idle. */
 export const idleCommand =
   'dc=$(crmadmin -q -D 2>&1); state=$(crmadmin -S "$dc" 2>&1); echo "$dc: $state"; case "$state" in *S_IDLE*) ;; *) false ;; esac';

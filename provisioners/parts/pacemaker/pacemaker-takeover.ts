@@ -4,15 +4,15 @@ import type { PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Delay, Timer } from '../../model/cluster-model.ts';
-import { soonerDead } from '../cluster/advice.ts';
+import { fasterDetection } from '../cluster/advice.ts';
 
 /** A time for which the standby waits before it fences a server. */
 export interface FenceDelay {
   setting: string;
   seconds: number;
-  /** Any time up to that. */
+  /** The delay is random, and `seconds` is its maximum. */
   isRandom?: boolean;
-  /** It is the time of the device itself, or of a watchdog, and fencing only counts when the manager has confirmed it. */
+  /** Set if the device or a watchdog causes the delay. Fencing then only counts as done when Pacemaker has confirmed it. */
   ofDevice?: { why: string; risk?: string };
 }
 
@@ -48,7 +48,7 @@ const anotherTry: Timer = {
   from: 'the resource agent repeats a refused promotion after a second',
 };
 
-/** How long Corosync takes a silent server for a living one: until the token is lost, then until all others agree. */
+/** Returns how long Corosync needs to declare a silent server lost: the token timeout plus the consensus time. */
 export function detectionMs(
   settings: Settings,
   { furtherTokenMs = 0 }: Pick<TakeoverOptions, 'furtherTokenMs'> = {},
@@ -80,7 +80,7 @@ export function takeoverBegins(
   const confirmed =
     delays.some(({ ofDevice }) => ofDevice !== undefined) && ({ on, ends: [['fence-confirmed']] } as const);
   return [
-    phase('detect', { on, about, settings, shorten: soonerDead(settings) }),
+    phase('detect', { on, about, settings, shorten: fasterDetection(settings) }),
     // Any server may use the device.
     ...(options.fences ? [phase('fence', { about, settings, ...governed, ...confirmed })] : []),
     phase('decide', { on, ends }),
@@ -97,7 +97,7 @@ function shorterDelay({ setting, ofDevice }: FenceDelay): Advice[] {
 }
 
 /**
- * Returns what keeps the service away. A planned takeover has no timers. The time of the fence agent is work, like that of other agents.
+ * Returns the delays of a takeover. A planned one has no timers. The fence agent gets an allowance, like other agents.
  * @param starts the phases in which the service starts
  */
 export function takeoverDelays(

@@ -1,5 +1,6 @@
-import { run, wait } from '../guest/steps.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
+import { clients, first } from '../cluster/machines.ts';
+import { run, wait } from '../guest/steps.ts';
 
 const agents = '/usr/lib/ocf/resource.d';
 
@@ -52,14 +53,10 @@ export function portblockParams({
 }
 
 /** The agent lists the connections only when it is monitored. A server that fails earlier leaves none to reset. */
-export function connectionsListedStep(
-  server: string,
-  clients: readonly string[],
-  { service, connectionsDirectory }: Blocked,
-): PlanStep {
+export function connectionsListedStep({ service, connectionsDirectory }: Blocked): PlanStep {
   const list = `${connectionsDirectory}/${service}`;
   return wait(
-    [server],
+    [first],
     'portblock to list the connections of the clients',
     `cat ${list} && [ "$(wc -l < ${list})" -ge ${clients.length} ]`,
     { forMeasuring: true },

@@ -64,20 +64,10 @@ export function guestInittab({ port, uploads }: Pick<Guest, 'port' | 'uploads'>)
   ].join('\n');
 }
 
-/** What the disk is made of, beside the node's programs. */
-export interface GuestFiles {
-  server: string;
-  boot: string;
-  network: string;
-  shutdown: string;
-  inittab: string;
-}
+type GuestFile = 'server' | 'boot' | 'network' | 'shutdown' | 'inittab';
 
-/**
- * Commands that make the disk on a node.
- * @param files paths on the node
- */
-export function guestDisk({ image, sizeMib, uploads }: Guest, files: GuestFiles): string[] {
+/** Returns the commands that create the disk on a node. @param files where the guest's own files are on that node */
+export function guestDisk({ image, sizeMib, uploads }: Guest, files: Record<GuestFile, string>): string[] {
   const folder = image.slice(0, image.lastIndexOf('/'));
   const pages = `${guestPages.slice(1)}${uploads}`;
   const values = { image, sizeMib, folder, pages, ...files };

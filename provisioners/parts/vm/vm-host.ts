@@ -1,6 +1,10 @@
 /** User-Mode Linux as the hypervisor of a node: a unit that runs a virtual machine, and a resource of heartbeat around it. */
 
 import { guestProgram } from '../../../lab/util/guest-program.ts';
+import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import { syslogLine } from '../../../lab/results/log-lines.ts';
+import type { MonitorEvent } from '../../../lab/stack.ts';
+import { eventIn, type Meanings } from '../guest/logging.ts';
 
 export interface VmHost {
   /** Name of the virtual machine. */
@@ -18,17 +22,16 @@ export interface VmHost {
 }
 
 /** Tag of the console's lines in syslog, and where they are kept. */
-export const consoleTag = 'vm-console';
+const consoleTag = 'vm-console';
 export const consoleLog = '/var/log/vm-console.log';
 
 /** rsyslog: the console in a file of its own, and nowhere else. */
 export const consoleLogging = `:programname, isequal, "${consoleTag}" -${consoleLog}\n& stop\n`;
 
 /**
- * Nothing enables it: heartbeat starts it. Its memory is a file in TMPDIR; without address space randomisation (setarch -R) it
- * needs no more of it than it was given. The kernel of the virtual machine gets everything else on its command line. `ubd0s`
- * opens the disk with O_SYNC: the driver of Linux 6.1 drops the flushes of the file systems on it, so that a power cut of the node
- * would take what the virtual machine had synced.
+ * Returns the unit of the virtual machine. It is not enabled, because heartbeat starts it. The memory is a file in TMPDIR, which stays
+ * within its size only without address space randomisation (setarch -R). `ubd0s` opens the disk with O_SYNC: the driver of Linux 6.1
+ * drops flushes, so a power cut of the node would otherwise lose data that the virtual machine had synced.
  */
 export function vmUnit(vm: VmHost): string {
   const { name, image, memoryMib, tap, stopSeconds } = vm;
@@ -61,11 +64,32 @@ export function vmShutdownProgram(): string {
 }
 
 /**
- * /etc/ha.d/resource.d/vm, called as vm::NAME in haresources. The virtual machine is reached through the node: a route to its
- * interface, an answer to ARP in its name (proxy_arp: of the addresses of its network this is the only one that the node has a
- * route for over another card), an announcement. \`start\` returns when its web server answers.
+ * Returns /etc/ha.d/resource.d/vm, which haresources calls as vm::NAME. It adds a route to the virtual machine, enables proxy ARP and
+ * announces the address. Proxy ARP answers only for this address, because no other one of its network is routed over another interface.
+ * `start` returns when the web server of the virtual machine answers.
  */
 export function vmResourceScript({ address, port, nic, tap, startSeconds }: VmHost): string {
   const values = { address, port, nic, tap, startSeconds };
   return guestProgram(new URL('vm-resource.sh', import.meta.url), values);
+}
+
+/** What lines of a virtual machine's console mean: those of its kernel (Linux 6.1), and the `vm: ` lines of its scripts. */
+const meanings: Meanings = [
+  // User-Mode Linux prints this line first. The kernel's messages follow once it has a console.
+  { pattern: /^Core dump limits/, kind: 'vm-started' },
+  { pattern: /^EXT4-fs \(ubda\): recovery complete/, kind: 'vm-journal-replayed' },
+  { pattern: /^vm: Linux \S+ is up/, kind: 'vm-up' },
+  { pattern: /^vm: fsck ended with status \d+/, kind: 'vm-checked' },
+  { pattern: /^vm: serving$/, kind: 'vm-serving' },
+  { pattern: /^vm: shutting down$/, kind: 'vm-stopping' },
+  { pattern: /^vm: root is read-only$/, kind: 'vm-stopped' },
+  { pattern: /^(?:vm: |Kernel panic)/, kind: 'log' },
+  { pattern: /\b(?:EXT4-fs error|I\/O error|BUG|Oops|hung task)\b/, kind: 'log' },
+];
+
+/** A line of the console's log. Of a kernel's boot messages only those that mark a step are reported, and errors. */
+export function parseConsoleLine(line: string): MonitorEvent<EventKind> | undefined {
+  const parsed = syslogLine(line);
+  if (parsed?.tag !== consoleTag) return undefined;
+  return eventIn({ ...parsed, text: parsed.text.trimEnd() }, 'console', meanings);
 }

@@ -3,13 +3,13 @@ import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
 import type { Clients } from '../../model/cluster-model.ts';
-import { clientsReadEachOther } from '../cluster/clients.ts';
+import { clientsReadEachOther, type SharedFiles } from '../cluster/clients.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { both, secondsBetween } from '../guest/setting-values.ts';
 
 /** A web server that takes uploads, as the clients reach it. */
 export interface WebService {
-  /** All lead to the same pages. */
+  /** All addresses serve the same pages. */
   addresses: readonly [string, ...string[]];
   port: number;
   /** Path that takes uploads. */
@@ -75,19 +75,12 @@ export function webClients(
   settings: Settings,
   timeout = 'http.timeoutSeconds',
 ): Clients {
-  const get = (paths: readonly string[], turn: number): string => {
-    const address = addresses.at(turn % addresses.length) ?? addresses[0];
-    return paths.map((path) => httpRequest({ address, port }, 'GET', path)).join(' && ');
-  };
+  const get = (path: string, turn: number): string =>
+    httpRequest({ address: addresses.at(turn % addresses.length) ?? addresses[0], port }, 'GET', path);
   // Uploads go to the first address, and are read from the last one.
-  const files = {
-    write: (name: string, text: string) =>
-      httpRequest({ address: addresses[0], port }, 'PUT', `${uploads}/${name}`, text),
-    read: (names: readonly string[]) =>
-      get(
-        names.map((name) => `${uploads}/${name}`),
-        -1,
-      ),
+  const files: SharedFiles = {
+    write: (name, text) => httpRequest({ address: addresses[0], port }, 'PUT', `${uploads}/${name}`, text),
+    read: (names) => names.map((name) => get(`${uploads}/${name}`, -1)).join(' && '),
   };
   return {
     ...impatientClients(settings, timeout),
@@ -102,10 +95,6 @@ export function webClients(
     },
     health: async (lab, { thorough, signal }) =>
       thorough ? await clientsReadEachOther(lab, files, signal) : [],
-    read: (writers, reader) =>
-      get(
-        writers.map(({ path }) => path),
-        reader,
-      ),
+    read: (writers, reader) => writers.map(({ path }) => get(path, reader)).join(' && '),
   };
 }

@@ -11,8 +11,9 @@ import { serverNamed } from '../servers.ts';
 import { hasFenceDevice, heartbeatSteps } from './steps.ts';
 
 /**
- * 30 s after a failure, heartbeat goes standby (ResourceManager). It mostly hands over only the foreign resources, and then never starts
- * its own again. Otherwise they may return from the peer, so a second attempt is awaited.
+ * Detects that heartbeat has given up starting the service. It goes standby 30 s after a failure (ResourceManager). Usually it hands
+ * over only the foreign resources, and never starts its own again. Otherwise the peer may hand them back, so this waits for a second
+ * failure.
  */
 export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeless {
   return async ({ seen, ask }) => {
@@ -84,7 +85,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         },
         memberOf: (node) => serverNamed(servers, node)?.host.toLowerCase() ?? node,
       });
-      // A server that was not degraded waits for another time.
+      // A server that was not degraded waits for wfc-timeout instead.
       return {
         ...usual,
         waits: { ...usual.waits, startMs: usual.waits.startMs + 1000 * secondsOf('wfc-timeout') },

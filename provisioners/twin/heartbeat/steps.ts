@@ -8,7 +8,12 @@ import { guestProgram } from '../../../lab/util/guest-program.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { serialPort } from '../../parts/heartbeat/heartbeat-media.ts';
-import { authKeysStep, startClusterSteps, wholeMessagesStep } from '../../parts/heartbeat/heartbeat-steps.ts';
+import {
+  authKeysStep,
+  startClusterSteps,
+  wholeMessagesStep,
+  startHeartbeatStep,
+} from '../../parts/heartbeat/heartbeat-steps.ts';
 import { dopdSteps } from '../../parts/heartbeat/safeguards.ts';
 import { nfsResourceScript } from '../../parts/nfs/nfs-server.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
@@ -59,10 +64,9 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
     }),
     ...(hasFenceDevice(layout) ? [...fenceAgentSteps(nodes), ...plugins] : []),
     ...scriptSteps(layout, settings),
-    // The first of these steps corrects the unit.
     ...(correctsAgents(settings)
       ? [wholeMessagesStep(nodes), ...startClusterSteps(nodes)]
-      : startClusterSteps(nodes).slice(1)),
+      : [startHeartbeatStep(nodes)]),
   ];
 }
 

@@ -1,13 +1,6 @@
-import { kindOf, resourcesOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
-import {
-  isOn,
-  optionOf,
-  placeText,
-  valueOf,
-  type Option,
-  type Source,
-} from '../../../lab/own-cluster/source.ts';
-import type { Hopeless, PlanStep } from '../../../lab/stack/plans/plan.ts';
+import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
+import type { Hopeless } from '../../../lab/stack/plans/plan.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
@@ -19,18 +12,11 @@ import type { Manager, Timer } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
 import { drbdSilenceMs } from '../../parts/cluster/drbd.ts';
 import { condition } from '../../parts/guest/conditions.ts';
-import { file, run, wait } from '../../parts/guest/steps.ts';
+import { run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
-import { keepsNoData } from '../helpers.ts';
-import { NoTwinError, plainWord } from '../input.ts';
 import { foldersOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
-import { vrrpOwner } from '../network-hints.ts';
-import { staysAsItIs, unitOf } from '../own-scripts.ts';
-import type { Server } from '../servers.ts';
-import { tunedText } from '../tuned-files.ts';
-import { weightedChecks } from '../../../lab/own-cluster/formats/keepalived.ts';
-import { joinKeepalived } from '../../../lab/own-cluster/formats/keepalived-includes.ts';
+import { keepalivedSteps, masterOf, returnsWithLead } from './steps.ts';
 
 /** keepalived does not log what its scripts do, so the kernel and the network show it. */
 const endings: Partial<Record<ResourceKind, Ending[]>> = {
@@ -38,9 +24,6 @@ const endings: Partial<Record<ResourceKind, Ending[]>> = {
   drbd: [['promoted']],
   filesystem: [['mounted']],
 };
-
-/** By how much the priority of the second server is lower, if the files have only that of the first. */
-const backupGap = 10;
 
 export function keepalivedManager(layout: Layout): ManagerDesign {
   const preferred = masterOf(layout);
@@ -65,141 +48,10 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
   };
 }
 
-/** Returns the server with the higher priority. If only one file was given, that is the server to which it belongs. */
-function masterOf({ servers, configuration }: Layout): Server {
-  if (hasOneFile(servers)) return servers[vrrpOwner(configuration)] ?? servers[0];
-  return servers[priorityOf(servers[1]) > priorityOf(servers[0]) ? 1 : 0];
-}
-
-function priorityOf({ configuration: { keepalived } }: Server): number {
-  return Number(valueOf(keepalived?.instances[0]?.options, 'priority') ?? 100);
-}
-
-/** A check for what only the master has fails on a server that returns. Its weight can cost that server its lead. */
-function returnsWithLead(layout: Layout): boolean {
-  const master = masterOf(layout);
-  const { keepalived } = master.configuration;
-  const started = resourcesOf(layout.configuration).filter((each) => kindOf(each) !== 'address');
-  const ofMaster = [
-    ...foldersOf(layout),
-    ...started.map((each) => (kindOf(each) === 'drbd' ? 'Primary' : each.type)),
-  ];
-  const lost = weightedChecks(keepalived, keepalived?.instances[0]?.options)
-    .filter(({ text }) => ofMaster.some((word) => text.includes(word)))
-    .map(({ weight }) => Math.abs(weight));
-  const lead = hasOneFile(layout.servers)
-    ? backupGap
-    : Math.abs(priorityOf(layout.servers[0]) - priorityOf(layout.servers[1]));
-  return lost.length === 0 || lead > lost.reduce((a, b) => a + b);
-}
-
-function hasOneFile([one, other]: Layout['servers']): boolean {
-  return one.configuration.keepalived?.source.file === other.configuration.keepalived?.source.file;
-}
-
-function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
-  const { servers, nodes, start, standIn } = layout;
-  const hasDrbd = layout.storage.resources.length > 0;
-  if (hasDrbd) standIn(start, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
-  return [
-    ...servers.flatMap((server) => [
-      file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings)),
-      ...(server.configuration.keepalived?.scripts ?? []).flatMap(({ text: path, at, source }) => {
-        if (replacedChecks(layout, server).some((each) => each.at === at)) return [];
-        if (source === undefined)
-          throw new NoTwinError(at, `the script ${path} is missing`, 'add it to the files');
-        return file([server.node], plainWord(path, 'the script', at), source.text, {
-          mode: 0o755,
-          secret: true,
-        });
-      }),
-    ]),
-    ...unitSteps(layout),
-    run(nodes, `Start ${hasDrbd ? 'DRBD and ' : ''}keepalived at every boot`, [
-      ...(hasDrbd ? ["echo 'drbdadm up all' >>/usr/local/lib/lab/disks.sh"] : []),
-      ...(layout.configuration.sources.some(({ kind }) => kind === 'fstab') ? layout.storage.mounts : []).map(
-        ({ device, directory, type }) => `echo '${device} ${directory} ${type} noauto 0 0' >>/etc/fstab`,
-      ),
-      'systemctl enable keepalived.service',
-    ]),
-  ];
-}
-
-/** The checks of a service that the twin does not run would always fail. They ask for the lab's server instead. */
-function replacedChecks({ configuration, offer }: Layout, server: Server): Option[] {
-  if (offer.use !== 'records' || !keepsNoData(configuration)) return [];
-  return (server.configuration.keepalived?.checks ?? []).flatMap(
-    ({ options }) => optionOf(options, 'script') ?? [],
-  );
-}
-
-function confOf(layout: Layout, server: Server, settings: Settings): string {
-  const { configuration } = server;
-  const source = configuration.keepalived?.source;
-  if (source === undefined) return '';
-  const tuned = (each: Source): Source => ({
-    ...each,
-    text: tunedText({ ...each, kind: 'keepalived' }, configuration, settings),
-  });
-  const copied = configuration.sources.filter(({ kind }) => kind === 'copied');
-  const checks = replacedChecks(layout, server);
-  for (const { at } of checks)
-    layout.standIn(at, `This check asks for the lab's server instead (${placeText(at)}).`);
-  const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) =>
-    checks.some(({ at }) => placeText(at) === placeText(line.at))
-      ? line.text.replace(/\bscript\s+(?:"[^"]*"|[^{}\n]*)/, `script "/usr/bin/pgrep -f [r]ecord-server" `)
-      : line.text,
-  );
-  const text = `${lines.join('\n').trimEnd()}\n`;
-  if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
-  layout.standIn(
-    layout.start,
-    `${server.node} gets the same keepalived.conf, as BACKUP with a lower priority.`,
-  );
-  const options = configuration.keepalived?.instances[0]?.options;
-  const [own, peer] = ['unicast_src_ip', 'unicast_peer'].map((name) => valueOf(options, name));
-  const master = layout.servers.indexOf(masterOf(layout));
-  const mastersAddress = own ?? layout.networks.heartbeat[0]?.addresses[master];
-  const withPriority =
-    valueOf(options, 'priority') === undefined
-      ? text.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/m, '$&\n    priority 100')
-      : text;
-  return withPriority
-    .replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP')
-    .replace(/(?<=\bpriority[ \t]+)\d+/g, (priority) => String(Math.max(1, Number(priority) - backupGap)))
-    .replace(
-      /\b\d+(?:\.\d+){3}\b/g,
-      (address) => (address === own ? peer : address === peer ? mastersAddress : undefined) ?? address,
-    );
-}
-
-/** Provides the units that the user's scripts start. */
-function unitSteps(layout: Layout): PlanStep[] {
-  return resourcesOf(layout.configuration).flatMap((resource) => {
-    const { type, at } = resource;
-    const unit = unitOf(layout, resource);
-    if (
-      staysAsItIs(layout, resource) ||
-      unit === type ||
-      (unit === undefined && kindOf(resource) !== 'other')
-    )
-      return [];
-    layout.standIn(
-      at,
-      unit === undefined
-        ? `${type} does nothing, because the twin does not have it.`
-        : `${type} starts and stops ${unit}.service.`,
-    );
-    const commands =
-      unit === undefined
-        ? 'ExecStart=/bin/true'
-        : `ExecStart=/bin/systemctl start ${unit}\nExecStop=/bin/systemctl stop ${unit}`;
-    const path = `/etc/systemd/system/${plainWord(type, 'the unit', at)}.service`;
-    return [file(layout.nodes, path, `[Service]\nType=oneshot\nRemainAfterExit=yes\n${commands}\n`)];
-  });
-}
-
-/** keepalived runs its scripts once when it becomes master. Units and programs that they have started may still be on their way. */
+/**
+ * Detects that the scripts of keepalived have ended without starting the service. keepalived runs them only once, but the units and
+ * programs that they have started may need more time.
+ */
 export function givenUp(layout: Layout, node: string): Hopeless {
   const command = [
     `[ -n "$(ip -o address show to ${layout.networks.service})" ]`,

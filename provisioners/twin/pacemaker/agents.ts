@@ -2,13 +2,14 @@ import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Element } from '../../../lab/own-cluster/tools/element.ts';
+import { isSbdDevice } from '../../../lab/own-cluster/fencing.ts';
+import { setAgent } from '../../parts/pacemaker/pacemaker-cib.ts';
 import type { Layout } from '../layout.ts';
 import { staysAsItIs, unitOf } from '../own-scripts.ts';
 import { dataFolderOf, postgresPrograms } from '../services/database-servers.ts';
-import { isSbdDevice } from '../../../lab/own-cluster/fencing.ts';
 import { sbdDisks } from '../shared-disks.ts';
 import { kdumpSeconds, powerSwitchParams } from './fence-devices.ts';
-import { removePairs, setAgent, setPairs } from './pairs.ts';
+import { removePairs, setPairs } from './pairs.ts';
 
 /** Parameters with the paths or accounts of the user's system. */
 const foreign: Partial<Record<ResourceKind, RegExp>> = {
@@ -22,22 +23,27 @@ const foreign: Partial<Record<ResourceKind, RegExp>> = {
   lun: /^allowed_initiators$/,
 };
 
+const standardAgents: Partial<Record<ResourceKind, string>> = {
+  drbd: 'ocf:linbit:drbd',
+  ping: 'ocf:pacemaker:ping',
+  mariadb: 'ocf:heartbeat:mysql',
+};
+
 /** Changes a primitive as far as the twin needs it, and reports each change. */
 export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
   const { id, agent, type, at, params } = resource;
   const kind = kindOf(resource);
   const isOfCloud = kind === 'address' && !type.startsWith('IPaddr');
-  const tell = (text: string): void => {
+  const report = (text: string): void => {
     layout.standIn(at, `${id}: ${text}`);
   };
   const replace = (other: string): void => {
     if (agent.replace(/\.service$/, '') === other) return;
     setAgent(primitive, other);
-    tell(`${other} runs instead of ${agent}.`);
+    report(`${other} runs instead of ${agent}.`);
   };
   const unit = unitOf(layout, resource);
-  if (staysAsItIs(layout, resource)) return;
-  if (type === 'fence_watchdog') return;
+  if (staysAsItIs(layout, resource) || type === 'fence_watchdog') return;
   if (isSbdDevice(resource)) {
     const isOlder = layout.system.release === 12;
     removePairs(primitive, (name) => !/^pcmk_/.test(name));
@@ -51,7 +57,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     removePairs(primitive, (name) => !/^(?:delay|pcmk_delay_\w+|pcmk_(?:reboot|off)_\w+)$/.test(name));
     removePairs(primitive, (name) => name === 'provides', 'meta_attributes');
     setPairs(setAgent(primitive, 'stonith:fence_lab'), powerSwitchParams(layout, resource));
-    tell(
+    report(
       kdumpSeconds(resource) === undefined
         ? `the lab's power switch replaces ${type}, with your delays. It needs no network, and switches at once unless you set fence.actSeconds.`
         : 'no server of the twin writes a crash dump, so this device fails after its timeout.',
@@ -59,7 +65,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
   } else if (isOfCloud && resource === layout.address) {
     removePairs(primitive, () => true);
     setPairs(setAgent(primitive, 'ocf:heartbeat:IPaddr2'), { ip: layout.networks.service });
-    tell(
+    report(
       type === 'azure-lb'
         ? `the address ${layout.networks.service} replaces the load balancer, whose probes add to a real stall.`
         : 'an ordinary address stands in. The calls to the cloud add to a real stall.',
@@ -73,24 +79,18 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
       primitive,
       `ocf:pacemaker:${resource.parents.some((each) => each.kind === 'promotable') ? 'Stateful' : 'Dummy'}`,
     );
-    tell(`an agent that does nothing replaces ${agent}.`);
+    report(`an agent that does nothing replaces ${agent}.`);
   } else if (unit !== undefined && !agent.startsWith('ocf:')) replace(`systemd:${unit}`);
   else {
-    replace(
-      kind === 'drbd'
-        ? 'ocf:linbit:drbd'
-        : kind === 'ping'
-          ? 'ocf:pacemaker:ping'
-          : `ocf:heartbeat:${kind === 'mariadb' ? 'mysql' : type}`,
-    );
+    replace(standardAgents[kind] ?? `ocf:heartbeat:${type}`);
     const removed = removePairs(primitive, (name) => foreign[kind]?.test(name) === true);
-    if (removed.length > 0) tell(`the twin does not use your ${removed.join(', ')}.`);
+    if (removed.length > 0) report(`the twin does not use your ${removed.join(', ')}.`);
     if (kind === 'mariadb') setPairs(primitive, { datadir: dataFolderOf(layout, resource) });
     const options = valueOf(params, 'additional_parameters') ?? '';
     const open = options.replace(/--(?:bind[-_]address=(?:localhost|127\S+)|skip[-_]networking\S*)/g, '');
     if (open !== options) {
       setPairs(primitive, { additional_parameters: open });
-      tell(
+      report(
         "your database takes no connections from other machines; the twin's does, so that its clients can write.",
       );
     }
@@ -103,7 +103,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     const implementation = valueOf(params, 'implementation');
     if (type.startsWith('iSCSI') && implementation !== 'tgt' && implementation !== 'lio-t') {
       setPairs(primitive, { implementation: 'lio-t' });
-      tell('the target is LIO.');
+      report('the target is LIO.');
     }
   }
 }

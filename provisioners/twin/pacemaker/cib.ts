@@ -14,6 +14,7 @@ import {
 } from '../../../lab/own-cluster/tools/element.ts';
 import { versionsOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
+import { setAgent, follows, locationRule } from '../../parts/pacemaker/pacemaker-cib.ts';
 import { addedValues } from '../additions.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
@@ -24,7 +25,7 @@ import { changedTunables } from '../tuned-files.ts';
 import { adaptAgent } from './agents.ts';
 import { nodeIdOf } from './corosync.ts';
 import { fences, powerSwitchParams } from './fence-devices.ts';
-import { removePairs, setAgent, setPairs } from './pairs.ts';
+import { removePairs, setPairs } from './pairs.ts';
 
 /** The constraint that chooses the first active server. It is deleted once the service runs. */
 export const firstPlace = 'lab-first-place';
@@ -33,7 +34,7 @@ interface Ids {
   primitive: string;
   /** The outermost group or clone around it, or else the primitive itself. */
   whole: string;
-  /** The user's files lack it. */
+  /** The twin adds this resource, because the user's files lack it. */
   isAdded: boolean;
 }
 
@@ -101,16 +102,14 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   addDrbd(layout, section);
   keepDrbdOnItsServers(layout, section);
   const { whole, isPromoted } = leaderOf(layout);
-  const elsewhere = element('expression', {
+  const rule = { score: '-INFINITY', ...(isPromoted && { role: 'Promoted' }) };
+  const elsewhere = {
     id: `${firstPlace}-node`,
     attribute: '#uname',
     operation: 'ne',
     value: preferred.member,
-  });
-  const rule = { id: `${firstPlace}-rule`, score: '-INFINITY', ...(isPromoted && { role: 'Promoted' }) };
-  section('constraints').children.push(
-    element('rsc_location', { id: firstPlace, rsc: whole }, element('rule', rule, elsewhere)),
-  );
+  };
+  section('constraints').children.push(locationRule(firstPlace, whole, rule, elsewhere));
   return xmlOf(configuration);
 }
 
@@ -184,18 +183,18 @@ function useOlderNames({ properties }: Cib, config: Element): void {
   }
 }
 
-/** Removes alerts, and what a report keeps of the moment at which it was made. */
+/** Removes alerts, and the temporary state that a crm_report may contain: standby, maintenance and DRBD's fencing constraints. */
 function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void {
   const constraints = section('constraints');
   const ofHandler = constraints.children.filter((each) =>
     attribute(each, 'id').startsWith('drbd-fence-by-handler'),
   );
   constraints.children = constraints.children.filter((each) => !ofHandler.includes(each));
-  const isPassing = (name: string, value: string): boolean =>
+  const isTemporary = (name: string, value: string): boolean =>
     /^(?:standby|maintenance(?:-mode)?)$/.test(name) && isOn(value);
   const removed = [
-    ...removePairs(section('crm_config'), isPassing, 'cluster_property_set'),
-    ...section('nodes').children.flatMap((node) => removePairs(node, isPassing)),
+    ...removePairs(section('crm_config'), isTemporary, 'cluster_property_set'),
+    ...section('nodes').children.flatMap((node) => removePairs(node, isTemporary)),
     ...[...ofHandler, ...section('alerts').children.splice(0)].map((each) => attribute(each, 'id')),
   ];
   for (const name of removed) standIn(optionOf(cib.properties, name)?.at ?? start, `${name} is left out.`);
@@ -219,7 +218,7 @@ function keepDrbdOnItsServers(layout: Layout, section: Section): void {
     }
 }
 
-/** Posted files often lack the resource that promotes DRBD. With DRBD 9 there may be none, because it promotes itself. */
+/** Adds the resource that promotes DRBD if the files lack it. With DRBD 9 a cluster may have none, because DRBD promotes itself. */
 function addDrbd(layout: Layout, section: Section): void {
   for (const resource of layout.storage.resources) {
     const { primitive, whole: clone, isAdded } = drbdIds(layout, resource.name);
@@ -253,22 +252,9 @@ function addDrbd(layout: Layout, section: Section): void {
     const users = layout.storage.devices
       .filter(({ minor }) => minorsOf(resource).includes(minor))
       .map(({ user }) => (user.parents.at(-1) ?? user).id);
-    for (const user of new Set(users))
-      section('constraints').children.push(
-        element('rsc_colocation', {
-          id: `${clone}-with-${user}`,
-          rsc: user,
-          'with-rsc': clone,
-          'with-rsc-role': 'Promoted',
-          score: 'INFINITY',
-        }),
-        element('rsc_order', {
-          id: `${clone}-before-${user}`,
-          first: clone,
-          'first-action': 'promote',
-          then: user,
-          'then-action': 'start',
-        }),
-      );
+    for (const user of new Set(users)) {
+      const ids = { colocation: `${clone}-with-${user}`, order: `${clone}-before-${user}` };
+      section('constraints').children.push(...follows(user, clone, 'promote', ids));
+    }
   }
 }

@@ -73,10 +73,9 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
   const paths = layout.networks.heartbeat;
   const nodes = layout.servers.map((server, s) => {
     const [address = '', ...further] = paths.map(({ addresses }) => addresses[s] ?? '');
-    return { id: nodeIdOf(layout, server), name: server.member, address, further };
+    return { id: nodeIdOf(layout, server), name: server.member, addresses: [address, ...further] };
   });
   return corosyncConf({
-    clusterName: 'lab',
     tokenMs: numberSetting(settings, 'token'),
     nodes,
     quorum: own ?? usual,

@@ -27,7 +27,7 @@ function targetsOf({ servers }: Layout, device: Resource | undefined): readonly 
   return named ?? servers;
 }
 
-/** Returns the parameters that lead a device to the lab's power switch. */
+/** Returns the parameters that connect a fence device to the lab's power switch. */
 export function powerSwitchParams(layout: Layout, device?: Resource): Record<string, string> {
   return {
     ...(device && { name: device.id }),

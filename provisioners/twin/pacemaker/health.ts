@@ -9,7 +9,7 @@ export const hasVoteCommand = "corosync-qdevice-tool -s | grep -q '^State:.*Conn
 /** Checks what Pacemaker does not report, although the next failure may depend on it: the quorum device, SBD and further links. */
 export function supportHealth(layout: Layout): HealthCheck | undefined {
   const { configuration, nodes, networks } = layout;
-  const all: [holds: boolean, what: string, failure: string, command: string][] = [
+  const all: [applies: boolean, what: string, failure: string, command: string][] = [
     [
       quorumDeviceOf(configuration) !== undefined,
       'reaches the quorum device',
@@ -32,7 +32,7 @@ export function supportHealth(layout: Layout): HealthCheck | undefined {
       '! corosync-cfgtool -s | grep -w disconnected',
     ],
   ];
-  const conditions = all.filter(([holds]) => holds);
+  const conditions = all.filter(([applies]) => applies);
   if (conditions.length === 0) return undefined;
   return async (lab, { signal }) =>
     await Promise.all(

@@ -1,14 +1,16 @@
 import { dirname } from 'node:path/posix';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
-import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
-import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
+import { secondsOf, valueOf, placeText } from '../../../lab/own-cluster/source.ts';
+import type { PlanStep, Hopeless } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { resourcesOf, startedBefore } from '../../../lab/own-cluster/resources.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { dcDeadtimeSeconds, pacemaker } from '../../parts/pacemaker/manager.ts';
+import { statusCommand } from '../../parts/pacemaker/pacemaker-status.ts';
 import { idleCommand, membersStep, noFailedStartCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
 import { startUnit } from '../boot-script.ts';
 import { plainWord } from '../input.ts';
@@ -17,7 +19,6 @@ import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { cibOf, firstPlace, leaderOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
-import { givenUp } from './given-up.ts';
 import { hasVoteCommand, supportHealth } from './health.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { preferenceOf, stickinessOf } from './preference.ts';
@@ -130,6 +131,7 @@ function timesOf(settings: Settings, names: RegExp): number[] {
 function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {
   const { nodes, servers, configuration, storage, networks } = layout;
   const voters = networks.helpers.filter(({ job }) => job === 'quorum').map(({ name }) => name);
+  const holders = storage.holders.map(({ node }) => node);
   const options = configuration.corosync?.options;
   const units = `${voters.length === 0 ? '' : 'corosync-qdevice.service '}pacemaker.service`;
   return [
@@ -154,13 +156,7 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
     ),
     ...(storage.resources.length === 0
       ? []
-      : [
-          run(
-            storage.holders.map(({ node }) => node),
-            'Leave DRBD to Pacemaker',
-            ['drbdadm down all'],
-          ),
-        ]),
+      : [run(holders, 'Leave DRBD to Pacemaker', ['drbdadm down all'])]),
     run(nodes, 'Start Pacemaker, now and at every boot', [
       `mkdir -p ${shellQuote(dirname(valueOf(options, 'logging.logfile') ?? '/var/log/corosync/log'))}`,
       `systemctl enable ${units}`,
@@ -169,4 +165,32 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
     ...voters.map(() => wait(nodes, 'the servers to reach the quorum device', hasVoteCommand)),
     membersStep(nodes),
   ];
+}
+
+/**
+ * Detects a failure from which Pacemaker does not recover. "Not configured" (6) is fatal on every server, and counts if the service
+ * address needs the resource. A failed start counts only once the cluster is idle with all servers online, because fencing a server
+ * clears its failures.
+ * @param retries whether a failure-timeout may clear a failure before the wait ends
+ */
+export function givenUp({ configuration, address }: Layout, retries: boolean): Hopeless {
+  const needed = [address, ...startedBefore(configuration, address)].map(({ id }) => id);
+  return async ({ seen, ask }) => {
+    if (!/Failed \w+ Actions|UNCLEAN|OFFLINE/.test(seen)) return undefined;
+    const status = (await ask(`${idleCommand}; ${statusCommand}`)) ?? '';
+    const isSettled =
+      status.includes('S_IDLE') && !/ online="false"| (?:unclean|pending)="true"/.test(status);
+    const [, id, node = ''] =
+      [...status.matchAll(/<failure op_key="([^"]+)_[a-z]+_\d+" node="([^"]+)".*/g)].find(
+        ([failure, id = '']) =>
+          (failure.includes(' exitcode="6"') && needed.includes(id)) ||
+          (failure.includes(' task="start"') && isSettled),
+      ) ?? [];
+    if (id === undefined || retries) return undefined;
+    const at = resourcesOf(configuration).find((each) => each.id === id)?.at;
+    return {
+      reason: `Pacemaker cannot start ${id}${at ? ` (${placeText(at)})` : ''} on ${node}`,
+      resource: id,
+    };
+  };
 }

@@ -29,14 +29,3 @@ export function removePairs(
     return removed.map((pair) => attribute(pair, 'name'));
   });
 }
-
-/** @param agent such as ocf:pacemaker:Dummy or systemd:nginx */
-export function setAgent(primitive: Element, agent: string): Element {
-  const [standard = '', provider = '', type] = agent.split(':');
-  primitive.attributes = {
-    id: attribute(primitive, 'id'),
-    class: standard,
-    ...(type === undefined ? { type: provider } : { provider, type }),
-  };
-  return primitive;
-}

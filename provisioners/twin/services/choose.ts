@@ -10,7 +10,7 @@ import { sambaUsage } from './samba.ts';
 import type { Usage } from './service.ts';
 
 export interface UsedService {
-  /** As this service sees it. */
+  /** The layout with this service as its service. */
   layout: Layout;
   usage: Usage;
 }

@@ -6,11 +6,12 @@ import { isOn, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
-import { both, mountOptions, oneOf, softMeaning } from '../../parts/guest/setting-values.ts';
+import { both, oneOf } from '../../parts/guest/setting-values.ts';
 import { run } from '../../parts/guest/steps.ts';
 import { clientStateOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
 import { graceWatch } from '../../parts/nfs/nfs-grace.ts';
 import { brokenMountOptions } from '../../parts/nfs/nfs-options.ts';
+import { mountOptionsSetting } from '../../parts/nfs/nfs-settings.ts';
 import { nfsClients } from '../../parts/nfs/service.ts';
 import { NoTwinError } from '../input.ts';
 import { commonPrefix, prefixOfMask, takeAddress } from '../ipv4.ts';
@@ -61,12 +62,7 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
         defaults: both(hasVersion4 ? '4.2' : '3'),
         schema: oneOf('3', '4.0', '4.1', '4.2'),
       },
-      {
-        name: 'nfs.mountOptions',
-        description: `Options of the clients, without the version. ${softMeaning}`,
-        defaults: both('hard'),
-        schema: mountOptions,
-      },
+      mountOptionsSetting('Options of the clients, without the version.', 'hard'),
     ],
     validate: (settings) =>
       brokenMountOptions(textSetting(settings, 'nfs.mountOptions'), textSetting(settings, 'nfs.version')),

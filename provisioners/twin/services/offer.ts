@@ -9,9 +9,9 @@ type Use = NonNullable<TwinOptions['clients']>;
 /** What the clients of a service do. */
 export interface Offer {
   use: Use;
-  /** What serves them. For `records`, it is the resource that the lab's own server replaces, if there is one. */
+  /** The resource that serves the clients. For `records`, it is the one that the lab's own server replaces, if any. */
   resource: Resource | undefined;
-  /** The place of the service among all, from 0. */
+  /** The index of the service. */
   number: number;
 }
 

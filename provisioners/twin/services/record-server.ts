@@ -45,7 +45,7 @@ export function recordUsage(layout: Layout, clients: Client[], mountPoint: strin
   };
 }
 
-/** The same server only takes connections, in the place of a service that keeps no data. */
+/** The lab's own server replaces a service that keeps no data, and only accepts connections. */
 export function standInUsage(layout: Layout, clients: Client[]): Usage {
   const { resource } = layout.offer;
   layout.standIn(

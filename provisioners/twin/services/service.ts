@@ -42,7 +42,7 @@ export interface Usage {
   settings: Setting[];
   validate?: (settings: Settings) => string[];
   preparation?: Preparation;
-  /** Once the service runs. */
+  /** The steps on the clients after the service has started. */
   steps(settings: Settings): PlanStep[];
   model(settings: Settings): Clients;
   monitors?: (settings: Settings) => ServiceModel['monitors'];

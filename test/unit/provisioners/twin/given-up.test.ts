@@ -7,7 +7,7 @@ import type { Hopeless } from '../../../../lab/stack/plans/plan.ts';
 import { givenUp as byHeartbeat } from '../../../../provisioners/twin/heartbeat/manager.ts';
 import { givenUp as byKeepalived } from '../../../../provisioners/twin/keepalived/manager.ts';
 import type { Layout } from '../../../../provisioners/twin/layout.ts';
-import { givenUp as byPacemaker } from '../../../../provisioners/twin/pacemaker/given-up.ts';
+import { givenUp as byPacemaker } from '../../../../provisioners/twin/pacemaker/manager.ts';
 import { crmMonXml } from '../../../fixtures/crm-mon.ts';
 
 const resource = (id: string, line: number) => ({

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import {
-  bondFaults,
+  bondProblems,
   bondInterface,
   bondSteps,
   parseBond,
@@ -73,7 +73,7 @@ describe('a bond', () => {
   });
 
   it('is well when it is up in its mode with every card', () => {
-    expect(bondFaults(parseBond(shown()), bond, 'balance-rr')).to.deep.equal([]);
+    expect(bondProblems(parseBond(shown()), bond, 'balance-rr')).to.deep.equal([]);
   });
 
   const ill: [string, string, string[]][] = [
@@ -89,15 +89,15 @@ describe('a bond', () => {
   ];
   for (const [what, text, faults] of ill)
     it(`is not well with ${what}`, () => {
-      expect(bondFaults(parseBond(text), bond, 'balance-rr')).to.deep.equal(faults);
+      expect(bondProblems(parseBond(text), bond, 'balance-rr')).to.deep.equal(faults);
     });
 
   it('lacks a card that was never joined', () => {
     const three = { ...bond, slaves: [...bond.slaves, 'eth3'] };
-    expect(bondFaults(parseBond(shown()), three, 'balance-rr')).to.deep.equal(['eth3 is not up in bond0']);
+    expect(bondProblems(parseBond(shown()), three, 'balance-rr')).to.deep.equal(['eth3 is not up in bond0']);
   });
 
   it('is in no mode that is not known', () => {
-    expect(bondFaults(parseBond(shown()), bond, 'toString')).to.have.length(1);
+    expect(bondProblems(parseBond(shown()), bond, 'toString')).to.have.length(1);
   });
 });

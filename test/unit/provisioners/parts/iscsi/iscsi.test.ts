@@ -8,7 +8,7 @@ import {
   parseTarget,
   targetConf,
   targetDropIn,
-  targetFaults,
+  targetProblems,
   targetResourceScript,
 } from '../../../../../provisioners/parts/iscsi/iscsi-target.ts';
 
@@ -69,7 +69,7 @@ describe('an iSCSI target', () => {
   });
 
   it('is well when it is ready with every file under its number', () => {
-    expect(targetFaults(parseTarget(shown()), target)).to.deep.equal([]);
+    expect(targetProblems(parseTarget(shown()), target)).to.deep.equal([]);
   });
 
   const ill: [string, string, string][] = [
@@ -89,7 +89,7 @@ describe('an iSCSI target', () => {
   ];
   for (const [what, text, says] of ill)
     it(`is not well with ${what}`, () => {
-      expect(targetFaults(parseTarget(text), target)).to.deep.equal([says]);
+      expect(targetProblems(parseTarget(text), target)).to.deep.equal([says]);
     });
 
   it('listens for clients last, and ends at once', () => {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { cibXml } from '../../../../../provisioners/parts/pacemaker/pacemaker-cib.ts';
+import { cibXml, primitive } from '../../../../../provisioners/parts/pacemaker/pacemaker-cib.ts';
 import { parsePacemakerLine } from '../../../../../provisioners/parts/pacemaker/pacemaker-log.ts';
 import { parseStatus } from '../../../../../provisioners/parts/pacemaker/pacemaker-status.ts';
 import { crmMonXml } from '../../../../fixtures/crm-mon.ts';
@@ -162,7 +162,7 @@ describe('the XML of a configuration', () => {
       resources: [],
       constraints: [],
     });
-    expect(xml).to.contain('name="a&amp;b" value="&lt;&quot;x&quot;&gt;&#10;&#9;y"/>');
+    expect(xml).to.contain('name="a&#38;b" value="&#60;&#34;x&#34;&#62;&#10;&#9;y"/>');
   });
 
   it('has classes with and without a provider', () => {
@@ -171,7 +171,7 @@ describe('the XML of a configuration', () => {
         properties: {},
         defaults: {},
         nodes: [],
-        resources: [{ kind: 'primitive', id: 'x', agent, params: {}, operations: [] }],
+        resources: [primitive('x', agent, { params: {}, operations: [] })],
         constraints: [],
       });
     expect(of('ocf:heartbeat:IPaddr2')).to.contain('class="ocf" provider="heartbeat" type="IPaddr2"');

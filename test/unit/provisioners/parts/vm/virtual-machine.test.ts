@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import type { MonitorEvent } from '../../../../../lab/stack.ts';
-import { parseConsoleLine } from '../../../../../provisioners/parts/vm/vm-console.ts';
 import { checkDisk, diskProblem, printFromDisk } from '../../../../../provisioners/parts/vm/vm-disk.ts';
 import {
   guestBoot,
@@ -15,6 +14,7 @@ import {
 import type { Guest } from '../../../../../provisioners/parts/vm/vm-guest.ts';
 import {
   consoleLogging,
+  parseConsoleLine,
   vmResourceScript,
   vmShutdownProgram,
   vmUnit,
@@ -100,7 +100,7 @@ describe('the scripts of a virtual machine', () => {
 
 describe('the console of a virtual machine', () => {
   const parse = (text: string, tag = 'vm-console[812]'): MonitorEvent | undefined =>
-    parseConsoleLine(`2026-11-21T20:00:00.250000+00:00 nfs01 ${tag}: ${text}`, 'vm-console');
+    parseConsoleLine(`2026-11-21T20:00:00.250000+00:00 nfs01 ${tag}: ${text}`);
 
   const told: [string, string][] = [
     ['Core dump limits :', 'vm-started'],
@@ -127,7 +127,7 @@ describe('the console of a virtual machine', () => {
   it('leaves out what a kernel says of itself, and the lines of others', () => {
     expect(parse('NET: Registered PF_INET protocol family')).to.equal(undefined);
     expect(parse('vm: serving', 'heartbeat')).to.equal(undefined);
-    expect(parseConsoleLine('vm: serving', 'vm-console')).to.equal(undefined);
+    expect(parseConsoleLine('vm: serving')).to.equal(undefined);
   });
 });
 

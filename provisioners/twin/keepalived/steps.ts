@@ -1,0 +1,150 @@
+import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
+import { optionOf, placeText, valueOf, type Option, type Source } from '../../../lab/own-cluster/source.ts';
+import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { weightedChecks } from '../../../lab/own-cluster/formats/keepalived.ts';
+import { joinKeepalived } from '../../../lab/own-cluster/formats/keepalived-includes.ts';
+import { file, run } from '../../parts/guest/steps.ts';
+import { keepsNoData } from '../helpers.ts';
+import { NoTwinError, plainWord } from '../input.ts';
+import { foldersOf, type Layout } from '../layout.ts';
+import { vrrpOwner } from '../network-hints.ts';
+import { staysAsItIs, unitOf } from '../own-scripts.ts';
+import type { Server } from '../servers.ts';
+import { tunedText } from '../tuned-files.ts';
+
+/** By how much the priority of the second server is lower, if the files have only that of the first. */
+const backupGap = 10;
+
+/** Returns the server with the higher priority. If only one file was given, that is the server to which it belongs. */
+export function masterOf({ servers, configuration }: Layout): Server {
+  if (hasOneFile(servers)) return servers[vrrpOwner(configuration)] ?? servers[0];
+  return servers[priorityOf(servers[1]) > priorityOf(servers[0]) ? 1 : 0];
+}
+
+function priorityOf({ configuration: { keepalived } }: Server): number {
+  return Number(valueOf(keepalived?.instances[0]?.options, 'priority') ?? 100);
+}
+
+/**
+ * Returns whether the master still has the higher priority when it returns. Checks for resources that only the active server has fail at
+ * that time, and their weights lower its priority.
+ */
+export function returnsWithLead(layout: Layout): boolean {
+  const master = masterOf(layout);
+  const { keepalived } = master.configuration;
+  const started = resourcesOf(layout.configuration).filter((each) => kindOf(each) !== 'address');
+  const ofMaster = [
+    ...foldersOf(layout),
+    ...started.map((each) => (kindOf(each) === 'drbd' ? 'Primary' : each.type)),
+  ];
+  const lost = weightedChecks(keepalived, keepalived?.instances[0]?.options)
+    .filter(({ text }) => ofMaster.some((word) => text.includes(word)))
+    .map(({ weight }) => Math.abs(weight));
+  const lead = hasOneFile(layout.servers)
+    ? backupGap
+    : Math.abs(priorityOf(layout.servers[0]) - priorityOf(layout.servers[1]));
+  return lost.length === 0 || lead > lost.reduce((a, b) => a + b);
+}
+
+function hasOneFile([one, other]: Layout['servers']): boolean {
+  return one.configuration.keepalived?.source.file === other.configuration.keepalived?.source.file;
+}
+
+export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
+  const { servers, nodes, start, standIn } = layout;
+  const hasDrbd = layout.storage.resources.length > 0;
+  if (hasDrbd) standIn(start, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
+  return [
+    ...servers.flatMap((server) => [
+      file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings)),
+      ...(server.configuration.keepalived?.scripts ?? []).flatMap(({ text: path, at, source }) => {
+        if (replacedChecks(layout, server).some((each) => each.at === at)) return [];
+        if (source === undefined)
+          throw new NoTwinError(at, `the script ${path} is missing`, 'add it to the files');
+        return file([server.node], plainWord(path, 'the script', at), source.text, {
+          mode: 0o755,
+          secret: true,
+        });
+      }),
+    ]),
+    ...unitSteps(layout),
+    run(nodes, `Start ${hasDrbd ? 'DRBD and ' : ''}keepalived at every boot`, [
+      ...(hasDrbd ? ["echo 'drbdadm up all' >>/usr/local/lib/lab/disks.sh"] : []),
+      ...(layout.configuration.sources.some(({ kind }) => kind === 'fstab') ? layout.storage.mounts : []).map(
+        ({ device, directory, type }) => `echo '${device} ${directory} ${type} noauto 0 0' >>/etc/fstab`,
+      ),
+      'systemctl enable keepalived.service',
+    ]),
+  ];
+}
+
+/** Returns the checks of a service that the twin does not run. They would always fail, so they check the lab's server instead. */
+function replacedChecks({ configuration, offer }: Layout, server: Server): Option[] {
+  if (offer.use !== 'records' || !keepsNoData(configuration)) return [];
+  return (server.configuration.keepalived?.checks ?? []).flatMap(
+    ({ options }) => optionOf(options, 'script') ?? [],
+  );
+}
+
+function confOf(layout: Layout, server: Server, settings: Settings): string {
+  const { configuration } = server;
+  const source = configuration.keepalived?.source;
+  if (source === undefined) return '';
+  const tuned = (each: Source): Source => ({
+    ...each,
+    text: tunedText({ ...each, kind: 'keepalived' }, configuration, settings),
+  });
+  const copied = configuration.sources.filter(({ kind }) => kind === 'copied');
+  const checks = replacedChecks(layout, server);
+  for (const { at } of checks)
+    layout.standIn(at, `This check asks for the lab's server instead (${placeText(at)}).`);
+  const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) =>
+    checks.some(({ at }) => placeText(at) === placeText(line.at))
+      ? line.text.replace(/\bscript\s+(?:"[^"]*"|[^{}\n]*)/, `script "/usr/bin/pgrep -f [r]ecord-server" `)
+      : line.text,
+  );
+  const text = `${lines.join('\n').trimEnd()}\n`;
+  if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
+  layout.standIn(
+    layout.start,
+    `${server.node} gets the same keepalived.conf, as BACKUP with a lower priority.`,
+  );
+  const options = configuration.keepalived?.instances[0]?.options;
+  const [own, peer] = ['unicast_src_ip', 'unicast_peer'].map((name) => valueOf(options, name));
+  const master = layout.servers.indexOf(masterOf(layout));
+  const mastersAddress = own ?? layout.networks.heartbeat[0]?.addresses[master];
+  const withPriority =
+    valueOf(options, 'priority') === undefined
+      ? text.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/m, '$&\n    priority 100')
+      : text;
+  return withPriority
+    .replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP')
+    .replace(/(?<=\bpriority[ \t]+)\d+/g, (priority) => String(Math.max(1, Number(priority) - backupGap)))
+    .replace(
+      /\b\d+(?:\.\d+){3}\b/g,
+      (address) => (address === own ? peer : address === peer ? mastersAddress : undefined) ?? address,
+    );
+}
+
+/** Provides the units that the user's scripts start. */
+function unitSteps(layout: Layout): PlanStep[] {
+  return resourcesOf(layout.configuration).flatMap((resource) => {
+    const { type, at } = resource;
+    const unit = unitOf(layout, resource);
+    if (staysAsItIs(layout, resource) || unit === type) return [];
+    if (unit === undefined && kindOf(resource) !== 'other') return [];
+    layout.standIn(
+      at,
+      unit === undefined
+        ? `${type} does nothing, because the twin does not have it.`
+        : `${type} starts and stops ${unit}.service.`,
+    );
+    const commands =
+      unit === undefined
+        ? 'ExecStart=/bin/true'
+        : `ExecStart=/bin/systemctl start ${unit}\nExecStop=/bin/systemctl stop ${unit}`;
+    const path = `/etc/systemd/system/${plainWord(type, 'the unit', at)}.service`;
+    return [file(layout.nodes, path, `[Service]\nType=oneshot\nRemainAfterExit=yes\n${commands}\n`)];
+  });
+}
