@@ -3,17 +3,17 @@ import type { CheckResult, RunRecord, Verdict } from './results/record.ts';
 
 export interface Judgement {
   verdict: Verdict;
-  /** One sentence with the values it rests on. */
+  /** One sentence with the values that the verdict is based on. */
   message: string;
 }
 
-/** Judges a record, nothing else: a run can be judged again years later. Pure. */
+/** A pure function from the record of a run to a verdict. It reads nothing else, so an old run can be judged again. */
 export interface Check {
   name: string;
   judge(record: RunRecord): Judgement;
 }
 
-/** Runs the checks; one that throws is `unknown`, with its message. */
+/** Runs the checks. If a check throws, its verdict is `unknown` and its message names the error. */
 export function judge(record: RunRecord, checks: readonly Check[]): CheckResult[] {
   return checks.map((check) => {
     try {
@@ -28,12 +28,12 @@ export function judge(record: RunRecord, checks: readonly Check[]): CheckResult[
   });
 }
 
-/** `fail` wins over `unknown`, `unknown` over `pass`; a run without checks, or one whose rig broke, is `unknown`. */
+/** Returns the worst verdict: `fail`, then `unknown`, then `pass`. It is `unknown` without checks, or if the test setup broke. */
 export function overall(results: readonly CheckResult[], broken: string | null): Verdict {
   return broken === null ? worstVerdict(results) : 'unknown';
 }
 
-/** Several judgements as one: the worst verdict, with the messages of all that gave it. */
+/** Combines judgements. The result has the worst verdict, and the messages of all judgements with that verdict. */
 export function worstFirst(judgements: readonly Judgement[]): Judgement {
   const verdict = worstVerdict(judgements);
   const messages = judgements.filter((each) => each.verdict === verdict).map((each) => each.message);

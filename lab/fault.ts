@@ -6,7 +6,7 @@ export const bootTimeoutMs = 600_000;
 export interface FaultContext {
   lab: Lab;
   node: string;
-  /** Size of the node's console log when the fault was injected: earlier lines prove nothing. */
+  /** Size of the node's console log when the fault was injected. Only later lines count as evidence. */
   consoleFromByte: number;
   signal: AbortSignal;
   /**
@@ -18,29 +18,30 @@ export interface FaultContext {
 
 /** Evidence that a fault took effect. */
 export interface Proof {
-  /** Sentences that each name their source. */
+  /** One sentence for each observation, including who observed it. */
   proof: string[];
   /** Time of the node's last frame on `labClock`, in milliseconds; only for faults that take a node down. */
   lostMs?: number;
 }
 
 /**
- * Something that can be broken and healed. `inject`, `proven`, `heal` and `healed` are called in this order. A fault may keep state
- * between them, so use each value on one lab only.
+ * A way to break a node and to heal it again. `lab` calls `inject`, `proven`, `heal` and `healed` in this order. A fault may keep
+ * state between these calls, so do not use the same object on two labs.
  */
 export interface Fault {
   readonly name: string;
   /** A noun phrase for messages such as "inject TITLE on nfs01", e.g. "halt -f". */
   readonly title: string;
+  /** What the provider must support. */
   readonly needs: readonly Capability[];
   /**
    * Time after which the fault heals itself, in milliseconds, even if `lab` was killed. Without it, the fault stays until it is
    * healed, or until the next command restores the lab.
    */
   readonly ttlMs?: number;
-  /** Healing it takes a node that runs. A server that the cluster has stopped meanwhile is switched on first. */
+  /** The node must be running to heal the fault. If the cluster has stopped the node, `lab` switches it on first. */
   readonly healsInside?: true;
-  /** It only slows something down, and breaks nothing. */
+  /** True if the fault only slows something down. */
   readonly onlySlows?: boolean;
   /** How much longer each request to a disk takes. */
   readonly latencyMs?: number;

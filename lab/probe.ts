@@ -9,16 +9,16 @@ export interface LedgerEntry {
   crc: string;
 }
 
-/** What a writer has done so far, kept on the host while the client writes. */
+/** The results of a writer. They are kept on the host, so they survive a crash of the client. */
 export interface WriterData {
   client: string;
   intervalMs: number;
   samples: readonly Sample[];
   /** Acknowledged records, in order. */
   ledger: readonly LedgerEntry[];
-  /** Where the records are, as the clients see it. */
+  /** Path of the records on the client. */
   path: string;
-  /** Restarts after a reboot of the client: when, on the run's clock, and the first operation since. Absent if there were none. */
+  /** For each restart after a reboot of the client, its time on the run's clock and its first operation. Absent if there were none. */
   restarts?: readonly { atMs: number; sequence: number }[];
 }
 
@@ -38,7 +38,7 @@ export interface RunningWriter {
   readonly ended: boolean;
   /** True when the program ended after leave(), until restart(); nothing waits for this client's writes meanwhile. */
   readonly away: boolean;
-  /** Call it before a fault on the client itself: from then on its program may end and its clock may start again. */
+  /** Call this before injecting a fault on the client. From then on, the program may end and the client's clock may be reset. */
   leave(): void;
   /** Starts the program again if a reboot of the client has ended it; it continues with the next record of the same file. */
   restart(): Promise<void>;
@@ -56,7 +56,7 @@ export type StartWriter = (
   zeroMs: number,
 ) => Promise<RunningWriter>;
 
-/** Earlier names, for files that use them. */
+/** Earlier names of these types, which users' files may still import. */
 export type ProbeData = WriterData;
 export type RunningProbe = RunningWriter;
 export type StartProbe = StartWriter;

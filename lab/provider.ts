@@ -6,9 +6,10 @@ import type { Progress } from './util/progress.ts';
 import type { Topology } from './machines/topology.ts';
 
 /**
- * What a provider can do. A scenario names what it needs; a missing one makes it `unknown` before anything boots.
- * `network-rules`: silent drop, loss, delay and rate per direction; `fabric`: frames seen and captured outside the guests;
- * `fence`: a server has the host power another one off and on.
+ * What a provider can do. If a scenario needs a capability that is missing, its verdict is `unknown` and no machine boots.
+ * - `network-rules`: drop, lose, delay or throttle frames in each direction.
+ * - `fabric`: observe and capture frames outside the guests, in the virtual switch of `lab`.
+ * - `fence`: a server can ask the host to power another server off and on.
  */
 export const capabilities = [
   'power',
@@ -28,9 +29,9 @@ export interface LabRequest {
   name: string;
   topology: Topology;
   platform: Platform;
-  /** The lab is not needed after this command. In virtual time it ends soon after it, also if the command is killed. */
+  /** True if the lab is only needed for this command. In virtual time it then stops soon afterwards, even if the command is killed. */
   isTemporary?: boolean | undefined;
-  /** For `up`: the servers will get the fence agent of the lab. */
+  /** Only for `up`: true if the servers will use the fence agent of the lab. */
   fences?: boolean;
 }
 
@@ -39,80 +40,78 @@ export interface Provider {
   readonly capabilities: ReadonlySet<Capability>;
   /** True if a failed `up` leaves its machines, and the next one continues from there. */
   readonly resumesUp: boolean;
-  /** Present if runs can share a frozen cluster: the options with which a worker opens this provider for its copy. */
+  /** Options with which a worker opens this provider for its copy of a frozen cluster. Absent if clusters cannot be copied. */
   readonly copyOptions?: object;
-  /** What records will say about the host, if that is known before a machine runs. */
+  /** Returns the facts about the host that records will contain. Absent if they are only known once a machine runs. */
   expectedHost?(): Promise<{ accelerator: string; host: Readonly<Record<string, string>> }>;
   /**
-   * Brings every node of the topology up, bare: its own name, addresses and keys, reachable, nothing provisioned.
-   * Idempotent: a lab that is up is attached.
+   * Starts every node of the topology with its name, addresses and keys, and waits until it is reachable. Nothing is provisioned. If
+   * the lab is already running, this attaches to it.
    */
   up(request: LabRequest, progress: Progress, signal: AbortSignal): Promise<Lab>;
-  /**
-   * Connects to a lab that runs already; undefined when one of its machines does not, or with `evenBroken` when none does.
-   */
+  /** Connects to a running lab. Returns undefined if any machine is down or, with `evenBroken`, if all machines are down. */
   attach(
     request: LabRequest,
     signal: AbortSignal,
     options?: { evenBroken?: boolean },
   ): Promise<Lab | undefined>;
-  /** Brings a lab back from a snapshot without booting; undefined when there is none of this name. */
+  /** Restores a lab from a snapshot without booting it. Returns undefined if there is no such snapshot. */
   restore(
     request: LabRequest,
     snapshot: string,
     progress: Progress,
     signal: AbortSignal,
   ): Promise<Lab | undefined>;
-  /** Ends every process of the lab. Keeps snapshots unless `purge`. Idempotent. */
+  /** Stops every process of the lab. `purge` also deletes its snapshots. Safe to call twice. */
   destroy(name: string, options: { purge: boolean }): Promise<void>;
 }
 
-/** How a person's own SSH client gets onto a node. */
+/** What the user's SSH client needs to log in to a node. */
 export interface ShellAccess {
   host: string;
   port: number;
   user: string;
   /** OpenSSH private key. */
   privateKey: string;
-  /** The node's only acceptable host key, as in a .pub file. */
+  /** The host key of the node, in the format of a .pub file. */
   hostKey: string;
 }
 
-/** A lab that is up, attached to this process. */
+/** A running set of virtual machines and networks that this process is connected to. */
 export interface Lab {
   readonly name: string;
   readonly provider: ProviderName;
   readonly accelerator: string;
   readonly topology: Topology;
   readonly platform: Platform;
-  /** @throws UsageError naming the nearest nodes when there is no such node. */
+  /** @throws UsageError with similar names if there is no such node */
   machine(node: string): Machine;
   readonly machines: readonly Machine[];
   readonly network: LabNetwork;
-  /** The same, where it is a fabric of ours. */
+  /** The network again, if it is the virtual switch of `lab`; otherwise undefined. */
   readonly fabric: Fabric | undefined;
-  /** Cuts or gives power at once; `on` returns when the machine runs, not when its system has booted. */
+  /** Switches the power off or on at once. `on` does not wait for the system to boot. */
   power(node: string, state: 'on' | 'off'): Promise<void>;
   powerState(node: string): Promise<'running' | 'paused' | 'off'>;
   pause(node: string): Promise<void>;
   resume(node: string): Promise<void>;
   /** Pulls or plugs the cable of a NIC: the guest loses or gets carrier. */
   link(node: string, nic: string, state: 'up' | 'down'): Promise<void>;
-  /** Keeps memory and disks of all nodes of one instant under this name, replacing an older one. The lab runs on. */
+  /** Saves the memory and disks of all nodes at one instant, and replaces any snapshot of this name. The lab keeps running. */
   snapshot(name: string, progress: Progress, signal: AbortSignal): Promise<void>;
   /** Waits until the node answers again after a boot and its clock is set. */
   reachable(node: string, timeoutMs: number, signal?: AbortSignal): Promise<void>;
-  /** For an interactive shell; absent where the provider offers none. */
+  /** Returns the login for an interactive shell. Absent if the provider has none. */
   shellAccess?(node: string): Promise<ShellAccess>;
-  /** The last lines of the serial console, of what came after its first `fromByte` bytes. */
+  /** Returns the last lines of the serial console, ignoring its first `fromByte` bytes. */
   console(node: string, lines: number, fromByte?: number): Promise<string>;
   /** Bytes that the serial console has written so far. */
   consoleBytes(node: string): Promise<number>;
-  /** Versions and figures of what runs the machines, for the record: `qemu: 7.2.22`. */
+  /** Facts about the hypervisor for the record, e.g. `qemu: 7.2.22`. */
   readonly hostFacts: Readonly<Record<string, string>>;
-  /** The processes of this host that are the lab; absent where nobody can tell. */
+  /** Returns the pids of the lab's processes on this host. Absent if the provider does not know them. */
   hostProcesses?(): Promise<readonly number[]>;
-  /** Rejects (never resolves) when a machine or the fabric dies that should live. */
+  /** Rejects when a machine or the fabric dies unexpectedly. It never resolves. */
   readonly broken: Promise<never>;
   /** Closes the connections of this process; the lab keeps running. */
   close(): void;

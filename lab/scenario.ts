@@ -8,7 +8,7 @@ import type { EventKind } from './results/event-kinds.ts';
 import type { ClusterState } from './results/state/cluster-state.ts';
 import type { Timeouts, Settings, Stack } from './stack.ts';
 
-/** Faults and waits in order, while clients write; its checks judge the record. */
+/** A sequence of faults and waits that runs while the clients write. Its checks then judge the record of the run. */
 export interface Scenario {
   readonly name: string;
   readonly title: string;
@@ -30,19 +30,19 @@ export const scenarioFiles = new WeakMap<Scenario, { path: string; changedMs: nu
  */
 export interface Stage {
   readonly settings: Settings;
-  /** Time limits of waits, derived from the settings; never a pass mark. */
+  /** Time limits of waits, derived from the settings. They do not decide whether a stall passes. */
   readonly timeouts: Timeouts;
   /** Networks, daemons, disks and commands of the cluster. @throws UsageError if the stack does not define them */
   readonly faultTargets: () => FaultTargets;
   /** The machines and their networks. */
   readonly topology: Lab['topology'];
-  /** NICs of a node on a network; a bond is represented by its first one. @throws UsageError if there is none */
+  /** Returns the NICs of a node on a network; for a bond, only the first one. @throws UsageError if there is none */
   readonly nicsOf: (node: string, network: string) => string[];
   /** Time until the cluster declares a silent server dead. */
   readonly detectionMs: number;
   /** True if the service returns to its preferred node automatically. */
   readonly failsBack: boolean;
-  /** Watches the clients write to the healthy cluster. */
+  /** Lets the clients write to the healthy cluster for this long. */
   readonly baseline: (ms: number) => Promise<void>;
   /** Returns the node that holds the service. @throws InfrastructureError if none or several do */
   readonly active: () => Promise<string>;
@@ -50,9 +50,9 @@ export interface Stage {
   readonly clients: readonly string[];
   /** Names of the servers. */
   readonly servers: readonly string[];
-  /** Returns the other server. Of several, it is the one that holds the service, or else the first. */
+  /** Returns the other server. If there are several, it returns the one that holds the service, or else the first one. */
   readonly peerOf: (node: string) => string;
-  /** Injects a fault on a node and waits for its proof; by then the fault has lasted for at least `elapsedMs`. */
+  /** Injects a fault on a node, and waits for evidence that it took effect. By then it has lasted for at least `elapsedMs`. */
   readonly inject: (fault: Fault, node: string) => Promise<{ elapsedMs: number }>;
   /** Heals an injected fault and waits until it is gone. */
   readonly heal: (fault: Fault, node: string) => Promise<void>;
@@ -90,7 +90,7 @@ export interface Stage {
   ) => Promise<ClusterState>;
   /** Returns the state of the cluster, as its events show it. */
   readonly state: () => ClusterState;
-  /** Waits until the cluster has come to rest, in whatever state, or for as long as a takeover may last. */
+  /** Waits until the state of the cluster stops changing, but no longer than the time limit of a takeover. */
   readonly rest: () => Promise<void>;
   /** Restarts the writer of a client that has rebooted; it continues in the same file. */
   readonly writerReturns: (client: string) => Promise<void>;
@@ -112,7 +112,7 @@ interface AnyWindow {
   title: string;
   /** The server that is active when the window opens. */
   from: string;
-  /** A client that is broken itself, so that its stall does not count. */
+  /** A client that the scenario breaks. Its stall does not count. */
   without?: string;
 }
 
@@ -127,11 +127,11 @@ export interface ServiceMoves extends AnyWindow {
 
 export interface ServiceStays extends AnyWindow {
   cause: 'none';
-  /** The cluster may move the service after all. If it does, the window is judged as a planned move. */
+  /** The cluster is allowed to move the service. If it does, the window is judged as a planned move. */
   mayMove?: true;
   /** How long the fault blocks the clients (default: not noticeably). */
   outageMs?: number;
-  /** If the fault comes and goes during that time, how long it blocks them each time; 0 if it need not block them. */
+  /** For a repeating fault, how long it blocks the clients each time. Use 0 if they might not be blocked at all. */
   eachOutageMs?: number;
   /**
    * The event that ends the outage (default: `fault-lifted`, the fault is healed). `replication-lost`: the server stops waiting for
@@ -143,7 +143,7 @@ export interface ServiceStays extends AnyWindow {
   waitsFor?: string;
 }
 
-/** E.g. `{ event: 'promoted', node: 'nfs02' }`. */
+/** An event that `until` waits for, e.g. `{ event: 'promoted', node: 'nfs02' }`. */
 export interface AwaitedEvent {
   event: EventKind;
   node?: string;
@@ -154,7 +154,7 @@ export interface AwaitedState {
   /** What is awaited, in words. */
   what: string;
   state: (state: ClusterState) => boolean;
-  /** Marks the step in the record. */
+  /** A label that the event of this step gets in the record. */
   shows?: Sign;
 }
 

@@ -12,27 +12,27 @@ import type { TwinFacts } from './results/twin-facts.ts';
 
 export type Settings = Readonly<Record<string, SettingValue>>;
 
-/** A setting as people see it. */
+/** A setting of a stack, as `lab list settings` shows it. */
 export interface Setting {
   name: string;
   description: string;
   unit?: string;
-  /** Default of each edition; the article's value where it gives one. */
+  /** The default in each edition. It is the value from the article, if the article gives one. */
   defaults: Readonly<Record<Edition, SettingValue>>;
-  /** With an empty default, a cluster has this setting only if it is given. */
+  /** If true and the default is empty, the setting is left out unless the user gives it. */
   isOptional?: boolean;
   /** Accepts the text of `--set` or a YAML value. */
   schema: z.ZodType<SettingValue>;
 }
 
-/** A log or event stream of a node that becomes events while a scenario runs. */
+/** A command that follows a log or an event stream on a node. Its lines become events of the run. */
 export interface Monitor {
   node: string;
-  /** Runs until its input closes; prints lines as things happen. */
+  /** Prints a line for each thing that happens, until its input is closed. */
   command: string;
   /**
-   * What a line means. `guestMs` is the node's wall clock, milliseconds since the epoch, where the line carries one;
-   * without it the time of arrival at the host counts.
+   * Returns the event for a line, or undefined if there is none. If the line has a time stamp, `guestMs` is that time on the node's
+   * wall clock, in milliseconds since the epoch. Otherwise the event gets the time at which the line reached the host.
    */
   parse(line: string): MonitorEvent | undefined;
 }
@@ -43,24 +43,24 @@ export type MonitorEvent<Kind extends string = string> = Omit<
   'atMs' | 'uncertaintyMs' | 'node' | 'kind'
 > & { kind: Kind; guestMs?: number };
 
-/** What ends a phase of a takeover: the first event that matches, after the end of the phase before it. */
+/** Defines a phase of a takeover. The phase ends with the first matching event after the previous phase. */
 export interface PhaseMarker {
   name: string;
-  /** @param client the one whose stall is cut */
+  /** @param client the client whose stall is being divided into phases */
   matches(event: Omit<TimelineEvent, 'kind'> & { kind: string }, client?: string): boolean;
   governedBy?: string;
   /** The name of the setting in `governedBy`. */
   setting?: string | undefined;
   timer?: Phase['timer'];
-  /** How it could be shortened, as far as the documentation of what governs it says so. */
+  /** Documented ways to shorten the phase. */
   shorten?: Advice[];
 }
 
 export type Workload = FileAppend | HttpPut | SqlInsert | Connect;
 
 /**
- * Adds one record per operation to a file of the client's own in `directory`, an existing folder as the clients see it, past the
- * client's cache (O_DIRECT and O_DSYNC).
+ * Each operation appends a record to the client's own file in `directory`, which must exist on the client. Writes bypass the client's
+ * cache (O_DIRECT and O_DSYNC).
  */
 export interface NfsAppend {
   kind: 'nfs-append';
@@ -68,39 +68,36 @@ export interface NfsAppend {
   intervalMs: number;
 }
 
-/** The same on a share of Samba. */
+/** Like `NfsAppend`, but on a Samba share. */
 export interface SmbAppend extends Omit<NfsAppend, 'kind'> {
   kind: 'smb-append';
 }
 
-/** The same on a disk of the client's, wherever that disk really is. Each record has a sector of its own. */
+/** Like `NfsAppend`, but on a block device of the client, such as an iSCSI disk. Each record has its own sector. */
 export interface BlockAppend extends Omit<NfsAppend, 'kind'> {
   kind: 'block-append';
 }
 
 export type FileAppend = NfsAppend | SmbAppend | BlockAppend;
 
-/**
- * Puts one record per operation into a file of the client's own below `directory`, a path of a web server that takes PUT with
- * Content-Range.
- */
+/** Each operation writes a record to the client's own file below `directory` on a web server, using PUT with Content-Range. */
 export interface HttpPut {
   kind: 'http-put';
-  /** Its addresses; the clients take turns in choosing one. */
+  /** The addresses of the web server. They are assigned to the clients in turn. */
   addresses: readonly string[];
   port: number;
   directory: string;
   intervalMs: number;
   /** An operation that is not answered by then has failed. */
   timeoutMs: number;
-  /** Every so many operations the record is read at once, as a visitor would; 0 is never. */
+  /** After every this many operations, the writer reads the record back, as a visitor would. 0 turns that off. */
   readEvery: number;
 }
 
 interface Requests {
   address: string;
   port: number;
-  /** Start of the name under which a writer keeps its records. */
+  /** Prefix of the name under which a writer stores its records. */
   directory: string;
   intervalMs: number;
   /** An operation that is not answered by then has failed. */
@@ -122,22 +119,22 @@ export interface Connect extends Requests {
 /** @deprecated Use `Timeouts`. */
 export type Patience = Timeouts;
 
-/** How long `lab` waits for the cluster. These limits are never a pass mark. */
+/** How long `lab` waits for the cluster. These limits do not decide whether a stall passes. */
 export interface Timeouts {
   takeoverMs: number;
   redundancyMs: number;
   failbackMs: number;
 }
 
-/** What a cluster may wait for without reporting anything. Once all of it is over, the cluster has come to rest. */
+/** Timers during which a cluster may report nothing. When all have expired, `lab` assumes that its state will not change any more. */
 export interface Waits {
   /** The longest timer that always runs, such as the interval of a monitor. */
   quietMs: number;
-  /** The same while a fault may make a check of the manager hang. */
+  /** The longest timer while a fault is active, which may make a check of the cluster manager hang. */
   faultyMs: number;
   /** How long a server waits for the others after its manager has started. */
   startMs: number;
-  /** Times after which the manager tries again if a resource has failed, and if fencing has. */
+  /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
   /** The settings behind the phases `wait-for-peer` and `form`. */
   governedBy: Readonly<Record<string, string>>;
@@ -145,14 +142,14 @@ export interface Waits {
 
 export interface Service {
   address: string;
-  /** Addresses that move together with the first one, where there are more. */
+  /** Any other addresses that move together with the first one. */
   furtherAddresses?: readonly string[];
   network: string;
   tcpPort: number;
   path: string;
 }
 
-/** One of several services of a cluster, with clients of its own. */
+/** One of several services of a cluster. Each has its own clients. */
 export interface MeasuredService {
   title: string;
   address: string;
@@ -166,90 +163,87 @@ export type Health = FinalState['health'];
 
 export interface Takeover {
   cause: 'node-lost' | 'planned';
-  /** The node that gives the service up, and the one that takes it. */
+  /** The service moves from the node `from` to the node `to`. */
   from: string;
   to: string;
   /** True on software emulation: every script takes several times longer. */
   emulated: boolean;
-  /** The one that takes it restarts its cluster manager first, as heartbeat does after a partition. */
+  /** The new node restarts its cluster manager first, as heartbeat does after a partition. */
   restarts?: true;
-  /** It could not start what it took, and gave everything up again. */
+  /** The new node could not start the service, and released its resources again. */
   failed?: true;
 }
 
-/** One of the documented systems: what it consists of, how it is set up, and how its state is read. */
+/** A kind of cluster: its machines, how they are set up, and how to read its state. Create one with `stackOf`. */
 export interface Stack {
   readonly name: string;
   readonly title: string;
-  /** The article that it follows; absent where it follows none. */
+  /** The article that the stack is based on, if any. */
   readonly article?: { title: string; author: string; date: string; language: string };
-  /** Present if it is the twin of a user's cluster. */
+  /** Present if the stack is a twin, i.e. a copy of a user's cluster that is built from its configuration files. */
   twin?(settings: Settings): TwinFacts;
-  /** Audits the files of a twin once, after which `twin` has the findings. It does not fail. */
+  /** Audits the files of a twin once. Afterwards, the result of `twin` includes the findings. Never throws. */
   audit?(): Promise<void>;
-  /** The pass mark, unless the user gives one for the run. */
+  /** The longest stall that passes, unless the user gives another limit for the run. */
   readonly maxStallSeconds?: number;
   readonly editions: readonly Edition[];
   readonly settings: readonly Setting[];
-  /** What experts advise instead of the defaults. People get it with the setting `recommended`. */
+  /** Recommended values. The setting `recommended` uses them instead of the defaults. */
   readonly recommended?: Settings;
-  /** Rules between settings; each message names the rule. */
+  /** Returns a message for each rule between settings that is violated. */
   validate(settings: Settings): string[];
-  /** What a provider has to be able to do for these settings, each with the setting that asks for it; absent where nothing is. */
+  /** Returns the capabilities that the provider needs for these settings, each with the setting that requires it. */
   needs?(settings: Settings): readonly { capability: Capability; setting: string }[];
-  /** Settings may add cables to it; nodes, their roles and addresses are the same with any, and without. */
+  /** Returns the machines and networks. Settings may add cables, but must not change the nodes, their roles or their addresses. */
   topology(edition: Edition, settings?: Settings): Topology;
-  /** Its operating system; without settings, the one by default. */
+  /** Returns the operating system of the nodes; without settings, the default one. */
   platform(edition: Edition, settings?: Settings): Platform;
-  /** Pure. `secrets` are fresh for each lab; a plan that is only printed gets placeholders. */
+  /** Returns the steps that build the cluster, without side effects. Each lab gets new `secrets`; a printed plan gets placeholders. */
   plan(edition: Edition, settings: Settings, secrets: Secrets): Plan;
   readonly errata: readonly Erratum[];
   readonly secretNames: readonly string[];
   /** Returns the networks, daemons and disks that faults can act on; undefined for an edition that cannot run. */
   anatomy(edition: Edition, settings: Settings): FaultTargets | undefined;
-  /** Where clients reach it. */
+  /** Returns the address, port and path at which clients reach the service. */
   service(edition: Edition): Service;
-  /** The node that should hold the service when all are well. */
+  /** Returns the node that holds the service when all nodes are healthy. */
   preferredActive(edition: Edition): string;
-  /** Every condition of a healthy lab, with what was found. `thorough` adds those that write. */
+  /** Checks every condition of a healthy cluster. `thorough` adds the checks that write data. */
   health(lab: Lab, settings: Settings, options: { thorough: boolean; signal?: AbortSignal }): Promise<Health>;
-  /** The nodes that hold the service now: none, one, or - in a split brain - several. */
+  /** Returns the nodes that hold the service now. In a split brain there are several. */
   active(lab: Lab): Promise<string[]>;
-  /** Both replicas connected and up to date; what was found. `stuck`: nothing but an operator will change that. */
+  /** Checks that both replicas are connected and up to date. `stuck` means that they will not recover without an operator. */
   redundant(lab: Lab): Promise<{ ok: boolean; found: string; stuck?: boolean }>;
   monitors(lab: Lab, settings: Settings): Monitor[];
-  /** What the clients do while a scenario runs; the engine has a writer for each kind. */
+  /** Returns what the clients do while a scenario runs. `lab` has a writer for each kind of workload. */
   workload(settings: Settings): Workload;
-  /** All services, if there are several. The other members describe the first one, which scenarios aim at. */
+  /** Returns all services, if there are several. The other methods describe the first one, which is the target of scenarios. */
   services?(settings: Settings): readonly MeasuredService[];
-  /** How long the cluster takes a silent server for a living one: heartbeat's deadtime, Corosync's token timeout. */
+  /** Returns the time until a silent server is declared dead: heartbeat's deadtime, or Corosync's token timeout. */
   detectionMs(settings: Settings): number;
-  /** Time between two signs of life of a server, at most: heartbeat's keepalive, the retransmission of Corosync's token. */
+  /** Returns the longest time between two heartbeats: heartbeat's keepalive, or Corosync's token retransmit interval. */
   heartbeatIntervalMs(settings: Settings): number;
   /** True if the service returns to its preferred node automatically. */
   failsBack(settings: Settings): boolean;
-  /**
-   * Boundaries of a takeover in the order in which they happen. The last phase, `reconnect` or `resume`, ends with the first
-   * acknowledgement.
-   */
+  /** Returns the phases of a takeover in order. The last one, `reconnect` or `resume`, ends with the first acknowledged write. */
   phases(takeover: Takeover, settings: Settings): PhaseMarker[];
   budget(takeover: Takeover, settings: Settings): Budget;
-  /** What the settings alone say about how long a takeover takes: floor and expectation are predicted from it. */
+  /** Returns the timers of a takeover. `lab` predicts the shortest and the expected stall from them. */
   timing(takeover: Takeover, settings: Settings): Timing;
-  /** How long to wait for the clients after a takeover, for a node to be redundant again, and so on: never a pass mark. */
+  /** Returns the time limits for a takeover, a resync and a failback. */
   patience(settings: Settings): Timeouts;
-  /** Without it, a wait that will fail lasts until its time limit. */
+  /** Lets a wait end early when the cluster has stopped changing. Without it, a wait that fails lasts until its time limit. */
   waits?(settings: Settings): Waits;
-  /** Reads acknowledged records back: by the other clients, then on each replica; compares the replicas. */
+  /** Reads the acknowledged records back, first from the other clients and then from each replica, and compares the replicas. */
   readBack(
     lab: Lab,
     writers: readonly WriterData[],
     settings: Settings,
     signal: AbortSignal,
   ): Promise<ReadBackResult>;
-  /** Shell command that prints `name version` lines of what matters. */
+  /** A shell command that prints a line `name version` for each relevant package. */
   readonly versionsCommand: string;
-  /** Files of the nodes worth keeping with a record. */
+  /** Log files on the nodes that are saved with the record. */
   readonly logFiles: readonly string[];
 }
 
@@ -261,11 +255,11 @@ export interface ReadBackResult {
     client: string;
     reader: string;
     text: string;
-    /** A replica that the replication itself does not call up to date. Absent: false. */
+    /** True if the reader is a replica that reports itself as not up to date. */
     cutOff?: boolean;
   }[];
   /** Why a replica that should have the records could not be read. The loss is then unknown. */
   unread?: string[];
-  /** What a comparison found, or why there was none; null where there are no two replicas to compare. */
+  /** The result of comparing the replicas, or the reason why they were not compared; null if the cluster has no replicas. */
   replicas: FinalState['replicas'] | { notCompared: string };
 }

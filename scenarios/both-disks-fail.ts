@@ -2,7 +2,7 @@ import { diskError } from '../lab/faults/disk-error.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { isPrimary } from '../lab/results/state/cluster-state.ts';
 import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
-import { repairDisk, writersRecover } from './parts/recovery.ts';
+import { repairDisk, writersRecover, moveService } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const withoutDiskMs = 10_000;
@@ -67,11 +67,7 @@ export const bothDisksFail: Scenario = {
     if (from === server && stage.failsBack)
       await stage.window(
         { name: 'back', title: `${server} takes the service back`, from: standby, cause: 'planned' },
-        async () => {
-          await stage.runCommand(moves.forget?.(server) ?? moves.takeover(server, standby));
-          await stage.serviceOn(server);
-          await writersRecover(stage);
-        },
+        () => moveService(stage, moves.forget?.(server) ?? moves.takeover(server, standby), server),
       );
     else if (from !== undefined && moves.forget !== undefined) await stage.runCommand(moves.forget(from));
     await stage.settled();

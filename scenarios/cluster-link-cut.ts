@@ -1,7 +1,7 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutTargets } from './parts/skip-reasons.ts';
-import { othersThan, writersRecover } from './parts/recovery.ts';
+import { othersThan, writersRecover, outlastDetection } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 /** With a second path, such as heartbeat.media=eth+serial, the servers still hear each other. */
@@ -33,11 +33,7 @@ export const clusterLinkCut: Scenario = {
               ...(replicationCut ? { outageMs: replication.silenceMs, outageEnds: 'replication-lost' } : {}),
             }),
       },
-      async () => {
-        await stage.inject(cut, server);
-        await stage.observe(2 * stage.detectionMs);
-        await stage.clientsWrite();
-      },
+      () => outlastDetection(stage, cut, server),
     );
     await stage.window(
       { name: 'return', title: 'the network works again', from: server, cause: 'none' },

@@ -2,7 +2,7 @@ import { partition } from '../lab/faults/partition.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutTargets } from './parts/skip-reasons.ts';
-import { loseReplica, networkReturns, othersThan, withoutStandbyMs } from './parts/recovery.ts';
+import { loseReplica, networkReturns, othersThan, waitsForStandby } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const plug = powerOff();
@@ -36,17 +36,14 @@ export const cutWhileBooting: Scenario = {
     };
     await stage.baseline(3000);
     await loseReplica(stage, plug, standby, { name: 'loss', title: `${standby} has no power` });
-    const outageMs = withoutStandbyMs(stage, standby);
     await stage.window(
       {
         name: 'cut',
         title: `${standby} boots and is cut off`,
         from: server,
-        cause: 'none',
-        outageMs,
+        ...waitsForStandby(stage, standby),
         // The cut may come before DRBD has connected, and then no write waits for the standby.
         eachOutageMs: 0,
-        outageEnds: 'replication-lost',
       },
       async () => {
         await stage.heal(plug, standby);

@@ -2,7 +2,7 @@ import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { activeServerSurvives } from '../lab/checks/active-server-survives.ts';
 import { serverCount, skippedWhere } from './parts/skip-reasons.ts';
-import { networkReturns, withoutStandbyMs } from './parts/recovery.ts';
+import { networkReturns, outlastDetection, waitsForStandby } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const fencingRace: Scenario = {
@@ -25,21 +25,10 @@ export const fencingRace: Scenario = {
       networks: [...new Set([...networks.heartbeat, networks.replication])],
       peer: standby,
     });
+    const title = `${server} and ${standby} cannot hear each other`;
     await stage.baseline(3000);
-    await stage.window(
-      {
-        name: 'cut',
-        title: `${server} and ${standby} cannot hear each other`,
-        from: server,
-        cause: 'none',
-        outageMs: withoutStandbyMs(stage, standby),
-        outageEnds: 'replication-lost',
-      },
-      async () => {
-        await stage.inject(cut, server);
-        await stage.observe(2 * stage.detectionMs);
-        await stage.clientsWrite();
-      },
+    await stage.window({ name: 'cut', title, from: server, ...waitsForStandby(stage, standby) }, () =>
+      outlastDetection(stage, cut, server),
     );
     await networkReturns(stage, cut, server);
   },

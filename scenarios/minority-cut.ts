@@ -20,17 +20,9 @@ export const minorityCut: Scenario = {
     const { networks, sharedDisk, quorumDevice = [] } = stage.faultTargets();
     const victim = await stage.active();
     await stage.baseline(3000);
-    const cut = partition({
-      networks: [
-        ...new Set([
-          networks.service,
-          networks.replication,
-          ...networks.heartbeat,
-          networks.quorum ?? networks.service,
-        ]),
-      ],
-      peer: [othersThan(stage, victim), quorumDevice].flat(),
-    });
+    const all = [networks.service, networks.replication, ...networks.heartbeat, networks.quorum ?? []].flat();
+    const majority = [othersThan(stage, victim), quorumDevice].flat();
+    const cut = partition({ networks: [...new Set(all)], peer: majority });
     await stage.window(
       {
         name: 'failover',

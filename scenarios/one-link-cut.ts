@@ -1,7 +1,7 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
-import { othersThan, writersRecover } from './parts/recovery.ts';
+import { othersThan, writersRecover, outlastDetection } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const oneLinkCut: Scenario = {
@@ -31,9 +31,7 @@ export const oneLinkCut: Scenario = {
           ...(network === networks.replication && outage),
         },
         async () => {
-          await stage.inject(cut, server);
-          await stage.observe(2 * stage.detectionMs);
-          await stage.clientsWrite();
+          await outlastDetection(stage, cut, server);
           await stage.heal(cut, server);
           // The manager needs a few answers before it uses a link again.
           await stage.observe(stage.detectionMs);

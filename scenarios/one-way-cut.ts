@@ -1,7 +1,7 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutTargets } from './parts/skip-reasons.ts';
-import { serverResumes } from './parts/recovery.ts';
+import { serverResumes, outlastDetection } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const oneWayCut: Scenario = {
@@ -20,11 +20,9 @@ export const oneWayCut: Scenario = {
     const cut = partition({ networks: all, peer: standby, direction: 'out' });
     const title = `${standby} cannot hear ${server}`;
 
-    await stage.window({ name: 'cut', title, from: server, cause: 'node-lost', servesOn: true }, async () => {
-      await stage.inject(cut, server);
-      await stage.observe(2 * stage.detectionMs);
-      await stage.clientsWrite();
-    });
+    await stage.window({ name: 'cut', title, from: server, cause: 'node-lost', servesOn: true }, () =>
+      outlastDetection(stage, cut, server),
+    );
     await serverResumes(stage, cut, server, `${standby} hears ${server} again`);
   },
 

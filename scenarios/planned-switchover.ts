@@ -1,6 +1,6 @@
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutTargets } from './parts/skip-reasons.ts';
-import { writersRecover } from './parts/recovery.ts';
+import { moveService } from './parts/recovery.ts';
 import { withoutFault } from './parts/usual-checks.ts';
 
 export const plannedSwitchover: Scenario = {
@@ -18,19 +18,11 @@ export const plannedSwitchover: Scenario = {
 
     await stage.window(
       { name: 'there', title: `${first} hands the service over`, from: first, cause: 'planned' },
-      async () => {
-        await stage.runCommand(standby(first));
-        await stage.serviceOn(second);
-        await writersRecover(stage);
-      },
+      () => moveService(stage, standby(first), second),
     );
     await stage.window(
       { name: 'back', title: `${first} takes the service back`, from: second, cause: 'planned' },
-      async () => {
-        await stage.runCommand(takeover(first, second));
-        await stage.serviceOn(first);
-        await writersRecover(stage);
-      },
+      () => moveService(stage, takeover(first, second), first),
     );
     if (forget !== undefined) await stage.runCommand(forget(first));
     await stage.redundant();

@@ -45,7 +45,7 @@ export const quorumDeviceLoss: Scenario = {
       async () => {
         await stage.inject(plug, server);
         await stage.observe(stage.detectionMs + aloneMs);
-        // The vote alone would not do: without quorum the survivor stops DRBD, which then waits for its peer.
+        // Healing the quorum device is not enough: without quorum the survivor stops DRBD, which then waits for its peer.
         await stage.heal(plug, server);
         await stage.heal(devicesPlug, quorumDevice);
         await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + heldUpMs });

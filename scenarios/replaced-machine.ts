@@ -8,7 +8,7 @@ const plug = powerOff();
 const mark = '/run/lab-replaced';
 
 /** A new machine has the configuration files, but nothing that the cluster software has stored since. */
-const forgetting = `[Unit]
+const wipeStateUnit = `[Unit]
 Before=drbd.service heartbeat.service corosync.service pacemaker.service
 [Service]
 Type=oneshot
@@ -33,7 +33,7 @@ export const replacedMachine: Scenario = {
         await stage.runCommand({
           node: victim,
           title: `${victim} will boot as a new machine`,
-          command: `printf %s ${shellQuote(forgetting)} > /etc/systemd/system/lab-replaced.service && systemctl enable --no-reload lab-replaced.service && sync -f /`,
+          command: `printf %s ${shellQuote(wipeStateUnit)} > /etc/systemd/system/lab-replaced.service && systemctl enable --no-reload lab-replaced.service && sync -f /`,
         });
         await stage.inject(plug, victim);
         await stage.clientsWrite();

@@ -1,17 +1,14 @@
 import { expectedLossStated } from '../lab/checks/expected-loss-stated.ts';
 import { faultsProven } from '../lab/checks/faults-proven.ts';
-import { locksKept } from '../lab/checks/locks-kept.ts';
 import { measurementSound } from '../lab/checks/measurement-sound.ts';
-import { noAcknowledgedWriteLost } from '../lab/checks/no-acknowledged-write-lost.ts';
-import { noFailedOperation } from '../lab/checks/no-failed-operation.ts';
-import { redundancyRestored } from '../lab/checks/redundancy-restored.ts';
-import { replicasIdentical } from '../lab/checks/replicas-identical.ts';
-import { serviceOnExpectedNode } from '../lab/checks/service-on-expected-node.ts';
 import { twoActiveSeen } from '../lab/checks/two-active-seen.ts';
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere, withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
+import { stallWithinBudget } from '../lab/checks/stall-within-budget.ts';
+import { neverTwoActive } from '../lab/checks/never-two-active.ts';
+import { withoutFault } from './parts/usual-checks.ts';
 
 /** How long both servers stay active: enough for clients to write on both. */
 const splitMs = 15_000;
@@ -81,11 +78,6 @@ export const splitBrain: Scenario = {
     measurementSound,
     twoActiveSeen,
     expectedLossStated,
-    noAcknowledgedWriteLost,
-    noFailedOperation,
-    locksKept,
-    serviceOnExpectedNode,
-    replicasIdentical,
-    redundancyRestored,
+    ...withoutFault.filter((check) => ![measurementSound, stallWithinBudget, neverTwoActive].includes(check)),
   ],
 };

@@ -1,10 +1,9 @@
-import type { Check, Judgement } from '../check.ts';
-import type { RunRecord } from '../results/record.ts';
+import type { Check } from '../check.ts';
 
 /** When the servers lose each other, the one that was active fences the standby, and is not fenced itself. */
 export const activeServerSurvives: Check = {
   name: 'active-server-survives',
-  judge({ tenures, events, faults }: RunRecord): Judgement {
+  judge({ tenures, events, faults }) {
     const primaries = tenures.filter(({ of }) => of === 'replica').sort((a, b) => a.fromMs - b.fromMs);
     // With several services, each server may be primary.
     const first =

@@ -1,6 +1,6 @@
 import { worstFirst, type Check, type Judgement } from '../check.ts';
 import { independentReads } from '../results/missing-writes.ts';
-import type { ClientResult, RunRecord } from '../results/record.ts';
+import type { ClientResult } from '../results/record.ts';
 
 /**
  * After a split brain, one side's data is discarded, and acknowledged writes with it. This check passes if the lost writes were
@@ -8,7 +8,7 @@ import type { ClientResult, RunRecord } from '../results/record.ts';
  */
 export const expectedLossStated: Check = {
   name: 'expected-loss-stated',
-  judge({ clients }: RunRecord): Judgement {
+  judge({ clients }) {
     if (clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
     return worstFirst(clients.map(judgeClient));
   },

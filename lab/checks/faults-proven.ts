@@ -1,10 +1,10 @@
 import { worstFirst, type Check, type Judgement } from '../check.ts';
-import type { FaultResult, RunRecord } from '../results/record.ts';
+import type { FaultResult } from '../results/record.ts';
 
 /** Every fault provably took effect and was healed. A run whose fault did nothing shows nothing. */
 export const faultsProven: Check = {
   name: 'faults-proven',
-  judge({ faults }: RunRecord): Judgement {
+  judge({ faults }) {
     if (faults.length === 0) return { verdict: 'unknown', message: 'no fault was injected' };
     return worstFirst(faults.map(judgeFault));
   },

@@ -21,12 +21,9 @@ export const loadWorks: Check = {
       ...rate(windows.at(-1)?.endMs ?? Infinity, Infinity, true, 'afterwards'),
     ];
     const writing = loads.filter((load) => isInCall(load, faultMs ?? -1)).map(({ client }) => client);
-    const more = [
-      ...(rates.length === 0 ? [] : [`together the clients wrote ${rates.join(', ')}`]),
-      ...(faultMs === undefined
-        ? []
-        : [`in a write at the first fault: ${writing.join(', ') || 'no client'}`]),
-    ];
+    const more = rates.length === 0 ? [] : [`together the clients wrote ${rates.join(', ')}`];
+    if (faultMs !== undefined)
+      more.push(`in a write at the first fault: ${writing.join(', ') || 'no client'}`);
     const mayFail = faults.some(({ name }) => name === 'disk-full');
     return judgeCalls('the load', loads, record, { mayFail, wrong: [], more });
   },

@@ -1,12 +1,11 @@
-import type { Check, Judgement } from '../check.ts';
-import type { RunRecord } from '../results/record.ts';
+import type { Check } from '../check.ts';
 
 /** A client that locked a file for the whole run kept the lock, and no other client got it. */
 export const locksKept: Check = {
   name: 'locks-kept',
-  judge({ locks, settings }: RunRecord): Judgement {
+  judge({ locks, settings }) {
     if (locks === null)
-      // Releases that did not test locks had no other stacks than the built-in ones.
+      // Records without a lock test are from releases that only had built-in stacks, where this setting shows NFS.
       return 'nfs.mountOptions' in settings
         ? { verdict: 'unknown', message: 'file locks were not tested' }
         : { verdict: 'pass', message: 'the clients mount no NFS' };

@@ -1,5 +1,6 @@
 import { worstFirst, type Check, type Judgement } from '../check.ts';
-import type { ClientResult, RunRecord } from '../results/record.ts';
+import type { ClientResult, RunRecord, Load } from '../results/record.ts';
+import { inSeconds, sum } from '../results/figures.ts';
 
 /** Phases are reported in tenths of a second, so clocks must be better than this. */
 const clockLimitMs = 50;
@@ -8,7 +9,7 @@ const clockLimitMs = 50;
  * an interval, and some take longer.
  */
 const lateShareLimit = 0.25;
-/** None may start later than this: the delay would be measured as a stall. */
+/** No write may start later than this, because the delay would be measured as a stall. */
 const latenessLimitMs = 1000;
 const operationsNeeded = 10;
 /** No machine may go without CPU time for longer than this, in a stall or before the first fault: the cluster would be blamed. */
@@ -17,7 +18,7 @@ const standstillLimitMs = 1000;
 const starvedShareLimit = 0.1;
 /** Share of CPU time that a hypervisor may withhold from this host for some seconds of a stall, 0 to 1. */
 const stealInStallLimit = 0.25;
-/** Share that other programs may use meanwhile, if less than the second share is idle. */
+/** Share of CPU time that other programs may use during a stall, unless at least `idleEnough` of it is idle. */
 const othersInStallLimit = 0.25;
 const idleEnough = 0.05;
 /** Share of CPU time that a hypervisor may withhold from this host in the whole run, in percent. */
@@ -26,16 +27,14 @@ const stealLimitPercent = 10;
 /** The figures can be trusted: the host was fast enough, clocks are accurate, and writers were on schedule before the first fault. */
 export const measurementSound: Check = {
   name: 'measurement-sound',
-  judge(record: RunRecord): Judgement {
+  judge(record) {
     if (record.clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
     const disturbedMs = firstDisturbance(record);
     return worstFirst([
       judgeHost(record),
       ...judgeLoad(record, disturbedMs),
       judgeClocks(record),
-      ...record.clients.map((client) =>
-        judgeSchedule(client, { fromMs: scheduleKept(record), toMs: disturbedMs }),
-      ),
+      ...record.clients.map((client) => judgeSchedule(client, scheduleKept(record), disturbedMs)),
     ]);
   },
 };
@@ -55,18 +54,12 @@ function judgeLoad({ load, windows }: RunRecord, disturbedMs: number): Judgement
   if (load === null) return [];
   const stalls = windows.flatMap((window) => {
     const stall = window.stalls.find((each) => each.client === window.worst);
-    return stall === undefined
-      ? []
-      : [{ when: `during ${window.name}`, fromMs: stall.startMs, toMs: stall.endMs }];
+    return stall ? { when: `during ${window.name}`, fromMs: stall.startMs, toMs: stall.endMs } : [];
   });
   const measured = [{ when: 'before the first fault', fromMs: 0, toMs: disturbedMs }, ...stalls];
   const bad = [
     ...measured.flatMap((stretch) => standstills(load, stretch)),
-    ...stalls.flatMap((stretch) => [
-      ...starvation(load, stretch),
-      ...steal(load, stretch),
-      ...others(load, stretch),
-    ]),
+    ...stalls.flatMap((stretch) => [...starvation(load, stretch), ...busyHost(load, stretch)]),
   ];
   if (bad.length > 0) return bad.map((message) => ({ verdict: 'unknown', message }));
   const worst = load.watchdogs.reduce((most, each) => Math.max(most, each.worstLateMs), 0);
@@ -83,56 +76,44 @@ interface Stretch {
   fromMs: number;
   toMs: number;
 }
-type Seen = NonNullable<RunRecord['load']>;
 
 /** The part of a delay that lies in a stretch; the delay ends when the watchdog wakes up. */
-function within({ atMs, lateMs }: Seen['late'][number], { fromMs, toMs }: Stretch): number {
+function within({ atMs, lateMs }: Load['late'][number], { fromMs, toMs }: Stretch): number {
   return Math.max(0, Math.min(atMs, toMs) - Math.max(atMs - lateMs, fromMs));
 }
 
-function standstills({ late }: Seen, stretch: Stretch): string[] {
+function standstills({ late }: Load, stretch: Stretch): string[] {
   return late
     .filter((wake) => within(wake, stretch) > standstillLimitMs)
     .map(
       ({ of, atMs, lateMs }) =>
-        `${of} got no CPU time for ${seconds(lateMs)}, ending at ${seconds(atMs)} (${stretch.when})`,
+        `${of} got no CPU time for ${inSeconds(lateMs)}, ending at ${inSeconds(atMs)} (${stretch.when})`,
     );
 }
 
-function starvation({ late }: Seen, stretch: Stretch): string[] {
+function starvation({ late }: Load, stretch: Stretch): string[] {
   const length = stretch.toMs - stretch.fromMs;
   return [...new Set(late.map((wake) => wake.of))].flatMap((of) => {
-    const lost = late.filter((wake) => wake.of === of).reduce((sum, wake) => sum + within(wake, stretch), 0);
+    const lost = sum(late.filter((wake) => wake.of === of).map((wake) => within(wake, stretch)));
     return lost > standstillLimitMs && lost > starvedShareLimit * length
-      ? [`${of} waited for CPU time for ${seconds(lost)} of ${seconds(length)} (${stretch.when})`]
+      ? [`${of} waited for CPU time for ${inSeconds(lost)} of ${inSeconds(length)} (${stretch.when})`]
       : [];
   });
 }
 
-function steal(load: Seen, { when, fromMs, toMs }: Stretch): string[] {
-  const worst = load.steal
-    .filter((stretch) => stretch.toMs > fromMs && stretch.fromMs < toMs)
-    .reduce((most, stretch) => Math.max(most, stretch.share), 0);
-  return worst > stealInStallLimit
-    ? [
-        `the hypervisor withheld ${(worst * 100).toFixed(0)} % of this host's CPU time for some seconds ${when} (limit: ${stealInStallLimit * 100} %)`,
-      ]
-    : [];
-}
-
-function others(load: Seen, { when, fromMs, toMs }: Stretch): string[] {
-  const worst = (load.others ?? [])
-    .filter((stretch) => stretch.toMs > fromMs && stretch.fromMs < toMs && stretch.idle < idleEnough)
-    .reduce((most, stretch) => Math.max(most, stretch.share), 0);
-  return worst > othersInStallLimit
-    ? [
-        `other programs used ${(worst * 100).toFixed(0)} % of this host's CPU time for some seconds ${when}, and no CPU was idle`,
-      ]
-    : [];
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
+/** Returns a message if a hypervisor, or other programs, took too much of this host's CPU time. */
+function busyHost({ steal, others }: Load, { when, fromMs, toMs }: Stretch): string[] {
+  const worstShare = (all: Load['steal']): number =>
+    Math.max(0, ...all.filter((each) => each.toMs > fromMs && each.fromMs < toMs).map(({ share }) => share));
+  const inWords = (share: number): string =>
+    `${(share * 100).toFixed(0)} % of this host's CPU time for some seconds ${when}`;
+  const withheld = worstShare(steal);
+  const used = worstShare((others ?? []).filter(({ idle }) => idle < idleEnough));
+  const messages: string[] = [];
+  if (withheld > stealInStallLimit)
+    messages.push(`the hypervisor withheld ${inWords(withheld)} (limit: ${stealInStallLimit * 100} %)`);
+  if (used > othersInStallLimit) messages.push(`other programs used ${inWords(used)}, and no CPU was idle`);
+  return messages;
 }
 
 function judgeClocks({ clocks, clients }: RunRecord): Judgement {
@@ -155,12 +136,9 @@ function scheduleKept({ events }: RunRecord): number {
   return events.find((event) => event.source === 'lab' && event.kind === 'schedule-kept')?.atMs ?? 0;
 }
 
-function judgeSchedule(
-  { name, samples }: ClientResult,
-  { fromMs, toMs }: Pick<Stretch, 'fromMs' | 'toMs'>,
-): Judgement {
+function judgeSchedule({ name, samples }: ClientResult, fromMs: number, toMs: number): Judgement {
   const { dueMs, startMs, intervalMs } = samples;
-  // What was due before the fault and could not start by then is held up by the fault.
+  // A write that was due before the fault, but started after it, was delayed by the fault.
   const lateness = dueMs.flatMap((due, i) => {
     const start = startMs[i] ?? due;
     return due >= fromMs && due < toMs && start < toMs ? [start - due] : [];

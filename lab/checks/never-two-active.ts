@@ -1,11 +1,12 @@
-import type { Check, Judgement } from '../check.ts';
+import type { Check } from '../check.ts';
 import { overlapsOf, overlapToleranceMs as toleranceMs, type Overlap } from '../results/overlaps.ts';
-import type { RunRecord, HoldingPeriod } from '../results/record.ts';
+import type { HoldingPeriod } from '../results/record.ts';
+import { inSeconds } from '../results/figures.ts';
 
-/** For checks of your own. */
+/** Exported for users' own checks. */
 export const overlapToleranceMs = toleranceMs;
 
-/** What can be held by one server only, and what two servers do that hold it at once. */
+/** The things that only one server may hold, and the verb for a message when two servers do. */
 const things = {
   address: { thing: 'the service address', both: 'held' },
   announcement: { thing: 'the service address in ARP', both: 'announced' },
@@ -20,7 +21,7 @@ const kinds = ['address', 'announcement', 'service', 'replica'] as const;
  */
 export const neverTwoActive: Check = {
   name: 'never-two-active',
-  judge({ tenures: periods, events }: RunRecord): Judgement {
+  judge({ tenures: periods, events }) {
     const overlaps = longestOfEach(overlapsOf(periods));
     if (overlaps.length > 0) return { verdict: 'fail', message: overlaps.map(both).join('; ') };
     if (periods.length === 0)
@@ -36,7 +37,7 @@ export const neverTwoActive: Check = {
     if (unwatched !== undefined)
       return {
         verdict: 'unknown',
-        message: `${unwatched.node ?? ''} was not monitored after ${seconds(unwatched.atMs)}: ${unwatched.text}`,
+        message: `${unwatched.node ?? ''} was not monitored after ${inSeconds(unwatched.atMs)}: ${unwatched.text}`,
       };
     const held = kinds.flatMap((of) => holdersOf(of, periods));
     return { verdict: 'pass', message: `never two servers at a time: ${held.join('; ')}` };
@@ -52,8 +53,8 @@ function longestOfEach(overlaps: readonly Overlap[]): Overlap[] {
 function both(overlap: Overlap): string {
   const { of, holders, fromMs, toMs } = overlap;
   const length =
-    toMs - fromMs < overlapToleranceMs ? `${Math.round(toMs - fromMs)} ms` : seconds(toMs - fromMs);
-  return `${holders.join(' and ')} both ${things[of].both} ${nameOf(overlap)} for ${length}, starting at ${seconds(fromMs)}`;
+    toMs - fromMs < overlapToleranceMs ? `${Math.round(toMs - fromMs)} ms` : inSeconds(toMs - fromMs);
+  return `${holders.join(' and ')} both ${things[of].both} ${nameOf(overlap)} for ${length}, starting at ${inSeconds(fromMs)}`;
 }
 
 function nameOf({ of, subject }: Pick<Overlap, 'of' | 'subject'>): string {
@@ -69,8 +70,4 @@ function holdersOf(of: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): 
     const nodes = held.filter(({ subject }) => nameOf({ of, subject }) === name).map(({ node }) => node);
     return `${name} (${nodes.join(', ')})`;
   });
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

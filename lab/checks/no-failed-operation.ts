@@ -1,4 +1,4 @@
-import type { Check, Judgement } from '../check.ts';
+import type { Check } from '../check.ts';
 import { harmfulErrors } from '../results/client-errors.ts';
 import type { ClientResult, RunRecord } from '../results/record.ts';
 import { sumByName } from '../util/statistics.ts';
@@ -9,7 +9,7 @@ import { sumByName } from '../util/statistics.ts';
  */
 export const noFailedOperation: Check = {
   name: 'no-failed-operation',
-  judge(record: RunRecord): Judgement {
+  judge(record) {
     const { clients, faults, locks } = record;
     if (clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
     const facts = {

@@ -1,10 +1,9 @@
-import type { Check, Judgement } from '../check.ts';
-import type { RunRecord } from '../results/record.ts';
+import type { Check } from '../check.ts';
 
 /** No kernel had an oops or a panic, even if the cluster survived it. */
 export const noKernelCrash: Check = {
   name: 'no-kernel-crash',
-  judge({ events }: RunRecord): Judgement {
+  judge({ events }) {
     if (events.length === 0) return { verdict: 'unknown', message: 'no node was observed' };
     const crashes = events.filter(({ kind }) => kind === 'kernel-crashed');
     const first = crashes.filter((crash) => crash === crashes.find(({ node }) => node === crash.node));

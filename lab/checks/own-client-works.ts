@@ -2,7 +2,7 @@ import type { Check, Judgement } from '../check.ts';
 import { callInWords } from '../results/applications.ts';
 import { judgeCalls } from './parts/judge-calls.ts';
 
-/** The user's own client came through the run, and its data is right. */
+/** The user's own client kept working throughout the run, and its data is correct. */
 export const ownClientWorks: Check = {
   name: 'own-client-works',
   judge(record) {
@@ -12,7 +12,7 @@ export const ownClientWorks: Check = {
       if (!isChecked || verified === true) return [];
       const how = typeof verified === 'object' ? callInWords(verified) : 'did not run';
       const hasJudged = typeof verified === 'object' && verified.error?.startsWith('EXIT') === true;
-      // With 126 and 127, a shell says that it could not run a program.
+      // Exit status 126 or 127 means that the shell could not run the program.
       const verdict = hasJudged && !/^EXIT12[67]$/.test(verified.error ?? '') ? 'fail' : 'unknown';
       return { verdict, message: `client.verify on ${client} ${how}` };
     });

@@ -1,11 +1,10 @@
-import type { Check, Judgement } from '../check.ts';
+import type { Check } from '../check.ts';
 import { problemsOf } from '../results/health.ts';
-import type { RunRecord } from '../results/record.ts';
 
 /** At the end the cluster is healthy again, so that it would survive the next fault. */
 export const redundancyRestored: Check = {
   name: 'redundancy-restored',
-  judge({ final }: RunRecord): Judgement {
+  judge({ final }) {
     if (final === null || final.health.length === 0)
       return { verdict: 'unknown', message: 'the health of the cluster was not checked at the end' };
     const problems = problemsOf(final.health);

@@ -1,10 +1,9 @@
-import type { Check, Judgement } from '../check.ts';
-import type { RunRecord } from '../results/record.ts';
+import type { Check } from '../check.ts';
 
 /** At the end all replicas have the same blocks. */
 export const replicasIdentical: Check = {
   name: 'replicas-identical',
-  judge({ final, events }: RunRecord): Judgement {
+  judge({ final, events }) {
     const replicas = final?.replicas ?? null;
     if (replicas === null) {
       const reason = events.find(({ kind }) => kind === 'replicas-not-compared')?.text;

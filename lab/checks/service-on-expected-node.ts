@@ -6,31 +6,23 @@ import { happeningsOf } from '../results/state/story/happenings.ts';
 /** At the end the service is on the server that the settings define, and only there. */
 export const serviceOnExpectedNode: Check = {
   name: 'service-on-expected-node',
-  judge(record: RunRecord): Judgement {
+  judge(record) {
     if (record.final === null) return { verdict: 'unknown', message: 'the final state was not read' };
     const { active, expectedActive } = record.final;
+    const asExpected = `the service is on ${expectedActive}, as expected`;
     if (active.length === 1 && active[0] === expectedActive)
-      return (
-        untestedTakeover(record) ?? {
-          verdict: 'pass',
-          message: `the service is on ${expectedActive}, as expected`,
-        }
-      );
+      return untestedTakeover(record) ?? { verdict: 'pass', message: asExpected };
     const where = active.length === 0 ? 'is not running' : `is on ${active.join(' and ')}`;
     const missed = active.includes(expectedActive) ? undefined : missedTakeover(expectedActive, record);
-    return {
-      verdict: 'fail',
-      message:
-        missed === undefined
-          ? `the service ${where}; it should be on ${expectedActive}${active.length === 0 ? '' : ' only'}`
-          : `${missed}; the service ${where}`,
-    };
+    if (missed !== undefined) return { verdict: 'fail', message: `${missed}; the service ${where}` };
+    const only = active.length === 0 ? '' : ' only';
+    return { verdict: 'fail', message: `the service ${where}; it should be on ${expectedActive}${only}` };
   },
 };
 
 /**
- * Fencing restarts a server within seconds. If it then serves again, nothing shows that another one could. After a second kind of
- * fault, or one that keeps the power off, waiting for it may be right.
+ * Returns `unknown` if a fenced server rebooted and served again, because the run then does not show that another server can take
+ * over. This does not apply after a power-off or several kinds of fault, where waiting for the server may be correct.
  */
 function untestedTakeover({ faults, tenures, events }: RunRecord): Judgement | undefined {
   const [first, ...more] = faults.filter(({ name }) => name !== 'fence-device');

@@ -1,7 +1,7 @@
 import type { Fault } from '../fault.ts';
 import { waitFor } from '../util/wait.ts';
 import { runsAgain, untilPowerState, type PowerBounds } from './parts/power-fault.ts';
-import { untilSilent } from './parts/silence.ts';
+import { untilSilent } from './parts/node-polling.ts';
 
 /**
  * The node freezes between two instructions, and later resumes as if no time had passed. SSH connections to it stay open, so that

@@ -1,23 +1,23 @@
 import { UsageError } from '../util/errors.ts';
 import type { Fault, FaultContext } from '../fault.ts';
 import { linkOf } from '../machines/topology.ts';
-import { untilCarrier } from './parts/node-polling.ts';
+import { untilCarrier, untilSilent } from './parts/node-polling.ts';
 import type { PowerBounds } from './parts/power-fault.ts';
-import { untilSilent } from './parts/silence.ts';
 
 /**
  * A NIC loses its link: the guest loses carrier, and no frame passes. If the NIC is in a bond, every cable of the bond is cut;
  * otherwise the bond would fail over to another one.
  */
 export function linkCut(nic: string, { provenWithinMs = 30_000 }: PowerBounds = {}): Fault {
+  const setLink = async (context: FaultContext, state: 'up' | 'down'): Promise<void> => {
+    for (const each of cablesOf(context, nic)) await context.lab.link(context.node, each, state);
+  };
   return {
     name: 'link-cut',
     title: `loss of link on ${nic}`,
     needs: ['link'],
 
-    inject: async (context) => {
-      for (const each of cablesOf(context, nic)) await context.lab.link(context.node, each, 'down');
-    },
+    inject: (context) => setLink(context, 'down'),
 
     proven: async (context) => {
       const cables = cablesOf(context, nic);
@@ -32,9 +32,7 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: PowerBounds = 
       return { proof: [carrier, sentence] };
     },
 
-    heal: async (context) => {
-      for (const each of cablesOf(context, nic)) await context.lab.link(context.node, each, 'up');
-    },
+    heal: (context) => setLink(context, 'up'),
 
     healed: async (context) => {
       for (const each of cablesOf(context, nic)) await untilCarrier(context, each, true);

@@ -10,43 +10,38 @@ export function delayed(
   bounds: FaultBounds = {},
 ): Fault {
   const jitter = jitterMs === 0 ? '' : ` ± ${jitterMs} ms`;
-  return degraded(
-    { name: 'delay', title: `${delayMs} ms${jitter} of delay`, counted: 'delayed' },
-    between,
-    { kind: 'delay', delayMs, jitterMs },
-    bounds,
-  );
+  const title = `${delayMs} ms${jitter} of delay`;
+  return degraded({ kind: 'delay', delayMs, jitterMs }, { title, counted: 'delayed' }, between, bounds);
 }
 
 /** Frames are lost with this probability, from 0 to 1. */
 export function lossy(between: Between, probability: number, bounds: FaultBounds = {}): Fault {
-  return degraded(
-    { name: 'loss', title: `${(probability * 100).toFixed(0)} % packet loss`, counted: 'dropped' },
-    between,
-    { kind: 'loss', probability },
-    bounds,
-  );
+  const title = `${(probability * 100).toFixed(0)} % packet loss`;
+  return degraded({ kind: 'loss', probability }, { title, counted: 'dropped' }, between, bounds);
 }
 
 /** The bandwidth is limited, with a queue of a tenth of a second, but of at least one full frame. */
 export function throttled(between: Between, bytesPerSecond: number, bounds: FaultBounds = {}): Fault {
+  const title = `bandwidth limit of ${bytesPerSecond} bytes/s`;
+  const queueBytes = Math.max(bytesPerSecond / 10, 1514);
   return degraded(
-    { name: 'rate', title: `bandwidth limit of ${bytesPerSecond} bytes/s`, counted: 'queued' },
+    { kind: 'rate', bytesPerSecond, queueBytes },
+    { title, counted: 'queued' },
     between,
-    { kind: 'rate', bytesPerSecond, queueBytes: Math.max(bytesPerSecond / 10, 1514) },
     bounds,
   );
 }
 
+/** Returns a fault that is named after its effect. */
 function degraded(
-  { name, title, counted }: { name: string; title: string; counted: string },
-  between: Between,
   effect: RuleRequest['effect'],
+  { title, counted }: { title: string; counted: string },
+  between: Between,
   bounds: FaultBounds,
 ): Fault {
   const peer = [between.peer ?? 'all other nodes'].flat().join(' and ');
   return rulesFault(
-    { name, title: `${title} to ${peer}` },
+    { name: effect.kind, title: `${title} to ${peer}` },
     ({ node }) => rulesFor(node, between, effect),
     counted,
     bounds,

@@ -1,9 +1,8 @@
 import type { RunRecord } from './record.ts';
 
 /**
- * The kind of host of a run: what carried the machines, the processor and how many there were of it, as
- * `tcg / Intel(R) Xeon(R) Processor / 2 cores`. Figures of runs of different kinds are never compared. What a record does not
- * say is `unknown`, which is a kind of its own.
+ * Returns the kind of host of a run: accelerator, CPU model and number of cores, e.g. `tcg / Intel(R) Xeon(R) Processor / 2 cores`.
+ * Runs on different kinds of host are never compared. A part that the record lacks is `unknown`.
  */
 export function hostClassOf({ accelerator, host }: Pick<RunRecord, 'accelerator' | 'host'>): string {
   // In virtual time, figures depend on the modelled hardware instead of the host. Earlier records do not name it.
@@ -11,13 +10,9 @@ export function hostClassOf({ accelerator, host }: Pick<RunRecord, 'accelerator'
     const { mips, flushMs } = host;
     return mips === undefined ? virtual : `${virtual} / ${oneLine(mips)} MIPS / flush ${flushMs} ms`;
   }
-  const cpu = oneLine(host['cpu'] ?? '');
-  const cores = oneLine(host['cores'] ?? '');
-  return [
-    oneLine(accelerator) === '' ? 'unknown' : oneLine(accelerator),
-    cpu === '' ? 'unknown' : cpu,
-    cores === '' ? 'unknown' : `${cores} ${cores === '1' ? 'core' : 'cores'}`,
-  ].join(' / ');
+  const [cpu, cores] = [oneLine(host['cpu'] ?? ''), oneLine(host['cores'] ?? '')];
+  const parts = [oneLine(accelerator), cpu, cores && `${cores} ${cores === '1' ? 'core' : 'cores'}`];
+  return parts.map((part) => part || 'unknown').join(' / ');
 }
 
 const virtual = 'virtual';

@@ -17,13 +17,13 @@ export const causes = {
 export type CauseId = keyof typeof causes;
 export const causeIds = Object.keys(causes) as CauseId[];
 
-/** What a step can meet. `whole`: the first server is active, and the second one is a standby. */
+/** The situations in which a step can run. `whole`: the first server is active, and the second one is a standby. */
 export const Situation = z.enum(['whole', 'takeover', 'resync', 'fencing', 'boot', 'old-data', 'both-down']);
 export type Situation = z.infer<typeof Situation>;
 
 /** The state of both servers. */
 export const Servers = z.object({
-  /** In a few words, which also tell states apart. */
+  /** A short description, which also serves as the key of the state. */
   words: z.string(),
   situations: z.array(Situation),
   /** Those whose disk DRBD has detached. */

@@ -35,9 +35,9 @@ const StoredMoment = z.object({
   servers: Servers.optional(),
   /** The cluster does nothing more. */
   isAtRest: z.boolean(),
-  /** Those that do not run. */
+  /** The servers that are down. */
   down: z.array(z.enum(roles)),
-  /** Those that lack an acknowledged write. */
+  /** The servers that lack an acknowledged write. */
   behind: z.array(z.enum(roles)),
 });
 const Moment = StoredMoment.transform(withServers);
@@ -50,9 +50,9 @@ export const Outcome = z.object({
   /** The version of its record. Digests of different versions cannot be compared. Absent in older hunts. */
   recordSchema: z.number().optional(),
   harm: Violation.optional(),
-  /** Why the run says nothing about the cluster. */
+  /** Why the run is inconclusive. */
   doubt: z.string().optional(),
-  /** What clients suffered in a try in which, for a time, no server could serve. It is no finding. */
+  /** Harm to clients that was unavoidable, because no server could serve for a time. It does not count as a finding. */
   excused: z.string().optional(),
   /** The moment of a step never came, or its server went down first. */
   isMissed: z.boolean(),
@@ -62,7 +62,7 @@ export const Outcome = z.object({
 });
 export type Outcome = z.infer<typeof Outcome>;
 
-/** `state` is that in which its last step was meant to come. */
+/** One sequence of steps and its outcome. `state` is the state of the cluster at which its last step was aimed. */
 const Try = z
   .object({ steps: z.array(Step), state: z.string(), servers: Servers.optional(), outcome: Outcome })
   .transform(withServers);
@@ -94,13 +94,13 @@ export const Hunt = z.object({
   stack: z.string(),
   name: z.string(),
   set: z.array(z.string()),
-  /** A hash of its files and settings. Tries say nothing about a cluster with another one. */
+  /** A hash of its files and settings. The tries are only valid for a cluster with the same hash. */
   cluster: z.string().optional(),
   maxStall: z.string().optional(),
   seed: z.number(),
   /** The actions that it may use. */
   actions: z.array(z.string()),
-  /** A try is chosen without the results of so many before it, less one, because they may still run. */
+  /** Each try is chosen without the results of the previous `lag - 1` tries, because those may still be running. */
   lag: z.number(),
   /** The scenarios in which the audit expects harm. Absent in older hunts. */
   suspects: z.array(z.string()).optional(),

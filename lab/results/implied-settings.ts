@@ -2,7 +2,7 @@ import type { RunSummary } from './run-summary.ts';
 
 type Settings = RunSummary['settings'];
 
-/** Values with which a setting is left out: runs that are older than the setting do not have it either, and are of the same kind. */
+/** A setting with one of these values is not stored, so that new runs stay comparable with runs from before the setting existed. */
 export const impliedSettings: Settings = {
   system: 'debian-12',
   recommended: false,
@@ -37,7 +37,7 @@ export function withImplied(settings: Settings): Settings {
   return { ...impliedFor(settings), ...settings };
 }
 
-/** A value that overrules the advice stays, or a repeated run would follow the advice. */
+/** Removes the implied settings. One that overrides a recommended value stays, or a repeated run would use the recommendation. */
 export function withoutImplied(settings: Settings, advised: Settings = {}): Settings {
   const implied = impliedFor(settings);
   return Object.fromEntries(

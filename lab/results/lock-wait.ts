@@ -1,5 +1,6 @@
-import { phaseFacts, type PhaseName } from './phases.ts';
+import { isClientPhase, type PhaseName } from './phases.ts';
 import type { Phase, RunRecord, Window } from './record.ts';
+import { highest } from './figures.ts';
 
 /** A time in which no client could lock a file of the service. */
 export interface LockWait {
@@ -10,7 +11,7 @@ export interface LockWait {
   seconds: number;
   /** True if no request was answered until the end of the run. */
   open: boolean;
-  /** As those of a stall. What is left of the time is not explained. */
+  /** Like the phases of a stall, except that they may not add up to the whole time. */
   phases: Phase[];
 }
 
@@ -36,7 +37,7 @@ export function longestLockWait(
 ): LockWait | undefined {
   const client = record.locks?.contender ?? undefined;
   if (client === undefined || record.locks?.outcome === 'local') return undefined;
-  const [longest] = unanswered(record).sort((a, b) => b.endMs - b.startMs - (a.endMs - a.startMs));
+  const longest = highest(unanswered(record), ({ startMs, endMs }) => endMs - startMs);
   if (longest === undefined) return undefined;
   const phases = phasesOf(longest, absencesIn(record.windows), record.settings);
   return { client, ...longest, seconds: Math.round(longest.endMs - longest.startMs) / 1000, phases };
@@ -73,14 +74,11 @@ function beginning(askedMs: number, answeredMs: number, windows: readonly Window
 
 function absencesIn(windows: readonly Window[]): Absence[] {
   return windows.flatMap(({ phases }): Absence[] => {
-    const away = phases.filter(
-      ({ name, seconds }) => phaseFacts(name)?.ofClient !== true && seconds !== null,
-    );
+    const away = phases.filter(({ name, seconds }) => !isClientPhase(name) && seconds !== null);
     const [fromMs, toMs] = [away[0]?.startMs ?? null, away.at(-1)?.endMs ?? null];
     if (fromMs === null || toMs === null) return [];
-    const [governing] = away
-      .filter(({ governedBy }) => governedBy !== undefined)
-      .sort((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
+    const governed = away.filter(({ governedBy }) => governedBy !== undefined);
+    const governing = highest(governed, ({ seconds }) => seconds ?? 0);
     const restarted = phases.some(({ name }) => ['serve', 'start', 'restart', 'export'].includes(name));
     // Without a grace period, requests for locks wait for the connection, as writes do.
     const backMs = restarted ? null : phases.findLast(({ name }) => name === 'reconnect')?.endMs;

@@ -3,7 +3,7 @@ import type { Night } from './night.ts';
 import type { RunSummary } from './run-summary.ts';
 import type { SetAside } from './store.ts';
 
-/** What one night says of a cell. */
+/** The result of one cell in one night. */
 export interface NightPoint {
   night: string;
   startedAt: string;
@@ -15,7 +15,7 @@ export interface NightPoint {
   judged: CellJudgement['verdict'] | null;
 }
 
-/** All that the reports of a night are drawn from. It follows from the store alone and can be made again at any time. */
+/** The data for all reports of a night. It is computed from the results folder alone. */
 export interface NightReport {
   night: Night;
   judgement: Judgement;
@@ -25,7 +25,7 @@ export interface NightReport {
   history: ReadonlyMap<string, readonly RunSummary[]>;
   /** The newest nights, up to 30, oldest first, this one last, by key of the cell. */
   trend: ReadonlyMap<string, readonly NightPoint[]>;
-  /** Where the page of a run lies as seen from the night's page, by run. */
+  /** The path of each run's page, relative to the night's page. */
   pages: ReadonlyMap<string, string>;
   /** Broken records of the store, set aside. */
   setAside: readonly SetAside[];

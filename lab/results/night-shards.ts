@@ -1,5 +1,6 @@
 import { UsageError } from '../util/errors.ts';
 import { inOrderOfPlan, type Night } from './night.ts';
+import { groupBy } from '../util/group-by.ts';
 
 /** The id that the shards of a night have in common: `night-20261122T010000Z` of `night-20261122T010000Z-1of3`. */
 export function wholeNightId({ id, shard }: Pick<Night, 'id' | 'shard'>): string {
@@ -8,20 +9,18 @@ export function wholeNightId({ id, shard }: Pick<Night, 'id' | 'shard'>): string
 }
 
 /**
- * Which shards are of the same night. Those that ran on one machine each began when it was ready, so their ids differ; what they
- * have in common is the seed that all of them were given.
- * @throws UsageError for shards that cannot be of one night, and are of no other
+ * Groups shards by night. Shards on different machines start at different times, so their ids differ, but they share a seed.
+ * @throws UsageError for shards that seem to belong to one night, but do not match
  */
 export function nightsOfShards(shards: readonly Night[]): Night[][] {
-  const bySeed = grouped(shards, (night) => Object.values(commonFacts(night)).join(' '));
-  const groups = bySeed.flatMap((group) =>
-    // A seed that stands in nightly.yaml is that of every night.
-    isUnambiguous(group) ? [group] : grouped(group, wholeNightId),
+  const bySeed = groupBy(shards, (night) => Object.values(commonFacts(night)).join(' '));
+  const groups = [...bySeed.values()].flatMap((group) =>
+    // A seed that is set in nightly.yaml is the same for every night.
+    isUnambiguous(group) ? [group] : [...groupBy(group, wholeNightId).values()],
   );
   for (const [i, group] of groups.entries())
     for (const other of groups.slice(i + 1)) {
       const [a, b] = [group[0], other[0]];
-      if (a === undefined || b === undefined) continue;
       const oneId = wholeNightId(a) === wholeNightId(b);
       const halves = a.shard?.of === b.shard?.of && isUnambiguous([...group, ...other]);
       if (oneId || halves) ensureFits(a, b);
@@ -29,22 +28,15 @@ export function nightsOfShards(shards: readonly Night[]): Night[][] {
   return groups;
 }
 
-function grouped(nights: readonly Night[], keyOf: (night: Night) => string): Night[][] {
-  const groups = new Map<string, Night[]>();
-  for (const night of nights) groups.set(keyOf(night), [...(groups.get(keyOf(night)) ?? []), night]);
-  return [...groups.values()];
-}
-
-/** No shard of them is there twice. */
+/** Returns true if no shard number occurs twice. */
 function isUnambiguous(shards: readonly Night[]): boolean {
   return new Set(shards.map(({ shard }) => shard?.index)).size === shards.length;
 }
 
 /**
- * One night out of its shards, as it would be had one machine run it all; it is called like the first of them. Where a shard is
- * missing its cells are not known: the night says so in `leftOut`, and never ended. Cells are in the order of their keys, attempts
- * in that of cells and repeats, so that it does not show how they were spread.
- * @throws UsageError for shards that were not cut from the same night
+ * Joins shards into one night, as if a single machine had run it, with the id of the first shard. If a shard is missing, `leftOut`
+ * lists it and the night has no end time. Cells and attempts are sorted, so the result does not depend on how the night was split.
+ * @throws UsageError for shards of different nights
  */
 export function joinShards(given: readonly Night[]): Night {
   const shards = [...given].sort((a, b) => (a.shard?.index ?? 0) - (b.shard?.index ?? 0));

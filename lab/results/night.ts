@@ -4,7 +4,7 @@ import type { RunSummary } from './run-summary.ts';
 /** Most parts that a night can be split into. */
 export const mostShards = 100;
 
-/** Ids of runs and nights name folders: never a path, nor one that is hidden. Results folders may come from other machines. */
+/** Ids of runs and nights become folder names. Results may come from other machines, so paths and hidden names are rejected. */
 const FolderName = z.string().regex(/^[a-z0-9][\w.-]*$/i, 'not the name of a folder');
 
 /**
@@ -36,7 +36,7 @@ export const Attempt = z.strictObject({
   attempt: z.int().positive(),
   /** Id of the run. */
   run: FolderName,
-  /** `measured`: a record that can be judged; `infrastructure`: the rig broke, or the host was too busy to measure on. */
+  /** `measured`: a record that can be judged; `infrastructure`: the test setup failed, or the host was too busy to measure on. */
   outcome: z.enum(['measured', 'infrastructure']),
 });
 export type Attempt = z.infer<typeof Attempt>;
@@ -71,8 +71,8 @@ export function cellKey(cell: Pick<NightCell, 'stack' | 'edition' | 'label' | 's
 }
 
 /**
- * Whether a run is one of this cell, whichever night made it. Records hold no labels: settings tell variants of a stack apart.
- * @param settings all settings of the cell; without them runs with other settings count too
+ * Returns true if a run of any night belongs to this cell. Records have no labels, so variants are told apart by their settings.
+ * @param settings all settings of the cell; if omitted, runs with other settings count too
  */
 export function isRunOf(
   run: Pick<RunSummary, 'stack' | 'edition' | 'scenario' | 'settings'>,
@@ -93,8 +93,8 @@ export function sameSettings(a: RunSummary['settings'], b: RunSummary['settings'
 }
 
 /**
- * Nights in the order of the history, oldest first: that of their first runs in the store, so that no jump of a clock changes
- * it. Nights without a run in the store come last, by their ids.
+ * Sorts nights by the position of their first run in the store, oldest first, so that clock changes do not affect the order. Nights
+ * without a run come last, sorted by id.
  * @param runs in the order of the store
  */
 export function inOrderOfHistory<T extends Pick<Night, 'id'>>(
@@ -103,15 +103,11 @@ export function inOrderOfHistory<T extends Pick<Night, 'id'>>(
 ): T[] {
   const first = new Map<string, number>();
   for (const [i, { night }] of runs.entries()) if (night !== null && !first.has(night)) first.set(night, i);
-  const place = ({ id }: Pick<Night, 'id'>): number => first.get(id) ?? Number.POSITIVE_INFINITY;
-  return [...nights].sort((a, b) => {
-    const [placeA, placeB] = [place(a), place(b)];
-    if (placeA !== placeB) return placeA < placeB ? -1 : 1;
-    return a.id < b.id ? -1 : 1;
-  });
+  const place = ({ id }: T): number => first.get(id) ?? runs.length;
+  return nights.toSorted((a, b) => place(a) - place(b) || (a.id < b.id ? -1 : 1));
 }
 
-/** Attempts as the plan has them, by cell, repeat and try: where and in which order they ran does not show. */
+/** Sorts attempts by cell, repeat and attempt number, regardless of where and when they ran. */
 export function inOrderOfPlan(
   cells: readonly Pick<NightCell, 'key'>[],
   attempts: readonly Attempt[],

@@ -3,7 +3,7 @@ import type { EventKind } from './event-kinds.ts';
 /** An event that ends a phase, and what it is about where that matters. */
 export type Ending = readonly [kind: EventKind, subject?: string];
 
-/** All that is known of a phase of a stall, on any stack. A new phase is a new entry in `phases`. */
+/** Describes a phase of a stall, for all stacks. To add a phase, add an entry to the table below. */
 export interface PhaseFacts {
   /** Its name in reports. */
   label: string;
@@ -308,7 +308,10 @@ export function phaseFacts(name: string): PhaseFacts | undefined {
   return Object.hasOwn(phases, name) ? phases[name as PhaseName] : undefined;
 }
 
-/** Its name in reports. */
+/** Returns true for a phase in which the service is back, but the client does not write yet. */
+export const isClientPhase = (name: string): boolean => phaseFacts(name)?.ofClient === true;
+
+/** Returns the name of a phase in reports. */
 export function phaseLabel(name: string): string {
   return phaseFacts(name)?.label ?? name;
 }

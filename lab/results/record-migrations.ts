@@ -33,13 +33,20 @@ const hiddenByCache = 31;
  */
 export function withNewerFields(json: unknown): unknown {
   const migrations = [
-    version2,
+    migration(2, Version1, ({ windows }) => ({
+      windows: windows.map((window) => ({ ...window, prediction: null })),
+      blow: null,
+      load: null,
+    })),
     raise(3, { locks: null }),
-    version4,
+    migration(4, Version3, ({ load }) => ({ load: load && { ...load, others: null } })),
     raise(5),
     raise(6, { lab: null }),
     raise(7),
-    version8,
+    migration(8, Version7, ({ locks, settings }) => {
+      const isNfs = locks === null ? 'nfs.mountOptions' in settings : locks.outcome !== 'none';
+      return isNfs ? { unseenLoss: hiddenByCache } : {};
+    }),
     raise(9),
     raise(10),
     raise(11),
@@ -48,32 +55,21 @@ export function withNewerFields(json: unknown): unknown {
   return migrations.reduce((record, migrate) => migrate(record), json);
 }
 
-/** Returns the migration to a version that at most adds fields to the record itself. */
-function raise(schema: number, added = {}): (json: unknown) => unknown {
+type Migration = (json: unknown) => unknown;
+
+/** Returns the migration to a version. It leaves a record unchanged that does not match `previous`. */
+function migration<T extends object>(
+  schema: number,
+  previous: z.ZodType<T>,
+  changes: (old: T) => object,
+): Migration {
   return (json) => {
-    const old = z.looseObject({ schema: z.literal(schema - 1) }).safeParse(json);
-    return old.success ? { ...old.data, schema, ...added } : json;
+    const old = previous.safeParse(json);
+    return old.success ? { ...old.data, schema, ...changes(old.data) } : json;
   };
 }
 
-function version2(json: unknown): unknown {
-  const old = Version1.safeParse(json);
-  if (!old.success) return json;
-  const windows = old.data.windows.map((window) => ({ ...window, prediction: null }));
-  return { ...old.data, schema: 2, windows, blow: null, load: null };
-}
-
-function version4(json: unknown): unknown {
-  const old = Version3.safeParse(json);
-  if (!old.success) return json;
-  const load = old.data.load === null ? null : { ...old.data.load, others: null };
-  return { ...old.data, schema: 4, load };
-}
-
-function version8(json: unknown): unknown {
-  const old = Version7.safeParse(json);
-  if (!old.success) return json;
-  const { locks, settings } = old.data;
-  const isNfs = locks === null ? 'nfs.mountOptions' in settings : locks.outcome !== 'none';
-  return { ...old.data, schema: 8, ...(isNfs ? { unseenLoss: hiddenByCache } : {}) };
+/** Returns the migration to a version that at most adds fields to the record itself. */
+function raise(schema: number, added = {}): Migration {
+  return migration(schema, z.looseObject({ schema: z.literal(schema - 1) }), () => added);
 }

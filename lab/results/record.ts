@@ -7,6 +7,7 @@ import { withNewerFields } from './record-migrations.ts';
 import { Samples } from './stall.ts';
 import { TimelineEvent } from './timeline.ts';
 import { TwinFacts } from './twin-facts.ts';
+import { highest } from './figures.ts';
 
 export { Samples };
 
@@ -49,7 +50,7 @@ export const Phase = z.strictObject({
   setting: z.string().optional(),
   /** What brings the client back: its own `retry`, that or the `timeo` of its NFS mount, or a `reset` by the server. */
   timer: z.enum(['retry', 'timeo', 'reset']).optional(),
-  /** Absent if no way is known. */
+  /** Ways to shorten the phase; absent if none is known. */
   shorten: z.array(Advice).optional(),
 });
 export type Phase = z.infer<typeof Phase>;
@@ -68,7 +69,7 @@ export const Prediction = z.strictObject({
   terms: z.array(z.strictObject({ name: z.string(), seconds: z.number(), from: z.string() })),
   /** How many earlier runs were used. */
   records: z.int().nonnegative(),
-  /** Which ones. */
+  /** A description of those runs. */
   basis: z.string(),
 });
 export type Prediction = z.infer<typeof Prediction>;
@@ -115,7 +116,7 @@ export const Window = z.strictObject({
   without: z.string().optional(),
   /** The client of the first service that waited longest; null if no write was acknowledged. */
   worst: z.string().nullable(),
-  /** Its stall. */
+  /** The stall of that client. */
   stallSeconds: z.number().nonnegative().nullable(),
   phases: z.array(Phase),
   budget: Budget,
@@ -128,11 +129,11 @@ export type Window = z.infer<typeof Window>;
 export const ReadBack = z.strictObject({
   /** E.g. `client sv02` or `replica nfs01`. */
   reader: z.string(),
-  /** How many it found. */
+  /** The number of records that the reader found. */
   records: z.int().nonnegative(),
-  /** How many are missing there. */
+  /** The number of acknowledged writes that the reader did not find. */
   lost: z.int().nonnegative(),
-  /** How many are altered there. */
+  /** The number of acknowledged writes that the reader found altered. */
   damaged: z.int().nonnegative(),
   /** First few sequence numbers that are lost or damaged. */
   examples: z.array(z.int()),
@@ -213,18 +214,15 @@ export const HoldingPeriod = z.strictObject({
 });
 export type HoldingPeriod = z.infer<typeof HoldingPeriod>;
 
-/** Whom a holding period belongs to: a node, or one MAC address of it. */
+/** Returns the holder of a period: a node, or one of its MAC addresses. */
 export function holderOf({ node, mac }: { node: string; mac?: string | undefined }): string {
   return mac === undefined ? node : `${node} (${mac})`;
 }
 
-/** Where a client waited longest in a whole run, of windows or of their summaries; undefined where nobody wrote in any. */
+/** Returns the window with the longest stall; undefined if no client wrote in any window. */
 export function worstOf<W extends { stallSeconds: number | null }>(windows: readonly W[]): W | undefined {
-  return windows.reduce<W | undefined>(
-    (worst, each) =>
-      each.stallSeconds !== null && each.stallSeconds > (worst?.stallSeconds ?? -1) ? each : worst,
-    undefined,
-  );
+  const measured = windows.filter(({ stallSeconds }) => stallSeconds !== null);
+  return highest(measured, ({ stallSeconds }) => stallSeconds ?? 0);
 }
 
 /** The state in which the scenario left the cluster. */
@@ -344,7 +342,7 @@ export const RunRecord = z.strictObject({
   durationMs: z.number().nonnegative(),
   /** All settings of the stack. Without `system`, the guest system is Debian 12. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
-  /** null without a random wait. */
+  /** The random wait before the first fault; null if there was none. */
   blow: FaultDelay.nullable(),
   /** The longest stall after the first fault. */
   stallSeconds: z.number().nonnegative().nullable(),
@@ -355,7 +353,7 @@ export const RunRecord = z.strictObject({
   unseenLoss: z.int().positive().optional(),
   /** In the order of their injection. */
   faults: z.array(FaultResult),
-  /** Those of the first window. */
+  /** The phases of the first window. */
   phases: z.array(Phase),
   /** In order of time. */
   windows: z.array(Window),
@@ -399,7 +397,7 @@ export function parseRecord(text: string, origin: string): RunRecord {
   return recordOf(json, origin);
 }
 
-/** The same from a value. @throws InfrastructureError when it is of another schema version, or does not fit */
+/** Reads a record from parsed JSON. @throws InfrastructureError if its schema is newer, or it is not valid */
 export function recordOf(json: unknown, origin: string): RunRecord {
   const version = z.looseObject({ schema: z.number() }).safeParse(json);
   if (version.success && version.data.schema > recordSchema)

@@ -3,6 +3,7 @@ import { withDetails } from './event-details.ts';
 import { parseLog, reportsProgress, reportsTrouble, shapeOf, type LogLine } from './log-lines.ts';
 import type { RunRecord } from './record.ts';
 import type { TimelineEvent } from './timeline.ts';
+import { highest } from './figures.ts';
 
 /** A record keeps this many lines of the same shape, and this many in all. */
 const [mostOfShape, mostLines] = [200, 5000];
@@ -72,14 +73,9 @@ function clockOffsets(
     .flatMap((each) => each.sort((a, b) => support(b) - support(a)).slice(0, 1))
     .sort((a, b) => support(b) - support(a))
     .filter((pair, n) => n === 0 || support(pair) > 1);
-  return ({ node, atMs }) =>
-    anchors
-      .filter((each) => each.node === node)
-      .reduce<(typeof anchors)[number] | undefined>(
-        (best, each) =>
-          Math.abs(each.atMs - atMs) < Math.abs((best?.atMs ?? Infinity) - atMs) ? each : best,
-        undefined,
-      )?.offsetMs ??
-    anchors[0]?.offsetMs ??
-    NaN;
+  return ({ node, atMs }) => {
+    const ofNode = anchors.filter((each) => each.node === node);
+    const nearest = highest(ofNode, (each) => -Math.abs(each.atMs - atMs));
+    return (nearest ?? anchors[0])?.offsetMs ?? NaN;
+  };
 }

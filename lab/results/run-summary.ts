@@ -33,7 +33,7 @@ export const RunSummary = z.strictObject({
   durationMs: z.number().nonnegative(),
   /** The longest stall in the first window, e.g. the failover. */
   stallSeconds: z.number().nonnegative().nullable(),
-  /** Those of the first window. */
+  /** The phases of the first window. */
   phases: z.array(PhaseSummary),
   /** The other windows, e.g. the failback. */
   windows: z.array(

@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { highest } from './figures.ts';
+import type { ClientResult } from './record.ts';
 
 /** Every write of a client, in the order in which they were due. The latency of a write is `endMs[i] - dueMs[i]`. */
 export const Samples = z.strictObject({
@@ -40,11 +42,10 @@ export interface Stall {
 }
 
 /**
- * The longest stall of a client inside a window (design: "Stall"). Acknowledgements before the window count as its left
- * edge, so a gap that began just before the fault is not cut short; where there is none, the window's start does. A gap that reaches over several windows is a stall of
- * each of them.
+ * Returns the longest stall of a client in a window. A gap that began before the window counts from the last acknowledgement, or from
+ * the start of the window if there was none. A gap that spans several windows is a stall in each of them.
  * @param samples in any order
- * @returns undefined when the client acknowledged nothing at all up to the end of the window: nothing was exercised
+ * @returns undefined if the client had no write acknowledged up to the end of the window
  */
 export function longestStall(
   samples: readonly Sample[],
@@ -56,8 +57,7 @@ export function longestStall(
     .map((sample) => sample.endMs)
     .sort((a, b) => a - b);
   const first = acknowledged[0];
-  const last = acknowledged.at(-1);
-  if (first === undefined || last === undefined) return undefined;
+  if (first === undefined) return undefined;
   const leftEdgeMs = Math.min(first, window.fromMs - intervalMs);
   const gaps = [leftEdgeMs, ...acknowledged].map((previous, i) => {
     const next = acknowledged[i];
@@ -65,24 +65,12 @@ export function longestStall(
     const open = next === undefined && endMs - previous > 2 * intervalMs;
     return { startMs: Math.min(previous + intervalMs, endMs), endMs, open };
   });
-  const longest = gaps
-    .filter((gap) => gap.endMs >= window.fromMs)
-    .reduce<(typeof gaps)[number] | undefined>(
-      (held, gap) =>
-        held !== undefined && gap.endMs - gap.startMs <= held.endMs - held.startMs ? held : gap,
-      undefined,
-    );
-  if (longest === undefined) return undefined;
-  return { seconds: Math.round(longest.endMs - longest.startMs) / 1000, ...longest };
+  const inWindow = gaps.filter((gap) => gap.endMs >= window.fromMs);
+  const longest = highest(inWindow, (gap) => gap.endMs - gap.startMs);
+  return longest && { seconds: Math.round(longest.endMs - longest.startMs) / 1000, ...longest };
 }
 
-/** A stretch in which operations failed instead of blocking. */
-export interface FailingStretch {
-  startMs: number;
-  endMs: number;
-  error: string;
-  operations: number;
-}
+type FailingStretch = ClientResult['failing'][number];
 
 /** Runs of consecutive failed operations with the same errno, in order of time. */
 export function failingStretches(samples: readonly Sample[]): FailingStretch[] {

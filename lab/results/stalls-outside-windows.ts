@@ -1,14 +1,14 @@
 import type { ClientResult, RunRecord } from './record.ts';
 import type { Stall } from './stall.ts';
 
-/** A time without an acknowledgement that no window measures whole. */
+/** A time without an acknowledgement that no window covers completely. */
 export interface OutsideStall extends Stall {
   client: string;
-  /** The window that was closed during it, and has it as open; null where it lies between windows, or behind the last. */
+  /** The window that ended during the stall; null if the stall lies between windows or after the last one. */
   window: string | null;
 }
 
-/** What clients may notice where nothing is to hold them up: DRBD suspends I/O for a moment while it reconnects. */
+/** The longest acceptable stall when no fault blocks the clients. DRBD suspends I/O for a moment while it reconnects. */
 export const unnoticedSeconds = 5;
 
 /**

@@ -1,17 +1,17 @@
 import type { RunRecord } from './record.ts';
 import type { RunSummary } from './run-summary.ts';
 
-/** A run whose record cannot be read. It is set aside: named wherever runs are listed, touched by nobody. */
+/** A run whose record cannot be read. Lists of runs mention it, and nothing changes or deletes it. */
 export interface SetAside {
   run: string;
   problem: string;
 }
 
 export interface StoreContents {
-  /** In the order in which the store came to know them, which no jump of a clock changes. */
+  /** In the order in which they were added, which does not depend on the clock. */
   runs: RunSummary[];
   setAside: SetAside[];
-  /** Why the index on disk could not be brought up to date, where it could not; what is returned is right all the same. */
+  /** Reasons why the index on disk could not be updated. The returned runs are correct anyway. */
   notes: string[];
 }
 
@@ -23,11 +23,11 @@ export interface RunExtras {
   files: ReadonlyMap<string, string>;
 }
 
-/** What may go. A run goes when all that was asked holds, and nothing protects it. */
+/** Selects the runs to delete. A run is deleted if it meets all conditions and is not protected. */
 export interface Retention {
-  /** Only runs older than this go. */
+  /** Only runs older than this are deleted. */
   olderThanDays?: number;
-  /** Only runs that this many newer ones follow go. */
+  /** This many of the newest runs are always kept. */
   keep?: number;
   /** Runs of this many newest nights stay. */
   keepNights: number;
@@ -35,11 +35,11 @@ export interface Retention {
 
 export interface Pruning {
   remove: { run: string; why: string; bytes: number }[];
-  /** Runs that would have gone, and what protects them. */
+  /** Runs that meet the conditions, with the reason why they are kept. */
   protected: { run: string; why: string }[];
   /** Nights of which no run is left. */
   nights: string[];
-  /** What killed commands left: folders that never became a run, or had stopped being one. */
+  /** Folders that killed commands left behind while writing or deleting a run. */
   leftovers: string[];
 }
 
@@ -58,7 +58,7 @@ export interface Store {
    * @throws HostError when it cannot be written, as on a full disk; nothing of it is left then
    */
   keep(record: RunRecord, extras?: Partial<RunExtras>): Promise<{ directory: string; note?: string }>;
-  /** Takes a run whose folder is in place already into the index. @throws HostError when the index cannot be written */
+  /** Adds a run to the index; its folder must already exist. @throws HostError if the index cannot be written */
   add(record: RunRecord, night?: string | null): Promise<void>;
   /** Makes the index again from the folders of the runs. */
   rebuild(): Promise<StoreContents>;

@@ -5,8 +5,9 @@ import { overlapsOf, overlapToleranceMs } from './overlaps.ts';
 import type { ClientResult, RunRecord } from './record.ts';
 import type { PhaseSummary, RunSummary } from './run-summary.ts';
 import { sumByName } from '../util/statistics.ts';
+import { sum } from './figures.ts';
 
-/** What a guest said can be of any length; this much of it is enough to know it again. */
+/** Messages from guests can have any length. This many characters are enough to recognise one. */
 const longestText = 600;
 
 /** The summary of a run. @param night id of the night that it was run for; null for a run by hand */
@@ -100,10 +101,10 @@ function errorsOf(clients: readonly ClientResult[]): Record<string, number> {
   return Object.fromEntries(Object.entries(sums).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** null where none is known: a client whose writes nobody could read back hides no loss of another one. */
+/** Adds up the known counts, so that one unknown count does not hide another client's loss. Returns null if none is known. */
 function sumOfKnown(counts: readonly (number | null)[]): number | null {
   const known = counts.filter((count) => count !== null);
-  return known.length === 0 ? null : known.reduce((sum, count) => sum + count, 0);
+  return known.length === 0 ? null : sum(known);
 }
 
 function shortened(text: string): string {

@@ -2,6 +2,8 @@ import { z } from 'zod';
 import type { Sign } from './event-details.ts';
 import type { EventKind } from './event-kinds.ts';
 
+export type Period = Record<'startMs' | 'endMs', number>;
+
 /** Something that happened during the run. */
 export const TimelineEvent = z.strictObject({
   atMs: z.number(),
@@ -29,7 +31,7 @@ export const TimelineEvent = z.strictObject({
   value: z.string().optional(),
   /** Of a resource, e.g. `start` or `promote`. Of fencing: `reboot` or `off`. */
   action: z.string().optional(),
-  /** A time limit has ended it. */
+  /** True if a time limit ended the action. */
   timedOut: z.boolean().optional(),
   /** That limit, or for how long a peer was silent. */
   ms: z.number().optional(),
@@ -41,3 +43,7 @@ export const TimelineEvent = z.strictObject({
   command: z.string().optional(),
 });
 export type TimelineEvent = z.infer<typeof TimelineEvent>;
+
+export function eventsDuring(events: readonly TimelineEvent[], { startMs, endMs }: Period): TimelineEvent[] {
+  return events.filter(({ atMs }) => atMs >= startMs && atMs <= endMs);
+}

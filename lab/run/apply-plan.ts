@@ -18,26 +18,15 @@ const secretBytes = 16;
  * is built twice has to come out the same.
  */
 export function secretsOf(names: readonly string[]): Secrets {
-  return Object.fromEntries(
-    names.map((name) => [name, hasVirtualTime() ? fixedSecret(name) : randomSecret()]),
-  );
-}
-
-function fixedSecret(name: string): string {
-  return createHash('sha256')
-    .update(name)
-    .digest('hex')
-    .slice(0, 2 * secretBytes);
-}
-
-function randomSecret(): string {
-  return randomBytes(secretBytes).toString('hex');
+  const bytesOf = (name: string): Buffer =>
+    hasVirtualTime() ? createHash('sha256').update(name).digest() : randomBytes(secretBytes);
+  return Object.fromEntries(names.map((name) => [name, bytesOf(name).toString('hex', 0, secretBytes)]));
 }
 
 /**
- * Does what the plan says, step after step; a step runs on its nodes at once, and where it fails on one it ends on all.
+ * Applies the steps of a plan in order. Each step runs on its nodes in parallel, and is aborted on all of them if it fails on one.
  * @param watch follows the logs once a wait loses its node, or sees that something has failed
- * @throws StartError or another InfrastructureError of the first step that failed, as a part of the progress step that names it
+ * @throws StartError or another InfrastructureError for the first step that fails
  */
 export async function applyPlan(
   lab: Lab,
@@ -130,7 +119,7 @@ async function applyWait(
   if (failure !== undefined) throw failure;
 }
 
-/** Installs what is missing; on an image that holds all of it, nothing is fetched. */
+/** Returns a command that installs the missing packages. If none is missing, it downloads nothing. */
 function installCommand(packages: readonly string[]): string {
   const words = packages.map(shellQuote).join(' ');
   return [

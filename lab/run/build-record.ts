@@ -12,7 +12,7 @@ import { scenarioFiles, type Scenario } from '../scenario.ts';
 import type { ReadBackResult } from '../stack.ts';
 import { failingStretches, longestStall } from '../results/stall.ts';
 import { holdingPeriodsOf, withUncertainty } from './analysis/service-holders.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import { eventsDuring, type TimelineEvent } from '../results/timeline.ts';
 import { timeoOf } from '../results/tuning.ts';
 import { idTime } from '../util/id-time.ts';
 import { round, type Journal } from './journal.ts';
@@ -24,27 +24,24 @@ import { withDecidingTimer } from './analysis/deciding-timer.ts';
 import { explainByRetries } from './analysis/client-retries.ts';
 import { budgetOf, furtherBudget } from './window-budget.ts';
 import type { EventKind } from '../results/event-kinds.ts';
+import { highest, inSeconds } from '../results/figures.ts';
 
-export interface RunMaterial {
+export interface RunMaterial extends Pick<
+  RunRecord,
+  'final' | 'versions' | 'broken' | 'blow' | 'load' | 'locks' | 'files'
+> {
   spec: LabSpec;
   scenario: Scenario;
   lab: Lab;
   journal: Journal;
   data: readonly WriterData[];
   readBacks: ReadBackResult | null;
-  final: RunRecord['final'];
-  versions: RunRecord['versions'];
-  broken: string | null;
-  blow: RunRecord['blow'];
-  load: RunRecord['load'];
-  locks: RunRecord['locks'];
   applications?: RunRecord['applications'];
   earlier: readonly RunRecord[];
   hostFacts: Record<string, string>;
   stage: StageResult;
   /** The texts of the files that are kept, by path. */
   logs: ReadonlyMap<string, string>;
-  files: string[];
 }
 
 /** Builds the record of a run, without checks and verdict. */
@@ -167,7 +164,7 @@ function measureWindow(
 ): Omit<Window, 'prediction'> {
   const { name, title, startMs, endMs, without } = window;
   const { stack, settings } = spec;
-  const inWindow = events.filter((event) => event.atMs >= startMs - 1000 && event.atMs <= endMs);
+  const inWindow = eventsDuring(events, { startMs: startMs - 1000, endMs });
   const further = stack.services?.(settings).slice(1) ?? [];
   const stalls = data.flatMap((writer): Window['stalls'] => {
     if (writer.client === without) return [];
@@ -177,12 +174,8 @@ function measureWindow(
     const own = service && { budget: furtherBudget(service, window, spec, inWindow) };
     return [{ client: writer.client, ...stall, seconds: round(stall.seconds * 1000) / 1000, ...own }];
   });
-  const worst = stalls
-    .filter(({ budget }) => budget === undefined)
-    .reduce<(typeof stalls)[number] | undefined>(
-      (held, stall) => (held === undefined || stall.seconds > held.seconds ? stall : held),
-      undefined,
-    );
+  const ofFirstService = stalls.filter(({ budget }) => budget === undefined);
+  const worst = highest(ofFirstService, ({ seconds }) => seconds);
   const phases =
     worst === undefined
       ? []
@@ -220,6 +213,10 @@ function clientResult(
   const errors: Record<string, number> = {};
   for (const { error } of samples) if (error !== null) errors[error] = (errors[error] ?? 0) + 1;
   const texts = (readBacks?.texts ?? []).filter(({ client }) => client === writer.client);
+  const restarts = writer.restarts?.map(({ atMs }) => ({
+    atMs: round(atMs),
+    operation: samples.filter(({ dueMs }) => dueMs < atMs).length,
+  }));
   return {
     name: writer.client,
     stallSeconds: windows[0]?.stalls.find((stall) => stall.client === writer.client)?.seconds ?? null,
@@ -235,19 +232,8 @@ function clientResult(
       endMs: samples.map((sample) => round(sample.endMs)),
       error: samples.map((sample) => sample.error),
     },
-    ...(writer.restarts === undefined ? {} : { restarts: restartsOf(writer.restarts, samples) }),
+    ...(restarts && { restarts }),
   };
-}
-
-/** Returns each restart with the first operation after it. */
-function restartsOf(
-  restarts: NonNullable<WriterData['restarts']>,
-  samples: WriterData['samples'],
-): NonNullable<ClientResult['restarts']> {
-  return restarts.map(({ atMs }) => ({
-    atMs: round(atMs),
-    operation: samples.filter(({ dueMs }) => dueMs < atMs).length,
-  }));
 }
 
 /** Returns an event for each series of failed writes. */
@@ -286,10 +272,7 @@ function noticed(fault: RunRecord['faults'][number], events: readonly TimelineEv
     const event = events.find(
       (each) => each.kind === kind && each.atMs >= injectedMs && each.node !== fault.node,
     );
-    return event === undefined
-      ? []
-      : [
-          `${event.node ?? 'the lab'} noticed after ${((event.atMs - injectedMs) / 1000).toFixed(1)} s: ${event.text} (${event.source})`,
-        ];
+    if (event === undefined) return [];
+    return `${event.node ?? 'the lab'} noticed after ${inSeconds(event.atMs - injectedMs)}: ${event.text} (${event.source})`;
   });
 }

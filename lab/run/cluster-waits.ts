@@ -1,5 +1,5 @@
 import type { ClusterState } from '../results/state/cluster-state.ts';
-import { NotRecoveredError } from '../util/errors.ts';
+import { NotRecoveredError, TimeoutError } from '../util/errors.ts';
 import { pause, waitFor, type Seen } from '../util/wait.ts';
 import { resetsInLoop, type ClusterWatch } from './cluster-watch.ts';
 
@@ -8,9 +8,9 @@ export interface Waiting {
   signal: AbortSignal;
   /** Shows what the wait sees meanwhile. */
   tell: (text: string) => void;
-  /** No other step of the scenario is under way, which could still change something. */
+  /** Returns true if no other step of the scenario is running, which could still change the cluster. */
   isAlone: () => boolean;
-  /** Pause between two looks if events are missing. */
+  /** Pause between two checks if the events are incomplete. */
   everyMs?: number;
 }
 
@@ -20,20 +20,20 @@ export interface Awaited<T> {
   timeoutMs: number;
   /** Asks the servers. */
   look: () => Promise<Seen<T>>;
-  /** The events say that a look is worth it. */
+  /** Returns true if the events suggest that the awaited state is reached. */
   isLikely: (state: ClusterState) => boolean;
-  /** Returns a time at which another look is due, if there is one. */
+  /** Returns the time at which another check is due, if any. */
   dueMs?: () => number | undefined;
 }
 
-/** After so long without an event, one look makes sure that the events have missed nothing. */
+/** After this long without an event, the servers are asked once, in case the events have missed something. */
 const lullMs = 5000;
-/** The longest time between two looks. */
+/** The longest time between two checks. */
 const longestMs = 30_000;
 
 /**
- * Waits for the events to show a state, and has the servers confirm it.
- * @throws NotRecoveredError if the cluster comes to rest in another state; TimeoutError
+ * Waits until the events show a state, and asks the servers to confirm it.
+ * @throws NotRecoveredError if the cluster comes to rest in another state, or the time limit is over
  */
 export async function waitForCluster<T>(
   { what, timeoutMs, look, isLikely, dueMs }: Awaited<T>,
@@ -43,11 +43,11 @@ export async function waitForCluster<T>(
   const beganMs = watch.nowMs();
   const deadlineMs = beganMs + timeoutMs;
   const restMs = (): number => (isAlone() && dueMs?.() === undefined ? watch.restMs(deadlineMs) : Infinity);
-  let [askedMs, askedAbout, told] = [0, watch.state, ''];
+  let [askedMs, askedAbout, shown] = [0, watch.state, ''];
   const between = async (found: string): Promise<void> => {
     if (askedMs >= restMs()) throw atRest(what, found, watch);
-    if (found !== told && dueMs?.() === undefined && watch.nowMs() - beganMs >= lullMs)
-      tell(`waiting for ${what}; now: ${(told = found)}`);
+    if (found !== shown && dueMs?.() === undefined && watch.nowMs() - beganMs >= lullMs)
+      tell(`waiting for ${what}; now: ${(shown = found)}`);
     const answeredMs = watch.nowMs();
     while (watch.isComplete) {
       const isNew = watch.state !== askedAbout;
@@ -75,7 +75,7 @@ export async function waitForCluster<T>(
     [askedMs, askedAbout] = [watch.nowMs(), watch.state];
     return look();
   };
-  return await waitFor(what, ask, { timeoutMs, signal, between });
+  return await recovery(waitFor(what, ask, { timeoutMs, signal, between }));
 }
 
 export function atRest(
@@ -90,4 +90,13 @@ export function atRest(
       ? `the cluster has done nothing for ${seconds} s`
       : `${watch.looping} has reset itself ${resetsInLoop} times`;
   return new Finding(`stopped waiting for ${what}, because ${why}; last seen: ${found}`);
+}
+
+/** Turns a timeout into an error that blames the cluster instead of the test setup. */
+export async function recovery<T>(wait: Promise<T>, Finding = NotRecoveredError): Promise<T> {
+  try {
+    return await wait;
+  } catch (error) {
+    throw error instanceof TimeoutError ? new Finding(error.message) : error;
+  }
 }

@@ -11,7 +11,7 @@ import { nextState } from '../results/state/next-state.ts';
 import { pause } from '../util/wait.ts';
 import type { Journal } from './journal.ts';
 
-/** The state of the cluster while a run goes on. Times are on the clock of the run. */
+/** The current state of the cluster during a run. Times are on the clock of the run. */
 export interface ClusterWatch {
   readonly state: ClusterState;
   /** When the cluster last did something, or something was done to it. */
@@ -24,17 +24,17 @@ export interface ClusterWatch {
   bootsOf(server: string): number;
   nowMs(): number;
   /**
-   * Returns when the cluster will have come to rest if nothing more happens; Infinity if it is at work, or if that is not known.
-   * @param repeatsSinceMs what it has done since then starts no timer
+   * Returns when the cluster will have come to rest if nothing more happens; Infinity if it is busy, or if that is not known.
+   * @param repeatsSinceMs changes after this time only repeat earlier ones, and restart no timer
    */
   restMs(deadlineMs: number, repeatsSinceMs?: number): number;
   /** Waits for the next event, but at most until that time. @throws InterruptedError */
   next(untilMs: number, signal: AbortSignal): Promise<void>;
 }
 
-/** What follows a timer takes a moment until it is reported. */
+/** Time for the cluster to report its reaction after a timer expires. */
 const reactionMs = 10_000;
-/** After so many resets of one server, with nothing done to the cluster in between, more are no news. */
+/** A server that resets itself this many times, without a fault or command in between, is in a reset loop. */
 export const resetsInLoop = 3;
 
 export function watchCluster(

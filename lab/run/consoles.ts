@@ -24,7 +24,7 @@ export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => P
   };
 }
 
-/** A console has no times of the run. If the node has been silent since, its last frame has. */
+/** Records a crash or a halt. Console lines have no usable time, so a node that has been silent since is dated by its last frame. */
 async function noteEnd(
   lab: Lab,
   journal: Journal,
@@ -59,7 +59,7 @@ const lastWords = /softdog: Initiating system reboot|sysrq: Resetting|reboot: Re
 export interface SelfResets {
   /** Returns the last words of a node if it has reset itself since the previous call. */
   seen(node: string): Promise<string | undefined>;
-  /** Takes what its console shows now for known. */
+  /** Ignores everything that the console of the node has printed so far. */
   forget(node: string): Promise<void>;
   /** Records the reset, once the node takes commands again. */
   note(node: string, words: string): Promise<void>;
@@ -72,7 +72,7 @@ export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfR
     fromBytes.set(node, await lab.consoleBytes(node));
   };
   for (const { name } of lab.machines) await forget(name);
-  const isTold = (node: string): boolean =>
+  const isRebootInjected = (node: string): boolean =>
     journal.events.findLast(
       (each) =>
         each.node === node && each.subject === 'reboot' && /^fault-(?:injected|healed)$/.test(each.kind),
@@ -82,21 +82,14 @@ export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfR
     seen: async (node) => {
       const words = lastWords.exec(await lab.console(node, 2000, fromBytes.get(node)))?.[0];
       if (words !== undefined) await forget(node);
-      return words?.startsWith('reboot') === true && isTold(node) ? undefined : words;
+      return words?.startsWith('reboot') === true && isRebootInjected(node) ? undefined : words;
     },
-    // A console has no times of the run. The start of the new kernel is a little later than the reset, so no overlap is missed.
+    // The reset is dated by the start of the new kernel. That is slightly late, so no overlap of two active servers is missed.
     note: async (node, words) => {
       const { stdout } = await lab.machine(node).exec('cat /proc/uptime');
-      journal.note(
-        {
-          source: 'console',
-          node,
-          kind: 'reset-itself',
-          subject: node,
-          text: `${node} reset itself (${words})`,
-        },
-        labClock.nowMs() - 1000 * parseFloat(stdout),
-      );
+      const text = `${node} reset itself (${words})`;
+      const bootedMs = labClock.nowMs() - 1000 * parseFloat(stdout);
+      journal.note({ source: 'console', node, kind: 'reset-itself', subject: node, text }, bootedMs);
     },
   };
 }

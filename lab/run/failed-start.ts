@@ -101,7 +101,7 @@ export async function explained(
   return new StartError([error.message, ...lines].join('\n  '));
 }
 
-/** What is logged at the first start of every cluster. */
+/** Harmless messages that every cluster logs at its first start. */
 const usual =
   /^pacemaker-based|^logd|^nfsdcld|^lockd|wfc-timeout|Consider setting|stonith-enabled|STONITH resources|need STONITH|crm_verify -L|mountd is not running|rmtab backup|No Previous generation|waiting for quorum device|\[KNET/;
 

@@ -7,7 +7,7 @@ import { shellQuote } from '../util/shell-quote.ts';
 import type { Seen } from '../util/wait.ts';
 import type { ReadBackResult } from '../stack.ts';
 import { waitForCluster, type Waiting } from './cluster-waits.ts';
-import { isRedundant, recovery } from './stage-cluster.ts';
+import { isRedundant } from './stage-cluster.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 
@@ -24,23 +24,15 @@ export function comparisonOf(readBacks: ReadBackResult | null, journal: Journal)
  * A healthy server may need this long to rejoin: Pacemaker finishes its running actions first, which takes up to 90 s, and heartbeat
  * waits for deadtime and a second when it restarts itself.
  */
-const wholeWithinMs = 120_000;
+const healthyWithinMs = 120_000;
+
+type FinalParts = Pick<FinalState, 'expectedActive' | 'replicas'> & { journal: Journal; waiting: Waiting };
 
 /** Reads the state of the cluster after the scenario. Waits a while for it to be healthy, if at least the replicas are connected. */
 export async function gatherFinalState(
   { stack, settings }: Pick<LabSpec, 'stack' | 'settings'>,
   lab: Lab,
-  {
-    expectedActive,
-    replicas,
-    journal,
-    waiting,
-  }: {
-    expectedActive: string;
-    replicas: FinalState['replicas'];
-    journal: Journal;
-    waiting: Waiting;
-  },
+  { expectedActive, replicas, journal, waiting }: FinalParts,
 ): Promise<FinalState> {
   const check = (): Promise<FinalState['health']> =>
     stack.health(lab, settings, { thorough: true, signal: waiting.signal });
@@ -54,9 +46,9 @@ export async function gatherFinalState(
       ? { done: true, value: undefined }
       : { done: false, state: problems.join('; ') };
   };
-  const awaited = { what: 'a healthy cluster', timeoutMs: wholeWithinMs, look, isLikely: isRedundant };
+  const awaited = { what: 'a healthy cluster', timeoutMs: healthyWithinMs, look, isLikely: isRedundant };
   if (replicas !== null || lacksReplicas(stack.twin?.(settings)))
-    await recovery(waitForCluster(awaited, waiting)).catch((error: unknown) => {
+    await waitForCluster(awaited, waiting).catch((error: unknown) => {
       if (!(error instanceof NotRecoveredError)) throw error;
     });
   if (lacking.length > 0 && health.every(({ ok }) => ok))
@@ -75,10 +67,10 @@ export async function readVersions(lab: Lab, command: string): Promise<RunRecord
       const result = await machine
         .exec(command, { allowFailure: true, timeoutMs: 60_000 })
         .catch(() => undefined);
-      const lines = (result?.stdout ?? '').split('\n').map((line) => /^(\S+)\s+(.+)$/.exec(line.trim()));
-      const versions = lines.flatMap((found) =>
-        found?.[1] === undefined || found[2] === undefined ? [] : [[found[1], found[2]] as const],
-      );
+      const versions = (result?.stdout ?? '').split('\n').flatMap((line) => {
+        const [, name, version] = /^(\S+)\s+(.+)$/.exec(line.trim()) ?? [];
+        return name === undefined || version === undefined ? [] : [[name, version] as const];
+      });
       return [machine.name, Object.fromEntries(versions)] as const;
     }),
   );

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { arch, cpus, loadavg, release, totalmem, type as osType } from 'node:os';
 import type { Lab } from '../provider.ts';
+import { readOrEmpty } from '../util/files.ts';
 
 /**
  * Raise it when `lab` runs other commands in the guests during a scenario, or changes all plans. In virtual time that moves the moment of
@@ -42,12 +42,7 @@ export function hostFacts(lab: Lab): () => Record<string, string> {
 
 /** Returns the ticks of all CPUs since boot, or zeros if they are not available (proc(5), /proc/stat). */
 export function processorTimes(): { total: number; busy: number; steal: number } {
-  let line: string;
-  try {
-    line = readFileSync('/proc/stat', 'utf8').split('\n')[0] ?? '';
-  } catch {
-    return { total: 0, busy: 0, steal: 0 };
-  }
+  const [line = ''] = readOrEmpty('/proc/stat').split('\n');
   const times = line.split(/\s+/).slice(1, 9).map(Number);
   const total = times.reduce((sum, time) => sum + time, 0);
   const idle = (times[3] ?? 0) + (times[4] ?? 0);

@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs';
 import type { Lab } from '../provider.ts';
 import type { Load } from '../results/record.ts';
 import { processorTimes } from './host-facts.ts';
 import { round, type Journal } from './journal.ts';
+import { thousandths } from '../util/statistics.ts';
+import { readOrEmpty } from '../util/files.ts';
 
 const everyMs = 5000;
 
@@ -35,17 +36,8 @@ export async function startHostLoad(
 ): Promise<{ stop(): Promise<Pick<Load, 'steal' | 'others'>> }> {
   const steal: Load['steal'] = [];
   const others: NonNullable<Load['others']> = [];
-  const own = async (): Promise<ReadonlyMap<number, number>> => {
-    const pids = [process.pid, ...((await lab.hostProcesses?.()) ?? [])];
-    return new Map(
-      pids.flatMap((pid) => {
-        const ticks = ticksOf(pid);
-        return ticks === undefined ? [] : [[pid, ticks] as const];
-      }),
-    );
-  };
   const moment = async (): Promise<Ticks & { atMs: number }> => {
-    const processes = await own();
+    const processes = ticksOf([process.pid, ...((await lab.hostProcesses?.()) ?? [])]);
     const { total, busy, steal: stolen } = processorTimes();
     return { total, idle: total - busy, steal: stolen, own: processes, atMs: journal.nowMs() };
   };
@@ -72,18 +64,14 @@ export async function startHostLoad(
   };
 }
 
-/** Returns the CPU ticks of a process with all its threads, or undefined if it is gone (proc(5), /proc/pid/stat). */
-function ticksOf(pid: number): number | undefined {
-  try {
-    const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
+/** Returns the CPU ticks of processes with all their threads, by pid. Those that have ended are left out (proc(5), /proc/pid/stat). */
+function ticksOf(pids: readonly number[]): Map<number, number> {
+  const ticks = new Map<number, number>();
+  for (const pid of pids) {
+    const text = readOrEmpty(`/proc/${pid}/stat`);
     // The name in brackets may contain anything, so fields are counted from the one after it, the third: utime is 14, stime 15.
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    return Number(fields[11]) + Number(fields[12]);
-  } catch {
-    return undefined;
+    if (text !== '') ticks.set(pid, Number(fields[11]) + Number(fields[12]));
   }
-}
-
-function thousandths(share: number): number {
-  return Math.round(1000 * share) / 1000;
+  return ticks;
 }

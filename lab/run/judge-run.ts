@@ -12,7 +12,7 @@ import type { Scenario } from '../scenario.ts';
 import { replicasIdentical } from '../checks/replicas-identical.ts';
 import { cameToRest } from '../checks/came-to-rest.ts';
 
-/** What no cluster may do to its clients, whatever the scenario. */
+/** The checks that apply to every run, whatever its scenario. */
 const ofEveryRun = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
@@ -40,17 +40,12 @@ export function judgeRun(
             each.name === stallWithinBudget.name ? judge(record, [stallWithinBudget]) : each,
           )
       : judge(record, checks);
-  const others = judge(
-    record,
-    always.filter((each) => !isNamedIn(own, each)),
-  );
-  // Older records could not see a panic, or unrest, so these two are listed only if they find something.
-  const crash = judge(record, [noKernelCrash]).filter(
-    (each) => each.verdict === 'fail' && !isNamedIn(own, each),
-  );
-  const unrest = judge(record, [cameToRest]).filter(
-    (each) => each.verdict !== 'pass' && !isNamedIn(own, each),
-  );
+  const judgeAlso = (more: readonly Check[]): CheckResult[] =>
+    judge(record, more).filter((each) => !isNamedIn(own, each));
+  const others = judgeAlso(always);
+  // Older records could not show a panic or a cluster that keeps changing, so these two are listed only if they find something.
+  const crash = judgeAlso([noKernelCrash]).filter(({ verdict }) => verdict === 'fail');
+  const unrest = judgeAlso([cameToRest]).filter(({ verdict }) => verdict !== 'pass');
   const inapplicable = [
     ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
     ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),

@@ -5,14 +5,14 @@ import { HostError, messageOf } from '../util/errors.ts';
 import { holdLock, lockPurpose } from '../util/file-lock.ts';
 import { makeFolder } from '../util/make-folder.ts';
 
-/** Names become folders, some of which are removed with all they hold: nothing else may stand in a file. */
+/** Names become folders that may be deleted recursively, so lab.json must not be able to name any other path. */
 const folderName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/);
 
 /** A stack that a user wrote: its file, and a hash of its plan that tells whether it has changed. */
 const OwnStack = z.strictObject({ file: z.string(), plan: z.string() });
 export type OwnStack = z.infer<typeof OwnStack>;
 
-/** What a lab is, in `.lab/<name>/lab.json`; written when it is provisioned and healthy. */
+/** The contents of `.lab/<name>/lab.json`, which is written once the lab is provisioned and healthy. */
 export const LabDescription = z.strictObject({
   schema: z.literal(1),
   name: folderName,
@@ -31,7 +31,7 @@ export interface KnownLab {
   description: LabDescription;
   directory: string;
   state: 'running' | 'stopped' | 'damaged';
-  /** What a living process is doing with it. */
+  /** What another process is doing with the lab, if one holds its lock. */
   busyWith: string | null;
   /** A scenario ran on it since it was last healthy: the next use restores it. */
   dirty: boolean;
@@ -48,12 +48,12 @@ export function labDirectory(home: string, name: string): string {
 
 const failedSuffix = '.failed';
 
-/** Where the logs of a lab are that did not come up. No lab has such a name. */
+/** Returns the folder for the logs of a lab that did not come up. Its name cannot clash with that of a lab. */
 export function failedLogsDirectory(home: string, name: string): string {
   return join(home, `${name}${failedSuffix}`);
 }
 
-/** Names of labs of which such logs are there. */
+/** Returns the names of the labs that have such a folder. */
 export async function failedLabs(home: string): Promise<string[]> {
   const entries = await readdir(home).catch(() => []);
   return entries
@@ -68,7 +68,7 @@ export async function readLabs(
   isRunning: (lab: LabDescription) => Promise<boolean>,
 ): Promise<KnownLab[]> {
   const entries = await readdir(home, { withFileTypes: true }).catch(async (error: unknown) => {
-    if (isMissing(error)) return [];
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw await inaccessible(home, error);
   });
   const labs = await Promise.all(
@@ -96,10 +96,7 @@ export async function readLabs(
     .sort((a, b) => (a.description.name < b.description.name ? -1 : 1));
 }
 
-/**
- * The description of a lab; undefined when it was never provisioned to the end, cannot be read, or is that of another
- * folder.
- */
+/** Reads lab.json. Returns undefined if provisioning never finished, or if the file is unreadable or belongs to another lab. */
 export async function readDescription(directory: string): Promise<LabDescription | undefined> {
   try {
     const text = await readFile(join(directory, 'lab.json'), 'utf8');
@@ -145,10 +142,6 @@ export async function withLock<T>(directory: string, purpose: string, work: () =
   } finally {
     await lock.release();
   }
-}
-
-function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
 }
 
 /** Names the owner, because a lab started with sudo is the usual cause. */

@@ -58,8 +58,8 @@ export async function injectManually(
 }
 
 /**
- * Guests that watch the network start with the first question. Several faults are proven by the silence of a node, which only means
- * something if it was heard before. A node that is already down is not waited for any longer.
+ * Waits until the guests have seen a frame of the node; they only start capturing when first asked. Several faults are proven by the
+ * silence of a node, which means nothing unless it was heard before. A timeout is ignored, because the node may already be down.
  */
 async function untilHeard({ network }: Lab, node: string, signal: AbortSignal): Promise<void> {
   if (network.observer !== 'guests') return;

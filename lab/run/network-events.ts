@@ -3,6 +3,8 @@ import type { Lab } from '../provider.ts';
 import { addressOf } from '../machines/topology.ts';
 import type { Journal } from './journal.ts';
 import type { EventKind } from '../results/event-kinds.ts';
+import { inSeconds } from '../results/figures.ts';
+import type { TimelineEvent } from '../results/timeline.ts';
 
 /** Within this time, equal segments count as one. */
 const repeatedWithinMs = 1000;
@@ -24,7 +26,9 @@ export function networkEventNotes(
   const isRepeated = repetitions();
   return (seen) => {
     if (seen.kind === 'tcp' && seen.again !== true && seen.silentMs === undefined && isRepeated(seen)) return;
-    noteNetworkEvent(journal, observer(), seen, addresses, nodeAt);
+    const { source, uncertaintyMs } = observer();
+    const meaning = meaningOf(seen, addresses, nodeAt);
+    if (meaning !== undefined) journal.note({ source, ...meaning }, seen.atMs, uncertaintyMs);
   };
 }
 
@@ -57,106 +61,68 @@ function hostOf(end: string): string {
   return end.slice(0, end.lastIndexOf(':'));
 }
 
-function noteNetworkEvent(
-  journal: Journal,
-  { source, uncertaintyMs }: Observer,
+/** Returns the event for a frame, or undefined if the frame is of no interest. */
+function meaningOf(
   seen: NetworkEvent,
   addresses: readonly string[],
   nodeAt: ReadonlyMap<string, string>,
-): void {
-  if (seen.kind === 'pace') return;
+): Omit<TimelineEvent, 'atMs' | 'uncertaintyMs' | 'source'> | undefined {
+  if (seen.kind === 'pace') return undefined;
   if (seen.kind === 'missed') {
-    journal.note(
-      {
-        source,
-        kind: 'sightings-missed',
-        text: seen.reason ?? `${seen.count} frames were not recorded, because there were too many`,
-      },
-      seen.atMs,
-      uncertaintyMs,
-    );
-    return;
+    const text = seen.reason ?? `${seen.count} frames were not recorded, because there were too many`;
+    return { kind: 'sightings-missed', text };
   }
-  const at = (kind: EventKind, text: string, subject?: string, mac?: string): void => {
-    const about = { ...(subject === undefined ? {} : { subject }), ...(mac === undefined ? {} : { mac }) };
-    const action = seen.kind === 'fencing' && kind === 'fenced' && { action: seen.action };
-    journal.note({ source, node: seen.node, kind, text, ...about, ...action }, seen.atMs, uncertaintyMs);
-  };
+  const { node } = seen;
+  const before = (word: string, previous: string | null): string =>
+    previous === null ? '' : `, before ${word} ${previous}`;
   switch (seen.kind) {
-    case 'holder':
-      at(
-        'address-holder',
-        `frames from ${seen.address} now come from ${seen.node} (${seen.mac})` +
-          (seen.previous === null ? '' : `, before from ${seen.previous}`),
-        seen.address,
-      );
-      return;
-    case 'announcer':
-      at(
-        'address-announcer',
-        `ARP from ${seen.node} says that ${seen.address} is at ${seen.mac}` +
-          (seen.previous === null ? '' : `, before at ${seen.previous}`),
-        seen.address,
-        seen.mac,
-      );
-      return;
-    case 'server':
-      at(
-        'service-holder',
-        `data from ${seen.address} now comes from ${seen.node}` +
-          (seen.previous === null ? '' : `, before from ${seen.previous}`),
-        seen.address,
-      );
-      return;
-    case 'arp':
-      if (seen.gratuitous && addresses.includes(seen.senderIp))
-        at(
-          'address-announced',
-          `${seen.node} announces ${seen.senderIp} at ${seen.senderMac}`,
-          seen.senderIp,
-        );
-      else if (seen.operation === 'request' && addresses.includes(seen.targetIp))
-        at('address-asked', `${seen.node} asks who has ${seen.targetIp}`, seen.targetIp);
-      return;
-    case 'fencing':
-      at(fencingKind(seen), fencingText(seen), seen.target);
-      return;
+    case 'holder': {
+      const text = `frames from ${seen.address} now come from ${node} (${seen.mac})${before('from', seen.previous)}`;
+      return { node, kind: 'address-holder', text, subject: seen.address };
+    }
+    case 'announcer': {
+      const text = `ARP from ${node} says that ${seen.address} is at ${seen.mac}${before('at', seen.previous)}`;
+      return { node, kind: 'address-announcer', text, subject: seen.address, mac: seen.mac };
+    }
+    case 'server': {
+      const text = `data from ${seen.address} now comes from ${node}${before('from', seen.previous)}`;
+      return { node, kind: 'service-holder', text, subject: seen.address };
+    }
+    case 'arp': {
+      const { senderIp, senderMac, targetIp } = seen;
+      if (seen.gratuitous && addresses.includes(senderIp)) {
+        const text = `${node} announces ${senderIp} at ${senderMac}`;
+        return { node, kind: 'address-announced', text, subject: senderIp };
+      }
+      if (seen.operation !== 'request' || !addresses.includes(targetIp)) return undefined;
+      return { node, kind: 'address-asked', text: `${node} asks who has ${targetIp}`, subject: targetIp };
+    }
+    case 'fencing': {
+      const event = { node, ...fencingEvent(seen), subject: seen.target };
+      return event.kind === 'fenced' ? { ...event, action: seen.action } : event;
+    }
     case 'tcp': {
       const kind = tcpKind(seen, addresses);
-      if (kind !== undefined)
-        at(
-          kind,
-          `${seen.from} -> ${seen.to} ${seen.flags.join('+')}, ${seen.payloadBytes} bytes` +
-            (seen.silentMs === undefined ? '' : `, after ${(seen.silentMs / 1000).toFixed(1)} s of silence`),
-          nodeAt.get(hostOf(addresses.includes(hostOf(seen.from)) ? seen.to : seen.from)),
-        );
+      const silence = seen.silentMs === undefined ? '' : `, after ${inSeconds(seen.silentMs)} of silence`;
+      const text = `${seen.from} -> ${seen.to} ${seen.flags.join('+')}, ${seen.payloadBytes} bytes${silence}`;
+      const subject = nodeAt.get(hostOf(addresses.includes(hostOf(seen.from)) ? seen.to : seen.from));
+      return kind && { node, kind, text, ...(subject !== undefined && { subject }) };
     }
   }
 }
 
-/** Powering a node on is no fencing: it does not prove that the node was dead. */
-function fencingKind({ outcome, action }: Extract<NetworkEvent, { kind: 'fencing' }>): EventKind {
-  if (outcome === 'asked') return 'fence-asked';
-  if (outcome === 'failed') return 'fence-failed';
-  return action === 'on' ? 'powered-on' : 'fenced';
-}
-
-function fencingText({
-  node,
-  target,
-  action,
-  outcome,
-  reason,
-}: Extract<NetworkEvent, { kind: 'fencing' }>): string {
-  switch (outcome) {
-    case 'asked':
-      return `${node} asks the host to fence ${target} (${action})`;
-    case 'done':
-      if (action === 'on') return `${node} had ${target} powered on`;
-      return `${node} fenced ${target} (${action})`;
-    case 'failed':
-      return `${node} did not fence ${target} (${action}): ${reason ?? 'unknown reason'}`;
-  }
+function fencingEvent(seen: Extract<NetworkEvent, { kind: 'fencing' }>): { kind: EventKind; text: string } {
+  const { node, target, action, outcome, reason } = seen;
+  if (outcome === 'asked')
+    return { kind: 'fence-asked', text: `${node} asks the host to fence ${target} (${action})` };
+  if (outcome === 'failed')
+    return {
+      kind: 'fence-failed',
+      text: `${node} did not fence ${target} (${action}): ${reason ?? 'unknown reason'}`,
+    };
+  // Powering a node on does not count as fencing, because it does not prove that the node was dead.
+  if (action === 'on') return { kind: 'powered-on', text: `${node} had ${target} powered on` };
+  return { kind: 'fenced', text: `${node} fenced ${target} (${action})` };
 }
 
 function tcpKind(

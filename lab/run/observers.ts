@@ -75,7 +75,7 @@ export async function startObservers(
       ...serversOf(lab.topology).map(({ name }) => addressWatch(name, addresses)),
     ];
     const lacking = monitors.filter((each) => each.node === node && running.get(each)?.ended !== false);
-    // Whatever ended its monitors is over.
+    // The reset or fault that ended its monitors is over, so its console output is old.
     if (lacking.some((each) => running.has(each))) await resets.forget(node);
     await Promise.all(
       lacking.map(async (monitor) => {
@@ -103,6 +103,9 @@ export async function startObservers(
     await observers.rejoin(node);
     return true;
   };
+  const noteUnwatched = (node: string, text: string): void => {
+    journal.note({ source: 'lab', node, kind: 'monitor-ended', text });
+  };
   const noteEnd = async ({ node, command }: Monitor, isMissed: boolean): Promise<void> => {
     const look = looks.get(node) ?? hasReset(node).finally(() => looks.delete(node));
     looks.set(node, look);
@@ -111,8 +114,7 @@ export async function startObservers(
       () => false,
     );
     if (isWatched) return;
-    const text = `a monitor ended, so its events are missing from now on: ${command.slice(0, 100)}`;
-    journal.note({ source: 'lab', node, kind: 'monitor-ended', text });
+    noteUnwatched(node, `a monitor ended, so its events are missing from now on: ${command.slice(0, 100)}`);
   };
   /** Restarts the monitors of a fenced node after its boot. It may serve again long before its fault is healed. */
   const watchAfterBoot = async (node: string): Promise<void> => {
@@ -123,13 +125,7 @@ export async function startObservers(
     try {
       if (!isFaulty || (await lab.powerState(node)) === 'running') await observers.rejoin(node);
     } catch {
-      if (!over.signal.aborted)
-        journal.note({
-          source: 'lab',
-          node,
-          kind: 'monitor-ended',
-          text: 'it did not come back after it was fenced',
-        });
+      if (!over.signal.aborted) noteUnwatched(node, 'it did not come back after it was fenced');
     }
   };
   let busy: Promise<void> | undefined;
@@ -193,12 +189,8 @@ function noteLine(journal: Journal, machine: Machine, monitor: Monitor, line: st
   try {
     meaning = monitor.parse(line);
   } catch (error) {
-    journal.note({
-      source: 'lab',
-      node: machine.name,
-      kind: 'log',
-      text: `unreadable line: ${messageOf(error)}: ${line.slice(0, 200)}`,
-    });
+    const text = `unreadable line: ${messageOf(error)}: ${line.slice(0, 200)}`;
+    journal.note({ source: 'lab', node: machine.name, kind: 'log', text });
     return;
   }
   if (meaning === undefined) {

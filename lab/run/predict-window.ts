@@ -1,9 +1,10 @@
 import { predict, type EarlierStall, type Timing } from '../stack/prediction.ts';
 import { hostClassOf } from '../results/host-class.ts';
-import { phaseFacts } from '../results/phases.ts';
+import { isClientPhase } from '../results/phases.ts';
 import type { Prediction, RunRecord, Window } from '../results/record.ts';
 import type { Settings, Stack } from '../stack.ts';
 import type { OpenedWindow } from './stage.ts';
+import { sum } from '../results/figures.ts';
 
 /** The run that is predicted. Earlier runs must be of the same kind. */
 export interface PredictedRun {
@@ -48,7 +49,7 @@ export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings)
     return window.servesOn === true ? { ...timing, timers: idle } : timing;
   }
   const { outageMs = 0, eachOutageMs = outageMs, outageEnds } = window;
-  // A boot or a restart takes as long as it takes; no timer governs it.
+  // No timer governs the length of a boot or a restart.
   const isTimed = outageEnds !== 'service-started' && outageEnds !== 'service-restarted';
   const outage = {
     name: 'outage',
@@ -83,18 +84,22 @@ function differIn(a: Settings, b: Settings): string[] {
   return [...new Set([...Object.keys(a), ...Object.keys(b)])].filter((name) => a[name] !== b[name]);
 }
 
-const isOfClient = ({ name }: { name: string }): boolean => phaseFacts(name)?.ofClient === true;
-
 /** Returns a stall to learn from; none if it was open, or if its phases were not observed. */
 function stallOf({ stalls, worst, stallSeconds, phases }: Window, timing: Timing): EarlierStall[] {
   const last = phases.at(-1);
   const open = stalls.some((stall) => stall.client === worst && stall.open);
-  if (open || stallSeconds === null || last === undefined || !isOfClient(last) || last.seconds === null)
+  if (
+    open ||
+    stallSeconds === null ||
+    last === undefined ||
+    !isClientPhase(last.name) ||
+    last.seconds === null
+  )
     return [];
-  const ofClients = phases.filter(isOfClient);
-  const before = phases.filter((phase) => !isOfClient(phase));
+  const ofClients = phases.filter(({ name }) => isClientPhase(name));
+  const before = phases.filter(({ name }) => !isClientPhase(name));
   if (before.length > 0 && before.every(({ seconds }) => seconds === null)) return [];
-  const clientSeconds = ofClients.reduce((total, { seconds }) => total + (seconds ?? 0), 0);
+  const clientSeconds = sum(ofClients.map(({ seconds }) => seconds ?? 0));
   return [{ timing, awaySeconds: stallSeconds - clientSeconds, clientSeconds }];
 }
 

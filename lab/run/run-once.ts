@@ -35,25 +35,18 @@ export async function runUntil(
   atMs: number,
   options: RunOptions,
 ): Promise<boolean> {
-  return await withLock(
-    labDirectory(spec.home, spec.name),
-    `running ${scenario.name}`,
-    () =>
-      new Promise<boolean>((resolve, reject) => {
-        const pause = (): Promise<never> => {
-          resolve(true);
-          return new Promise(() => undefined);
-        };
-        runOnLab(spec, scenario, {
-          ...options,
-          startWriter,
-          startLockWatch,
-          breakpoint: { atMs, pause },
-        }).then(() => {
-          resolve(false);
-        }, reject);
-      }),
-  );
+  const run = (): Promise<boolean> =>
+    new Promise((resolve, reject) => {
+      const pause = (): Promise<never> => {
+        resolve(true);
+        return new Promise(() => undefined);
+      };
+      const breakpoint = { atMs, pause };
+      runOnLab(spec, scenario, { ...options, startWriter, startLockWatch, breakpoint }).then(() => {
+        resolve(false);
+      }, reject);
+    });
+  return await withLock(labDirectory(spec.home, spec.name), `running ${scenario.name}`, run);
 }
 
 /** What unattended runs need of the command line. */
@@ -78,6 +71,10 @@ export async function runUnattended(
   host: RunHost,
 ): Promise<RunRecord> {
   const { progress, signal } = options;
+  const attempt = async (): Promise<FinishedRun> => {
+    await host.ready(spec, progress);
+    return await (host.run ?? runOnce)(spec, scenario, options);
+  };
   const finished = await attempt().catch(async (error: unknown) => {
     if (signal.aborted || error instanceof InterruptedError) throw new InterruptedError();
     if (!(error instanceof LabError) || error instanceof UsageError) throw error;
@@ -88,11 +85,6 @@ export async function runUnattended(
     progress.note(`its report could not be written: ${messageOf(error)}`);
   });
   return finished.record;
-
-  async function attempt(): Promise<FinishedRun> {
-    await host.ready(spec, progress);
-    return await (host.run ?? runOnce)(spec, scenario, options);
-  }
 }
 
 /** False if the lab never came up, so that nothing ran. */

@@ -8,8 +8,9 @@ import type { Lab, Provider } from '../provider.ts';
 import { injectManually, ensureSupported, type ManualFaultOptions } from './manual-fault.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { letSettle } from './settle.ts';
-import { attachTo, bringUp } from './up.ts';
+import { bringUp, requestOf } from './up.ts';
 import { makeFolder } from '../util/make-folder.ts';
+import { InfrastructureError, UsageError } from '../util/errors.ts';
 
 /**
  * Returns a healthy lab. `fresh` provisions it again even if it exists. A lab that cannot be provisioned is removed, but its logs are
@@ -35,9 +36,17 @@ export async function up(
   });
 }
 
-/** Attaches to a running lab. @throws UsageError if there is no such lab, InfrastructureError if it is not running */
+/**
+ * Attaches to a running lab, even if it is not healthy or some of its machines are off.
+ * @throws UsageError if there is no such lab, InfrastructureError if it is not running
+ */
 export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab> {
-  return await attachTo(spec, signal);
+  const hint = `start it with: lab up ${spec.stack.name}`;
+  const known = await readDescription(labDirectory(spec.home, spec.name));
+  if (known === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
+  const lab = await spec.provider.attach(requestOf(spec), signal, { evenBroken: true });
+  if (lab === undefined) throw new InfrastructureError(`lab '${spec.name}' is not running`, hint);
+  return lab;
 }
 
 /** Injects a fault by hand into a running lab. The next command that needs a healthy lab restores it. */
@@ -64,7 +73,7 @@ export async function onRunningLab<T>(
   work: (lab: Lab) => Promise<T>,
 ): Promise<T> {
   return await withLock(labDirectory(spec.home, spec.name), purpose, async () => {
-    const lab = await attachTo(spec, signal);
+    const lab = await attach(spec, signal);
     try {
       return await work(lab);
     } finally {

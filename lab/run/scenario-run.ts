@@ -46,19 +46,12 @@ export interface ScenarioOptions {
   earlier?: readonly RunRecord[];
   /** Delays the first fault by a random time. */
   repeat?: Repeat;
-  breakpoint?: Breakpoint;
+  /** Stops virtual time at this moment of the run, until `pause` has finished. */
+  breakpoint?: { atMs: number; pause: () => Promise<unknown> };
   /** Called when the lab is restored and healthy, before the scenario begins. */
   onRestored?: () => Promise<void>;
   progress: Progress;
   signal: AbortSignal;
-}
-
-/** A moment at which a run in virtual time is paused. */
-export interface Breakpoint {
-  /** On the clock of the run. */
-  atMs: number;
-  /** The clock stands still until this is done. */
-  pause: () => Promise<unknown>;
 }
 
 /** After its start, a server refuses new locks for up to 90 s. */
@@ -69,7 +62,7 @@ const lockAnswerWithoutServerMs = 10_000;
 /**
  * Restores the lab, runs a scenario on it, and keeps the record. The caller holds the lab's lock.
  *
- * If the rig breaks, the record has the verdict `unknown`. The function throws only if the run is interrupted, this host cannot run
+ * If the test setup fails, the record has the verdict `unknown`. The function throws only if the run is interrupted, this host cannot run
  * the lab, or the results folder cannot be written.
  */
 export async function runOnLab(
@@ -139,19 +132,9 @@ async function measure(
   let opened: OpenStage | undefined;
 
   const run = async (inner: AbortSignal): Promise<void> => {
-    const observers = await session.start(inner);
-    const { writers, applications } = session;
-    opened = openStage({
-      spec,
-      lab,
-      journal,
-      observers,
-      writers,
-      applications,
-      noteCrashes,
-      progress,
-      signal: inner,
-    });
+    const running = await session.start(inner);
+    const { applications } = running;
+    opened = openStage({ spec, lab, journal, ...running, noteCrashes, progress, signal: inner });
     if (delay !== null) opened.stage = delayFirstFault(opened.stage, delay, journal, inner);
     const recovered = await perform(scenario, opened, journal, progress);
     const { waiting, stage, finishMove } = opened;
@@ -228,7 +211,9 @@ async function measure(
     logs: files,
     files: [...files.keys(), ...pcaps],
   });
-  return { record: judged(record, scenario, journal), files, pcaps };
+  const message = `${journal.dropped} events were dropped, because there were too many`;
+  const further = journal.dropped > 0 ? [{ name: 'events-kept', verdict: 'unknown', message } as const] : [];
+  return { record: judgeRun(record, scenario.checks, further), files, pcaps };
 }
 
 /**
@@ -263,15 +248,6 @@ async function clientsReturn(stage: Stage, progress: Progress): Promise<void> {
     if (!(error instanceof NotRecoveredError)) throw error;
     progress.note(`clients are still blocked: ${error.message}`);
   }
-}
-
-function judged(record: RunRecord, scenario: Scenario, journal: Journal): RunRecord {
-  const message = `${journal.dropped} events were dropped, because there were too many`;
-  return judgeRun(
-    record,
-    scenario.checks,
-    journal.dropped > 0 ? [{ name: 'events-kept', verdict: 'unknown', message }] : [],
-  );
 }
 
 /** Adds the run to the results folder, completely or not at all. @throws HostError if it cannot be written */

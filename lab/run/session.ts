@@ -11,8 +11,9 @@ import { startWatchdogs, type Watchdogs } from './watchdogs.ts';
 import { startObservers, type Observers } from './observers.ts';
 import { join } from 'node:path';
 import { HostError } from '../util/errors.ts';
+import type { FaultParts } from './stage-faults.ts';
 
-export interface SessionParts {
+interface SessionParts {
   spec: LabSpec;
   lab: Lab;
   journal: Journal;
@@ -23,11 +24,11 @@ export interface SessionParts {
 }
 
 /** What runs in the background of a scenario: monitors, packet captures, a client with a file lock, and the writers. */
-export interface Session {
-  readonly writers: readonly RunningWriter[];
-  readonly applications: Applications;
-  /** Starts everything, and returns the monitors. */
-  start(signal: AbortSignal): Promise<Observers>;
+interface Session {
+  /** Starts everything, and returns what a stage needs of it. */
+  start(
+    signal: AbortSignal,
+  ): Promise<Pick<FaultParts, 'observers' | 'writers'> & { applications: Applications }>;
   /** Waits until the clients have found out whether the file lock survived. */
   checkLock(timeoutMs: number, signal: AbortSignal): Promise<void>;
   stopWriters(): Promise<readonly WriterData[]>;
@@ -35,7 +36,7 @@ export interface Session {
   close(options: { hurry: boolean }): Promise<SessionResult>;
 }
 
-export interface SessionResult extends Pick<RunRecord, 'load' | 'locks' | 'applications'> {
+interface SessionResult extends Pick<RunRecord, 'load' | 'locks' | 'applications'> {
   data: readonly WriterData[];
   /** Names of the packet captures. */
   pcaps: string[];
@@ -48,13 +49,10 @@ export function newSession(parts: SessionParts): Session {
   let observers: Observers | undefined;
   let watchdogs: Watchdogs | undefined;
   let lock: LockWatch | undefined;
-  let captures: Captures | undefined;
+  let stopCaptures: (() => Promise<string[]>) | undefined;
   let data: readonly WriterData[] | undefined;
   const applications = applicationsOf(lab, stack, settings, journal.zeroMs);
   return {
-    writers,
-    applications,
-
     start: async (signal) => {
       const workload = stack.workload(settings);
       const { zeroMs } = journal;
@@ -62,13 +60,13 @@ export function newSession(parts: SessionParts): Session {
       // A busy host does not disturb machines in virtual time.
       if (lab.accelerator !== 'virtual') watchdogs = await startWatchdogs(lab, journal);
       lock = await startLockWatch?.(lab, workload, { zeroMs, signal });
-      if (captureFolder !== undefined) captures = await startCaptures(lab, captureFolder);
+      if (captureFolder !== undefined) stopCaptures = await startCaptures(lab, captureFolder);
       for (const { name } of clientsOf(lab.topology)) {
         const service = stack.services?.(settings).find(({ clients }) => clients.includes(name));
         writers.push(await startWriter(lab, name, service?.workload ?? workload, zeroMs));
       }
       await applications.start(signal);
-      return bothOf(observers, watchdogs);
+      return { observers: bothOf(observers, watchdogs), writers, applications };
     },
 
     checkLock: async (timeoutMs, signal) => {
@@ -86,14 +84,14 @@ export function newSession(parts: SessionParts): Session {
       const locks = (await lock?.stop()) ?? null;
       const load = (await watchdogs?.stop()) ?? null;
       await observers?.stop({ hurry });
-      const pcaps = (await captures?.stop().catch(() => [])) ?? [];
+      const pcaps = (await stopCaptures?.().catch(() => [])) ?? [];
       return { data, locks, load, pcaps, ...(called.length > 0 && { applications: called }) };
     },
   };
 }
 
-/** Combines the two kinds of monitors into one. `stop` still has to be called on each. */
-function bothOf(observers: Observers, watchdogs: Watchdogs | undefined): Observers {
+/** Makes the observers and the watchdogs leave and rejoin a node together. */
+function bothOf(observers: Observers, watchdogs: Watchdogs | undefined): FaultParts['observers'] {
   return {
     leave: (node) => {
       observers.leave(node);
@@ -103,7 +101,6 @@ function bothOf(observers: Observers, watchdogs: Watchdogs | undefined): Observe
       await observers.rejoin(node);
       await watchdogs?.rejoin(node);
     },
-    stop: (options) => observers.stop(options),
   };
 }
 
@@ -113,17 +110,11 @@ async function salvage(writers: readonly RunningWriter[]): Promise<WriterData[]>
   return stopped.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }
 
-/** Packet captures of a run, one file per network. */
-export interface Captures {
-  /** Stops them and returns the names of the files. */
-  stop(): Promise<string[]>;
-}
-
 /**
- * Captures every frame of every network into `<folder>/<network>.pcap`.
+ * Captures every frame of every network into `<folder>/<network>.pcap`. Returns a function that stops and returns the file names.
  * @throws HostError if the provider does not support it
  */
-async function startCaptures(lab: Lab, folder: string): Promise<Captures> {
+async function startCaptures(lab: Lab, folder: string): Promise<() => Promise<string[]>> {
   const { fabric } = lab;
   if (fabric === undefined)
     throw new HostError(
@@ -136,10 +127,8 @@ async function startCaptures(lab: Lab, folder: string): Promise<Captures> {
       id: await fabric.startCapture(name, join(folder, `${name}.pcap`)),
     })),
   );
-  return {
-    stop: async () => {
-      await Promise.all(started.map(({ id }) => fabric.stopCapture(id)));
-      return started.map(({ file }) => file);
-    },
+  return async () => {
+    await Promise.all(started.map(({ id }) => fabric.stopCapture(id)));
+    return started.map(({ file }) => file);
   };
 }

@@ -3,7 +3,7 @@ import type { Lab, Provider } from '../provider.ts';
 import type { OwnStack } from './lab-folder.ts';
 import type { Health, Settings, Stack } from '../stack.ts';
 
-/** Which lab a command means, and what it is made of. */
+/** The lab that a command acts on: its name, stack, settings and provider. */
 export interface LabSpec {
   /** The folder that holds the state folders of labs: `.lab`. */
   home: string;

@@ -1,12 +1,6 @@
 import { isActive, isInSync, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
-import { waitForCluster, type Waiting } from './cluster-waits.ts';
-import {
-  InterruptedError,
-  NotRecoveredError,
-  InfrastructureError,
-  TimeoutError,
-  UsageError,
-} from '../util/errors.ts';
+import { waitForCluster, recovery, type Waiting } from './cluster-waits.ts';
+import { InterruptedError, NotRecoveredError, InfrastructureError, UsageError } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import type { Stage } from '../scenario.ts';
 import { faultTargetsOf } from '../stack/fault-targets.ts';
@@ -29,7 +23,7 @@ export type StageCluster = Pick<
   | 'see'
 >;
 
-export interface StageClusterParts {
+interface StageClusterParts {
   spec: LabSpec;
   lab: Lab;
   waiting: Waiting;
@@ -65,22 +59,14 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       const value = accept(holders);
       return value === undefined ? { done: false, state: describe(holders) } : { done: true, value };
     };
-    return recovery(
-      waitForCluster(
-        { what, timeoutMs, look, dueMs, isLikely: (state) => isLikely(serversThat(state, isActive)) },
-        waiting,
-      ),
+    return waitForCluster(
+      { what, timeoutMs, look, dueMs, isLikely: (state) => isLikely(serversThat(state, isActive)) },
+      waiting,
     );
   };
 
-  const runCommand: Stage['runCommand'] = async ({
-    node,
-    title,
-    command,
-    timeoutMs = commandTimeoutMs,
-    before,
-    mayFail = false,
-  }) => {
+  const runCommand: Stage['runCommand'] = async (given) => {
+    const { node, title, command, timeoutMs = commandTimeoutMs, before, mayFail = false } = given;
     if (before !== undefined) await runCommand(before);
     await log.step(`${title}: ${command}`, async () => {
       await lab.machine(node).exec(command, { timeoutMs, signal, allowFailure: mayFail });
@@ -157,9 +143,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       };
       const what = 'both replicas to be connected and up to date';
       const end = await log.step('wait until both replicas are up to date', () =>
-        recovery(
-          waitForCluster({ what, timeoutMs, look, isLikely: isRedundant, dueMs: () => giveUpMs }, waiting),
-        ),
+        waitForCluster({ what, timeoutMs, look, isLikely: isRedundant, dueMs: () => giveUpMs }, waiting),
       );
       if (!end.ok) throw new NotRecoveredError(`the replicas refuse to reconnect: ${end.found}`);
     },
@@ -170,20 +154,16 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
         const options = { timeoutMs: lookTimeoutMs, signal, allowFailure: true };
         return { each, text: (await lab.machine(each).exec(command, options)).stdout.trim() };
       };
-      const { each, text } = await log.step(`wait for ${what} on ${nodes.join(' or ')}`, () =>
-        recovery(
-          waitFor(
-            `${what} on ${nodes.join(' or ')}`,
-            async () => {
-              const seen = await Promise.all(nodes.map(look));
-              const found = seen.find((one) => prints.test(one.text));
-              return found === undefined
-                ? { done: false, state: seen.map((one) => `${one.each}: ${one.text.slice(-400)}`).join('; ') }
-                : { done: true, value: found };
-            },
-            { timeoutMs, everyMs, signal },
-          ),
-        ),
+      const lookAtAll = async (): Promise<Seen<{ each: string; text: string }>> => {
+        const seen = await Promise.all(nodes.map(look));
+        const found = seen.find((one) => prints.test(one.text));
+        return found === undefined
+          ? { done: false, state: seen.map((one) => `${one.each}: ${one.text.slice(-400)}`).join('; ') }
+          : { done: true, value: found };
+      };
+      const awaited = `${what} on ${nodes.join(' or ')}`;
+      const { each, text } = await log.step(`wait for ${awaited}`, () =>
+        recovery(waitFor(awaited, lookAtAll, { timeoutMs, everyMs, signal })),
       );
       log.note(`${what}: ${text.slice(0, 1000)}`, 'seen', each);
       return text;
@@ -214,17 +194,5 @@ async function orInterrupted<T>(work: Promise<T>, signal: AbortSignal): Promise<
     return await Promise.race([work, interrupted]);
   } finally {
     signal.removeEventListener('abort', interrupt);
-  }
-}
-
-/** Turns a timeout into a finding about the cluster. */
-export async function recovery<T>(
-  wait: Promise<T>,
-  Finding: typeof NotRecoveredError = NotRecoveredError,
-): Promise<T> {
-  try {
-    return await wait;
-  } catch (error) {
-    throw error instanceof TimeoutError ? new Finding(error.message) : error;
   }
 }

@@ -32,7 +32,7 @@ export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
 export interface FaultParts {
   lab: Lab;
   journal: Journal;
-  observers: Observers;
+  observers: Pick<Observers, 'leave' | 'rejoin'>;
   writers: readonly RunningWriter[];
   applications?: Pick<Applications, 'writers' | 'intoWrites'>;
   /** Records the servers that have halted themselves or crashed, which no monitor reports. */
@@ -49,7 +49,7 @@ export function stageFaults(
   const active: ActiveFault[] = [];
   const ended: ActiveFault[] = [];
 
-  /** A server may have halted itself, or been fenced. One that a fault keeps down stays down. */
+  /** Starts a server that has halted itself or was fenced, unless an injected fault keeps it down. */
   const ensureRuns = async (node: string): Promise<void> => {
     await noteCrashes?.();
     const server = watch.state.servers[node];
@@ -133,7 +133,11 @@ export function stageFaults(
         const { proof, lostMs } = await fault.proven(context);
         [result.provenMs, result.provenAt] = timesNow(journal);
         result.proof.push(...proof);
-        if (lostMs !== undefined) noteLastFrame(journal, lab, node, lostMs);
+        if (lostMs !== undefined) {
+          const source = lab.network.observer === 'fabric' ? 'fabric' : 'capture';
+          const text = `the last frame of ${node}`;
+          journal.note({ source, node, kind: 'node-lost', subject: node, text }, lostMs);
+        }
         log.note(`${fault.title} on ${node} is proven: ${proof.join('; ')}`, 'fault-proven', node);
         return { elapsedMs: labClock.nowMs() - reportedMs };
       }),
@@ -190,10 +194,4 @@ async function healUnlessHealed(
 function timesNow(journal: Journal): [ms: number, at: string] {
   const ms = round(journal.nowMs());
   return [ms, journal.iso(ms)];
-}
-
-function noteLastFrame(journal: Journal, lab: Lab, node: string, lostMs: number): void {
-  const source = lab.network.observer === 'fabric' ? 'fabric' : 'capture';
-  const text = `the last frame of ${node}`;
-  journal.note({ source, node, kind: 'node-lost', subject: node, text }, lostMs);
 }

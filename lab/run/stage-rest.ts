@@ -3,10 +3,10 @@ import type { Waiting } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
 import type { StageFaults } from './stage-faults.ts';
 
-/** A cluster that is whole again waits for no timer. */
-const wholeForMs = 15_000;
+/** A healthy cluster waits for no timer, so it is at rest after this long without a change. */
+const healthyForMs = 15_000;
 
-function isWhole(state: ClusterState): boolean {
+function isHealthy(state: ClusterState): boolean {
   const isIdle = Object.values(state.servers).every(
     ({ faults, joining, busy }) => faults.length + busy.length === 0 && joining === null,
   );
@@ -32,8 +32,8 @@ export function holdings({ servers }: ClusterState): string {
 }
 
 /**
- * Waits until the cluster does nothing more. A fault that a boot has ended is no reason to wait, nor an excuse for its server. A link
- * that flaps never lets it be quiet, so then only a state that is new counts.
+ * Waits until the cluster stops changing. Faults that a reboot has ended are recorded as healed. A flapping link causes changes all
+ * the time, so then only states that were not seen before count.
  * @returns false if it was still changing when the time was up
  */
 export async function untilRest(
@@ -55,8 +55,8 @@ export async function untilRest(
     const flaps = Object.values(watch.state.servers).some(({ faults }) => faults.includes('flap'));
     if (flaps && !known.has(state)) repeatsSinceMs = watch.nowMs();
     known.add(state);
-    const restMs = isWhole(watch.state)
-      ? watch.changedMs + wholeForMs
+    const restMs = isHealthy(watch.state)
+      ? watch.changedMs + healthyForMs
       : watch.restMs(deadlineMs, flaps ? repeatsSinceMs : Infinity);
     if (watch.nowMs() >= restMs) return true;
     // Not every manager reports the end of each action, so one that began long ago may be over.

@@ -34,7 +34,7 @@ export function stageUntil(
 
   const until: Stage['until'] = (awaited, { timeoutMs = usualTimeoutMs, afterMs = 0 } = {}) => {
     const what = 'what' in awaited ? awaited.what : eventInWords(awaited);
-    const InVain = 'what' in awaited ? NotRecoveredError : EventMissedError;
+    const Failure = 'what' in awaited ? NotRecoveredError : EventMissedError;
     return log.step(
       `wait for ${what}`,
       async () => {
@@ -44,9 +44,9 @@ export function stageUntil(
         for (; atMs === undefined; atMs = find()) {
           const restMs = isAlone() ? watch.restMs(deadlineMs) : Infinity;
           if (watch.nowMs() >= deadlineMs)
-            throw new InVain(new TimeoutError(what, timeoutMs, serversInWords(watch.state)).message);
+            throw new Failure(new TimeoutError(what, timeoutMs, serversInWords(watch.state)).message);
           if (watch.nowMs() >= restMs)
-            throw new InVain(atRest(what, serversInWords(watch.state), watch).message);
+            throw new Failure(atRest(what, serversInWords(watch.state), watch).message);
           await watch.next(Math.min(deadlineMs, restMs), signal);
         }
         const leftMs = atMs + afterMs - watch.nowMs();

@@ -4,10 +4,10 @@ import type { Timeouts } from '../stack.ts';
 import { isPrimary, serversInWords, serversThat } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
-import { atRest, type Waiting } from './cluster-waits.ts';
-import { recovery } from './stage-cluster.ts';
+import { atRest, recovery, type Waiting } from './cluster-waits.ts';
 import type { StageLog } from './stage-log.ts';
 import { caughtUp, keepSchedule, writing, type Bounds } from './writers.ts';
+import { inSeconds } from '../results/figures.ts';
 
 /** The part of a stage that waits for the clients' writers. */
 export type StageWriters = Pick<
@@ -27,11 +27,11 @@ export function stageWriters(
 ): StageWriters {
   const boundsOf = (timeoutMs: number): Bounds => {
     const deadlineMs = watch.nowMs() + timeoutMs;
-    let told = '';
+    let shown = '';
     const whileBlocked = (awaited: string, found: string): void => {
       const servers = serversInWords(watch.state);
-      if (watch.isComplete && servers !== told && watch.nowMs() - watch.changedMs > 5000)
-        tell(`clients are blocked; now: ${(told = servers)}`);
+      if (watch.isComplete && servers !== shown && watch.nowMs() - watch.changedMs > 5000)
+        tell(`clients are blocked; now: ${(shown = servers)}`);
       // With a server, the clients' own timers can still end the wait. The time limit of a takeover is three budgets.
       const clientsMs =
         serversThat(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
@@ -50,7 +50,7 @@ export function stageWriters(
       if (late === undefined)
         log.note(`all writers are on schedule, with a write every ${intervalMs} ms`, 'schedule-kept');
       else log.note(`writers are behind schedule (${late}); increase probe.intervalMs`, 'schedule-missed');
-      await log.step(`observe the healthy cluster for ${seconds(ms)} s`, async () => {
+      await log.step(`observe the healthy cluster for ${inSeconds(ms)}`, async () => {
         await Promise.all([writing(writers, { timeoutMs: takeoverMs, signal }), pause(ms, signal)]);
       });
     },
@@ -81,11 +81,7 @@ export function stageWriters(
     },
 
     observe: async (ms) => {
-      await log.step(`observe for ${seconds(ms)} s`, () => pause(ms, signal));
+      await log.step(`observe for ${inSeconds(ms)}`, () => pause(ms, signal));
     },
   };
-}
-
-function seconds(ms: number): string {
-  return (ms / 1000).toFixed(1);
 }

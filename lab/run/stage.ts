@@ -68,7 +68,7 @@ export function openStage(parts: StageParts): OpenStage {
       forget();
       return act(...args);
     };
-  /** A command outside of the windows only tidies up, so the load need not meet it. */
+  /** Makes an action start while the load is writing. Commands outside a window only tidy up, so they do not wait for that. */
   const underLoad = <A extends unknown[], R>(
     act: (...args: A) => Promise<R>,
     isFault: boolean,
@@ -86,15 +86,10 @@ export function openStage(parts: StageParts): OpenStage {
     expectedActive: stack.preferredActive(spec.edition),
   };
   const ofWriters = stageWriters(writers, timeouts, stack.workload(settings).intervalMs, log, waiting);
-  const ofCluster = stageCluster({
-    spec,
-    lab,
-    waiting,
-    log,
-    expectActive: (node) => {
-      result.expectedActive = node;
-    },
-  });
+  const expectActive = (node: string): void => {
+    result.expectedActive = node;
+  };
+  const ofCluster = stageCluster({ spec, lab, waiting, log, expectActive });
   const peerOf = (node: string): string => {
     const peer = [...serversThat(watch.state, isActive), ...servers].find((each) => each !== node);
     if (peer === undefined) throw new UsageError(`${node} has no peer`);
@@ -124,20 +119,17 @@ export function openStage(parts: StageParts): OpenStage {
       if (error instanceof NotRecoveredError && !(error instanceof ClientsBlockedError)) {
         const details = error instanceof EventMissedError ? ({ shows: 'event-missed' } as const) : {};
         log.note(`the cluster has not recovered: ${error.message}`, 'step', undefined, undefined, details);
-        await ofWriters.clientsWrite().catch(ignoreBlockedClients);
+        await ofWriters.clientsWrite().catch((blocked: unknown) => {
+          if (!(blocked instanceof ClientsBlockedError)) throw blocked;
+        });
       }
       throw error;
     } finally {
       const holders = serversThat(watch.state, isActive);
       // A server that was fenced or has halted did not hand anything over.
       const ranOn = serversThat(watch.state).includes(from) && watch.bootsOf(from) === boots;
-      if (
-        request.cause === 'none' &&
-        request.mayMove &&
-        ranOn &&
-        holders.length > 0 &&
-        !holders.includes(from)
-      )
+      const hasMoved = ranOn && holders.length > 0 && !holders.includes(from);
+      if (request.cause === 'none' && request.mayMove && hasMoved)
         Object.assign(opened, { cause: 'planned' });
       opened.endMs = round(journal.nowMs());
       log.note(`end of: ${title}`, 'window-closed');
@@ -185,8 +177,4 @@ export function openStage(parts: StageParts): OpenStage {
       return false;
     });
   return { stage, result, waiting, healAll, noteEnded, finishMove };
-}
-
-function ignoreBlockedClients(error: unknown): void {
-  if (!(error instanceof ClientsBlockedError)) throw error;
 }

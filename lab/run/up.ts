@@ -3,7 +3,7 @@ import { ensureAble } from '../stack/provider-support.ts';
 import { fenceAgentPath } from '../machines/fabric/fencing.ts';
 import type { Plan } from '../stack/plans/plan.ts';
 import { hostClock } from '../util/lab-clock.ts';
-import { HostError, LabError, InfrastructureError, UsageError, messageOf } from '../util/errors.ts';
+import { HostError, LabError, InfrastructureError, messageOf } from '../util/errors.ts';
 import {
   isDirty,
   labDirectory,
@@ -23,18 +23,27 @@ import { explained, watchStart, type StartWatch } from './failed-start.ts';
 import { keepLogs } from './final-state.ts';
 import { applyPlan, secretsOf } from './apply-plan.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
+import { sameSettings } from '../results/night.ts';
 
 const healthySnapshot = 'healthy';
 const syncLimitMs = 120_000;
 const healthTimeoutMs = 120_000;
 
-export interface UpOptions {
+interface UpOptions {
   /** Provisions the lab again, even if it exists. */
   fresh?: boolean;
   /** Restores the lab, even if it runs and is healthy. */
   pristine?: boolean;
   /** Gets console output and log files of a lab that did not become healthy. */
   onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void>;
+}
+
+/** What all steps of `bringUp` need. */
+interface Startup {
+  spec: LabSpec;
+  progress: Progress;
+  signal: AbortSignal;
+  onFailedLogs: UpOptions['onFailedLogs'];
 }
 
 export function requestOf(spec: LabSpec): LabRequest {
@@ -57,6 +66,7 @@ export async function bringUp(
   { fresh = false, pristine = false, onFailedLogs }: UpOptions = {},
 ): Promise<UpOutcome> {
   ensureAble(spec.provider, spec.stack, spec.settings);
+  const startup = { spec, progress, signal, onFailedLogs };
   const startedMs = hostClock.nowMs();
   const directory = labDirectory(spec.home, spec.name);
   const outcome = (lab: Lab, how: UpOutcome['how'], health: Health): UpOutcome => ({
@@ -83,13 +93,13 @@ export async function bringUp(
       }
     }
     if (known.snapshot !== null) {
-      const lab = await restored(spec, known.snapshot, progress, signal);
+      const lab = await restored(startup, known.snapshot);
       if (lab !== undefined) {
         await markClean(directory);
         try {
-          return outcome(lab, 'restored', await untilHealthy(spec, lab, false, progress, signal));
+          return outcome(lab, 'restored', await untilHealthy(startup, lab, false));
         } catch (error) {
-          const failure = await withLogs(spec, lab, error, progress, signal, onFailedLogs);
+          const failure = await withLogs(startup, lab, error);
           lab.close();
           throw failure;
         }
@@ -97,22 +107,17 @@ export async function bringUp(
       progress.note('provisioning it again');
     }
   }
-  const { lab, health } = await provision(spec, directory, progress, signal, onFailedLogs);
+  const { lab, health } = await provision(startup, directory);
   if (!pristine || lab.accelerator !== 'virtual') return outcome(lab, 'provisioned', health);
   // In virtual time, the first run has to begin like all later ones, so that it comes out the same.
   lab.close();
-  const again = await restored(spec, healthySnapshot, progress, signal);
+  const again = await restored(startup, healthySnapshot);
   if (again === undefined) throw new InfrastructureError('the new lab cannot be restored');
-  return outcome(again, 'provisioned', await untilHealthy(spec, again, false, progress, signal));
+  return outcome(again, 'provisioned', await untilHealthy(startup, again, false));
 }
 
-async function provision(
-  spec: LabSpec,
-  directory: string,
-  progress: Progress,
-  signal: AbortSignal,
-  onFailedLogs: UpOptions['onFailedLogs'],
-): Promise<{ lab: Lab; health: Health }> {
+async function provision(startup: Startup, directory: string): Promise<{ lab: Lab; health: Health }> {
+  const { spec, progress, signal } = startup;
   if (!spec.stack.editions.includes(spec.edition) || spec.stack.platform(spec.edition).image === undefined)
     if (spec.provider.name === 'qemu')
       throw new HostError(
@@ -141,7 +146,7 @@ async function provision(
         ),
       'provision',
     );
-    const health = await untilHealthy(spec, lab, true, progress, signal);
+    const health = await untilHealthy(startup, lab, true);
     starting.stop();
     // The first fault may come within seconds. A node that loses power would lose what was just installed.
     await Promise.all(
@@ -163,7 +168,7 @@ async function provision(
     await markClean(directory);
     return { lab, health };
   } catch (error) {
-    const failure = opened && (await withLogs(spec, opened, error, progress, signal, onFailedLogs, watch));
+    const failure = opened && (await withLogs(startup, opened, error, watch));
     watch?.stop();
     opened?.close();
     // Vagrant can continue with machines that were created, but not with a lab that was partly provisioned.
@@ -177,14 +182,12 @@ async function provision(
 
 /** Saves the logs of a lab that did not become healthy, and returns the error with what they say. */
 async function withLogs(
-  spec: LabSpec,
+  startup: Startup,
   lab: Lab,
   error: unknown,
-  progress: Progress,
-  signal: AbortSignal,
-  onFailedLogs: UpOptions['onFailedLogs'],
   watch = watchStart(lab),
 ): Promise<unknown> {
+  const { spec, progress, signal, onFailedLogs } = startup;
   if (!(error instanceof LabError) || signal.aborted) return error;
   let failure = error;
   try {
@@ -198,13 +201,8 @@ async function withLogs(
 }
 
 /** Restores the lab from its snapshot. Returns undefined, with a note, if that fails twice: a machine may just have died. */
-async function restored(
-  spec: LabSpec,
-  snapshot: string,
-  progress: Progress,
-  signal: AbortSignal,
-  triesLeft = 1,
-): Promise<Lab | undefined> {
+async function restored(startup: Startup, snapshot: string, triesLeft = 1): Promise<Lab | undefined> {
+  const { spec, progress, signal } = startup;
   try {
     const lab = await spec.provider.restore(requestOf(spec), snapshot, progress, signal);
     if (lab === undefined) progress.note('its snapshot is missing or does not fit this host');
@@ -212,55 +210,35 @@ async function restored(
   } catch (error) {
     if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
     progress.note(`cannot restore its snapshot: ${error.message}`);
-    return triesLeft > 0 ? await restored(spec, snapshot, progress, signal, triesLeft - 1) : undefined;
+    return triesLeft > 0 ? await restored(startup, snapshot, triesLeft - 1) : undefined;
   }
 }
 
 async function untilHealthy(
-  spec: LabSpec,
+  { spec, progress, signal }: Startup,
   lab: Lab,
   thorough: boolean,
-  progress: Progress,
-  signal: AbortSignal,
 ): Promise<Health> {
-  return await progress.step('wait until it is healthy', () =>
-    unlessBroken(lab.broken, signal, (inner) =>
-      waitFor(
-        `${spec.stack.name} to be healthy`,
-        async () => {
-          const health = await spec.stack.health(lab, spec.settings, { thorough, signal: inner });
-          return health.every((condition) => condition.ok)
-            ? { done: true, value: health }
-            : { done: false, state: problemsOf(health).join('; ') };
-        },
-        { timeoutMs: healthTimeoutMs, everyMs: 500, signal: inner },
-      ),
-    ),
-  );
+  const wait = (inner: AbortSignal): Promise<Health> =>
+    waitFor(
+      `${spec.stack.name} to be healthy`,
+      async () => {
+        const health = await spec.stack.health(lab, spec.settings, { thorough, signal: inner });
+        return health.every((condition) => condition.ok)
+          ? { done: true, value: health }
+          : { done: false, state: problemsOf(health).join('; ') };
+      },
+      { timeoutMs: healthTimeoutMs, everyMs: 500, signal: inner },
+    );
+  return await progress.step('wait until it is healthy', () => unlessBroken(lab.broken, signal, wait));
 }
 
 function sameLab(known: LabDescription, spec: LabSpec): boolean {
-  const asText = (settings: LabDescription['settings']): string =>
-    JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
   return (
     known.stack === spec.stack.name &&
     known.ownStack?.plan === spec.ownStack?.plan &&
     known.edition === spec.edition &&
     known.provider === spec.provider.name &&
-    asText(known.settings) === asText(ofCluster(spec.settings))
+    sameSettings(known.settings, ofCluster(spec.settings))
   );
-}
-
-/** Attaches to a running lab, even if it is not healthy or some of its machines are off. */
-export async function attachTo(spec: LabSpec, signal: AbortSignal): Promise<Lab> {
-  const known = await readDescription(labDirectory(spec.home, spec.name));
-  if (known === undefined)
-    throw new UsageError(`there is no lab '${spec.name}'`, `start it with: lab up ${spec.stack.name}`);
-  const lab = await spec.provider.attach(requestOf(spec), signal, { evenBroken: true });
-  if (lab === undefined)
-    throw new InfrastructureError(
-      `lab '${spec.name}' is not running`,
-      `start it with: lab up ${spec.stack.name}`,
-    );
-  return lab;
 }

@@ -32,14 +32,8 @@ export function parsePace(line: string): { guestMs: number; wakes: number; worst
   return { guestMs: Number(guestMs), wakes: Number(wakes), worstLateMs: Number(worstLateMs) };
 }
 
-interface Watched {
-  everyMs: number;
-  wakes: number;
-  worstLateMs: number;
-}
-
 export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchdogs> {
-  const watched = new Map<string, Watched>();
+  const watched = new Map<string, Load['watchdogs'][number]>();
   const late: Load['late'] = [];
   const awaySince = new Map<string, number>();
   const away: { of: string; fromMs: number; toMs: number }[] = [];
@@ -49,14 +43,13 @@ export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchd
 
   const note = (of: string, everyMs: number, hostMs: number, wakes: number, worstLateMs: number): void => {
     const atMs = round(hostMs - journal.zeroMs);
-    const since = awaySince.get(of) ?? Infinity;
-    if (
-      atMs >= since ||
-      away.some((each) => each.of === of && atMs >= each.fromMs && atMs - worstLateMs <= each.toMs)
-    )
-      return;
-    const held = watched.get(of) ?? { everyMs, wakes: 0, worstLateMs: 0 };
+    const wasAway = away.some(
+      (each) => each.of === of && atMs >= each.fromMs && atMs - worstLateMs <= each.toMs,
+    );
+    if (wasAway || atMs >= (awaySince.get(of) ?? Infinity)) return;
+    const held = watched.get(of) ?? { wakes: 0, worstLateMs: 0 };
     watched.set(of, {
+      of,
       everyMs,
       wakes: held.wakes + wakes,
       worstLateMs: round(Math.max(held.worstLateMs, worstLateMs)),
@@ -87,7 +80,7 @@ export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchd
   const end = async (): Promise<Load> => {
     await Promise.allSettled([fabric?.stop(), ...[...running.values()].map((command) => command.stop(2000))]);
     return {
-      watchdogs: [...watched].map(([of, each]) => ({ of, ...each })),
+      watchdogs: [...watched.values()],
       late: late.sort((a, b) => a.atMs - b.atMs),
       ...(await hostLoad.stop()),
     };

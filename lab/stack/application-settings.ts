@@ -8,7 +8,7 @@ const wholeNumber = (least: number, most: number): z.ZodType<number> => {
   const rule = `must be a whole number from ${least} to ${most}`;
   return z.coerce.number(rule).int(rule).min(least, rule).max(most, rule);
 };
-/** A list in YAML, or a text with separators. It is kept as a text with commas. */
+/** Accepts a YAML list or a text with separators, and returns a comma-separated text. */
 const listOf = (separator: RegExp, entry: z.ZodType<string, string>): z.ZodType<string> =>
   z
     .union([z.array(z.string()), z.string().transform((text) => text.trim().split(separator))])
@@ -57,7 +57,7 @@ const described: [name: string, description: string, schema: Setting['schema']][
   ],
 ];
 
-/** Every stack takes these. They choose the applications that run beside the built-in writers. */
+/** Settings that every stack accepts. They choose the applications that run beside the built-in writers. */
 export const applicationSettings: readonly Setting[] = described.map(([name, description, schema]) => ({
   ...{ name, description, schema },
   defaults: { period: '', current: '' },

@@ -5,93 +5,93 @@ import { UsageError } from '../util/errors.ts';
 /** The networks, daemons and disks of a cluster that faults can act on, and the commands of its operator. */
 export interface FaultTargets {
   networks: {
-    /** Networks of the topology by what runs over them; one may do everything. */
+    /** The network that carries each kind of traffic. One network may carry all of them. */
     service: string;
     replication: string;
     heartbeat: readonly string[];
-    /** Leads to the quorum device. */
+    /** The network that leads to the quorum device. */
     quorum?: string;
-    /** The servers hear each other over a serial line, too, which no cut of a network touches. */
+    /** True if heartbeats also use a serial line, which a network cut does not affect. */
     serialLine?: boolean;
   };
-  /** Service whose orderly stop takes a server out of the cluster. */
+  /** The systemd service of the cluster manager. Stopping it takes a server out of the cluster. */
   clusterService: string;
-  /** Has that service run on a node that has dropped out of the cluster; does nothing where it runs. */
+  /** Returns a command that starts the cluster manager on a node, unless it is already running. */
   revive: (node: string) => OperatorCommand;
-  /** Lets the manager try again what has failed on a node; absent if it remembers no failures. */
+  /** Returns a command that clears the failures of a node, so that the manager retries. Absent if the manager keeps none. */
   clearFailures?: (node: string) => OperatorCommand;
-  /** Processes whose death is worth a run. The first one sends the heartbeats. */
+  /** The daemons that scenarios may kill. The first one sends the heartbeats. */
   daemons: readonly Daemon[];
-  /** A lost server is switched off and on before its resources are taken. */
+  /** True if the cluster fences a lost server before it takes over its resources. */
   fences: boolean;
-  /** Returns the fence devices of a server, level by level; absent if there is one level, of the lab's power switch. */
+  /** Returns the fencing levels of a server in order. Absent if the only level is the lab's power switch. */
   fenceLevels?: (victim: string) => readonly FenceLevel[];
-  /** The helper that has a vote. */
+  /** The helper node that runs the quorum device. */
   quorumDevice?: string;
-  /** A server resets itself instead of being switched off. Its disks are device-mapper devices of a helper. */
+  /** Present with SBD, where a server resets itself. `disks` names the SBD disks, which are device-mapper devices on a helper node. */
   sbd?: { watchdogMs: number; disks?: { node: string; names: readonly string[] } };
-  /** The helper that has the data, if there are no replicas. `replication` then describes its disk. */
+  /** The helper node with the shared disk, if there are no replicas. `replication` then describes that disk. */
   sharedDisk?: string;
-  /** How long a server that boots without its peer waits for it before it serves alone, by the settings of the cluster. */
+  /** How long a server that boots alone waits for its peer before it starts the service. */
   bootAlone: {
     waitMs: number;
-    /** Which settings make it wait. */
+    /** The settings that cause this wait. */
     from: string;
   };
   replication: {
-    /** TCP port at either end. */
+    /** The TCP port of the replication, on both servers. */
     tcpPort: number;
-    /** Prints the state of the replica, of a server's own and of what it knows of the other. */
+    /** A command that prints the state of a server's replica, and what the server knows about its peer's. */
     stateCommand: string;
-    /** How long it waits for a silent peer before it continues alone. */
+    /** How long the replication waits for a silent peer before it continues alone. */
     silenceMs: number;
-    /** Device-mapper device beneath the replica of each server, one linear target. Empty if the service keeps no data. */
+    /** The device-mapper device under each replica, with a single linear target. Empty if the service stores no data. */
     backingDisk: string;
-    /** Where the active server mounts it. */
+    /** Where the active server mounts the data. */
     mountPoint: string;
     /** The devices of further services, by mount point. */
     otherDisks?: Readonly<Record<string, string>>;
-    /** After an I/O error made a server drop its disk: takes it back. */
+    /** Returns a command that attaches the disk again after an I/O error has detached it. */
     reattach: (node: string) => OperatorCommand;
-    /** The documented way out of a split brain: what the victim alone has is thrown away. */
+    /** Returns the commands that resolve a split brain. Data that only the victim has is discarded. */
     discard: (victim: string, survivor: string) => OperatorCommand[];
   };
   moves: {
-    /** The node that holds the service gives it away. */
+    /** Returns a command that moves the service away from the active node. */
     standby: (from: string) => OperatorCommand;
-    /** The node that lacks the service asks for it. */
+    /** Returns a command with which the standby takes the service over. */
     takeover: (to: string, from: string) => OperatorCommand;
-    /** Takes back what such a command leaves in force; absent where it leaves nothing. */
+    /** Returns a command that removes the constraint left by such a move. Absent if moves leave none. */
     forget?: (node: string) => OperatorCommand;
   };
-  /** What an operator of a client types after its boot, until it has the service again; absent where nothing is needed. */
+  /** Returns a command that reconnects a client to the service after a reboot. Absent if none is needed. */
   clientReturns?: (client: string) => OperatorCommand;
 }
 
 export interface FenceLevel {
-  /** The ids of those that use the lab's power switch. */
+  /** The ids of the devices on this level that use the lab's power switch. */
   devices: readonly string[];
-  /** The longest time that it takes. */
+  /** The longest time that fencing on this level can take. */
   waitMs: number;
 }
 
 export interface Daemon {
   /** Name of its processes, as `pgrep -x` matches it: at most 15 characters. */
   process: string;
-  /** The service that brings it back. */
+  /** The systemd service that starts the daemon. */
   service: string;
-  /** Its unit knows that it died, and a restart would take other units along: it is only started. */
+  /** Use `systemctl start` instead of `restart`: systemd notices that the daemon died, and a restart would affect other units. */
   startsAlone?: true;
 }
 
-/** What an operator types on a node. */
+/** A shell command that an operator runs on a node. */
 export interface OperatorCommand {
   node: string;
-  /** In words, as "nfs01 goes standby". */
+  /** A description, e.g. "nfs01 goes standby". */
   title: string;
   command: string;
   timeoutMs?: number;
-  /** A status other than 0 is no error. */
+  /** If true, an exit status other than 0 is ignored. */
   mayFail?: boolean | undefined;
   /** A command that runs first, on another node. */
   before?: OperatorCommand;

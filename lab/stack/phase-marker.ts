@@ -2,19 +2,19 @@ import { phases, type Ending, type PhaseName } from '../results/phases.ts';
 import type { PhaseMarker, Settings } from '../stack.ts';
 
 interface MarkerOptions extends Pick<PhaseMarker, 'shorten' | 'setting' | 'timer'> {
-  /** The node on which its events count; any node where it is absent. */
+  /** Only events on this node end the phase (default: any node). */
   on?: string;
-  /** What they have to be about, for endings that do not name that themselves. */
+  /** The subject that the events must have, unless an ending names its own. */
   about?: string;
-  /** Instead of the endings in the table of phases. */
+  /** Replaces the endings from the table of phases. */
   ends?: readonly Ending[];
-  /** To the value of its setting, which the table names. */
+  /** The settings of the cluster, to look up the value that governs the phase. */
   settings?: Settings;
-  /** Instead of its setting: what governs it, in words. */
+  /** Describes what governs the phase, if that is not a setting. */
   governedBy?: string | undefined;
 }
 
-/** A phase of the table, as a stack uses it. */
+/** Returns the marker for a phase from the table in lab/results/phases.ts. */
 export function phase(name: PhaseName, options: MarkerOptions = {}): PhaseMarker {
   const { on, about, ends = phases[name].ends ?? [], settings = {}, shorten, timer } = options;
   const usual = options.governedBy === undefined ? phases[name].settings : undefined;

@@ -1,9 +1,10 @@
 import type { Prediction } from '../results/record.ts';
 import { median, thousandths } from '../util/statistics.ts';
+import { sum } from '../results/figures.ts';
 
-/** What settings alone say about a stall, before it happens. */
+/** What the settings predict about a stall. */
 export interface Timing {
-  /** Parts that timers make, whatever the host does; which of them it is depends on the moment of the fault. */
+  /** The parts of the stall that timers cause on any host. The moment of the fault decides where in its range each one falls. */
   timers: readonly {
     name: string;
     leastSeconds: number;
@@ -12,7 +13,7 @@ export interface Timing {
     /** The settings or facts behind it. */
     from: string;
   }[];
-  /** What clients add at most once the service is there again. */
+  /** The longest time that clients need to return once the service is back. */
   clients: {
     mostSeconds: (awaySeconds: number) => number;
     /** The same without timers that the cluster is set up to cut short, such as a grace period that ends early. */
@@ -21,11 +22,11 @@ export interface Timing {
     grows: boolean;
     from: string;
   };
-  /** The settings whose effect is in here: runs that differ in these alone can be learned from. */
+  /** The settings that these figures account for. Earlier runs that differ only in these settings are used for the prediction. */
   settings: readonly string[];
 }
 
-/** A stall of an earlier run, cut where the service was there again. */
+/** A stall of an earlier run, split at the moment when the service was back. */
 export interface EarlierStall {
   timing: Timing;
   awaySeconds: number;
@@ -33,14 +34,12 @@ export interface EarlierStall {
 }
 
 /**
- * What to expect of a stall. Nothing of the run itself is in it.
- *
- * The floor is what timers make at least, less one interval of the writer, by which a stall can begin later than the fault.
- * Expected is what timers make on average, plus the median of what earlier runs took beside their timers, plus the share of
- * that time, or the time, that their clients added. The band reaches from the least of the timers and the quickest run to the
- * most of both and of the clients; what runs took is widened by its median over (number + 1), since a further run falls
- * outside of what few have shown.
- * @param basis which earlier runs these are, in words
+ * Predicts a stall from timers and earlier runs, without using any measurement of the run itself.
+ * - The floor is the sum of the shortest timers, minus one write interval, because a stall can begin that long after the fault.
+ * - The expected stall is the sum of the likely timers, the median work of earlier runs, and the time that their clients added.
+ * - The band runs from the shortest timers and work to the longest timers, work and client delay. The range of the work is widened by
+ * its median / (number of runs + 1), because a few runs do not show the full range.
+ * @param basis describes the earlier runs
  */
 export function predict(
   timing: Timing,
@@ -69,7 +68,7 @@ export function predict(
   const longestAway = Math.max(0, most + Math.max(...work) + widening);
   const client = Math.min(clients.mostSeconds(away), clientSecondsOf(timing, earlier, away));
   const fromSeconds = least + Math.min(...work) - widening - intervalMs / 1000;
-  // A floor that an earlier run went below is none: its clients were not held by the timers.
+  // If an earlier stall was shorter than the floor, the timers did not block its clients, and the floor does not limit the band.
   const held = earlier.every(
     (each) => each.awaySeconds + each.clientSeconds >= leastOf(each.timing) - intervalMs / 1000,
   );
@@ -108,10 +107,5 @@ function likelyOf({ timers }: Timing): number {
 }
 
 function range(values: readonly number[]): string {
-  const [low, high] = [Math.min(...values), Math.max(...values)].map((value) => value.toFixed(1));
-  return `${low ?? ''} to ${high ?? ''} s`;
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
+  return `${Math.min(...values).toFixed(1)} to ${Math.max(...values).toFixed(1)} s`;
 }

@@ -1,6 +1,6 @@
 import { shellQuote } from '../util/shell-quote.ts';
 
-/** Of users' own stacks, by name. No built-in stack has the same name as one of them. */
+/** The files of users' own stacks, by name of the stack. These names never clash with built-in stacks. */
 const files = new Map<string, string>();
 
 export function rememberFile(stack: string, file: string): void {

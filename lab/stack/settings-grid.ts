@@ -20,8 +20,8 @@ export interface Cell {
 const mostCells = 200;
 
 /**
- * Axes from `name=a,b,c` texts of --set. A text that the setting takes as one value, e.g. `nfs.mountOptions=hard,proto=tcp`, is
- * one value; a name that is given again gets further ones.
+ * Parses the `name=a,b,c` arguments of --set. A text that is valid as one value, e.g. `nfs.mountOptions=hard,proto=tcp`, is not split.
+ * Repeating a name adds more values.
  * @throws UsageError for a text of another form
  */
 export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[]): Axis[] {
@@ -80,8 +80,8 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
       const isKnown = Object.keys(combination).every((name) =>
         allSettingsOf(stack).some((each) => each.name === name),
       );
-      const told = error.hint === undefined || isKnown ? '' : `; ${error.hint}`;
-      refused.push(`${cellName(combination)}: ${error.message}${told}`);
+      const hint = error.hint === undefined || isKnown ? '' : `; ${error.hint}`;
+      refused.push(`${cellName(combination)}: ${error.message}${hint}`);
     }
   if (refused.length > 0)
     throw new UsageError(

@@ -68,21 +68,21 @@ export function leavesOf(
   return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, [...path, key]));
 }
 
-/** @throws TypeError when a stack reads a number it never defined */
+/** @throws TypeError if the stack has no such numeric setting */
 export function numberSetting(settings: Settings, name: string): number {
   const value = settings[name];
   if (typeof value !== 'number') throw new TypeError(`setting ${name} is no number`);
   return value;
 }
 
-/** @throws TypeError when a stack reads a text it never defined */
+/** @throws TypeError if the stack has no such text setting */
 export function textSetting(settings: Settings, name: string): string {
   const value = settings[name];
   if (typeof value !== 'string') throw new TypeError(`setting ${name} is no text`);
   return value;
 }
 
-/** @throws TypeError when a stack reads a flag it never defined */
+/** @throws TypeError if the stack has no such on/off setting */
 export function flagSetting(settings: Settings, name: string): boolean {
   const value = settings[name];
   if (typeof value !== 'boolean') throw new TypeError(`setting ${name} is neither on nor off`);

@@ -1,6 +1,6 @@
 import type { Fault } from '../../lab/fault.ts';
 import type { ServiceStays, Stage } from '../../lab/scenario.ts';
-import { hasReplicas } from '../../lab/stack/fault-targets.ts';
+import { hasReplicas, type OperatorCommand } from '../../lab/stack/fault-targets.ts';
 import { lacksDisk } from '../../lab/results/state/cluster-state.ts';
 
 export function othersThan({ servers }: Stage, server: string): string[] {
@@ -24,6 +24,20 @@ export async function serverFails(
     for (const fault of faults) await stage.inject(fault, server);
     await stage.clientsWrite();
   });
+}
+
+/** Injects a cut, waits for twice the detection time, and then until the clients write again. */
+export async function outlastDetection(stage: Stage, cut: Fault, server: string): Promise<void> {
+  await stage.inject(cut, server);
+  await stage.observe(2 * stage.detectionMs);
+  await stage.clientsWrite();
+}
+
+/** Runs an operator's command that moves the service to a server, and waits until the clients have followed. */
+export async function moveService(stage: Stage, command: OperatorCommand, to: string): Promise<void> {
+  await stage.runCommand(command);
+  await stage.serviceOn(to);
+  await writersRecover(stage);
 }
 
 /** Heals the server that was active, and measures what its return costs: a failback if the cluster does that. */
@@ -78,9 +92,17 @@ interface Titled {
 }
 
 /** Returns how long writes can wait for a lost standby: until DRBD has given it up, and until it is fenced. */
-export function withoutStandbyMs(stage: Stage, standby: string): number {
+function withoutStandbyMs(stage: Stage, standby: string): number {
   const { replication, fenceLevels } = stage.faultTargets();
   return Math.max(replication.silenceMs, stage.detectionMs) + (fenceLevels?.(standby)[0]?.waitMs ?? 0);
+}
+
+/** Describes a window in which the service stays, but writes wait until the lost standby is given up. */
+export function waitsForStandby(
+  stage: Stage,
+  standby: string,
+): Pick<ServiceStays, 'cause' | 'outageMs' | 'outageEnds'> {
+  return { cause: 'none', outageMs: withoutStandbyMs(stage, standby), outageEnds: 'replication-lost' };
 }
 
 /** Breaks the standby or its replication, and measures the stall until replication continues without it. */
@@ -162,24 +184,14 @@ export async function whileStandbyHangs(
 ): Promise<void> {
   const server = await stage.active();
   const standby = stage.peerOf(server);
-  const outageMs = withoutStandbyMs(stage, standby);
+  const outage = waitsForStandby(stage, standby);
   await stage.baseline(3000);
-  await stage.window(
-    {
-      name: 'hang',
-      title: `${standby} ${what}`,
-      from: server,
-      cause: 'none',
-      outageMs,
-      outageEnds: 'replication-lost',
-    },
-    async () => {
-      await stage.observe(Math.max(0, forMs - (await stage.inject(fault, standby)).elapsedMs));
-      await stage.heal(fault, standby);
-      await stage.redundant();
-      await writersRecover(stage);
-    },
-  );
+  await stage.window({ name: 'hang', title: `${standby} ${what}`, from: server, ...outage }, async () => {
+    await stage.observe(Math.max(0, forMs - (await stage.inject(fault, standby)).elapsedMs));
+    await stage.heal(fault, standby);
+    await stage.redundant();
+    await writersRecover(stage);
+  });
   await stage.serviceOn(server);
 }
 

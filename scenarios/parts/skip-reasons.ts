@@ -8,7 +8,7 @@ export function withoutTargets({ stack, edition, settings }: Cluster): string | 
   return stack.anatomy(edition, settings) === undefined ? withoutFaultTargets(stack, edition) : undefined;
 }
 
-/** Does the same, and also rejects clusters for which `reason` returns one. */
+/** Rejects clusters without fault targets, and those for which `reason` returns a text. */
 export function skippedWhere(
   reason: (targets: FaultTargets, cluster: Cluster) => string | undefined,
 ): NonNullable<Scenario['unsuited']> {
@@ -34,7 +34,7 @@ export const withoutReplicas = skippedWhere((targets) =>
       : 'it has a shared disk instead of replicas',
 );
 
-/** Rejects both kinds of cluster. */
+/** Rejects clusters that have no replicas, or whose clients write nothing. */
 export function withoutReplicatedWrites(cluster: Cluster): string | undefined {
   return withoutReplicas(cluster) ?? withoutWrites(cluster);
 }

@@ -10,7 +10,7 @@ import { replicasIdentical } from '../../lab/checks/replicas-identical.ts';
 import { serviceOnExpectedNode } from '../../lab/checks/service-on-expected-node.ts';
 import { stallWithinBudget } from '../../lab/checks/stall-within-budget.ts';
 
-/** What every cluster owes its clients, where no fault is part of the question. */
+/** The checks for a scenario that injects no fault. */
 export const withoutFault: readonly Check[] = [
   measurementSound,
   stallWithinBudget,
@@ -23,5 +23,5 @@ export const withoutFault: readonly Check[] = [
   redundancyRestored,
 ];
 
-/** The same where something was broken: it must have been. */
+/** The checks for a scenario with faults, which must also have taken effect. */
 export const usualChecks: readonly Check[] = [faultsProven, ...withoutFault];

@@ -31,24 +31,17 @@ export function judgeCalls(
     windows.find(({ budget }) => budget.terms[0]?.name === 'max-stall')?.budget.seconds ?? Infinity;
   const isOver = stallSeconds - worst.samples.intervalMs / 1000 > limit;
   const first = failures.find(({ error }) => error !== 'FLOOD');
-  const parts: Judgement[] = [
-    ...wrong,
-    ...(flood
-      ? [{ verdict: 'unknown' as const, message: `${who} could not be measured: ${quoted(flood)}` }]
-      : []),
-    ...gone.map(({ client, unfinished }) => ({
-      verdict: 'fail' as const,
-      message: `${who} did not succeed again on ${client}${unfinished ? `: call ${unfinished.call} ${callInWords(unfinished)}` : ''}`,
-    })),
-    ...(first
-      ? [
-          {
-            verdict: mayFail ? ('pass' as const) : ('fail' as const),
-            message: `${who} failed in ${count(failed)} of ${counted(errors.length, 'call')}; ${failed > 1 ? 'first, ' : ''}${quoted(first)}`,
-          },
-        ]
-      : []),
-  ];
+  const parts = [...wrong];
+  if (flood) parts.push({ verdict: 'unknown', message: `${who} could not be measured: ${quoted(flood)}` });
+  for (const { client, unfinished } of gone) {
+    const lastCall = unfinished ? `: call ${unfinished.call} ${callInWords(unfinished)}` : '';
+    parts.push({ verdict: 'fail', message: `${who} did not succeed again on ${client}${lastCall}` });
+  }
+  if (first)
+    parts.push({
+      verdict: mayFail ? 'pass' : 'fail',
+      message: `${who} failed in ${count(failed)} of ${counted(errors.length, 'call')}; ${failed > 1 ? 'first, ' : ''}${quoted(first)}`,
+    });
   if (flood === undefined)
     parts.push({
       verdict: isOver ? 'fail' : 'pass',

@@ -26,9 +26,9 @@ import { slowDisk } from '../slow-disk.ts';
 import { delayed, lossy, throttled } from '../slow-link.ts';
 import { stopService } from '../stop-service.ts';
 import { betweenOf, diskOf, mountOf, nicOf } from './fault-site.ts';
-import { amount, faultOf, type NamedFault, type Standing } from './named-fault.ts';
+import { amount, faultOf, type NamedFault } from './named-fault.ts';
 
-export type { NamedFault, Standing };
+export type { NamedFault };
 
 const between = {
   peer: z.string().optional().describe('only traffic with this node (default: all nodes)'),
@@ -100,7 +100,7 @@ export const namedFaults: readonly NamedFault[] = [
     'drop network traffic; the link stays up',
     'active rules; number of dropped frames',
     between,
-    (values, place, standing) => partition(betweenOf(values, place), standing),
+    (values, place, bounds) => partition(betweenOf(values, place), bounds),
   ),
   faultOf(
     'delay',
@@ -113,22 +113,22 @@ export const namedFaults: readonly NamedFault[] = [
         .describe('random variation, plus or minus milliseconds (default: 0)'),
       ...between,
     },
-    (values, place, standing) =>
-      delayed(betweenOf(values, place), { delayMs: values.ms, jitterMs: values.jitter }, standing),
+    (values, place, bounds) =>
+      delayed(betweenOf(values, place), { delayMs: values.ms, jitterMs: values.jitter }, bounds),
   ),
   faultOf(
     'loss',
     'drop some of the network traffic',
     'active rules; number of frames that they changed',
     { percent: amount(0.1, 100).describe('share of the frames to drop'), ...between },
-    (values, place, standing) => lossy(betweenOf(values, place), values.percent / 100, standing),
+    (values, place, bounds) => lossy(betweenOf(values, place), values.percent / 100, bounds),
   ),
   faultOf(
     'rate',
     'limit the network bandwidth',
     'active rules; number of frames that they changed',
     { kbit: amount(1, 10_000_000).describe('kilobits per second'), ...between },
-    (values, place, standing) => throttled(betweenOf(values, place), values.kbit * 125, standing),
+    (values, place, bounds) => throttled(betweenOf(values, place), values.kbit * 125, bounds),
   ),
   faultOf(
     'port-cut',
@@ -140,7 +140,7 @@ export const namedFaults: readonly NamedFault[] = [
         .optional()
         .describe('port number (default: the replication port)'),
     },
-    ({ port }, { targets }, standing) => portCut(port ?? targets.replication.tcpPort, standing),
+    ({ port }, { targets }, bounds) => portCut(port ?? targets.replication.tcpPort, bounds),
   ),
   faultOf(
     'large-frames',
@@ -153,11 +153,11 @@ export const namedFaults: readonly NamedFault[] = [
         .describe('largest packet that passes (default: 1000)'),
       network: z.string().optional().describe('network (default: that of the replication)'),
     },
-    ({ bytes, network }, { targets, topology }, standing) =>
+    ({ bytes, network }, { targets, topology }, bounds) =>
       largeFrames(
         named('network', network ?? targets.networks.replication, topology.networks).cidr,
         bytes,
-        standing,
+        bounds,
       ),
   ),
   faultOf(
@@ -165,14 +165,14 @@ export const namedFaults: readonly NamedFault[] = [
     'take a network interface down inside the node, like ifdown',
     'the state of the interface',
     nic,
-    (values, place, standing) => interfaceDown(nicOf(values, place), standing),
+    (values, place, bounds) => interfaceDown(nicOf(values, place), bounds),
   ),
   faultOf(
     'stop-service',
     'stop a service cleanly',
     'state in systemd',
     { service: unitName.optional().describe('systemd unit (default: the cluster manager)') },
-    ({ service }, { targets }, standing) => stopService(service ?? targets.clusterService, standing),
+    ({ service }, { targets }, bounds) => stopService(service ?? targets.clusterService, bounds),
   ),
   faultOf(
     'kill-daemon',
@@ -187,7 +187,7 @@ export const namedFaults: readonly NamedFault[] = [
         .default('KILL')
         .describe('KILL ends the processes, STOP freezes them (default: KILL)'),
     },
-    ({ daemon, signal }, { targets }, standing) =>
+    ({ daemon, signal }, { targets }, bounds) =>
       killDaemon(
         named(
           'daemon',
@@ -195,7 +195,7 @@ export const namedFaults: readonly NamedFault[] = [
           targets.daemons.map((each) => ({ ...each, name: each.process })),
         ),
         signal,
-        standing,
+        bounds,
       ),
   ),
   faultOf(
@@ -203,38 +203,38 @@ export const namedFaults: readonly NamedFault[] = [
     'return I/O errors from the replicated disk',
     'a direct read fails with EIO',
     disk,
-    (values, place, standing) => diskError(diskOf(values, place), standing),
+    (values, place, bounds) => diskError(diskOf(values, place), bounds),
   ),
   faultOf(
     'disk-stall',
     'make the replicated disk hang',
     'a direct read gets no answer for 2 s',
     disk,
-    (values, place, standing) => diskStall(diskOf(values, place), standing),
+    (values, place, bounds) => diskStall(diskOf(values, place), bounds),
   ),
-  faultOf('disk-full', 'fill a file system', 'a write fails with ENOSPC', mount, (values, place, standing) =>
-    diskFull(mountOf(values, place), standing),
+  faultOf('disk-full', 'fill a file system', 'a write fails with ENOSPC', mount, (values, place, bounds) =>
+    diskFull(mountOf(values, place), bounds),
   ),
   faultOf(
     'slow-disk',
     'make every request to the replicated disk take longer',
     'the time of a direct read',
     { ...disk, ms: amount(5, 15_000).default(200).describe('milliseconds for each request (default: 200)') },
-    (values, place, standing) => slowDisk(diskOf(values, place), values.ms, standing),
+    (values, place, bounds) => slowDisk(diskOf(values, place), values.ms, bounds),
   ),
   faultOf(
     'busy-mount',
     'keep a file system in use, by processes that come back when they are killed',
     'a process has it open',
     mount,
-    (values, place, standing) => busyMount(mountOf(values, place), standing),
+    (values, place, bounds) => busyMount(mountOf(values, place), bounds),
   ),
   faultOf(
     'busy-device',
     'keep the device of a file system open',
     'a process has it open',
     mount,
-    (values, place, standing) => busyDevice(mountOf(values, place), standing),
+    (values, place, bounds) => busyDevice(mountOf(values, place), bounds),
   ),
   faultOf(
     'fence-device',
@@ -249,22 +249,22 @@ export const namedFaults: readonly NamedFault[] = [
         .optional()
         .describe('only this device of a twin (default: all)'),
     },
-    ({ act = 0, answer = 0, device = '*' }, _place, standing) =>
-      fenceDevice({ actSeconds: act, answerSeconds: answer, fails: act + answer === 0 }, [device], standing),
+    ({ act = 0, answer = 0, device = '*' }, _place, bounds) =>
+      fenceDevice({ actSeconds: act, answerSeconds: answer, fails: act + answer === 0 }, [device], bounds),
   ),
   faultOf(
     'clock-jump',
     'change the system clock',
     'the wall clock, compared with the monotonic clock',
     { seconds: amount(-1e9, 1e9).describe('seconds to add; negative to set it back') },
-    ({ seconds }, _place, standing) => clockJump(seconds, standing),
+    ({ seconds }, _place, bounds) => clockJump(seconds, bounds),
   ),
   faultOf(
     'memory-pressure',
     'use up the memory',
     'available memory',
     { leave: amount(1, 1e6).default(16).describe('MiB to leave free (default: 16)') },
-    ({ leave }, _place, standing) => memoryPressure(leave, standing),
+    ({ leave }, _place, bounds) => memoryPressure(leave, bounds),
   ),
   faultOf(
     'cpu-limit',
@@ -273,7 +273,7 @@ export const namedFaults: readonly NamedFault[] = [
     {
       percent: amount(1, 80).transform(Math.floor).default(5).describe('share of one processor (default: 5)'),
     },
-    ({ percent }, _place, standing) => cpuLimit(percent, standing),
+    ({ percent }, _place, bounds) => cpuLimit(percent, bounds),
   ),
 ];
 

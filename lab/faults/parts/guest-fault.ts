@@ -11,7 +11,7 @@ export interface GuestFault {
   title: string;
   /** Names its files on the node, so that two faults of the same kind can be active at once. */
   id: string;
-  /** Has to run before the fault is injected; otherwise healing would start it on a node where it does not belong. */
+  /** A program that must be running before the fault is injected. Otherwise healing would start it on the wrong node. */
   mustRun?: { what: string; command: string };
   /** Commands for a POSIX sh; the status of the last one counts. */
   inject: string;
@@ -21,7 +21,7 @@ export interface GuestFault {
   /** Returns the proof, given the output that `proven` accepted. */
   proof: (output: string) => string;
   healed: OutputCheck;
-  /** It is stored on a disk. Other faults end with the boot of their node. */
+  /** The fault is stored on a disk and survives a reboot. Other faults end when their node reboots. */
   outlastsBoot?: true;
 }
 

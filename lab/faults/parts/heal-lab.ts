@@ -2,8 +2,8 @@ import type { Lab } from '../../provider.ts';
 import { together } from '../../util/concurrent.ts';
 import { healAllScript } from './reversible-command.ts';
 import { ruleInWords, unpluggedNics } from './standing-faults.ts';
+import { bootTimeoutMs } from '../../fault.ts';
 
-const bootTimeoutMs = 600_000;
 /** Healing may have to wait for a service or a disk. */
 const healTimeoutMs = 120_000;
 
@@ -37,13 +37,11 @@ async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<st
   const nics = await unpluggedNics(lab, node, signal);
   for (const nic of nics) await lab.link(node, nic, 'up');
   const healed = await lab.machine(node).exec(healAllScript(), { signal, timeoutMs: healTimeoutMs });
+  const ids = healed.stdout.split('\n').filter((id) => id !== '');
   return [
     ...started,
     ...nics.map((nic) => `restored the link of ${nic} on ${node}`),
-    ...healed.stdout
-      .split('\n')
-      .filter((id) => id !== '')
-      .map((id) => `healed ${id} on ${node}`),
+    ...ids.map((id) => `healed ${id} on ${node}`),
   ];
 }
 

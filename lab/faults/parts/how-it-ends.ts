@@ -1,15 +1,12 @@
 import type { Fault } from '../../fault.ts';
 
-interface Place {
-  node: string;
-  /** True if the cluster switches a lost node off and on. */
-  isFenced: boolean;
-}
-
-/** Returns sentences about how a fault ends that was injected by hand and is not healed yet. */
+/**
+ * Returns sentences about how a fault ends that was injected by hand and is not healed yet.
+ * @param place.isFenced true if the cluster switches a lost node off and on
+ */
 export function howItEnds(
   { name, needs, ttlMs }: Pick<Fault, 'name' | 'needs' | 'ttlMs'>,
-  { node, isFenced }: Place,
+  { node, isFenced }: { node: string; isFenced: boolean },
 ): string {
   const heal = "Run 'lab heal' to undo it";
   if (name === 'reset') return `${node} is booting; there is nothing to undo.`;

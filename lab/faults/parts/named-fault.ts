@@ -3,11 +3,7 @@ import type { Fault } from '../../fault.ts';
 import { UsageError } from '../../util/errors.ts';
 import { complaints, strictShape } from '../../util/strict-schema.ts';
 import type { FaultSite } from './fault-site.ts';
-
-/** How long a fault lasts if nobody heals it; only some faults end like this. */
-export interface Standing {
-  ttlMs: number;
-}
+import type { FaultBounds } from './bounds.ts';
 
 /** A fault for `lab inject`: a name, and options of the form name=value. */
 export interface NamedFault {
@@ -18,10 +14,10 @@ export interface NamedFault {
   readonly proof: string;
   /** Names of the options, with a description. */
   readonly options: Readonly<Record<string, string>>;
-  /** Needs a process that keeps switching it on and off, so it ends with the command. */
+  /** The fault needs a running process that switches it on and off, so it ends with the command. */
   readonly needsCompany?: true;
   /** @throws UsageError for an unknown option or a wrong value */
-  readonly make: (given: Readonly<Record<string, string>>, place: FaultSite, standing: Standing) => Fault;
+  readonly make: (given: Readonly<Record<string, string>>, place: FaultSite, bounds: FaultBounds) => Fault;
 }
 
 export function faultOf<Shape extends z.ZodRawShape>(
@@ -29,7 +25,7 @@ export function faultOf<Shape extends z.ZodRawShape>(
   summary: string,
   proof: string,
   shape: Shape,
-  make: (values: z.output<z.ZodObject<Shape>>, place: FaultSite, standing: Standing) => Fault,
+  make: (values: z.output<z.ZodObject<Shape>>, place: FaultSite, bounds: FaultBounds) => Fault,
 ): NamedFault {
   const schema = strictShape(shape);
   return {
@@ -42,11 +38,11 @@ export function faultOf<Shape extends z.ZodRawShape>(
         z.globalRegistry.get(type)?.description ?? '',
       ]),
     ),
-    make: (given, place, standing) => {
+    make: (given, place, bounds) => {
       const parsed = schema.safeParse(given);
       if (!parsed.success)
         throw new UsageError(`${name}: ${complaints(parsed.error).join('; ')}`, 'lab list faults');
-      return make(parsed.data, place, standing);
+      return make(parsed.data, place, bounds);
     },
   };
 }

@@ -12,8 +12,8 @@ export type RuleRequest = Omit<NetworkRule, 'ttlMs'>;
 const idleAfterShare = 0.1;
 
 /**
- * A fault that consists of rules for frames. It is proven when all rules are active: whoever passes the frames reports its rules. A
- * busy link gets a moment to show how many frames match, which is better evidence.
+ * Makes a fault from network rules. It is proven when the network reports all rules as active. On a busy link, the proof waits a
+ * moment for matching frames, which are better evidence.
  * @param requests returns the rules for the node that the fault is injected on
  * @param counted what happens to a frame that matches, e.g. `dropped`
  */
@@ -78,14 +78,14 @@ export function rulesFault(
             ? { done: true, value: true }
             : { done: false, state: `still active ${left.map(directionOf).join(' and ')}` };
         },
-        // With Vagrant, a look takes 10 s if a node is down.
+        // With Vagrant, each check takes 10 s if a node is down.
         { timeoutMs: 60_000, everyMs: 100, signal: context.signal },
       );
     },
   };
 }
 
-/** A guest takes long to change a rule. One after the other, a partition would be a one-way cut for seconds. */
+/** Changes rules in guests in parallel. Each change takes seconds there, and a partition would be a one-way cut meanwhile. */
 async function forEach<T>(
   { observer }: LabNetwork,
   items: readonly T[],
@@ -96,13 +96,9 @@ async function forEach<T>(
 }
 
 function isSame(rule: ActiveRule, request: RuleRequest): boolean {
-  return (
-    rule.network === request.network &&
-    rule.from === request.from &&
-    rule.to === request.to &&
-    JSON.stringify(Object.entries(rule.effect).sort()) ===
-      JSON.stringify(Object.entries(request.effect).sort())
-  );
+  const keyOf = ({ network, from, to, effect }: RuleRequest): string =>
+    JSON.stringify([network, from, to, Object.entries(effect).sort()]);
+  return keyOf(rule) === keyOf(request);
 }
 
 function directionOf({ from = 'any node', to = 'any node' }: RuleRequest): string {

@@ -2,6 +2,7 @@ import type { FaultContext } from '../../fault.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { waitFor } from '../../util/wait.ts';
 import { guestNameOf } from '../../machines/topology.ts';
+import { labClock } from '../../util/lab-clock.ts';
 
 /** A command that is repeated on a node until its output is accepted. */
 export interface OutputCheck {
@@ -49,4 +50,40 @@ export async function untilCarrier(
 /** Path of a file that the kernel keeps about a NIC, quoted for a shell. */
 export function sysfs(nic: string, file: 'carrier' | 'carrier_changes'): string {
   return shellQuote(`/sys/class/net/${nic}/${file}`);
+}
+
+/** Longer than a healthy node is ever silent: clients write ten times a second, and servers send heartbeats every second or two. */
+const defaultSilenceMs = 1500;
+
+interface SilenceOptions {
+  /** Counts only frames on this network. */
+  network?: string;
+  /** What is silent, for messages (default: the node). */
+  where?: string;
+  forMs?: number | undefined;
+}
+
+/**
+ * Waits until a node has sent no frame for a while.
+ * @returns the time of its last frame on the host's monotonic clock, and a sentence that names the observer
+ * @throws TimeoutError if it keeps sending, or never sent anything, so that its silence proves nothing
+ */
+export async function untilSilent(
+  { lab, node, signal }: Pick<FaultContext, 'lab' | 'node' | 'signal'>,
+  timeoutMs: number,
+  { network, where = node, forMs = defaultSilenceMs }: SilenceOptions = {},
+): Promise<{ lastMs: number; sentence: string }> {
+  const observer = lab.network.observer === 'fabric' ? 'the fabric' : 'the other guests';
+  return await waitFor(
+    `${where} to stop sending`,
+    async () => {
+      const lastMs = await lab.network.lastFrameFromMs(node, network);
+      if (lastMs === null) return { done: false, state: 'it never sent a frame' };
+      const silentMs = labClock.nowMs() - lastMs;
+      if (silentMs < forMs) return { done: false, state: `last frame ${silentMs.toFixed(0)} ms ago` };
+      const sentence = `${observer} saw no frame from ${where} for ${(silentMs / 1000).toFixed(1)} s`;
+      return { done: true, value: { lastMs, sentence } };
+    },
+    { timeoutMs, everyMs: 100, signal },
+  );
 }

@@ -1,14 +1,13 @@
 import { bootTimeoutMs, type Fault, type FaultContext } from '../../fault.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { FaultBounds } from './bounds.ts';
-import { untilOutput } from './node-polling.ts';
-import { untilSilent } from './silence.ts';
+import { untilOutput, untilSilent } from './node-polling.ts';
 
 /** A fault that takes a node down until it has power and has booted. */
 export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
   /** Waits for evidence besides the node's silence on the network, and returns it. */
   evidence: (context: FaultContext, withinMs: number) => Promise<string>;
-  /** How long the node must be silent (default: 1.5 s). 0 for one that boots at once: that may be quicker than its heartbeats. */
+  /** How long the node must be silent (default: 1.5 s). Use 0 if it reboots at once, because it may be back within that time. */
   silentForMs?: number;
 }
 
@@ -43,7 +42,7 @@ export function powerFault(
   };
 }
 
-/** A fault after which the node boots at once. It is healed when another boot than the one before runs. */
+/** Makes a fault after which the node reboots at once. It is healed when the node has a new boot id. */
 export function restartFault(restart: Omit<PowerFault, 'silentForMs'>, bounds?: PowerBounds): Fault {
   const fault = powerFault({ ...restart, silentForMs: 0 }, bounds);
   const command = 'cat /proc/sys/kernel/random/boot_id';
@@ -82,7 +81,7 @@ export async function untilPowerState(
   );
 }
 
-/** Waits until the kernel prints its last words, and returns them as evidence. */
+/** Waits until the kernel prints its final message, and returns that as evidence. */
 export async function untilKernelPrints(
   { lab, node, consoleFromByte, signal }: FaultContext,
   words: 'System halted' | 'Restarting system',

@@ -2,8 +2,7 @@ import { basename } from 'node:path/posix';
 import type { Lab } from '../../provider.ts';
 import { messageOf } from '../../util/errors.ts';
 import { faultFolder, lastingFaultFolder } from './reversible-command.ts';
-
-type Rule = Awaited<ReturnType<Lab['network']['rules']>>[number];
+import type { ActiveRule } from '../../machines/fabric/network.ts';
 
 /** Names every fault that has not been healed, and every place that could not be checked. */
 export async function standingFaults(lab: Lab, signal: AbortSignal): Promise<string[]> {
@@ -30,7 +29,7 @@ async function faultsOn(lab: Lab, node: string, signal: AbortSignal): Promise<st
   ];
 }
 
-export function ruleInWords({ network, from = 'any node', to = 'any node', effect }: Rule): string {
+export function ruleInWords({ network, from = 'any node', to = 'any node', effect }: ActiveRule): string {
   return `the ${effect.kind} rule for frames from ${from} to ${to} on ${network}`;
 }
 

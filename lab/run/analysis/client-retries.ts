@@ -1,6 +1,6 @@
 import type { Window } from '../../results/record.ts';
 import type { Stall } from '../../results/stall.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import { retryKinds } from '../../results/client-timers.ts';
 
 /** Segments that follow each other within this time belong to the same retry. */
@@ -43,14 +43,8 @@ export function retriesOf(
   events: readonly TimelineEvent[],
 ): TimelineEvent | undefined {
   if (stall.endMs - stall.startMs < shortestStallMs) return undefined;
-  const seen = events
-    .filter(
-      (event) =>
-        retryKinds.has(event.kind) &&
-        event.node === client &&
-        event.atMs > stall.startMs &&
-        event.atMs <= stall.endMs,
-    )
+  const seen = eventsDuring(events, stall)
+    .filter(({ kind, node, atMs }) => retryKinds.has(kind) && node === client && atMs > stall.startMs)
     .sort((a, b) => a.atMs - b.atMs);
   const retries = seen.filter((event, i) => event.atMs - (seen[i - 1]?.atMs ?? -Infinity) > sameRetryMs);
   const last = retries.at(-1);

@@ -42,31 +42,19 @@ export function cutIntoPhases(
   let includes: string[] = [];
 
   const close = (marker: Omit<PhaseMarker, 'matches'>, { boundary, evidence }: Ending): void => {
-    const common = { name: marker.name, evidence, ...facts(marker) };
-    if (boundary === null) {
-      includes.push(marker.name);
-      phases.push({
-        ...common,
-        seconds: null,
-        observed: false,
-        startMs: null,
-        endMs: null,
-        includes: [],
-        uncertaintyMs: 0,
-      });
-      return;
-    }
     phases.push({
-      ...common,
-      seconds: (boundary.offsetMs - from.offsetMs) / 1000,
-      observed: true,
-      startMs: from.atMs,
-      endMs: boundary.atMs,
-      includes,
-      uncertaintyMs: from.uncertaintyMs + boundary.uncertaintyMs,
+      name: marker.name,
+      evidence,
+      ...facts(marker),
+      seconds: boundary && (boundary.offsetMs - from.offsetMs) / 1000,
+      observed: boundary !== null,
+      startMs: boundary && from.atMs,
+      endMs: boundary?.atMs ?? null,
+      includes: boundary ? includes : [],
+      uncertaintyMs: boundary ? from.uncertaintyMs + boundary.uncertaintyMs : 0,
     });
-    from = boundary;
-    includes = [];
+    from = boundary ?? from;
+    includes = boundary ? [] : [...includes, marker.name];
   };
 
   const named = markers.at(-1);
@@ -79,10 +67,7 @@ export function cutIntoPhases(
     close({ name: 'open' }, { boundary: end, evidence: 'no acknowledged write until the end of the window' });
   } else {
     const rest = { name: markers.length === 0 ? 'write' : 'reconnect' };
-    close(last === undefined ? rest : { name: last.name, ...facts(last) }, {
-      boundary: end,
-      evidence: 'first acknowledgement (probe)',
-    });
+    close(last ?? rest, { boundary: end, evidence: 'first acknowledgement (probe)' });
   }
   return phases;
 }
@@ -93,12 +78,7 @@ function endsWithStall(name: string): boolean {
   return known !== undefined && known.ends === undefined;
 }
 
-function facts({
-  governedBy,
-  setting,
-  timer,
-  shorten,
-}: Omit<PhaseMarker, 'matches'>): Omit<PhaseMarker, 'name' | 'matches'> {
+function facts({ governedBy, setting, timer, shorten }: Partial<PhaseMarker>): Partial<Phase> {
   return {
     ...(governedBy === undefined ? {} : { governedBy }),
     ...(setting !== undefined && { setting }),
@@ -125,26 +105,24 @@ function endingOf(
 
   if (next !== undefined && next.atMs <= stall.endMs) {
     const again = earlier === undefined ? '' : `; also seen ${lag(from.atMs - first.atMs)} earlier`;
-    return { boundary: boundaryAt(next, stall), evidence: told(next) + again };
+    return { boundary: boundaryAt(next, stall), evidence: asEvidence(next) + again };
   }
   if (earlier !== undefined) {
     const since =
-      from.offsetMs === 0
-        ? `${lag(from.atMs - earlier.atMs)} before the stall began`
-        : `${lag(from.atMs - earlier.atMs)} before the previous phase ended, so the order was unusual`;
+      from.offsetMs === 0 ? 'the stall began' : 'the previous phase ended, so the order was unusual';
     return {
       boundary: { ...from, uncertaintyMs: Math.max(from.uncertaintyMs, earlier.uncertaintyMs) },
-      evidence: `${told(earlier)}, ${since}`,
+      evidence: `${asEvidence(earlier)}, ${lag(from.atMs - earlier.atMs)} before ${since}`,
     };
   }
   if (first.atMs - first.uncertaintyMs <= stall.endMs)
     return {
       boundary: { ...endOf(stall), uncertaintyMs: first.uncertaintyMs },
-      evidence: `${told(first)}, at the same time as the acknowledged write, within its uncertainty`,
+      evidence: `${asEvidence(first)}, at the same time as the acknowledged write, within its uncertainty`,
     };
   return {
     boundary: null,
-    evidence: `${told(first)}, but ${lag(first.atMs - stall.endMs)} after the stall`,
+    evidence: `${asEvidence(first)}, but ${lag(first.atMs - stall.endMs)} after the stall`,
   };
 }
 
@@ -153,7 +131,7 @@ function boundaryAt(event: TimelineEvent, stall: Stall): Boundary {
   return { offsetMs, atMs: event.atMs, uncertaintyMs: event.uncertaintyMs };
 }
 
-export function told(event: TimelineEvent): string {
+export function asEvidence(event: TimelineEvent): string {
   const observer = event.node === undefined ? event.source : `${event.source} on ${event.node}`;
   return `${event.text} (${observer}, ±${event.uncertaintyMs.toFixed(1)} ms)`;
 }

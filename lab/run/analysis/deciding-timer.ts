@@ -30,11 +30,8 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     const cause = segments[first];
     // The client was connected before the service was back.
     if (cause === undefined || cause.atMs < (phase.startMs ?? Infinity)) return phase;
-    const governedBy = timerOf(
-      cause,
-      segments[first - 1],
-      timer === 'timeo' ? String(mountTimeo) : undefined,
-    );
+    const timeo = timer === 'timeo' ? String(mountTimeo) : undefined;
+    const governedBy = timerOf(cause, segments[first - 1], timeo);
     return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
   });
   return { ...window, phases };
@@ -53,6 +50,6 @@ function timerOf(
     if (before?.kind === 'connection-attempt') return clientTimers.connecting;
     return before === undefined || timeo === undefined ? undefined : clientTimers.gaveUp(timeo);
   }
-  // A reset out of nowhere answers a keep-alive of TCP, which the client sends after timeo and which is not recorded.
+  // An unprompted reset answers a TCP keep-alive, which the client sends after timeo and which is not recorded.
   return timeo === undefined ? undefined : clientTimers.silence(timeo);
 }

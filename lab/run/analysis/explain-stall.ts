@@ -1,16 +1,15 @@
-import { phaseFacts } from '../../results/phases.ts';
+import { isClientPhase } from '../../results/phases.ts';
 import type { Phase } from '../../results/record.ts';
 import type { Stall } from '../../results/stall.ts';
 import { unnoticedSeconds } from '../../results/stalls-outside-windows.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import type { PhaseMarker } from '../../stack.ts';
 import type { ClusterState } from '../../results/state/cluster-state.ts';
 import type { StateChange } from '../../results/state/history.ts';
-import { cutIntoPhases, told } from './cut-into-phases.ts';
-import { withFailedResource } from './failed-resource.ts';
+import { asEvidence, cutIntoPhases } from './cut-into-phases.ts';
 import { stretchesOf, type Stretch } from '../../results/state/obstacles.ts';
 
-/** A part of a stall in which the cluster is at its usual work. It is `open` if no write ends it. */
+/** A part of a stall in which no obstacle, such as a lost quorum, blocks the cluster. It is `open` if no write ends it. */
 export interface Episode extends Stall {
   client: string;
   isFirst: boolean;
@@ -27,15 +26,14 @@ export interface Evidence {
   governedBy: Readonly<Partial<Record<string, string>>>;
 }
 
-/** Gives each moment of a stall to what the service lacked then. The phases add up to the stall, to the millisecond. */
+/** Divides a stall into phases by what kept the service from working. The phases add up to the stall, to the millisecond. */
 export function explainStall(stall: Stall & { client: string }, evidence: Evidence): Phase[] {
   const stretches = stretchesOf(stall, evidence.history);
   const [only, ...more] = stretches;
-  if (more.length === 0 && only?.obstacle === undefined)
-    return withUnexplained(
-      cutEpisode({ ...stall, isFirst: true, state: only?.state }, evidence),
-      only?.state,
-    );
+  if (more.length === 0 && only?.obstacle === undefined) {
+    const state = only?.state;
+    return withUnexplained(cutEpisode({ ...stall, isFirst: true, state }, evidence), state);
+  }
   const offsetMs = (atMs: number): number =>
     atMs >= stall.endMs ? Math.round(stall.seconds * 1000) : Math.round(atMs - stall.startMs);
   const phases = stretches.flatMap((stretch, n): Phase[] => {
@@ -57,11 +55,11 @@ function cutEpisode(episode: Episode, { events, markersOf }: Evidence): Phase[] 
   const markers = isFirst ? withFailedResource(markersOf(episode), episode, events) : markersOf(episode);
   const own = events.filter(({ atMs }) => (isFirst || atMs > startMs) && (!open || atMs <= endMs));
   if (isFirst) return cutIntoPhases(episode, markers, own);
-  // What a takeover begins with has happened before, or was not needed.
+  // Skips the first phases of the takeover if they happened earlier or were not needed.
   const first = markers.findIndex(
     (marker) =>
       marker.name === 'unexplained' ||
-      phaseFacts(marker.name)?.ofClient === true ||
+      isClientPhase(marker.name) ||
       own.some((event) => event.atMs <= endMs && marker.matches(event, client)),
   );
   return cutIntoPhases(episode, markers.slice(Math.max(0, first)), own);
@@ -85,15 +83,9 @@ function obstaclePhases(
     uncertaintyMs: until?.uncertaintyMs ?? 0,
   };
   const phase = { ...common, name, ...(governedBy !== undefined && { governedBy }) };
-  if (until !== undefined) return [{ ...phase, evidence: told(until) }];
-  if (!isOpen)
-    return [
-      {
-        ...common,
-        name: 'unexplained',
-        evidence: 'a write was acknowledged, although no server was seen to serve',
-      },
-    ];
+  if (until !== undefined) return [{ ...phase, evidence: asEvidence(until) }];
+  const unseen = 'a write was acknowledged, although no server was seen to serve';
+  if (!isOpen) return [{ ...common, name: 'unexplained', evidence: unseen }];
   const rest = 'no acknowledged write until the end of the window';
   return [
     { ...phase, evidence: rest },
@@ -110,13 +102,13 @@ function interrupted(phases: readonly Phase[], by: TimelineEvent): Phase[] {
   const name = underWay?.name ?? (phases.length > 1 ? 'reconnect' : isBrief ? 'write' : 'unexplained');
   return [
     ...phases.slice(0, -1).filter(({ observed }) => observed),
-    { ...underWay, ...rest, name, includes: [], evidence: `interrupted: ${told(by)}` },
+    { ...underWay, ...rest, name, includes: [], evidence: `interrupted: ${asEvidence(by)}` },
   ];
 }
 
-/** A client's phase must not take the blame for a time in which the cluster was not seen to do what it should. */
+/** Renames a client's phase to `unexplained` if it covers time in which the cluster was not seen to do its part. */
 function withUnexplained(phases: readonly Phase[], state: ClusterState | undefined): Phase[] {
-  const isOfCluster = (name: string): boolean => phaseFacts(name)?.ofClient !== true;
+  const isOfCluster = (name: string): boolean => !isClientPhase(name);
   const expected = phases.filter(({ name }) => isOfCluster(name)).length;
   const isFaulty = Object.values(state?.servers ?? {}).some(({ faults }) => faults.length > 0);
   return phases.map((phase) => {
@@ -132,7 +124,7 @@ function withUnexplained(phases: readonly Phase[], state: ClusterState | undefin
   });
 }
 
-/** Joins a phase that goes on across two stretches, and leaves out obstacles that took no time. */
+/** Joins a phase that continues across two stretches, and leaves out obstacles that took no time. */
 function joined(phases: readonly Phase[]): Phase[] {
   const all: Phase[] = [];
   for (const phase of phases) {
@@ -148,4 +140,42 @@ function joined(phases: readonly Phase[]): Phase[] {
       };
   }
   return all;
+}
+
+/** If one of these comes first, a failed monitor is a side effect of the stall. */
+const otherCauses = ['token-lost', 'peer-dead', 'replication-lost', 'resource-stopping', 'fenced'];
+
+/** Corrects the phases of a stall in which Pacemaker restarted or moved a resource because its monitor failed. */
+function withFailedResource(
+  markers: readonly PhaseMarker[],
+  episode: Episode,
+  events: readonly TimelineEvent[],
+): readonly PhaseMarker[] {
+  const during = eventsDuring(events, episode);
+  const failure = during.find(({ shows }) => shows === 'monitor-failed');
+  const reaction = during.find(({ kind }) => otherCauses.includes(kind));
+  if (failure === undefined || reaction?.kind !== 'resource-stopping' || reaction.atMs < failure.atMs)
+    return markers;
+  const monitor: PhaseMarker = {
+    name: 'monitor',
+    governedBy: 'the interval and timeout of the monitor',
+    matches: (event) => event === failure,
+  };
+  const starts = during.filter(({ kind }) => kind === 'resource-started');
+  if (episode.open || starts.length === 0) return markers;
+  if (starts.some(({ node }) => node !== reaction.node)) return [monitor, ...markers];
+  // The phases of the clients may expect the answer of another server.
+  const nodes = [...new Set(during.flatMap(({ node }) => node ?? []))];
+  const onSameServer = (marker: PhaseMarker): PhaseMarker => ({
+    ...marker,
+    matches: (event, client) =>
+      event.node === reaction.node
+        ? nodes.some((node) => marker.matches({ ...event, node }, client))
+        : marker.matches(event, client),
+  });
+  return [
+    monitor,
+    { name: 'restart', matches: (event) => event === starts.at(-1) },
+    ...markers.filter(({ name }) => isClientPhase(name)).map(onSameServer),
+  ];
 }

@@ -1,17 +1,13 @@
 import type { WindowRequest } from '../../scenario.ts';
 import type { Takeover } from '../../stack.ts';
 import type { Stall } from '../../results/stall.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import type { EventKind } from '../../results/event-kinds.ts';
 
+/** Events that show that a takeover continued after a failure. */
+const started: ReadonlySet<EventKind> = new Set(['promoted', 'mounted', 'serving']);
 /** Events that mark the start of a takeover, in any cluster manager. */
-const arrivals: ReadonlySet<EventKind> = new Set([
-  'promoted',
-  'mounted',
-  'serving',
-  'address-holder',
-  'service-holder',
-]);
+const arrivals: ReadonlySet<EventKind> = new Set([...started, 'address-holder', 'service-holder']);
 
 /**
  * Returns the takeover that a stall was part of. It is not always the one that the scenario expected: the service may have moved
@@ -30,9 +26,7 @@ export function takeoverSeen(
 ): Takeover | undefined {
   const seen = moveSeen(events, stall, cause, expected, [expected.from, expected.to, ...servers]);
   if (seen === undefined) return undefined;
-  const during = events.filter(
-    ({ node, atMs }) => node === seen.to && atMs >= stall.startMs && atMs <= stall.endMs,
-  );
+  const during = eventsDuring(events, stall).filter(({ node }) => node === seen.to);
   // In a partition, the peer begins to take over while the active server waits for its replica, and then answers after all.
   const hasOnlyWaited =
     seen.to === expected.from &&
@@ -45,9 +39,6 @@ export function takeoverSeen(
     failure !== undefined && !during.some(({ kind, atMs }) => started.has(kind) && atMs > failure.atMs);
   return { ...seen, ...(restarts ? { restarts } : {}), ...(failed ? { failed } : {}) };
 }
-
-/** Events that show that a takeover continued after a failure. */
-const started: ReadonlySet<EventKind> = new Set(['promoted', 'mounted', 'serving']);
 
 function moveSeen(
   events: readonly TimelineEvent[],
@@ -70,9 +61,7 @@ function moveSeen(
   // The service may have moved earlier in the window, and then have lost its new server.
   const isLostAgain =
     events.findLast(({ kind, atMs }) => kind === 'promoted' && atMs < startMs)?.node === to &&
-    events.some(
-      ({ kind, node, atMs }) => kind === 'peer-dead' && node === from && atMs >= startMs && atMs <= endMs,
-    );
+    eventsDuring(events, { startMs, endMs }).some(({ kind, node }) => kind === 'peer-dead' && node === from);
   if (cause === 'node-lost' && !isLostAgain) return expected;
   return { ...expected, cause: isLostAgain ? 'node-lost' : 'planned', from: to, to: from };
 }

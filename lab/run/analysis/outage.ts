@@ -2,10 +2,10 @@ import type { Window } from '../../results/record.ts';
 import type { ServiceStays } from '../../scenario.ts';
 import type { PhaseMarker } from '../../stack.ts';
 import { phase } from '../../stack/phase-marker.ts';
-import type { Stall } from '../../results/stall.ts';
 import { unnoticedSeconds } from '../../results/stalls-outside-windows.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import { eventsDuring, type TimelineEvent, type Period } from '../../results/timeline.ts';
 import type { EventKind } from '../../results/event-kinds.ts';
+import { sum } from '../../results/figures.ts';
 
 type Outage = Pick<ServiceStays, 'outageMs' | 'outageEnds' | 'waitsFor'>;
 
@@ -22,21 +22,13 @@ export function outagePhases({ outageMs, outageEnds = 'fault-lifted', waitsFor }
 }
 
 /** Returns the phases of a stall that lasted until the server stopped waiting for its peer's replica; none for other stalls. */
-export function replicationOutage(
-  events: readonly TimelineEvent[],
-  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
-): PhaseMarker[] {
-  const during = events.some(
-    ({ kind, atMs }) => kind === 'replication-lost' && atMs >= startMs && atMs <= endMs,
-  );
-  return during ? outagePhases({ outageMs: 0, outageEnds: 'replication-lost' }) : [];
+export function replicationOutage(events: readonly TimelineEvent[], stall: Period): PhaseMarker[] {
+  const isLost = eventsDuring(events, stall).some(({ kind }) => kind === 'replication-lost');
+  return isLost ? outagePhases({ outageMs: 0, outageEnds: 'replication-lost' }) : [];
 }
 
 /** Returns the phase of a stall during which a resync ran; none if there was no resync. */
-export function resyncPhases(
-  events: readonly TimelineEvent[],
-  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
-): PhaseMarker[] {
+export function resyncPhases(events: readonly TimelineEvent[], { startMs, endMs }: Period): PhaseMarker[] {
   const steps = events
     .filter(({ kind, atMs }) => resyncSteps.has(kind) && atMs <= endMs)
     .sort((a, b) => a.atMs - b.atMs);
@@ -67,33 +59,22 @@ const startPhases =
 
 /** Returns the longest stall that is acceptable if the service stays where it is. */
 export function undisturbedBudget({ outageMs, outageEnds = 'fault-lifted' }: Outage): Window['budget'] {
-  const outageSeconds = (outageMs ?? 0) / 1000;
-  const outage =
-    outageMs === undefined
-      ? []
-      : [
-          {
-            name: 'outage',
-            seconds: outageSeconds,
-            from: outageTerms[outageEnds],
-            phases:
-              outageEnds === 'service-started'
-                ? startPhases
-                : [outageEnds === 'service-restarted' ? 'restart' : 'outage'],
-          },
-          // After `replication-lost` the server answers at once: it kept the connections of its clients.
-          ...(outageEnds === 'replication-lost' ? [] : [retransmission(outageSeconds)]),
-        ];
-  const terms = [
-    ...outage,
-    {
-      name: 'no takeover',
-      seconds: unnoticedSeconds,
-      from: 'allowance: clients should hardly notice a fault that does not move the service',
-      phases: ['reconnect', 'resync', 'write'],
-    },
-  ];
-  return { seconds: terms.reduce((sum, term) => sum + term.seconds, 0), terms };
+  const terms: Window['budget']['terms'] = [];
+  if (outageMs !== undefined) {
+    const seconds = outageMs / 1000;
+    const ownPhase = outageEnds === 'service-restarted' ? 'restart' : 'outage';
+    const phases = outageEnds === 'service-started' ? startPhases : [ownPhase];
+    terms.push({ name: 'outage', seconds, from: outageTerms[outageEnds], phases });
+    // After `replication-lost` the server answers at once: it kept the connections of its clients.
+    if (outageEnds !== 'replication-lost') terms.push(retransmission(seconds));
+  }
+  terms.push({
+    name: 'no takeover',
+    seconds: unnoticedSeconds,
+    from: 'allowance: clients should hardly notice a fault that does not move the service',
+    phases: ['reconnect', 'resync', 'write'],
+  });
+  return { seconds: sum(terms.map((term) => term.seconds)), terms };
 }
 
 /** TCP_RTO_MAX of Linux. */

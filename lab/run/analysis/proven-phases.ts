@@ -1,4 +1,4 @@
-import { phaseFacts } from '../../results/phases.ts';
+import { isClientPhase } from '../../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
 import { isPrimary, serversThat } from '../../results/state/cluster-state.ts';
@@ -45,7 +45,7 @@ export function withProvenPhases(record: RunRecord): RunRecord {
   return { ...record, windows, phases: windows[0]?.phases ?? record.phases };
 }
 
-/** A timer explains a wait only as far as it reaches. With keepalived, a release ends with the demotion. */
+/** Marks the part of a phase that is longer than its timer as unexplained. With keepalived, a release ends with the demotion. */
 function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: readonly Span[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   // A cluster manager that starts meanwhile has other timers.
@@ -64,7 +64,7 @@ function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: reado
   return [...part(rest, startMs, fromMs), ...part(phase, fromMs, toMs), ...part(rest, toMs, endMs)];
 }
 
-/** Time that fits no phase may still have a reason in the story. */
+/** Renames unexplained time to `trouble` where the story of the run has a reason for it. */
 function withReasons(phase: Phase, waits: readonly (Wait & Span)[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   const wait = waits.find(
@@ -75,7 +75,7 @@ function withReasons(phase: Phase, waits: readonly (Wait & Span)[]): Phase[] {
   return withSpan([phase], own).flatMap((each) => withReasons(each, waits));
 }
 
-/** A fenced server has nothing to release, and a server that the client only had to find had nothing to start. */
+/** Renames a phase that cannot follow the previous one: nothing is released after fencing, and nothing starts after a stale ARP entry. */
 function inSequence(phase: Phase, n: number, all: readonly Phase[]): Phase {
   const previous = all.slice(0, n).findLast(({ seconds }) => (seconds ?? 0) > 0)?.name;
   if ((phase.seconds ?? 0) === 0) return phase;
@@ -108,17 +108,9 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
     if (endMs - startMs < 1000 || within(startMs - 1000, ({ kind }) => releasing.test(kind))) return [phase];
     // keepalived declares no server dead. It just becomes master.
     const governedBy = settingOf(record, ['advert_int']);
-    const isDetection = within(endMs, ({ kind }) => kind === 'became-master') !== undefined;
-    return [
-      isDetection
-        ? {
-            ...bare(phase),
-            name: 'detect',
-            setting: 'advert_int',
-            ...(governedBy !== undefined && { governedBy }),
-          }
-        : unexplained,
-    ];
+    if (!within(endMs, ({ kind }) => kind === 'became-master')) return [unexplained];
+    const detection = { ...bare(phase), name: 'detect', setting: 'advert_int' };
+    return [governedBy === undefined ? detection : { ...detection, governedBy }];
   }
   const hasNoServer = periodsOf(history, startMs, endMs).every(
     ({ state }) => serversThat(state, isPrimary).length === 0,
@@ -126,17 +118,17 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   if (name === 'reconnect' && history.length > 0 && hasNoServer && endMs - startMs >= 1000)
     return [unexplained];
   if (endMs - startMs < longMs || name === 'open') return [phase];
-  if (includes.some((each) => phaseFacts(each)?.ofClient !== true)) return [unexplained];
-  // No replica holds up a service that has been stopped.
+  if (includes.some((each) => !isClientPhase(each))) return [unexplained];
+  // A stopped service does not wait for a replica.
   if (
     name === 'outage' &&
     within(startMs - 1000, ({ kind }) => kind === 'address-removed') &&
     !within(endMs, ({ kind }) => kind === 'fault-lifted')
   )
     return [unexplained];
-  // What a command or a repair ends has not been ended by a timer, or by finished work.
+  // If a command or a repair ended the phase, neither a timer nor the cluster's work explains its length.
   const isEnded = within(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
-  if (isEnded && (ofActions.includes(name) || phaseFacts(name)?.ofClient === true)) return [unexplained];
+  if (isEnded && (ofActions.includes(name) || isClientPhase(name))) return [unexplained];
   if (name !== 'reconnect') return [phase];
   // A client that tries, and gets no answer or an error, is not waiting for a timer of its own.
   const inVain = within(
@@ -160,7 +152,7 @@ interface Span {
   governedBy?: string | undefined;
 }
 
-/** Gives a time to a phase of its own, whatever it belonged to before. */
+/** Inserts a phase for a span of time, and shortens or removes the phases that it overlaps. */
 function withSpan(all: Phase[], { phase: name, fromMs, toMs, evidence, governedBy }: Span): Phase[] {
   const touched = all.filter(
     ({ startMs, endMs }) => Math.min(endMs ?? 0, toMs) - Math.max(startMs ?? Infinity, fromMs) >= 1,
@@ -187,7 +179,7 @@ function withSpan(all: Phase[], { phase: name, fromMs, toMs, evidence, governedB
   return [...all.slice(0, all.indexOf(first)), ...head, own, ...tail, ...all.slice(all.indexOf(last) + 1)];
 }
 
-/** Returns a phase without what belongs to its name. */
+/** Returns a phase without the fields that depend on its name, such as its setting and advice. */
 function bare({ name, seconds, observed, startMs, endMs, evidence, uncertaintyMs }: Phase): Phase {
   return { name, seconds, observed, startMs, endMs, includes: [], evidence, uncertaintyMs };
 }

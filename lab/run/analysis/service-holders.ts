@@ -2,7 +2,7 @@ import { holderOf, type HoldingPeriod } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
 
 /** Gaps in the frames of a holder that are shorter than this do not end its holding period. */
-export const mergeMs = 5000;
+const mergeMs = 5000;
 
 /** Events from frames, and what they show the node to hold. */
 const networkEvents: Readonly<Record<string, HoldingPeriod['of']>> = {
@@ -69,7 +69,7 @@ interface Loss {
   atMs: number;
 }
 
-/** When nodes gave up an address: nobody serves clients at an address that it does not have. */
+/** Returns when nodes gave up an address. A node cannot serve clients at an address that it does not have. */
 function removalsOf(address: string | undefined, events: readonly TimelineEvent[]): Loss[] {
   return events.flatMap(({ kind, subject, node, atMs }) =>
     kind === 'address-removed' && subject === address && node !== undefined ? [{ node, atMs }] : [],

@@ -1,12 +1,9 @@
 import type { PhaseMarker } from '../../stack.ts';
-import type { Stall } from '../../results/stall.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import { eventsDuring, type TimelineEvent, type Period } from '../../results/timeline.ts';
 import type { EventKind } from '../../results/event-kinds.ts';
 
 /** ARP requests are answered within milliseconds, and repeated after a second. */
 const answeredWithinMs = 1000;
-
-type Waiting = Pick<Stall, 'startMs' | 'endMs'> & { client: string };
 
 /**
  * Adds the phase `arp` if a client kept sending to the MAC address of a server that no longer had the service address. This happens if
@@ -16,10 +13,10 @@ type Waiting = Pick<Stall, 'startMs' | 'endMs'> & { client: string };
  */
 export function withStaleArp(
   markers: readonly PhaseMarker[],
-  stall: Waiting,
+  stall: Period & { client: string },
   events: readonly TimelineEvent[],
 ): readonly PhaseMarker[] {
-  const during = events.filter(({ atMs }) => atMs >= stall.startMs && atMs <= stall.endMs);
+  const during = eventsDuring(events, stall);
   const moves = during.filter((event) => macChanged(event, events) && wasNotAnnounced(event, during));
   const learned = moves
     .flatMap((move) => learnedBy(stall.client, move, during) ?? [])
@@ -78,11 +75,6 @@ function shortlyBefore(
   kind: EventKind,
   events: readonly TimelineEvent[],
 ): readonly TimelineEvent[] {
-  return events.filter(
-    (event) =>
-      event.kind === kind &&
-      event.subject === subject &&
-      event.atMs <= atMs &&
-      event.atMs >= atMs - answeredWithinMs,
-  );
+  const recent = eventsDuring(events, { startMs: atMs - answeredWithinMs, endMs: atMs });
+  return recent.filter((event) => event.kind === kind && event.subject === subject);
 }

@@ -1,8 +1,7 @@
-import { phaseFacts } from '../../results/phases.ts';
+import { isClientPhase } from '../../results/phases.ts';
 import type { Phase, Window } from '../../results/record.ts';
 import type { Timing } from '../../stack/prediction.ts';
-
-const isOfClient = (name: string): boolean => phaseFacts(name)?.ofClient === true;
+import { sum } from '../../results/figures.ts';
 
 /**
  * Limits a budget to twice the stall that timers, work and the clients' retries explain. Allowances are made for slow and busy hosts,
@@ -13,15 +12,14 @@ export function tightBudget(
   { budget, phases }: Pick<Window, 'budget' | 'phases'>,
   timings: readonly Timing[],
 ): Window['budget'] {
-  const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
   const isAway = ({ name, includes }: Phase): boolean =>
-    !isOfClient(name) || name === 'write' || !includes.every(isOfClient);
+    !isClientPhase(name) || name === 'write' || !includes.every(isClientPhase);
   const measured = sum(phases.filter(isAway).map(({ seconds }) => seconds ?? 0));
   const slack = sum(
     timings[0]?.timers.map(({ leastSeconds, mostSeconds }) => mostSeconds - leastSeconds) ?? [],
   );
   const allowed = sum(
-    budget.terms.filter((term) => term.phases?.every(isOfClient) !== true).map(({ seconds }) => seconds),
+    budget.terms.filter((term) => term.phases?.every(isClientPhase) !== true).map(({ seconds }) => seconds),
   );
   const tenths = (seconds: number): number => Math.ceil(seconds * 10) / 10;
   const away = tenths(Math.min(measured + slack, allowed));

@@ -1,5 +1,5 @@
-import { phaseFacts } from '../../results/phases.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import { isClientPhase } from '../../results/phases.ts';
+import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import type { WindowRequest } from '../../scenario.ts';
 import type { PhaseMarker, Takeover } from '../../stack.ts';
 import { phase } from '../../stack/phase-marker.ts';
@@ -20,16 +20,14 @@ export function markersOf(
   if (!isFirst) {
     const seen = takeoverSeen(events, episode, 'none', window.takeover, servers);
     // A server that starts alone waits for no release.
-    const isReleased = events.some(
-      ({ kind, atMs }) => kind === 'demoted' && atMs >= episode.startMs && atMs <= episode.endMs,
-    );
+    const isReleased = eventsDuring(events, episode).some(({ kind }) => kind === 'demoted');
     if (seen !== undefined)
       return phasesOf(seen).map((marker) =>
         marker.name === 'release' && !isReleased
           ? { name: 'decide', matches: (event) => marker.matches(event) }
           : marker,
       );
-    // Without a primary, the clients are not what anybody waits for.
+    // Without a primary, the stall cannot be blamed on the clients' retries.
     return state && serversThat(state, isPrimary).length === 0
       ? [phase('unexplained'), phase('reconnect')]
       : [phase('reconnect')];
@@ -43,7 +41,7 @@ export function markersOf(
   }
   const seen = takeoverSeen(events, episode, window.cause, window.takeover, servers);
   if (seen !== undefined && wasActiveAlready(seen, episode, events))
-    return phasesOf(seen).filter(({ name }) => phaseFacts(name)?.ofClient === true);
+    return phasesOf(seen).filter(({ name }) => isClientPhase(name));
   const outageEnds = window.cause === 'none' ? window.outageEnds : undefined;
   // After a boot or a repair, the start of the service on the same server looks like a takeover, but is none.
   const isRestart =
@@ -75,7 +73,7 @@ function stayingMarkers(
   episode: Episode,
   events: readonly TimelineEvent[],
 ): readonly PhaseMarker[] {
-  const during = events.filter(({ atMs }) => atMs >= episode.startMs && atMs <= episode.endMs);
+  const during = eventsDuring(events, episode);
   const isLifted = during.some(({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000);
   const announced = window.cause === 'none' ? outagePhases(window) : [];
   const isSeen = during.some((event) => announced[0]?.matches(event));
@@ -90,18 +88,9 @@ function stayingMarkers(
     isLifted ? outagePhases({ outageMs: 0 }) : [],
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);
-  // DRBD may hold the writes until its peer is fenced.
-  const isFenced =
-    during.findLast(({ kind }) => kind === 'fenced' || kind === 'replication-lost')?.kind === 'fenced';
-  // With SBD, no power switch reports it.
-  const isConfirmed =
-    !during.some(({ kind }) => kind === 'fenced') &&
-    during.findLast(({ kind }) => kind === 'fence-confirmed' || kind === 'replication-lost')?.kind ===
-      'fence-confirmed';
-  const fence = isFenced
-    ? phase('fence')
-    : isConfirmed
-      ? phase('fence', { ends: [['fence-confirmed']] })
-      : undefined;
-  return fence !== undefined && markers[0]?.name === 'outage' ? markers.toSpliced(1, 0, fence) : markers;
+  if (markers[0]?.name !== 'outage') return markers;
+  // DRBD may hold the writes until its peer is fenced. With SBD no power switch reports that, only the cluster manager.
+  const fencing = during.some(({ kind }) => kind === 'fenced') ? 'fenced' : 'fence-confirmed';
+  const last = during.findLast(({ kind }) => kind === fencing || kind === 'replication-lost');
+  return last?.kind === fencing ? markers.toSpliced(1, 0, phase('fence', { ends: [[fencing]] })) : markers;
 }

@@ -9,11 +9,10 @@ import { shellQuote } from '../../util/shell-quote.ts';
 import { pause, waitFor } from '../../util/wait.ts';
 import { folder, startCaller, type Caller, type Wanted } from './caller.ts';
 import { readClientFiles } from './client-files.ts';
-import { loadOf } from './load.ts';
 
 /** The user's own client and the load, on all clients. They run beside the built-in writers. */
 export interface Applications {
-  /** They follow a client through a reboot. */
+  /** One for each application on each client, to restart it after a reboot of the client. */
   readonly writers: readonly RunningWriter[];
   /** @throws InfrastructureError if one of them never succeeds */
   start(signal: AbortSignal): Promise<void>;
@@ -24,7 +23,7 @@ export interface Applications {
   stop(): Promise<Application[]>;
 }
 
-/** A command that begins with so many failures is wrong, not early. */
+/** If this many calls fail before the first success, the command is assumed to be wrong. */
 const hopelessFailures = 10;
 /** The load is timed over so many calls, before the scenario and after it. */
 const timedCalls = 4;
@@ -149,4 +148,38 @@ async function within(
   await waitFor('', look, { timeoutMs, signal, everyMs }).catch((error: unknown) => {
     if (!(error instanceof TimeoutError)) throw error;
   });
+}
+
+const fileKib = 4;
+const loadPath = '"$LAB_DIRECTORY/load-$LAB_CLIENT"';
+
+/** Each call replaces what the call before it wrote, so the disk never fills up. The tools are those of coreutils. */
+const loads = {
+  stream: {
+    rates: { emulated: 1024, native: 8192 },
+    mostKib: 4096,
+    command: (kib: number) =>
+      `exec dd if=/dev/zero of=${loadPath}.stream bs=${kib}K count=1 conv=fsync status=none`,
+  },
+  files: {
+    rates: { emulated: 20, native: 200 },
+    mostKib: 400,
+    command: (kib: number) =>
+      `set -e; rm -rf ${loadPath}; mkdir ${loadPath}; cd ${loadPath}; head -c ${kib}K /dev/zero | split -b ${fileKib}K; exec sync -- *`,
+  },
+};
+
+/** Returns the command of the load that the settings ask for, and how often to call it. */
+function loadOf(
+  settings: Settings,
+  { accelerator }: Pick<Lab, 'accelerator'>,
+): { kind: keyof typeof loads; command: string; intervalMs: number; bytes: number } | undefined {
+  const kind = settings['load'];
+  if (kind !== 'files' && kind !== 'stream') return undefined;
+  const { rates, mostKib, command } = loads[kind];
+  const isEmulated = ['virtual', 'tcg', 'virtualbox-interpreted'].includes(accelerator);
+  const rate = Number(settings['load.rate'] ?? rates[isEmulated ? 'emulated' : 'native']);
+  // About one call a second.
+  const kib = Math.min(mostKib, fileKib * Math.ceil(rate / fileKib));
+  return { kind, command: command(kib), intervalMs: (1000 * kib) / rate, bytes: 1024 * kib };
 }

@@ -12,8 +12,8 @@ const lifetimeSeconds = 3600;
 /** Tolerance between the clocks: the requested try may seem to begin this long before the request. */
 const clockToleranceMs = 50;
 
-/** What was done with the lock, on the clock of the run; `error` is an errno name. */
-export interface LockDeed {
+/** When the lock was taken or released, on the clock of the run. `error` is an errno name. */
+interface LockAction {
   atMs: number;
   error: string | null;
 }
@@ -25,14 +25,14 @@ interface LockProgram {
 }
 
 /** The client that holds the lock. Waits throw TimeoutError. */
-export interface LockHolder extends LockProgram {
+interface LockHolder extends LockProgram {
   mountOptions(): string | null;
-  taken(timeoutMs: number, signal: AbortSignal): Promise<LockDeed>;
-  release(timeoutMs: number, signal: AbortSignal): Promise<LockDeed>;
+  taken(timeoutMs: number, signal: AbortSignal): Promise<LockAction>;
+  release(timeoutMs: number, signal: AbortSignal): Promise<LockAction>;
 }
 
 /** The client that tries to get it. */
-export interface LockContender extends LockProgram {
+interface LockContender extends LockProgram {
   readonly tries: readonly LockTry[];
   /** A try that begins now, after the one that may be under way; null when the program ends meanwhile. @throws TimeoutError */
   tryNow(timeoutMs: number, signal: AbortSignal): Promise<LockTry | null>;
@@ -41,19 +41,19 @@ export interface LockContender extends LockProgram {
 /** @param zeroMs host time of the run clock's zero */
 export async function startLockHolder(machine: Machine, path: string, zeroMs: number): Promise<LockHolder> {
   let mountOptions: string | null = null;
-  let taken: LockDeed | undefined;
-  let released: LockDeed | undefined;
+  let taken: LockAction | undefined;
+  let released: LockAction | undefined;
   const command = await machine.stream(commandFor('lock-holder', machine, path), (line, hostMs) => {
     const [, mount] = /^M (\S*)$/.exec(line) ?? [];
     if (mount !== undefined) mountOptions = mount;
     const answer = parseLockLine(line);
     if (answer === undefined || answer.what === 'T') return;
-    const deed = {
+    const action = {
       atMs: onRun(machine, answer.endMs, hostMs) - zeroMs,
       error: answer.result === '-' ? null : answer.result,
     };
-    if (answer.what === 'H') taken = deed;
-    else released = deed;
+    if (answer.what === 'H') taken = action;
+    else released = action;
   });
   return {
     ...programOf(command, zeroMs),

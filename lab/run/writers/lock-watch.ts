@@ -34,19 +34,17 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, si
     return judgeLock({ ...facts, mountOptions: holder.mountOptions(), tries });
   };
 
-  const taken = await orNull(holder.taken(takenWithinMs, signal)).catch(async (error: unknown) => {
+  const stopHolder = async (error: unknown): Promise<never> => {
     await holder.stop(stopWithinMs);
     throw error;
-  });
+  };
+  const taken = await orNull(holder.taken(takenWithinMs, signal)).catch(stopHolder);
   facts.takenMs = taken?.error === null ? taken.atMs : null;
   facts.refusal = taken?.error ?? null;
   let contender =
     second === undefined || facts.takenMs === null
       ? undefined
-      : await startLockContender(second, path, zeroMs).catch(async (error: unknown) => {
-          await holder.stop(stopWithinMs);
-          throw error;
-        });
+      : await startLockContender(second, path, zeroMs).catch(stopHolder);
   return {
     conclude: async ({ timeoutMs, signal: inner }) => {
       if (second === undefined || contender === undefined || holder.endedMs() !== null) return;
@@ -83,7 +81,7 @@ const nothingSeen = {
   tryAfterRelease: null,
 } as const;
 
-/** null where no answer came in time. */
+/** Returns null if no answer comes in time. */
 async function orNull<T>(answer: Promise<T>): Promise<T | null> {
   try {
     return await answer;

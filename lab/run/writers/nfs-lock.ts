@@ -1,6 +1,7 @@
 import type { NfsLock } from '../../results/record.ts';
 import type { Lab } from '../../provider.ts';
 import type { Workload } from '../../stack.ts';
+import { inSeconds } from '../../results/figures.ts';
 
 /** One try of the contender, on the clock of the run: `refused`, `granted`, `disputed` (F_GETLK and F_SETLK disagree), or an errno name. */
 export type LockTry = NfsLock['tries'][number];
@@ -9,16 +10,16 @@ export type LockTry = NfsLock['tries'][number];
 export interface LockFacts {
   holder: string;
   contender: string | null;
-  /** Options of the holder's mount as /proc/mounts has them; null where they were not told. */
+  /** The options of the holder's mount from /proc/mounts; null if they were not reported. */
   mountOptions: string | null;
   takenMs: number | null;
-  /** Why it was not taken, as errno name; null where it was, or where no answer came. */
+  /** The errno name if taking the lock failed; null if it succeeded, or if there was no answer. */
   refusal: string | null;
   /** When the holder ended without being asked to. */
   holderEndedMs: number | null;
-  /** The same of the program that tried to get it, as when its client lost its power. */
+  /** When the contender ended without being asked to, e.g. because its client lost power. */
   contenderEndedMs: number | null;
-  /** While the holder had it. */
+  /** The contender's tries while the lock was held. */
   tries: readonly LockTry[];
   /** The last try, at the end of the run; also in `tries`. null if there was no answer. */
   lastTry: LockTry | null;
@@ -37,7 +38,7 @@ export interface LockWatch {
 }
 
 /**
- * Returns when the lock is held, or is not to be had.
+ * Starts the lock test, and returns when the lock is held or could not be taken.
  * @param at.zeroMs host time of the run clock's zero
  */
 export type StartLockWatch = (
@@ -47,8 +48,8 @@ export type StartLockWatch = (
 ) => Promise<LockWatch>;
 
 /**
- * What became of a lock. It was kept when the other client was refused to the end, never got it meanwhile, the holder could
- * give it back, and the other client got it then: only that shows that the refusals were the lock's doing.
+ * Judges the lock. It was kept if the contender was refused until the end, the holder could release it, and the contender then got it.
+ * The last step proves that the lock caused the refusals.
  */
 export function judgeLock(facts: LockFacts): NfsLock {
   const { holder, contender, takenMs, tries, released } = facts;
@@ -64,7 +65,7 @@ export function judgeLock(facts: LockFacts): NfsLock {
   };
 }
 
-/** Where no client mounts NFS. */
+/** The result if no client mounts NFS. */
 export const noNfsLock: NfsLock = {
   holder: null,
   contender: null,
@@ -94,14 +95,14 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
   if (stolen !== undefined)
     return {
       outcome: 'lost',
-      reason: `${contender} got it at ${seconds(stolen.endMs)}, while ${holder} held it since ${seconds(takenMs)}`,
+      reason: `${contender} got it at ${inSeconds(stolen.endMs)}, while ${holder} held it since ${inSeconds(takenMs)}`,
     };
   if (holderEndedMs !== null)
-    return unknown(`the program on ${holder} that held it ended at ${seconds(holderEndedMs)}`);
+    return unknown(`the program on ${holder} that held it ended at ${inSeconds(holderEndedMs)}`);
   if (facts.contender === null) return unknown('there is no other client that could try to get it');
   if (facts.contenderEndedMs !== null && tryAfterRelease === null)
     return unknown(
-      `the program on ${contender} that tried to get it ended at ${seconds(facts.contenderEndedMs)}`,
+      `the program on ${contender} that tried to get it ended at ${inSeconds(facts.contenderEndedMs)}`,
     );
   if (lastTry === null) return unknown(`${contender} had no answer to its last try`);
   if (lastTry.result !== 'refused')
@@ -116,7 +117,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
   const refused = tries.filter((each) => each.result === 'refused').length;
   return {
     outcome: 'kept',
-    reason: `${contender} was refused ${refused} times, last at ${seconds(lastTry.endMs)}, and got it once ${holder} had given it back`,
+    reason: `${contender} was refused ${refused} times, last at ${inSeconds(lastTry.endMs)}, and got it once ${holder} had given it back`,
   };
 }
 
@@ -124,8 +125,4 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
 function localLocking(mountOptions: string | null): string | undefined {
   const options = (mountOptions ?? '').split(',');
   return options.find((option) => ['nolock', 'local_lock=all', 'local_lock=posix'].includes(option));
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

@@ -8,16 +8,11 @@ import type { Lab } from '../../provider.ts';
 import { perlCommand } from '../../util/guest-program.ts';
 import type { Sample } from '../../results/stall.ts';
 
-interface GuestSample {
-  sequence: number;
-  dueMs: number;
-  startMs: number;
-  endMs: number;
-  error: string | null;
-}
+/** Its times are on the monotonic clock of the client. */
+type GuestSample = Sample & { sequence: number };
 
 /** One run of the program on the client. A reboot ends it and resets the clock of its times. */
-interface Life {
+interface ProgramRun {
   samples: GuestSample[];
   clock: Pick<ClockTrack, 'toHost'>;
   startedMs: number;
@@ -54,9 +49,9 @@ export async function startWriterProgram(
   zeroMs: number,
 ): Promise<RunningWriter & { tell(text: string): void }> {
   const machine = lab.machine(client);
-  const lives: Life[] = [];
+  const runs: ProgramRun[] = [];
   /** Writes that the server has acknowledged, even if their operation failed afterwards. */
-  const owed = new Set<number>();
+  const confirmed = new Set<number>();
   let acknowledged = 0;
   let lastAcknowledgedMs: number | undefined;
   let behindMs: number | undefined;
@@ -65,24 +60,29 @@ export async function startWriterProgram(
   let mayEnd = false;
 
   const begin = async (): Promise<void> => {
-    const reported = lives.flatMap(({ samples }) => samples.map(({ sequence }) => sequence));
-    const first = 1 + [...reported, ...owed].reduce((a, b) => Math.max(a, b), -1);
-    const life: Life = { samples: [], clock: machine.monotonicClock, startedMs: labClock.nowMs(), first };
+    const reported = runs.flatMap(({ samples }) => samples.map(({ sequence }) => sequence));
+    const first = 1 + [...reported, ...confirmed].reduce((a, b) => Math.max(a, b), -1);
+    const run: ProgramRun = {
+      samples: [],
+      clock: machine.monotonicClock,
+      startedMs: labClock.nowMs(),
+      first,
+    };
     const command = perlCommand(program, client, path, intervalMs, lifetimeSeconds, first, ...further);
     const started = await machine.stream(`exec ${command}`, (line, hostMs) => {
       onLine?.(line, hostMs);
-      if (/^A \d+$/.test(line)) owed.add(Number(line.slice(2)));
+      if (/^A \d+$/.test(line)) confirmed.add(Number(line.slice(2)));
       const sample = parseSample(line);
       if (sample === undefined) return;
-      life.samples.push(sample);
+      run.samples.push(sample);
       if (sample.error !== null) return;
-      owed.add(sample.sequence);
+      confirmed.add(sample.sequence);
       acknowledged += 1;
       lastAcknowledgedMs = hostMs - zeroMs;
       const due = machine.monotonicClock.toHost(sample.dueMs);
       behindMs = due === undefined ? undefined : hostMs - due.hostMs;
     });
-    lives.push(life);
+    runs.push(run);
     running = started;
     ended = false;
     void started.ended.then(() => {
@@ -100,17 +100,17 @@ export async function startWriterProgram(
       return lastAcknowledgedMs;
     },
     get usualLatencyMs() {
-      const samples = lives.flatMap((life) => life.samples);
-      return medianLatencyMs(samples.filter((sample) => sample.error === null).slice(-latestSamples));
+      const samples = runs.flatMap((run) => run.samples).filter(({ error }) => error === null);
+      const latencies = samples.slice(-latestSamples).map(({ dueMs, endMs }) => endMs - dueMs);
+      return latencies.sort((a, b) => a - b)[Math.floor(latencies.length / 2)];
     },
     get behindMs() {
       return behindMs;
     },
     get firstDueMs() {
-      const [life] = lives;
-      const any = life?.samples[0];
-      const mapped =
-        any === undefined ? undefined : life?.clock.toHost(any.dueMs - any.sequence * intervalMs);
+      const [run] = runs;
+      const any = run?.samples[0];
+      const mapped = any === undefined ? undefined : run?.clock.toHost(any.dueMs - any.sequence * intervalMs);
       return mapped === undefined ? undefined : mapped.hostMs - zeroMs;
     },
     get ended() {
@@ -124,8 +124,8 @@ export async function startWriterProgram(
     },
     leave: () => {
       mayEnd = true;
-      const life = lives.at(-1);
-      if (life !== undefined) life.clock = machine.monotonicClock.copy();
+      const run = runs.at(-1);
+      if (run !== undefined) run.clock = machine.monotonicClock.copy();
     },
     restart: async () => {
       if (ended) await begin();
@@ -133,26 +133,19 @@ export async function startWriterProgram(
     },
     stop: async (): Promise<WriterData> => {
       await running?.stop(15_000 + operationMs);
-      const samples = lives.flatMap((life) => onRunClock(life, client, zeroMs));
-      const ledger: LedgerEntry[] = [...owed]
+      const samples = runs.flatMap((run) => onRunClock(run, client, zeroMs));
+      const ledger: LedgerEntry[] = [...confirmed]
         .sort((a, b) => a - b)
         .map((sequence) => ({ sequence, crc: crcOf(payloadOf(client, sequence)) }));
-      const restarts = lives
+      const restarts = runs
         .slice(1)
         .map(({ startedMs, first }) => ({ atMs: startedMs - zeroMs, sequence: first }));
-      return {
-        client,
-        intervalMs,
-        samples,
-        ledger,
-        path,
-        ...(restarts.length === 0 ? {} : { restarts }),
-      };
+      return { client, intervalMs, samples, ledger, path, ...(restarts.length > 0 && { restarts }) };
     },
   };
 }
 
-function onRunClock({ samples, clock }: Life, client: string, zeroMs: number): Sample[] {
+function onRunClock({ samples, clock }: ProgramRun, client: string, zeroMs: number): Sample[] {
   const toRun = (guestMs: number): number => {
     const mapped = clock.toHost(guestMs);
     if (mapped === undefined) throw new InfrastructureError(`the clock of ${client} was never read`);
@@ -164,11 +157,6 @@ function onRunClock({ samples, clock }: Life, client: string, zeroMs: number): S
     endMs: toRun(endMs),
     error,
   }));
-}
-
-function medianLatencyMs(samples: readonly GuestSample[]): number | undefined {
-  const latencies = samples.map(({ dueMs, endMs }) => endMs - dueMs).sort((a, b) => a - b);
-  return latencies[Math.floor(latencies.length / 2)];
 }
 
 /** `S <sequence> <due> <start> <end> <error or ->`, milliseconds of the client's monotonic clock; the error as in Sample. */

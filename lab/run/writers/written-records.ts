@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import type { LedgerEntry } from '../../probe.ts';
+import type { WriterData } from '../../probe.ts';
 import { seriesOf } from '../../results/missing-writes.ts';
 import type { ClientResult, ReadBack } from '../../results/record.ts';
 
@@ -17,7 +17,7 @@ const header = new RegExp(`^${headerPattern}`);
 const headerAhead = new RegExp(`(?=${headerPattern.replaceAll(/\?<\w+>/g, '?:')})`);
 
 /** What a line of a records file turned out to be. */
-export interface FoundRecord {
+interface FoundRecord {
   client: string;
   sequence: number;
   /** CRC-32 of the payload, when the record is whole and its payload is the one of its client and sequence. */
@@ -25,9 +25,8 @@ export interface FoundRecord {
 }
 
 /**
- * The payload of an operation: `<client>:<sequence>;` over and over, cut to the length that makes the record
- * `recordBytes` long. It follows from client and sequence, so a record proves itself wherever it is found, and
- * every part of it names the operation it came from.
+ * Returns the payload of an operation: `<client>:<sequence>;`, repeated and cut so that the record is `recordBytes` long. A record can
+ * therefore be verified without other data, and even a fragment names its operation.
  */
 export function payloadOf(client: string, sequence: number): string {
   const unit = `${client}:${padded(sequence)};`;
@@ -65,10 +64,7 @@ export function parseRecords(text: string): FoundRecord[] {
   });
 }
 
-interface Written {
-  client: string;
-  ledger: readonly LedgerEntry[];
-}
+type Written = Pick<WriterData, 'client' | 'ledger'>;
 
 /**
  * Compares what a client was acknowledged with what each reader found. A write is lost or damaged if it is so for any reader but a
@@ -103,8 +99,8 @@ export function readBacksOf(
 }
 
 /**
- * Lost: no record of the sequence at all. Damaged: only torn or altered ones, or one whose CRC is not the ledger's. A record may be
- * there twice, and unacknowledged ones may be there too.
+ * Finds the acknowledged writes that are lost (no record at all) or damaged (only torn or altered records, or a wrong CRC). Duplicates
+ * and unacknowledged records are ignored.
  */
 function compare(
   { client, ledger }: Written,

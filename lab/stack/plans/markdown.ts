@@ -1,6 +1,6 @@
 import type { Erratum, Plan, PlanSection, PlanStep } from './plan.ts';
 
-/** The plan as a runbook: sections in order, files in full, secrets as dots, mistakes of the article where they matter. */
+/** Renders a plan as a runbook. Secrets are shown as dots, and the errata of the article follow the section that they concern. */
 export function renderMarkdown(plan: Plan): string {
   const placed = new Set(plan.sections.map((section) => section.articleSection));
   const rest = plan.errata.filter((erratum) => !placed.has(erratum.section));
@@ -17,25 +17,20 @@ export function renderMarkdown(plan: Plan): string {
       ['setting', 'value'],
       Object.entries(plan.settings).map(([name, value]) => [name, value === '' ? '(none)' : String(value)]),
     ),
-    ...plan.sections.flatMap((section, n) =>
-      renderSection(
-        section,
-        n + 1,
-        plan.errata.filter((erratum) => erratum.section === section.articleSection),
-      ),
-    ),
-    ...(rest.length === 0 ? [] : ['## Further errata', ...rest.flatMap(renderErratum)]),
+    ...plan.sections.flatMap((section, n) => renderSection(section, n + 1, plan)),
+    ...(rest.length === 0 ? [] : ['## Further errata', ...rest.map(renderErratum)]),
   ];
   return `${blocks.join('\n\n')}\n`;
 }
 
-function renderSection(section: PlanSection, number: number, errata: readonly Erratum[]): string[] {
+function renderSection(section: PlanSection, number: number, plan: Plan): string[] {
+  const errata = plan.errata.filter((erratum) => erratum.section === section.articleSection);
   return [
     `## ${number} ${oneLine(section.title)}`,
     ...(section.articleSection === undefined ? [] : [`*Article: ${section.articleSection}*`]),
     ...(section.text === undefined ? [] : [section.text.split('\n').map(oneLine).join('  \n')]),
     ...section.steps.flatMap(renderStep),
-    ...(errata.length === 0 ? [] : ['### Errata', ...errata.flatMap(renderErratum)]),
+    ...(errata.length === 0 ? [] : ['### Errata', ...errata.map(renderErratum)]),
   ];
 }
 
@@ -64,18 +59,16 @@ function renderStep(step: PlanStep): string[] {
   }
 }
 
-function renderErratum(erratum: Erratum): string[] {
+function renderErratum(erratum: Erratum): string {
   return [
-    [
-      `> **The article says:** ${oneLine(erratum.says)}`,
-      `> **Right:** ${oneLine(erratum.right)}`,
-      `> **Why:** ${oneLine(erratum.why)}`,
-      `> **Here:** ${oneLine(erratum.handling)}`,
-    ].join('  \n'),
-  ];
+    `> **The article says:** ${oneLine(erratum.says)}`,
+    `> **Right:** ${oneLine(erratum.right)}`,
+    `> **Why:** ${oneLine(erratum.why)}`,
+    `> **Here:** ${oneLine(erratum.handling)}`,
+  ].join('  \n');
 }
 
-/** A row of dots for every line, of a length that says nothing of the secret. */
+/** Replaces each line with a fixed number of dots, which hides the length of the secret. */
 function dotted(content: string): string {
   return content
     .trimEnd()
@@ -96,7 +89,7 @@ function table(header: readonly string[], rows: readonly (readonly string[])[]):
   return [line(header), line(header.map(() => '---')), ...rows.map(line)].join('\n');
 }
 
-/** Text of one line in which nothing is markup: a plan's words are plain text. */
+/** Joins the text into one line, and escapes Markdown. */
 function oneLine(text: string): string {
   return text.replaceAll(/\s*\n\s*/g, ' ').replaceAll(/[<*`\\]/g, '\\$&');
 }

@@ -1,4 +1,4 @@
-/** What provisioning does, as data. `lab plan` prints it, `lab up` applies the very same value. */
+/** The steps that provision a cluster. `lab plan` prints them, and `lab up` applies them. */
 export interface Plan {
   stack: string;
   edition: Edition;
@@ -16,7 +16,7 @@ export type SettingValue = string | number | boolean;
 
 export interface PlanSection {
   title: string;
-  /** The article's own section, as "8 Installation und Konfiguration von heartbeat"; absent where it has none. */
+  /** The matching section of the article, if any, e.g. "8 Installation und Konfiguration von heartbeat". */
   articleSection?: string;
   /** Prose for the runbook. */
   text?: string;
@@ -26,13 +26,13 @@ export interface PlanSection {
 interface StepBase {
   /** What the step does, in the imperative: "Write /etc/ha.d/ha.cf". */
   title: string;
-  /** Names of the nodes it runs on, at once. */
+  /** The nodes on which the step runs, in parallel. */
   nodes: readonly string[];
-  /** Why, where the reader would wonder. */
+  /** The reason for the step, if it is not obvious. */
   why?: string;
   /**
-   * Commands to run instead on a machine that replaces another one in a standalone cluster. By default it does the step, unless that
-   * is a command or a wait for only one of the servers: those create the cluster and its data.
+   * Commands that a replacement machine in a standalone cluster runs instead of the step. By default it runs the step itself, but
+   * skips commands and waits for only one server, because those create the cluster and its data.
    */
   onReplacement?: readonly string[];
   /** Only measurements need it, so a standalone cluster leaves it out. */
@@ -63,16 +63,16 @@ export interface RunStep extends StepBase {
 
 export interface WaitStep extends StepBase {
   kind: 'wait';
-  /** What is awaited, as "DRBD to be Connected". */
+  /** What is awaited, e.g. "DRBD to be Connected". */
   awaited: string;
-  /** Shell command that ends with status 0 when it is there; what it prints is the state seen. */
+  /** A shell command that exits with status 0 when the wait is over. Its output is reported as the current state. */
   until: string;
   timeoutMs: number;
-  /** Printed plans only have the time limit. */
+  /** Ends the wait early if it cannot succeed. Printed plans only use the time limit. */
   hopeless?: Hopeless;
 }
 
-/** After each look in vain, returns the reason if waiting is of no use any more. */
+/** Is called after each unsuccessful check. Returns a reason if the wait can no longer succeed. */
 export type Hopeless = (look: {
   /** What `until` has printed, and for how long it has been the same. */
   seen: string;
@@ -85,11 +85,11 @@ export type PlanStep = PackagesStep | FileStep | RunStep | WaitStep;
 
 /** A mistake of an article, and what the stack does about it. */
 export interface Erratum {
-  /** Where: the article's section. */
+  /** The section of the article. */
   section: string;
   says: string;
   right: string;
   why: string;
-  /** What each edition does: the period edition mends only what cannot run as printed. */
+  /** How each edition handles the mistake. The period edition only fixes what cannot run as printed. */
   handling: string;
 }

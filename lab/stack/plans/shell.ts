@@ -4,10 +4,9 @@ import type { FileStep, Plan, PlanSection, PlanStep } from './plan.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 
 /**
- * What a plan does on one node, as a POSIX shell script that a person can run there. Before a
- * step that may need what other nodes have done it stops and says what that is; nodes that do the same steps side by side
- * meet again where their ways part. Secrets are in it: keep it as one.
- * @throws UsageError naming the nearest nodes when the plan has no such node
+ * Renders the steps of one node as a POSIX shell script. Before a step that may depend on other nodes, the script pauses and shows
+ * what they must have done. It contains secrets, so keep it private.
+ * @throws UsageError with similar names if the plan has no such node
  */
 export function renderShell(plan: Plan, node: string): string {
   const names = plan.nodes.map((each) => each.name);
@@ -25,7 +24,7 @@ export function renderShell(plan: Plan, node: string): string {
   ].join('\n');
 }
 
-/** Installs what is missing; on an image that has everything it changes nothing and needs no archive. */
+/** Returns a command that installs the missing packages. If none is missing, it needs no package archive. */
 export function installCommand(packages: readonly string[]): string {
   const names = packages.map(shellQuote).join(' ');
   return [
@@ -63,33 +62,30 @@ wait_for() {
 
 function renderSections(sections: readonly PlanSection[], node: string): string[] {
   const lines: string[] = [];
-  /** What the other nodes have done last, since the last barrier; each does its steps in order. */
+  /** The latest step of each other node since the last barrier. */
   let elsewhere = new Map<string, string>();
-  let due = false;
-  let company = '';
+  let hasSkippedStep = false;
+  let previousNodes = '';
   for (const section of sections) {
     lines.push('', comment(section.articleSection ?? section.title));
     for (const step of section.steps) {
       const here = step.nodes.includes(node);
-      // Packages and files need nothing of other nodes.
-      const leans = here && (step.kind === 'run' || step.kind === 'wait');
-      if (leans && elsewhere.size > 0 && (due || step.nodes.join() !== company)) {
+      // Packages and files do not depend on other nodes.
+      const dependsOnOthers = here && (step.kind === 'run' || step.kind === 'wait');
+      if (dependsOnOthers && elsewhere.size > 0 && (hasSkippedStep || step.nodes.join() !== previousNodes)) {
         lines.push('', renderBarrier(elsewhere));
         elsewhere = new Map();
-        due = false;
+        hasSkippedStep = false;
       }
       for (const other of step.nodes) if (other !== node) elsewhere.set(other, step.title);
       if (!here) {
-        due = true;
+        hasSkippedStep = true;
         continue;
       }
-      company = step.nodes.join();
-      lines.push(
-        '',
-        comment(step.title),
-        ...(step.why === undefined ? [] : [comment(step.why)]),
-        renderStep(step),
-      );
+      previousNodes = step.nodes.join();
+      lines.push('', comment(step.title));
+      if (step.why !== undefined) lines.push(comment(step.why));
+      lines.push(renderStep(step));
     }
   }
   return lines;
@@ -107,15 +103,11 @@ function renderStep(step: PlanStep): string {
     case 'file':
       return renderFile(step);
     case 'run':
-      return subshell(step.commands.join('\n'));
+      // In a subshell, so that a cd ends with the step.
+      return `(\nset -e\n${step.commands.join('\n')}\n)`;
     case 'wait':
       return `wait_for ${shellQuote(step.awaited)} ${Math.ceil(step.timeoutMs / 1000)} ${shellQuote(step.until)}`;
   }
-}
-
-/** Commands of one step share a shell of their own: a cd ends with it. */
-function subshell(commands: string): string {
-  return `(\nset -e\n${commands}\n)`;
 }
 
 function renderFile(step: FileStep): string {
@@ -124,14 +116,14 @@ function renderFile(step: FileStep): string {
   const fresh = shellQuote(`${step.path}.new`);
   return [
     `mkdir -p ${shellQuote(folder)}`,
-    `(umask 077; ${writer(step.content, fresh)}`,
+    `(umask 077; ${writeCommand(step.content, fresh)}`,
     `chmod ${step.mode.toString(8).padStart(4, '0')} ${fresh}`,
     `mv ${fresh} ${path}`,
   ].join('\n');
 }
 
 /** The rest of the line after "(umask 077; ", with a here-document where the content is whole lines. */
-function writer(content: string, file: string): string {
+function writeCommand(content: string, file: string): string {
   if (!content.endsWith('\n')) return `printf %s ${shellQuote(content)} > ${file})`;
   const lines = content.split('\n');
   let delimiter = 'END_OF_FILE';

@@ -13,8 +13,8 @@ import {
   writeDescription,
 } from '../../../lab/run/lab-folder.ts';
 import type { Provider } from '../../../lab/provider.ts';
-import { down, up } from '../../../lab/run/run.ts';
-import { attachTo, bringUp } from '../../../lab/run/up.ts';
+import { down, up, attach } from '../../../lab/run/run.ts';
+import { bringUp } from '../../../lab/run/up.ts';
 import type { Stack } from '../../../lab/stack.ts';
 import { pause } from '../../../lab/util/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -336,9 +336,9 @@ describe('bringing a lab up', () => {
 
   it('attaches only to what exists and runs', async () => {
     const unknown = await rig({ known: false });
-    expect(await failureOf(attachTo(unknown.spec, unknown.controller.signal))).to.be.instanceOf(UsageError);
+    expect(await failureOf(attach(unknown.spec, unknown.controller.signal))).to.be.instanceOf(UsageError);
     const stopped = await rig();
-    expect(await failureOf(attachTo(stopped.spec, stopped.controller.signal))).to.be.instanceOf(
+    expect(await failureOf(attach(stopped.spec, stopped.controller.signal))).to.be.instanceOf(
       InfrastructureError,
     );
   });
