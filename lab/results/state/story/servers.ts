@@ -190,7 +190,7 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
 export const ofServers: Record<string, Teller> = {
   'fault-injected': fault,
   'fault-lifted': fault,
-  operatorCommand,
+  order: operatorCommand,
   'manager-begun': managerBegun,
   'peer-dead': peerDead,
   fenced,
