@@ -3,7 +3,7 @@ import { InfrastructureError, TimeoutError } from '../util/errors.ts';
 import type { Machine } from './machine.ts';
 import { guestProgram, perlCommand } from '../util/guest-program.ts';
 
-/** A small program on a node that tells its clocks when asked. */
+/** A small program on a node that reports the node's clocks on request. */
 export interface ClockAgent {
   read(): Promise<{ sentMs: number; receivedMs: number; wallMs: number; monotonicMs: number }>;
   end(): void;

@@ -1,4 +1,4 @@
-/** One exchange with a node: the host asked at sentMs, the answer came at receivedMs, the node's clock said guestMs. */
+/** One reading of a node's clock: the host asked at sentMs, and got the answer guestMs at receivedMs. */
 export interface ClockReading {
   sentMs: number;
   receivedMs: number;
@@ -6,8 +6,8 @@ export interface ClockReading {
 }
 
 /**
- * How fast two clocks may part, as a share: the largest frequency correction a Linux kernel applies is 500 ppm (MAXFREQ in
- * include/linux/timex.h), far above a clock that is left alone.
+ * The largest drift between two clocks, as a ratio. A Linux kernel corrects its frequency by at most 500 ppm (MAXFREQ in
+ * include/linux/timex.h), which is far more than an uncorrected clock drifts.
  */
 const driftAllowance = 500e-6;
 
@@ -27,7 +27,7 @@ export class ClockTrack {
   private readings: Offset[] = [];
   private used: readonly Offset[] | undefined;
 
-  /** @throws RangeError for a reading that cannot be one: no number, or an answer before its question */
+  /** @throws RangeError if a value is not a number, or the answer came before the request */
   add({ sentMs, receivedMs, guestMs }: ClockReading): void {
     if (![sentMs, receivedMs, guestMs].every(Number.isFinite) || receivedMs < sentMs)
       throw new RangeError(
@@ -44,7 +44,7 @@ export class ClockTrack {
     this.readings = [];
   }
 
-  /** What is known now, kept when this one forgets it. */
+  /** Returns a copy that keeps the current readings after a reset. */
   copy(): ClockTrack {
     const copy = new ClockTrack();
     copy.readings = [...this.readings];
@@ -91,8 +91,8 @@ export class ClockTrack {
   }
 
   /**
-   * The tightest reading of every ten seconds, in order of time; without those that a neighbour, its uncertainty grown by
-   * drift, knows better. A node that boots answers slowly, and such a reading must not spoil the ones around it.
+   * Returns the most precise reading of every ten seconds, in order of time. A reading is left out if a neighbour is more precise even
+   * after allowing for drift: a booting node answers slowly, and that must not spoil the readings around it.
    */
   private tightest(): readonly Offset[] {
     return (this.used ??= this.chosen());

@@ -1,6 +1,6 @@
 import { open, stat } from 'node:fs/promises';
 
-/** What is read at most of a console that was written to for days. */
+/** A console can be written to for days, so only this much of its end is read. */
 const tailBytes = 200_000;
 
 /** Bytes of a console's file so far; 0 where there is none. */

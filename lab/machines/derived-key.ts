@@ -39,7 +39,7 @@ export function deriveKeyPair(secret: string, purpose: string): { privateKey: st
   };
 }
 
-/** A text or bytes after their length. */
+/** Encodes an SSH string: the length, followed by the bytes. */
 function text(content: string | Buffer): Buffer {
   const bytes = Buffer.from(content);
   const size = Buffer.alloc(4);

@@ -49,8 +49,8 @@ export interface Machine {
   /** Drops the connection; the next exec opens a new one. */
   disconnect(): void;
   /**
-   * Says that the node is known not to answer, and why: the connection is dropped and every command fails at once instead
-   * of after a timeout. `undefined` ends that.
+   * Marks the node as unreachable, with the reason. The connection is dropped, and every command fails at once instead of after a
+   * timeout. `undefined` removes the mark.
    */
   setAway(reason: string | undefined): void;
 }

@@ -1,10 +1,11 @@
-import { EventEmitter } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { z } from 'zod';
 import { InfrastructureError, TimeoutError, messageOf } from '../util/errors.ts';
 import { lineSplitter } from '../util/line-splitter.ts';
 import { hostClock, hostWork } from '../util/lab-clock.ts';
 import { within } from '../util/wait.ts';
+import { parseJson } from './json.ts';
 
 const Message = z.union([
   z.looseObject({ QMP: z.unknown() }),
@@ -14,7 +15,7 @@ const Message = z.union([
 ]);
 
 export interface Qmp {
-  /** @throws InfrastructureError with QEMU's own words when it refuses or its monitor is closed; TimeoutError after timeoutMs (default 10 000). */
+  /** @throws InfrastructureError if QEMU refuses or its monitor is closed; TimeoutError after timeoutMs (default 10 000) */
   command(name: string, args?: Record<string, unknown>, timeoutMs?: number): Promise<unknown>;
   /**
    * The next event of this name after the call.
@@ -30,29 +31,24 @@ export interface Qmp {
 
 /** Connects to a QEMU monitor socket and negotiates (QEMU docs/interop/qmp-spec). One client at a time is served. */
 export async function connectQmp(path: string, owner: string, timeoutMs = 10_000): Promise<Qmp> {
-  const socket = await hostWork(open(path, owner, timeoutMs));
+  const socket = await open(path, owner, timeoutMs);
+  const closed = (): Error => new InfrastructureError(`${owner}: QEMU closed its monitor`);
   const pending = new Map<number, { resolve: (value: unknown) => void; reject: (error: Error) => void }>();
   const awaited = new Set<{ event: string; resolve: () => void; reject: (error: Error) => void }>();
   const events = new EventEmitter();
   let nextId = 1;
-  let greeted: (() => void) | undefined;
-  const greeting = new Promise<void>((resolve) => {
-    greeted = resolve;
-  });
+  const greeting = once(events, 'greeting');
   socket.on(
     'data',
     lineSplitter((line) => {
-      const parsed = Message.safeParse(safeJson(line));
-      if (!parsed.success) return;
-      const message = parsed.data;
-      if ('QMP' in message) greeted?.();
+      const message = parseJson(line, Message);
+      if (message === undefined) return;
+      if ('QMP' in message) events.emit('greeting');
       else if ('error' in message && typeof message.id === 'number') {
         const reason = (message.error as { desc: string }).desc;
         pending.get(message.id)?.reject(new InfrastructureError(`${owner}: QEMU refused: ${reason}`));
-        pending.delete(message.id);
       } else if ('return' in message && typeof message.id === 'number') {
         pending.get(message.id)?.resolve(message.return);
-        pending.delete(message.id);
       } else if ('event' in message) {
         for (const each of awaited) if (each.event === message.event) each.resolve();
         events.emit(`event ${String(message.event)}`, message.data);
@@ -61,42 +57,25 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   );
   const ended = new Promise<void>((resolve) => {
     socket.on('close', () => {
-      const closed = new InfrastructureError(`${owner}: QEMU closed its monitor`);
-      for (const { reject } of [...pending.values(), ...awaited]) reject(closed);
-      pending.clear();
+      for (const { reject } of [...pending.values(), ...awaited]) reject(closed());
       resolve();
     });
   });
-  const command = (
-    name: string,
-    args: Record<string, unknown> = {},
-    commandTimeoutMs = 10_000,
-  ): Promise<unknown> => hostWork(ask(name, args, commandTimeoutMs));
-  const ask = (name: string, args: Record<string, unknown>, commandTimeoutMs: number): Promise<unknown> =>
-    new Promise((resolve, reject) => {
-      if (socket.destroyed) {
-        reject(new InfrastructureError(`${owner}: QEMU closed its monitor`));
-        return;
-      }
-      const id = nextId++;
-      const timer = setTimeout(() => {
-        pending.delete(id);
-        reject(new TimeoutError(`${owner}: QEMU to answer ${name}`, commandTimeoutMs, 'no answer'));
-      }, commandTimeoutMs);
-      pending.set(id, {
-        resolve: (value) => {
-          clearTimeout(timer);
-          resolve(value);
-        },
-        reject: (error) => {
-          clearTimeout(timer);
-          reject(error);
-        },
-      });
+  const command: Qmp['command'] = async (name, args = {}, commandTimeoutMs = 10_000) => {
+    if (socket.destroyed) throw closed();
+    const id = nextId++;
+    const answer = new Promise((resolve, reject) => {
+      pending.set(id, { resolve, reject });
       socket.write(`${JSON.stringify({ execute: name, arguments: args, id })}\n`);
     });
-  const event = async (name: string, eventTimeoutMs = 10_000): Promise<void> => {
-    if (socket.destroyed) throw new InfrastructureError(`${owner}: QEMU closed its monitor`);
+    try {
+      return await inTime(`${owner}: QEMU to answer ${name}`, commandTimeoutMs, 'no answer', answer);
+    } finally {
+      pending.delete(id);
+    }
+  };
+  const event: Qmp['event'] = async (name, eventTimeoutMs = 10_000) => {
+    if (socket.destroyed) throw closed();
     let forget: () => void = () => undefined;
     try {
       const came = new Promise<void>((resolve, reject) => {
@@ -110,7 +89,12 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
     }
   };
   try {
-    await hostWork(greetingWithin(greeting, ended, owner, timeoutMs));
+    const closedEarly = ended.then(() => {
+      throw new InfrastructureError(`${owner}: QEMU closed its monitor before it greeted`);
+    });
+    const greeted = Promise.race([greeting, closedEarly]);
+    const lastState = 'connected; another client may hold it';
+    await inTime(`${owner}: the greeting of QEMU's monitor`, timeoutMs, lastState, greeted);
     await command('qmp_capabilities');
   } catch (error) {
     socket.destroy();
@@ -120,61 +104,42 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   return { command, event, on, ended, close: () => socket.destroy() };
 }
 
-async function greetingWithin(
-  greeting: Promise<void>,
-  ended: Promise<void>,
-  owner: string,
-  timeoutMs: number,
-): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    const timer = setTimeout(() => {
-      const seen = 'connected; another client may hold it';
-      reject(new TimeoutError(`${owner}: the greeting of QEMU's monitor`, timeoutMs, seen));
-    }, timeoutMs);
-    const settle = (act: () => void): void => {
-      clearTimeout(timer);
-      act();
-    };
-    void greeting.then(() => {
-      settle(resolve);
-    });
-    void ended.then(() => {
-      settle(() => {
-        reject(new InfrastructureError(`${owner}: QEMU closed its monitor before it greeted`));
-      });
-    });
-  });
+const Status = z.looseObject({ status: z.string() });
+
+/** Returns the state of a machine, e.g. `running` (qapi/run-state.json). */
+export async function runState(qmp: Qmp): Promise<string> {
+  return Status.parse(await qmp.command('query-status')).status;
 }
 
-function safeJson(line: string): unknown {
+/** Waits for work of the host. @throws TimeoutError that names `lastState` */
+async function inTime<T>(
+  awaited: string,
+  timeoutMs: number,
+  lastState: string,
+  work: Promise<T>,
+): Promise<T> {
+  let timer: NodeJS.Timeout | undefined;
+  const expiry = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => {
+      reject(new TimeoutError(awaited, timeoutMs, lastState));
+    }, timeoutMs);
+  });
   try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
+    return await hostWork(Promise.race([work, expiry]));
+  } finally {
+    clearTimeout(timer);
   }
 }
 
-function open(path: string, owner: string, timeoutMs: number): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = connect(path);
-    const timer = setTimeout(() => {
-      socket.destroy();
-      reject(new TimeoutError(`${owner}: QEMU's monitor at ${path}`, timeoutMs, 'not listening'));
-    }, timeoutMs);
-    socket.once('connect', () => {
-      clearTimeout(timer);
-      socket.on('error', () => undefined);
-      resolve(socket);
-    });
-    socket.once('error', (error) => {
-      clearTimeout(timer);
-      reject(
-        new InfrastructureError(
-          `${owner}: QEMU's monitor does not answer: ${messageOf(error)}`,
-          undefined,
-          error,
-        ),
-      );
-    });
-  });
+async function open(path: string, owner: string, timeoutMs: number): Promise<Socket> {
+  const socket = connect(path).on('error', () => undefined);
+  try {
+    await inTime(`${owner}: QEMU's monitor at ${path}`, timeoutMs, 'not listening', once(socket, 'connect'));
+    return socket;
+  } catch (error) {
+    socket.destroy();
+    if (error instanceof TimeoutError) throw error;
+    const message = `${owner}: QEMU's monitor does not answer: ${messageOf(error)}`;
+    throw new InfrastructureError(message, undefined, error);
+  }
 }

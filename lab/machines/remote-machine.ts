@@ -14,10 +14,10 @@ import { startClockAgent, type ClockAgent } from './clock-agent.ts';
 import { lineSplitter } from '../util/line-splitter.ts';
 import { WallClock } from './wall-clock.ts';
 
-/** A command that was started: its input and output, and `exit` with its status before `close`. */
+/** The input and output of a running command. It emits `exit` with the status, and then `close`. */
 export interface CommandChannel extends Duplex {
   readonly stderr: Readable;
-  /** Lets go of the command, which may run on. */
+  /** Closes the channel. The command may keep running. */
   close(): void;
 }
 
@@ -51,7 +51,7 @@ export class RemoteMachine implements Machine {
 
   async exec(command: string, options: ExecOptions = {}): Promise<ExecResult> {
     const { timeoutMs = 60_000, signal, input = '', allowFailure = false, onOutput } = options;
-    const told = JSON.stringify(command.slice(0, 200));
+    const quoted = JSON.stringify(command.slice(0, 200));
     const result = await new Promise<ExecResult>((resolve, reject) => {
       const stdout: Buffer[] = [];
       const stderr: Buffer[] = [];
@@ -80,7 +80,7 @@ export class RemoteMachine implements Machine {
           .toString()
           .slice(-500);
         const state = channel === undefined ? 'the command could not be started yet' : seen;
-        giveUp(new TimeoutError(`${this.name}: ${told}`, timeoutMs, state));
+        giveUp(new TimeoutError(`${this.name}: ${quoted}`, timeoutMs, state));
       });
       if (signal?.aborted === true) {
         interrupt();
@@ -107,7 +107,7 @@ export class RemoteMachine implements Machine {
         opened.on('close', () => {
           settle(() => {
             if (status === undefined)
-              reject(new InfrastructureError(`${this.name}: the connection was lost during ${told}`));
+              reject(new InfrastructureError(`${this.name}: the connection was lost during ${quoted}`));
             else
               resolve({
                 stdout: Buffer.concat(stdout).toString(),
@@ -134,8 +134,8 @@ export class RemoteMachine implements Machine {
       let over = false;
       const cancel = labClock.after(streamOpensWithinMs, () => {
         over = true;
-        const told = JSON.stringify(command.slice(0, 200));
-        reject(new TimeoutError(`${this.name} to start ${told}`, streamOpensWithinMs, 'no answer'));
+        const quoted = JSON.stringify(command.slice(0, 200));
+        reject(new TimeoutError(`${this.name} to start ${quoted}`, streamOpensWithinMs, 'no answer'));
       });
       this.open(command, (opened) => {
         cancel();
@@ -208,7 +208,7 @@ export class RemoteMachine implements Machine {
         this.monotonicClock.add({ sentMs, receivedMs, guestMs: monotonicMs });
       }
     } catch (error) {
-      // An agent that was too late once could answer the next question with the last answer.
+      // After a timeout, the agent's late answer could be mistaken for the answer to the next request.
       if (this.agent === starting) this.agent = undefined;
       starting.then(
         (agent) => {
@@ -251,7 +251,7 @@ export class RemoteMachine implements Machine {
   }
 }
 
-/** Passes a stream on as standard input; returns what lets go of it. */
+/** Pipes a stream to a command's standard input. @returns a function that disconnects the stream */
 function feed(input: Readable, command: Writable, onError: (error: Error) => void): () => void {
   input.on('error', onError);
   input.pipe(command);
@@ -262,8 +262,8 @@ function feed(input: Readable, command: Writable, onError: (error: Error) => voi
   };
 }
 
-/** Ends a channel that opened after nobody wanted it any more. */
-function abandon(channel: Duplex & { stderr: Readable; close(): void }): void {
+/** Closes a channel that opened after its command timed out or was interrupted. */
+function abandon(channel: CommandChannel): void {
   channel.resume();
   channel.stderr.resume();
   channel.close();

@@ -1,10 +1,28 @@
 import { Duplex } from 'node:stream';
 import ssh2, { type Algorithms } from 'ssh2';
 import { InfrastructureError, messageOf } from '../util/errors.ts';
-import { RemoteMachine, type Connection } from './remote-machine.ts';
-import { acceptsHostKey, type SshEndpoint } from './ssh-endpoint.ts';
+import { RemoteMachine, type Connection, type CommandChannel } from './remote-machine.ts';
 
-/** Cheapest for an emulated processor; both ends are ours. */
+export interface SshEndpoint {
+  host: string;
+  port: number;
+  user: string;
+  /** OpenSSH private key. */
+  privateKey: string;
+  /** The node's only acceptable host key, as in a .pub file (`ssh-ed25519 AAAA...`), or a callback that gets a new machine's key. */
+  hostKey: string | { learn: (hostKey: string) => void };
+  algorithms?: { kex?: readonly string[]; serverHostKey?: readonly string[]; cipher?: readonly string[] };
+}
+
+/** @param shown the key's blob, which begins with the name of its type (RFC 4253, 6.6) */
+function acceptsHostKey(hostKey: SshEndpoint['hostKey'], shown: Buffer): boolean {
+  const blob = shown.toString('base64');
+  if (typeof hostKey === 'string') return (hostKey.split(/\s+/)[1] ?? '') === blob;
+  hostKey.learn(`${shown.toString('latin1', 4, 4 + shown.readUInt32BE(0))} ${blob}`);
+  return true;
+}
+
+/** These need the least CPU time under emulation. lab controls both ends of the connection. */
 const fastAlgorithms = {
   kex: ['curve25519-sha256', 'curve25519-sha256@libssh.org', 'ecdh-sha2-nistp256'],
   cipher: ['aes128-gcm@openssh.com', 'aes128-ctr', 'chacha20-poly1305@openssh.com'],
@@ -36,13 +54,8 @@ export class SshMachine extends RemoteMachine {
 export async function openTerminal(name: string, endpoint: SshEndpoint, command: string): Promise<Duplex> {
   const client = new ssh2.Client();
   const impatient = { readyTimeout: 10_000, keepaliveInterval: 2000, keepaliveCountMax: 4 };
-  await handshake(
-    name,
-    client,
-    () => Promise.resolve(endpoint),
-    () => true,
-    impatient,
-  );
+  const getEndpoint = (): Promise<SshEndpoint> => Promise.resolve(endpoint);
+  await handshake(name, client, getEndpoint, () => true, impatient);
   return await new Promise((resolve, reject) => {
     run(
       name,
@@ -86,7 +99,7 @@ async function run(
   name: string,
   client: ssh2.Client,
   command: string,
-  attach: Parameters<Awaited<Connection['ready']>['run']>[1],
+  attach: (channel: CommandChannel) => void,
   options: ssh2.ExecOptions = {},
 ): Promise<void> {
   await new Promise<void>((resolve, reject) => {

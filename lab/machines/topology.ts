@@ -11,7 +11,7 @@ const cidr = z.string().refine(isCidr, 'an IPv4 address with prefix length 1 to 
 /** A network between nodes: one Ethernet segment. */
 export const Network = strictShape({
   name,
-  /** What runs over it, for people. */
+  /** A description of its traffic, for reports. */
   purpose: z.string(),
   cidr,
 });
@@ -36,8 +36,8 @@ export const Nic = strictShape({
 export type Nic = z.infer<typeof Nic>;
 
 /**
- * Several NICs that the guest joins into one interface with one MAC address. The guest does that itself, by a step of its stack's
- * plan: to everybody outside there are NICs without an address, and their cables.
+ * Several NICs that the guest joins into one interface with one MAC address. A step of the stack's plan sets that up; providers only see
+ * NICs without an address.
  */
 export const Bond = strictShape({
   name: z.string().regex(/^bond[0-9]$/, 'bond0 to bond9'),
@@ -48,7 +48,7 @@ export const Bond = strictShape({
 });
 export type Bond = z.infer<typeof Bond>;
 
-/** A disk beside that of the system; empty. */
+/** An empty disk in addition to the system disk. */
 export const Disk = strictShape({ name, sizeMib: z.int().min(8).max(1_048_576) });
 export type Disk = z.infer<typeof Disk>;
 
@@ -160,6 +160,14 @@ export function prefixOf(value: string): number {
   return Number(value.split('/')[1] ?? 32);
 }
 
+/** Finds a node or its machine by name. @throws UsageError that suggests similar names */
+export function nodeNamed<T extends { name: string }>(nodes: readonly T[], name: string): T {
+  const found = nodes.find((node) => node.name === name);
+  if (found !== undefined) return found;
+  const names = nodes.map((node) => node.name);
+  throw new UsageError(`there is no node ${JSON.stringify(name)} in this lab`, didYouMean(name, names));
+}
+
 export function serversOf(topology: Topology): Node[] {
   return topology.nodes.filter((node) => node.role === 'server');
 }
@@ -168,7 +176,7 @@ export function clientsOf(topology: Topology): Node[] {
   return topology.nodes.filter((node) => node.role === 'client');
 }
 
-/** What a node has an address on: NICs and bonds. */
+/** Returns the NICs and bonds of a node that have an address. */
 export function addressesOf({
   nics,
   bonds = [],
@@ -191,7 +199,7 @@ export function guestNameOf({ nodes }: Topology, node: string, nic: string): str
   return nodes.find(({ name }) => name === node)?.nics.find(({ name }) => name === nic)?.guestName ?? nic;
 }
 
-/** The NICs whose cables have to be out for a NIC's link to be lost: itself, or all of its bond. */
+/** Returns the NICs that must be unplugged to cut a NIC's link: the NIC itself, or all NICs of its bond. */
 export function linkOf({ bonds = [] }: Node, nic: string): readonly string[] {
   return bonds.find(({ slaves }) => slaves.includes(nic))?.slaves ?? [nic];
 }
@@ -213,13 +221,8 @@ function wrongSlaves({ nics, bonds = [] }: Node, { name, slaves, network }: Bond
 function isCidr(value: string): boolean {
   if (!/^\d{1,3}(\.\d{1,3}){3}\/\d{1,2}$/.test(value)) return false;
   const prefix = prefixOf(value);
-  return (
-    prefix >= 1 &&
-    prefix <= 32 &&
-    addressOf(value)
-      .split('.')
-      .every((octet) => Number(octet) <= 255)
-  );
+  const octets = addressOf(value).split('.');
+  return prefix >= 1 && prefix <= 32 && octets.every((octet) => Number(octet) <= 255);
 }
 
 function sameNetwork(a: string, b: string): boolean {

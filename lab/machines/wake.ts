@@ -3,6 +3,43 @@ import { labToken } from '../util/lab-token.ts';
 import type { Machine } from './machine.ts';
 import { guestProgram, perlCommand } from '../util/guest-program.ts';
 import { shellQuote } from '../util/shell-quote.ts';
+import { waitFor, type WaitOptions } from '../util/wait.ts';
+
+const commandTimeoutMs = 20_000;
+
+/** Waits until a machine runs a command. @param title names the machine in the error */
+export async function untilTakesCommands(
+  machine: Machine,
+  title: string,
+  options: WaitOptions,
+): Promise<void> {
+  await waitFor(
+    `${title} to take commands`,
+    async () => ({ done: true, value: await machine.exec('true', { timeoutMs: commandTimeoutMs }) }),
+    options,
+  );
+}
+
+/** Waits until a machine that was just booted or restored runs a first command, and then sets its clock. */
+export async function wake(
+  machine: Machine,
+  awaited: string,
+  firstCommand: () => string,
+  options: WaitOptions,
+): Promise<void> {
+  machine.setAway(undefined);
+  machine.wallClock.reset();
+  machine.monotonicClock.reset();
+  await waitFor(
+    awaited,
+    async () => {
+      await machine.exec(firstCommand(), { timeoutMs: commandTimeoutMs });
+      await alignClock(machine);
+      return { done: true, value: true };
+    },
+    options,
+  );
+}
 
 /** Returns the command that sets the wall clock to the host's time. It is late by the time the command takes to arrive. */
 export function setClockCommand(): string {
@@ -14,10 +51,7 @@ export function setClockCommand(): string {
  * Sets the wall clock of a machine that has just started to the host's time, as exactly as it can be read. Otherwise NTP would
  * set it 20 s after a restore, in the middle of a measurement.
  */
-export async function alignClock(
-  machine: Pick<Machine, 'calibrate' | 'exec' | 'wallClock'>,
-  timeoutMs: number,
-): Promise<void> {
+async function alignClock(machine: Machine): Promise<void> {
   if (hasVirtualTime()) return;
   await machine.calibrate(8);
   const wantedMs = labClock.nowMs();
@@ -25,7 +59,7 @@ export async function alignClock(
   if (shown === undefined) return;
   const program = guestProgram(new URL('shift-clock.pl', import.meta.url));
   const shiftMs = (shown.hostMs - wantedMs).toFixed(3);
-  await machine.exec(`${perlCommand(program, shiftMs)} >/dev/null`, { timeoutMs });
+  await machine.exec(`${perlCommand(program, shiftMs)} >/dev/null`, { timeoutMs: commandTimeoutMs });
   machine.wallClock.reset();
 }
 

@@ -1,7 +1,7 @@
 import { ClockTrack, type ClockReading } from './clock.ts';
 import { labClock } from '../util/lab-clock.ts';
 
-/** A time in which nobody set the clock. */
+/** A period during which the clock was not set. */
 interface Stretch {
   track: ClockTrack;
   /** Host times between which it lasted, as far as that is known. */
@@ -11,14 +11,13 @@ interface Stretch {
 }
 
 /**
- * Maps a node's wall clock, which logs carry, to the host's monotonic clock, both in milliseconds. Other than a monotonic one it
- * can be set at any time, by NTP, an operator or a boot: a reading that those before it rule out begins a new stretch, and what
- * was read in one says nothing of another.
+ * Maps a node's wall clock, which logs use, to the host's monotonic clock, both in milliseconds. NTP, an operator or a boot can set a
+ * wall clock at any time. So a reading that contradicts the earlier ones begins a new stretch, which is mapped separately.
  */
 export class WallClock {
   private readonly stretches: Stretch[] = [];
 
-  /** @throws RangeError for a reading that cannot be one */
+  /** @throws RangeError for an invalid reading */
   add(reading: ClockReading): void {
     const track = new ClockTrack();
     track.add(reading);
@@ -39,7 +38,7 @@ export class WallClock {
     if (current !== undefined) current.untilMs = Math.min(current.untilMs, atMs);
   }
 
-  /** Readings since it was read first. */
+  /** The number of readings in all stretches. */
   get count(): number {
     return this.stretches.reduce((sum, { track }) => sum + track.count, 0);
   }
@@ -52,9 +51,9 @@ export class WallClock {
   }
 
   /**
-   * The host time at which the clock showed guestMs, with its uncertainty. A clock that was set back shows a time twice, and around
-   * a step nobody knows which stretch it was: the latest time counts that is not after the arrival of what carries guestMs.
-   * @returns undefined where no reading holds for that time
+   * Returns the host time at which the clock showed guestMs, with its uncertainty. A clock that was set back shows some times twice;
+   * then the latest match counts that is not after arrivedMs, when the timestamp reached the host.
+   * @returns undefined if no reading covers that time
    */
   toHost(guestMs: number, arrivedMs = Infinity): { hostMs: number; uncertaintyMs: number } | undefined {
     return this.stretches
@@ -71,7 +70,7 @@ export class WallClock {
   }
 }
 
-/** True where the node cannot have shown guestMs between question and answer, had nobody set its clock. */
+/** Returns true if the reading contradicts the earlier ones, which means that the clock was set. */
 function isRuledOut({ sentMs, receivedMs, guestMs }: ClockReading, track: ClockTrack): boolean {
   const expected = track.toHost(guestMs);
   return (

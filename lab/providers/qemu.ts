@@ -1,4 +1,5 @@
-import { access, readFile, readdir, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readFile, readdir, rm } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { HostError, InfrastructureError } from '../util/errors.ts';
@@ -13,7 +14,7 @@ import type { Lab, LabRequest, Provider } from '../provider.ts';
 import { together } from '../util/concurrent.ts';
 import { providerCapabilities } from './capabilities.ts';
 import { hardwareOf, timeOf } from './qemu/arguments.ts';
-import { ensureBase } from './qemu/base.ts';
+import { ensureBase, type Base } from './qemu/base.ts';
 import { chooseAccelerator } from './qemu/choose-accelerator.ts';
 import { giveIdentity } from './qemu/give-identity.ts';
 import { ensureImage } from './qemu/image.ts';
@@ -31,10 +32,10 @@ import {
   runtimeDirectory,
   runtimeRoot,
 } from './qemu/paths.ts';
-import { endMachine, livingProcess } from './qemu/process.ts';
+import { endMachine } from './qemu/process.ts';
 import { qemuVersion } from '../machines/host/qemu-versions.ts';
-import type { Qmp } from '../machines/qmp.ts';
 import { makeFolder } from '../util/make-folder.ts';
+import { machineProcess } from './qemu/running.ts';
 
 export interface QemuOptions extends WantedMachines {
   packages?: PackageSource;
@@ -67,10 +68,8 @@ export function qemuProvider(options: QemuOptions): Provider {
     restore: (request, snapshot, progress, signal) => restore(options, request, snapshot, progress, signal),
     destroy: async (name, { purge }) => {
       const state = join(home, name);
-      const runtime = runtimeDirectory(state);
-      await endRuntime(runtime);
-      if (purge) await rm(state, { recursive: true, force: true });
-      else await rm(join(state, 'nodes'), { recursive: true, force: true });
+      await endRuntime(runtimeDirectory(state));
+      await rm(purge ? state : join(state, 'nodes'), { recursive: true, force: true });
     },
   };
 }
@@ -99,9 +98,10 @@ export async function endEverything(): Promise<string[]> {
   return ended.filter((state) => state !== undefined);
 }
 
-function placeOf(home: string, request: LabRequest, machines: Machines): LabPlace {
+async function placeOf(home: string, request: LabRequest, machines: Machines): Promise<LabPlace> {
   const state = join(home, request.name);
-  const { accelerator } = machines;
+  const { accelerator, kernel } = machines;
+  const [image = '', imageBuild = ''] = basename(dirname(kernel)).split('-');
   return {
     ...request,
     state,
@@ -111,14 +111,11 @@ function placeOf(home: string, request: LabRequest, machines: Machines): LabPlac
       cores: String(cpus().length),
       cpu: cpus()[0]?.model ?? 'unknown',
       ...(timeOf(accelerator) === 'virtual' ? hardwareFacts(accelerator) : {}),
+      qemu: (await qemuVersion()).number,
+      image,
+      imageBuild,
     },
   };
-}
-
-async function withHostFacts(place: LabPlace): Promise<LabPlace> {
-  const [image = '', imageBuild = ''] = basename(dirname(place.machines.kernel)).split('-');
-  const qemu = (await qemuVersion()).number;
-  return { ...place, hostFacts: { ...place.hostFacts, qemu, image, imageBuild } };
 }
 
 async function attach(
@@ -128,16 +125,12 @@ async function attach(
 ): Promise<Lab | undefined> {
   const machines = await readMachines(options, request, { restores: false });
   if (machines === undefined) return undefined;
-  const place = placeOf(options.home, request, machines);
-  const living = await Promise.all(
-    request.topology.nodes.map(async ({ name }) => {
-      const { pidFile, qmp } = machineSockets(place.runtime, name);
-      return (await livingProcess(pidFile, qmp)) !== undefined;
-    }),
-  );
+  const runtime = runtimeDirectory(join(options.home, request.name));
+  const pids = await Promise.all(request.topology.nodes.map(({ name }) => machineProcess(runtime, name)));
+  const living = pids.map((pid) => pid !== undefined);
   if (!(evenBroken ? living.includes(true) : living.every((lives) => lives))) return undefined;
   try {
-    return await openLab(await withHostFacts(place), { watch: false });
+    return await openLab(await placeOf(options.home, request, machines), { watch: false });
   } catch (error) {
     if (error instanceof InfrastructureError) return undefined;
     throw error;
@@ -163,48 +156,40 @@ async function restore(
 ): Promise<Lab | undefined> {
   const machines = await readMachines(options, request, { restores: true });
   const directory = snapshotDirectory(join(options.home, request.name), snapshot);
-  if (machines === undefined || !(await exists(join(directory, 'complete')))) return undefined;
-  if (!(await exists(machines.kernel))) return undefined;
+  if (machines === undefined || !existsSync(join(directory, 'complete'))) return undefined;
+  if (!existsSync(machines.kernel)) return undefined;
   if (machines.stateVersion !== (await savedStateFormat(machines.accelerator))) return undefined;
-  const place = await withHostFacts(placeOf(options.home, request, machines));
+  const place = await placeOf(options.home, request, machines);
   return await progress.step('restore the frozen lab', async () => {
     for (const { name } of request.topology.nodes) await endMachine(machineSockets(place.runtime, name));
-    // A new one starts its clock at 0, and knows no rules and addresses.
+    // A new fabric starts its clock at 0, and has no rules or learned addresses.
     await stopFabric(place.runtime);
     ensureMemory(request);
     await keepMachines(place.state, machines);
-    return await startAll(place, signal, (onRunning) => resumeFrom(place, snapshot, onRunning));
+    return await startAll(place, signal, async () => {
+      for (const [, qmp] of await resumeFrom(place, snapshot)) qmp.close();
+    });
   });
 }
 
 /**
- * Starts the fabric and the machines, then attaches to them: connection, clock, random generator. What was started is ended
- * when that fails. Rules that a killed command left in the fabric end here.
+ * Starts the fabric and the machines, connects to them, and sets their clocks and random seeds. If that fails, everything is stopped
+ * again. Also removes the rules that a killed command left in the fabric.
  */
-async function startAll(
-  place: LabPlace,
-  signal: AbortSignal,
-  start: (onRunning: (node: string, qmp: Qmp) => Promise<void>) => Promise<void>,
-): Promise<Lab> {
+async function startAll(place: LabPlace, signal: AbortSignal, start: () => Promise<void>): Promise<Lab> {
   let lab: Lab | undefined;
   let time: FabricConnection | undefined;
   try {
     await prepareRuntime(place);
     time = await connectFabric(place.runtime);
     await time.takePart();
-    await start((_node, qmp) => {
-      qmp.close();
-      return Promise.resolve();
-    });
+    await start();
     const opened = await openLab(place, { watch: true });
     lab = opened;
     for (const rule of (await opened.fabric?.rules()) ?? []) await opened.fabric?.removeRule(rule.id);
+    const { nodes } = place.topology;
     await together(
-      place.topology.nodes.map(
-        ({ name }) =>
-          (inner) =>
-            opened.reachable(name, 120_000, inner),
-      ),
+      nodes.map((node) => (inner) => opened.reachable(node.name, 120_000, inner)),
       signal,
     );
     return opened;
@@ -249,19 +234,16 @@ async function cloneFromBase(
     hostKeys: Object.fromEntries([...hostKeys].map(([name, pair]) => [name, pair.publicKey])),
   };
   await keepMachines(state, machines);
-  const place = await withHostFacts(placeOf(home, request, machines));
-  const bases = new Map<string, Awaited<ReturnType<typeof ensureBase>>>();
+  const place = await placeOf(home, request, machines);
+  const bases = new Map<string, Base>();
   for (const node of request.topology.nodes) {
-    const shape = JSON.stringify(hardwareOf(node, request.topology));
-    if (!bases.has(shape))
-      bases.set(
-        shape,
-        await ensureBase(image, hardwareOf(node, request.topology), accelerator, progress, signal),
-      );
+    const hardware = hardwareOf(node, request.topology);
+    const shape = JSON.stringify(hardware);
+    if (!bases.has(shape)) bases.set(shape, await ensureBase(image, hardware, accelerator, progress, signal));
   }
   return await progress.step('clone the nodes', async () => {
     await endRuntime(place.runtime);
-    return await startAll(place, signal, async (onRunning) => {
+    return await startAll(place, signal, async () => {
       await together(
         request.topology.nodes.map((node) => async (inner) => {
           const base = bases.get(JSON.stringify(hardwareOf(node, request.topology)));
@@ -274,18 +256,11 @@ async function cloneFromBase(
             outgoing: outgoingFile(place, node.name),
           });
           await continueLoaded(qmp);
-          await giveIdentity(place, node.name, hostKeys.get(node.name)?.privateKey ?? '', inner);
-          await onRunning(node.name, qmp);
+          await giveIdentity(place, node, hostKeys.get(node.name)?.privateKey ?? '', inner);
+          qmp.close();
         }),
         signal,
       );
     });
   });
-}
-
-async function exists(file: string): Promise<boolean> {
-  return await access(file).then(
-    () => true,
-    () => false,
-  );
 }

@@ -15,7 +15,7 @@ import { keepRulesOverReboots } from './vagrant/guest-network/rules.ts';
 import type { Hypervisor, MachineId } from './vagrant/hypervisor.ts';
 import { startFencing, stopFencing, untilFencingWorks } from './vagrant/fencing/client.ts';
 import { fencingFiles } from './vagrant/fencing/files.ts';
-import { fenceOrderOf, openVagrantLab, type VagrantPlace } from './vagrant/lab.ts';
+import { fenceConfigOf, openVagrantLab, type VagrantPlace } from './vagrant/lab.ts';
 import { makeMachines } from './vagrant/make.ts';
 import { machineId, readState } from './vagrant/state.ts';
 import { destroyMachines, madeMachines } from './vagrant/unmake.ts';
@@ -77,13 +77,13 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
     };
   };
 
-  /** The lab once every node answers; the machines stay as they are when one does not. */
+  /** Opens the lab and waits until every node answers. If one does not, the machines are left running. */
   const opened = async (
     place: VagrantPlace,
     signal: AbortSignal,
     prepare?: typeof keepRulesOverReboots,
   ): Promise<Lab> => {
-    await startFencing(place.directory, fenceOrderOf(place));
+    await startFencing(place.directory, fenceConfigOf(place));
     const lab = openVagrantLab(place, { checkEveryMs: 3000 });
     try {
       await together(
@@ -109,7 +109,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       const directory = join(home, request.name);
       // Complete machines may have been provisioned already.
       if ((await readState(directory, hypervisor.name, request.topology)) !== undefined)
-        await progress.step('remove the machines of before', (inner) =>
+        await progress.step('remove the old machines', (inner) =>
           destroyMachines(directory, { progress: inner, signal }),
         );
       await rememberLab({ directory, provider: hypervisor.name });
@@ -146,7 +146,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
         : states.every((state) => state === 'running');
       if (!runs) return undefined;
       // Somebody may have started the machines without lab.
-      await startFencing(place.directory, fenceOrderOf(place));
+      await startFencing(place.directory, fenceConfigOf(place));
       return openVagrantLab(place);
     },
     restore: async (request, snapshot, progress, signal) => {
@@ -154,7 +154,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       const ids = await idsOf(request);
       if (place === undefined || !(await hypervisor.hasSnapshot(ids, snapshot))) return undefined;
       return await progress.step('restore the snapshot of all nodes', async () => {
-        // Its logins would not survive, and it might end while all machines are off.
+        // The fence server's logins would not survive the restore, and it might exit while all machines are off.
         await stopFencing(place.directory);
         await hypervisor.restoreSnapshot(ids, snapshot);
         return await opened(place, signal);

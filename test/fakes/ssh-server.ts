@@ -1,6 +1,6 @@
 import type { AddressInfo, Socket } from 'node:net';
 import ssh2, { type ServerChannel } from 'ssh2';
-import type { SshEndpoint } from '../../lab/machines/ssh-endpoint.ts';
+import type { SshEndpoint } from '../../lab/machines/ssh.ts';
 import { SshMachine, generateKeyPair } from '../../lab/machines/ssh.ts';
 
 const hostKeys = generateKeyPair('host');

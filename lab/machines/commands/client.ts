@@ -4,7 +4,7 @@ import {
   chunkBytes,
   encodeCount,
   encodeMessage,
-  messageSplitter,
+  readMessages,
   windowBytes,
   type Kind,
   type Message,
@@ -97,14 +97,7 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
         close(number);
     }
   };
-  const split = messageSplitter(handle);
-  socket.on('data', (chunk) => {
-    try {
-      split(chunk);
-    } catch (error) {
-      socket.destroy(error instanceof Error ? error : undefined);
-    }
-  });
+  readMessages(socket, handle);
 
   const start = (command: string): CommandChannel => {
     const number = ++last;

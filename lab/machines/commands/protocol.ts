@@ -1,3 +1,5 @@
+import type { Duplex } from 'node:stream';
+
 /**
  * Messages between the host and the program that runs commands in a guest; server.pl describes them. Each begins with its kind, the
  * number of its command and the length of its data.
@@ -61,4 +63,16 @@ export function messageSplitter(onMessage: (message: Message) => void): (chunk: 
     parts = rest.length === 0 ? [] : [rest];
     heldBytes = rest.length;
   };
+}
+
+/** Calls `onMessage` for each message of a socket. Destroys the socket with an error if its stream is garbage. */
+export function readMessages(socket: Duplex, onMessage: (message: Message) => void): void {
+  const split = messageSplitter(onMessage);
+  socket.on('data', (chunk: Buffer) => {
+    try {
+      split(chunk);
+    } catch (error) {
+      socket.destroy(error instanceof Error ? error : undefined);
+    }
+  });
 }

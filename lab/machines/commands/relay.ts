@@ -1,12 +1,11 @@
 import type { Duplex } from 'node:stream';
-import { messageOf } from '../../util/errors.ts';
-import { encodeMessage, messageSplitter, type Kind, type Message } from './protocol.ts';
+import { encodeMessage, readMessages, type Kind, type Message } from './protocol.ts';
 
 /** Lets several clients of the host run commands on one guest, whose port takes one connection. */
 export interface CommandRelay {
   /** Takes the connection of the guest's machine; a new one replaces it. */
   attachGuest: (socket: Duplex) => void;
-  /** Serves a client until it goes, or closes it if the guest has not booted. */
+  /** Serves a client until it disconnects. Closes the connection at once if the guest has not booted. */
   attachClient: (socket: Duplex) => void;
 }
 
@@ -17,11 +16,11 @@ interface Route {
   number: number;
 }
 
-/** @param onTold is called before a client is told something */
+/** @param beforeNotify is called before anything is sent to a client */
 export function createCommandRelay(
   node: string,
   log: (line: string) => void,
-  onTold: () => void = () => undefined,
+  beforeNotify: () => void = () => undefined,
 ): CommandRelay {
   let guest: Duplex | undefined;
   /** The number with which the program in the guest introduced itself; undefined while it does not run. */
@@ -36,7 +35,7 @@ export function createCommandRelay(
   const dropClients = (): void => {
     welcomed = undefined;
     routes.clear();
-    if (clients.size > 0) onTold();
+    if (clients.size > 0) beforeNotify();
     for (const client of clients) client.destroy();
   };
   const fromGuest = ({ kind, number, data }: Message): void => {
@@ -50,8 +49,9 @@ export function createCommandRelay(
     const route = routes.get(number);
     if (route === undefined) return;
     if (kind === 'C') routes.delete(number);
-    onTold();
-    // What came together leaves together. Otherwise the host decides whether the client answers one message before it sees the next.
+    beforeNotify();
+    // Messages that arrive together are forwarded in one write. Otherwise the host's timing would decide whether the client answers one
+    // message before it sees the next.
     route.client.cork();
     route.client.write(encodeMessage(kind, route.number, data));
     process.nextTick(() => {
@@ -63,8 +63,9 @@ export function createCommandRelay(
       guest?.destroy();
       dropClients();
       guest = socket;
-      read(socket, fromGuest, (error) => {
-        log(`commands of ${node}: ${error}`);
+      readMessages(socket, fromGuest);
+      socket.on('error', (error) => {
+        log(`commands of ${node}: ${error.message}`);
       });
       socket.on('close', () => {
         if (guest !== socket) return;
@@ -91,8 +92,9 @@ export function createCommandRelay(
         send(kind as Kind, known, data);
         if (kind === 'H') routes.delete(known);
       };
-      read(client, fromClient, (error) => {
-        log(`commands for ${node}: ${error}`);
+      readMessages(client, fromClient);
+      client.on('error', (error) => {
+        log(`commands for ${node}: ${error.message}`);
       });
       client.on('close', () => {
         clients.delete(client);
@@ -100,18 +102,4 @@ export function createCommandRelay(
       });
     },
   };
-}
-
-function read(socket: Duplex, onMessage: (message: Message) => void, onError: (error: string) => void): void {
-  const split = messageSplitter(onMessage);
-  socket.on('data', (chunk: Buffer) => {
-    try {
-      split(chunk);
-    } catch (error) {
-      socket.destroy(error instanceof Error ? error : undefined);
-    }
-  });
-  socket.on('error', (error) => {
-    onError(messageOf(error));
-  });
 }

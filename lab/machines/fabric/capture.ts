@@ -2,7 +2,7 @@ import { createWriteStream, type WriteStream } from 'node:fs';
 import { once } from 'node:events';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { hasVirtualTime, labClock } from '../../util/lab-clock.ts';
-import type { Segment, Tap } from './port.ts';
+import { addTap, type Segment, type Tap } from './port.ts';
 
 /** A pcap file that is being written. */
 export interface Capture {
@@ -11,7 +11,7 @@ export interface Capture {
   stop(): Promise<{ file: string; frames: number; missed: number }>;
 }
 
-/** What may wait for a slow disk; frames beyond it are left out and counted. */
+/** How much may be queued for a slow disk. Further frames are dropped and counted. */
 const maxQueueBytes = 32 * 1024 * 1024;
 const snapshotBytes = 262_144;
 /** The date at which the clock of a lab in virtual time begins. */
@@ -52,12 +52,12 @@ export async function startCapture(segment: Segment, file: string): Promise<Capt
     stream.write(record(chunk, start, end, wallNs));
     frames++;
   };
-  segment.taps = [...segment.taps, tap];
+  const removeTap = addTap(segment, tap);
   let stopped: Promise<void> | undefined;
   return {
     file,
     stop: async () => {
-      segment.taps = segment.taps.filter((one) => one !== tap);
+      removeTap();
       await (stopped ??= finish(stream));
       if (failure !== undefined)
         throw new HostError(`the capture ${file} is incomplete: ${failure.message}`, undefined, failure);

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { join, resolve } from 'node:path';
 import type { z } from 'zod';
@@ -17,6 +18,7 @@ import {
   type RequestBody,
 } from './protocol.ts';
 import { takePart } from './time/take-part.ts';
+import { parseJson } from '../json.ts';
 
 /** A control connection to a running fabric. */
 export interface FabricConnection extends Fabric {
@@ -51,13 +53,13 @@ export async function connectFabric(
   let closing = false;
   let clock: ReturnType<typeof takePart> | undefined;
   let cause = 'the other end closed it';
-  let tellLost: (error: InfrastructureError) => void;
+  let reportLost: (error: InfrastructureError) => void;
   const lost = new Promise<InfrastructureError>((settle) => {
-    tellLost = settle;
+    reportLost = settle;
   });
 
   const onLine = (line: string): void => {
-    const message = readMessage(line);
+    const message = parseJson(line, messageSchema);
     if (message === undefined) socket.destroy(new Error(`not a message: ${line.slice(0, 200)}`));
     else if ('observer' in message) observers.get(message.observer)?.(message.sighting);
     else if ('error' in message) pending.get(message.reply)?.reject(errorFrom(message.error));
@@ -76,7 +78,7 @@ export async function connectFabric(
         );
     for (const { reject } of pending.values()) reject(ended);
     if (closing) return;
-    tellLost(ended);
+    reportLost(ended);
     clock?.lose();
   });
 
@@ -113,11 +115,8 @@ export async function connectFabric(
       if (own === null || clock !== undefined) return;
       clock = takePart(own.clockFile, {
         sleep: async (untilMs, paced) => {
-          await ask(
-            { op: 'sleep', untilMs: untilMs === Infinity ? null : untilMs, paced },
-            resultSchema.nothing,
-            Infinity,
-          );
+          const endMs = untilMs === Infinity ? null : untilMs;
+          await ask({ op: 'sleep', untilMs: endMs, paced }, resultSchema.nothing, Infinity);
         },
         wake: async () => {
           await ask({ op: 'wake' }, resultSchema.nothing, Infinity);
@@ -167,19 +166,9 @@ async function open(directory: string, timeoutMs: number): Promise<Socket> {
   let socket: Socket | undefined;
   try {
     const { controlSocket } = await readFabricConfig(join(directory, configFile));
-    const trying = connect(join(directory, controlSocket));
-    socket = trying;
-    await within(
-      'a connection to the fabric',
-      timeoutMs,
-      new Promise<void>((resolve, reject) => {
-        trying.once('connect', resolve);
-        trying.once('error', reject);
-      }),
-      hostClock,
-    );
-    trying.removeAllListeners('error');
-    return trying;
+    socket = connect(join(directory, controlSocket));
+    await within('a connection to the fabric', timeoutMs, once(socket, 'connect'), hostClock);
+    return socket;
   } catch (error) {
     socket?.destroy();
     throw new InfrastructureError(
@@ -187,14 +176,6 @@ async function open(directory: string, timeoutMs: number): Promise<Socket> {
       undefined,
       error,
     );
-  }
-}
-
-function readMessage(line: string): Message | undefined {
-  try {
-    return messageSchema.safeParse(JSON.parse(line)).data;
-  } catch {
-    return undefined;
   }
 }
 

@@ -23,56 +23,56 @@ const name = z.string().min(1);
 /** sun_path of unix(7) without its closing NUL: 107 bytes on Linux, 103 on macOS. */
 const socketPathBytes = process.platform === 'linux' ? 107 : 103;
 
-const fabricConfigSchema = z
-  .strictObject({
-    /** Runtime folder, mode 0700; the fabric ends when it disappears. */
-    directory: z.string().refine(isAbsolute, 'must be an absolute path'),
-    networks: z.array(name).min(1),
-    ports: z.array(z.strictObject({ node: name, nic: name, network: name, socket: fileName })),
-    /**
-     * Servers that may power each other off and on: the socket on which a server asks, and that of a monitor of its machine that
-     * nobody else uses.
-     */
-    powerSwitch: z.array(z.strictObject({ node: name, channel: fileName, monitor: fileName })).default([]),
-    /** For each node, the socket of its guest, which takes commands, and that of those who have some. */
-    commands: z.array(z.strictObject({ node: name, guest: fileName, clients: fileName })).default([]),
-    /** The two sockets of each serial line. */
-    serialLines: z.array(z.tuple([fileName, fileName])).optional(),
-    /** Only in virtual time: for each node, the socket of its gate, and the sockets of its NICs and serial ports in the gate's order. */
-    gates: z
-      .array(z.strictObject({ node: name, socket: fileName, lines: z.array(fileName) }))
-      .min(1)
-      .optional(),
-    controlSocket: fileName,
-    /** Guests do not keep the fabric running, e.g. because they are only booted to be saved. In virtual time, they end with it. */
-    endsWithoutClients: z.boolean().default(false),
-    /** The fabric ends after this long without a connected port or control client. */
-    idleMs: z.number().int().positive().max(86_400_000).default(120_000),
-  })
-  .superRefine((config, context) => {
-    const refuse = (message: string): void => {
-      context.addIssue({ code: 'custom', message });
-    };
-    const sockets = [...socketsOf(config), ...config.powerSwitch.map(({ monitor }) => monitor)];
-    for (const twice of repeated(config.networks)) refuse(`network ${twice} is named twice`);
-    for (const twice of repeated(sockets)) refuse(`socket ${twice} is used twice`);
-    for (const twice of repeated(config.ports.map(({ node, nic }) => `${node} ${nic}`)))
-      refuse(`the port of ${twice} is named twice`);
-    for (const twice of repeated(config.powerSwitch.map(({ node }) => node)))
-      refuse(`the power of ${twice} is named twice`);
-    for (const { node, nic, network } of config.ports)
-      if (!config.networks.includes(network)) refuse(`${node} ${nic} is on the unknown network ${network}`);
-    for (const socket of sockets) {
-      const bytes = Buffer.byteLength(join(config.directory, socket));
-      if (bytes > socketPathBytes)
-        refuse(`the path of socket ${socket} has ${bytes} bytes, ${socketPathBytes} are possible`);
-    }
-  });
+const fields = z.strictObject({
+  /** Runtime folder, mode 0700; the fabric ends when it disappears. */
+  directory: z.string().refine(isAbsolute, 'must be an absolute path'),
+  networks: z.array(name).min(1),
+  ports: z.array(z.strictObject({ node: name, nic: name, network: name, socket: fileName })),
+  /**
+   * Servers that may fence each other: the socket for a server's requests, and a QEMU monitor of its machine that is reserved for
+   * fencing.
+   */
+  powerSwitch: z.array(z.strictObject({ node: name, channel: fileName, monitor: fileName })).default([]),
+  /** For each node, the socket on which its guest receives commands, and the socket on which clients submit them. */
+  commands: z.array(z.strictObject({ node: name, guest: fileName, clients: fileName })).default([]),
+  /** The two sockets of each serial line. */
+  serialLines: z.array(z.tuple([fileName, fileName])).optional(),
+  /** Only in virtual time: for each node, the socket of its gate, and the sockets of its NICs and serial ports in the gate's order. */
+  gates: z
+    .array(z.strictObject({ node: name, socket: fileName, lines: z.array(fileName) }))
+    .min(1)
+    .optional(),
+  controlSocket: fileName,
+  /** Guests do not keep the fabric running, e.g. because they are only booted to be saved. In virtual time, they end with it. */
+  endsWithoutClients: z.boolean().default(false),
+  /** The fabric ends after this long without a connected port or control client. */
+  idleMs: z.number().int().positive().max(86_400_000).default(120_000),
+});
+
+const fabricConfigSchema = fields.superRefine((config, context) => {
+  const refuse = (message: string): void => {
+    context.addIssue({ code: 'custom', message });
+  };
+  const sockets = [...socketsOf(config), ...config.powerSwitch.map(({ monitor }) => monitor)];
+  for (const twice of repeated(config.networks)) refuse(`network ${twice} is named twice`);
+  for (const twice of repeated(sockets)) refuse(`socket ${twice} is used twice`);
+  for (const twice of repeated(config.ports.map(({ node, nic }) => `${node} ${nic}`)))
+    refuse(`the port of ${twice} is named twice`);
+  for (const twice of repeated(config.powerSwitch.map(({ node }) => node)))
+    refuse(`the power of ${twice} is named twice`);
+  for (const { node, nic, network } of config.ports)
+    if (!config.networks.includes(network)) refuse(`${node} ${nic} is on the unknown network ${network}`);
+  for (const socket of sockets) {
+    const bytes = Buffer.byteLength(join(config.directory, socket));
+    if (bytes > socketPathBytes)
+      refuse(`the path of socket ${socket} has ${bytes} bytes, ${socketPathBytes} are possible`);
+  }
+});
 
 export type FabricConfig = z.output<typeof fabricConfigSchema>;
 export type FabricSettings = z.input<typeof fabricConfigSchema>;
 
-/** Of a fabric that ends soon after the last command that uses it, also if that is killed. In virtual time, so do its machines. */
+/** Settings that end a fabric soon after its last command ends or is killed. In virtual time, its machines end with it. */
 export const endsWithItsCommand = { endsWithoutClients: true, idleMs: 5000 };
 
 function repeated(names: readonly string[]): string[] {
@@ -80,17 +80,8 @@ function repeated(names: readonly string[]): string[] {
 }
 
 /** The sockets on which a fabric listens, by their file names. */
-export function socketsOf({
-  controlSocket,
-  ports,
-  powerSwitch,
-  commands,
-  serialLines = [],
-  gates = [],
-}: Pick<
-  FabricConfig,
-  'controlSocket' | 'ports' | 'powerSwitch' | 'commands' | 'serialLines' | 'gates'
->): string[] {
+export function socketsOf(config: z.output<typeof fields>): string[] {
+  const { controlSocket, ports, powerSwitch, commands, serialLines = [], gates = [] } = config;
   return [
     controlSocket,
     ...ports.map(({ socket }) => socket),

@@ -6,15 +6,16 @@ import type { NetworkEvent } from './network-event.ts';
 import { startCapture, type Capture } from './capture.ts';
 import type { FabricConfig } from './config.ts';
 import type { FenceRoom } from './fence-channel.ts';
-import { observe } from './observer.ts';
+import { frameWatch } from './frame-watch.ts';
 import { watchPace } from './pace.ts';
 import { maxMessageLength, parseRequest, type Message, type Request } from './protocol.ts';
 import { activeRules, addRule, removeRule, segmentNamed } from './rules.ts';
 import { portStates, type Switch } from './switch.ts';
 import type { Participant } from './time/participants.ts';
 import type { VirtualTime } from './time/virtual-time.ts';
+import { addTap } from './port.ts';
 
-/** Network events that wait for a client that does not read; more are counted and left out. */
+/** How many bytes of network events are queued for a client that does not read. Further events are dropped and counted. */
 const maxNetworkEventBytes = 1024 * 1024;
 /** A client that does not even read its replies is cut off. */
 const maxReplyBytes = 8 * 1024 * 1024;
@@ -30,19 +31,32 @@ export interface ControlRoom {
   readonly time?: VirtualTime | undefined;
 }
 
-/** Serves one control client until it goes. Its observers and captures end with it; its rules stay until their time is over. */
+/** Serves one control client until it disconnects. Its observers and captures end then; its rules stay until they expire. */
 export function serveControl(room: ControlRoom, socket: Socket): void {
+  const { fabric, fencing, config } = room;
   const observers = new Map<number, () => void>();
   const captures = new Set<string>();
   let participant: Participant | undefined;
   const send = (message: Message): void => {
     if (socket.destroyed) return;
-    if ('observer' in message) room.time?.tell();
+    if ('observer' in message) room.time?.notify();
     socket.write(`${JSON.stringify(message)}\n`);
     if (socket.writableLength > maxReplyBytes) socket.destroy(new Error('replies are not read'));
   };
   const answer = async (request: Request): Promise<unknown> => {
     switch (request.op) {
+      case 'hello':
+        return { pid: process.pid, config };
+      case 'ports':
+        return portStates(fabric);
+      case 'fencings':
+        return fencing.fencings();
+      case 'rules':
+        return activeRules(fabric);
+      case 'addRule':
+        return addRule(fabric, request.rule);
+      case 'removeRule':
+        return removeRule(fabric, request.rule);
       case 'observe':
         observers.get(request.observer)?.();
         observers.set(request.observer, startObserver(room, socket, request, send));
@@ -52,7 +66,7 @@ export function serveControl(room: ControlRoom, socket: Socket): void {
         observers.delete(request.observer);
         return null;
       case 'startCapture': {
-        const capture = await startCapture(segmentNamed(room.fabric, request.network), request.file);
+        const capture = await startCapture(segmentNamed(fabric, request.network), request.file);
         const id = `c${++room.lastCapture}`;
         room.captures.set(id, capture);
         captures.add(id);
@@ -71,16 +85,14 @@ export function serveControl(room: ControlRoom, socket: Socket): void {
       case 'wake':
         participant?.wake();
         return null;
-      default:
-        return answerAtOnce(room, request);
     }
   };
   const onLine = (line: string): void => {
-    // Closed already, after a line without an id.
+    // The connection was already closed after a line without an id.
     if (!socket.writable) return;
     const { id, request } = readRequest(line);
     if (request instanceof UsageError) {
-      room.fabric.log(`control: ${request.message}`);
+      fabric.log(`control: ${request.message}`);
       send({ reply: id, error: errorDocument(request) });
       if (id === 0) socket.destroySoon();
       return;
@@ -96,38 +108,16 @@ export function serveControl(room: ControlRoom, socket: Socket): void {
   };
   socket.on('data', lineSplitter(onLine, maxMessageLength));
   socket.on('error', (error) => {
-    room.fabric.log(`control: ${error.message}`);
+    fabric.log(`control: ${error.message}`);
   });
   socket.on('close', () => {
     participant?.leave();
     for (const stop of observers.values()) stop();
     for (const id of captures)
       stopCapture(room, id).catch((error: unknown) => {
-        room.fabric.log(`control: ${messageOf(error)}`);
+        fabric.log(`control: ${messageOf(error)}`);
       });
   });
-}
-
-type AtOnce = Exclude<
-  Request,
-  { op: 'observe' | 'stopObserving' | 'startCapture' | 'stopCapture' | 'takePart' | 'sleep' | 'wake' }
->;
-
-function answerAtOnce({ fabric, fencing, config }: ControlRoom, request: AtOnce): unknown {
-  switch (request.op) {
-    case 'hello':
-      return { pid: process.pid, config };
-    case 'ports':
-      return portStates(fabric);
-    case 'fencings':
-      return fencing.fencings();
-    case 'rules':
-      return activeRules(fabric);
-    case 'addRule':
-      return addRule(fabric, request.rule);
-    case 'removeRule':
-      return removeRule(fabric, request.rule);
-  }
 }
 
 /** Stops a capture and forgets it; undefined when there is none of that id. */
@@ -150,7 +140,7 @@ function startObserver(
   send: (message: Message) => void,
 ): () => void {
   let missed = 0;
-  const tellMissed = (): void => {
+  const reportMissed = (): void => {
     if (missed === 0) return;
     send({ observer, sighting: { kind: 'missed', atMs: labClock.nowMs(), count: missed } });
     missed = 0;
@@ -158,18 +148,23 @@ function startObserver(
   const report = (networkEvent: NetworkEvent): void => {
     if (socket.writableLength > maxNetworkEventBytes) missed++;
     else {
-      tellMissed();
+      reportMissed();
       send({ observer, sighting: networkEvent });
     }
   };
-  socket.on('drain', tellMissed);
-  const end = observe(fabric.segments.values(), filter, report);
+  socket.on('drain', reportMissed);
+  const removeTaps = [...fabric.segments.values()].map((segment) => {
+    const watch = frameWatch(filter, report);
+    return addTap(segment, (port, chunk, start, end, atMs) => {
+      watch(port.node, segment.name, chunk, start, end, atMs);
+    });
+  });
   const endFencing = filter.fencing === true ? fencing.watch(report) : () => undefined;
   const endPace = filter.pace === true ? watchPace(report) : undefined;
   return () => {
-    socket.off('drain', tellMissed);
+    socket.off('drain', reportMissed);
     endPace?.();
-    end();
+    for (const remove of removeTaps) remove();
     endFencing();
   };
 }

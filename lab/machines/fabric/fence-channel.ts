@@ -14,11 +14,11 @@ export type PressPower = (
 
 type FenceNetworkEvent = Extract<NetworkEvent, { kind: 'fencing' }>;
 
-/** The lab's power switch, as servers reach it. */
+/** Serves the fencing requests of a lab's servers. */
 export interface FenceRoom {
   /** Serves the channel of a server until it is closed. Each server has its own, which identifies it. */
   serve(asker: string, socket: Duplex): void;
-  /** What was done last to each server. */
+  /** Returns the last fencing of each server. */
   fencings(): Fencing[];
   /** @returns a function that ends it */
   watch(report: (networkEvent: FenceNetworkEvent) => void): () => void;
@@ -28,9 +28,8 @@ export interface FenceRoom {
 const maxWaiting = 8;
 
 /**
- * Requests are served one after the other. One that waited while its asker was itself powered off, or its
- * machine ended, dies with it: of two servers
- * that shoot at each other one stays.
+ * Requests are served one after the other. A waiting request is dropped if its sender has been powered off or has disconnected
+ * meanwhile. So if two servers fence each other, one of them survives.
  */
 export function createFenceRoom(
   servers: readonly string[],
@@ -52,7 +51,7 @@ export function createFenceRoom(
     if (!servers.includes(node)) throw new UsageError(`there is no server ${node} in this lab`);
     if (action === 'status') return (await press(node, action)).state;
     if (node === asker) throw new UsageError(`${asker} cannot fence itself`);
-    const tell = (outcome: FenceNetworkEvent['outcome'], atMs: number, reason?: string): void => {
+    const announce = (outcome: FenceNetworkEvent['outcome'], atMs: number, reason?: string): void => {
       log(`${asker} fences ${node} (${action}): ${outcome}${reason === undefined ? '' : `: ${reason}`}`);
       for (const report of watchers)
         report({
@@ -65,14 +64,14 @@ export function createFenceRoom(
           ...(reason === undefined ? {} : { reason }),
         });
     };
-    tell('asked', labClock.nowMs());
+    announce('asked', labClock.nowMs());
     try {
       const { state, atMs } = await press(node, action);
       last.set(node, { atMs, by: asker, node, action, state });
-      tell('done', atMs);
+      announce('done', atMs);
       return state;
     } catch (error) {
-      tell('failed', labClock.nowMs(), messageOf(error));
+      announce('failed', labClock.nowMs(), messageOf(error));
       throw error;
     }
   };

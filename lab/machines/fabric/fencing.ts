@@ -4,17 +4,17 @@ import { z } from 'zod';
 
 /** Name of the channel's end in the guest (virtio-serial). */
 export const fencePort = 'lab.fence';
-/** Where udev shows it. */
+/** The device that udev creates for that port. */
 export const fenceDevice = `/dev/virtio-ports/${fencePort}`;
 
-/** The program that uses it. */
+/** The fence agent in the guest. */
 export const fenceAgentPath = '/usr/sbin/fence_lab';
 
-/** How that program imitates a real device. */
+/** How the fence agent imitates a real device. */
 export interface FenceBehaviour {
-  /** Until it cuts the power, or fails. */
+  /** The delay before the agent cuts the power, or fails. */
   actSeconds?: number;
-  /** From then until it says so. */
+  /** The further delay before the agent reports the result. */
   answerSeconds?: number;
   fails?: boolean;
 }

@@ -27,8 +27,8 @@ export type FrameWatch = (
 ) => void;
 
 /**
- * Reports what matches, as stated at NetworkEventFilter, from frames of one network. A SYN makes a direction new again, so a
- * connection that reuses its ports is reported again. A frame that comes in later than a younger one changes no holder.
+ * Reports the frames of one network that match the filter. A SYN resets the state of a direction, so a connection that reuses its ports
+ * is reported again.
  */
 export function frameWatch(
   filter: NetworkEventFilter,
@@ -39,23 +39,16 @@ export function frameWatch(
   const announcers = changeWatch(filter.announcerOf);
   const servers = changeWatch(filter.serverOf);
   const reportTcp = tcpPort === undefined ? undefined : tcpWatch(tcpPort, report);
-  const hold = (
-    node: string,
-    network: string,
-    source: number,
-    chunk: Buffer,
-    macAt: number,
-    atMs: number,
-  ): void => {
-    const previous = holders?.(source, node, atMs);
-    if (previous === undefined) return;
-    const mac = macText(chunk, macAt);
-    report({ kind: 'holder', atMs, network, address: ipv4Text(source), node, mac, previous });
-  };
   return (node, network, chunk, start, end, atMs) => {
     const payload = payloadOf(chunk, start, end);
     if (payload === undefined) return;
     const { type, at } = payload;
+    const noteHolder = (source: number, macAt: number): void => {
+      const previous = holders?.(source, node, atMs);
+      if (previous === undefined) return;
+      const mac = macText(chunk, macAt);
+      report({ kind: 'holder', atMs, network, address: ipv4Text(source), node, mac, previous });
+    };
     if (type === etherType.arp) {
       const arp = readArp(chunk, at, end);
       if (arp === undefined) return;
@@ -77,11 +70,11 @@ export function frameWatch(
         const address = ipv4Text(senderIp);
         report({ kind: 'announcer', atMs, network, address, node, mac: senderMac, previous });
       }
-      hold(node, network, senderIp, chunk, at + 8, atMs);
+      noteHolder(senderIp, at + 8);
     } else if (type === etherType.ipv4) {
       const source = ipv4Source(chunk, at, end);
       if (source === undefined) return;
-      hold(node, network, source, chunk, start + 6, atMs);
+      noteHolder(source, start + 6);
       if (servers !== undefined && sendsData(chunk, at, end, tcpPort)) {
         const previous = servers(source, node, atMs);
         if (previous !== undefined)
@@ -93,8 +86,8 @@ export function frameWatch(
 }
 
 /**
- * Takes who was seen with an address, and says who it was before when that is another one (null: nobody), else undefined. A
- * frame that comes in later than a younger one changes nothing.
+ * Notes that a node or MAC address uses an IP address. Returns the previous user if that was another one (null for none), and otherwise
+ * undefined. Frames that arrive out of order are ignored.
  */
 type ChangeWatch = (address: number, who: string, atMs: number) => string | null | undefined;
 
@@ -121,9 +114,7 @@ function sendsData(chunk: Buffer, at: number, end: number, port: number | undefi
   return segment !== undefined && segment.payloadBytes > 0 && segment.from.endsWith(`:${port}`);
 }
 
-type TcpWatch = (node: string, network: string, chunk: Buffer, at: number, end: number, atMs: number) => void;
-
-function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void): TcpWatch {
+function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void): FrameWatch {
   /** By direction: the number after the last byte that was sent. */
   const directions = new Map<string, number>();
   /** By direction: when the last segment was sent. */

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pidFile } from './config.ts';
+import { readOrEmpty } from '../../util/files.ts';
 
 /** A process. Its start time distinguishes it from a later one with the same pid. */
 export interface ProcessIdentity {
@@ -19,13 +19,9 @@ export function identify(pid: number): ProcessIdentity | undefined {
 
 /** proc_pid_stat(5): field 3 is the state, field 22 the start time; the name before them may hold blanks and ")". */
 function fromProc(pid: number): string | undefined {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
-  } catch {
-    return undefined;
-  }
+  const stat = readOrEmpty(`/proc/${pid}/stat`);
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
 }
 
 function fromPs(pid: number): string | undefined {
@@ -48,12 +44,7 @@ export function identityText({ pid, startedAt }: ProcessIdentity): string {
 
 /** The fabric that the folder's pid file names, when that very process is still alive. */
 export async function runningFabric(directory: string): Promise<ProcessIdentity | undefined> {
-  let text: string;
-  try {
-    text = await readFile(join(directory, pidFile), 'utf8');
-  } catch {
-    return undefined;
-  }
+  const text = await readFile(join(directory, pidFile), 'utf8').catch(() => '');
   const pid = Number(text.slice(0, text.indexOf(' ')));
   if (!Number.isSafeInteger(pid) || pid <= 1) return undefined;
   const found = identify(pid);

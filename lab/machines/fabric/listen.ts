@@ -15,7 +15,7 @@ export async function listen(path: string, onConnection: (socket: Socket) => voi
   return server;
 }
 
-/** Gives a connection to a port and switches what it sends until it ends or sends garbage. */
+/** Connects a socket to a port, and switches its frames until it closes or sends garbage. */
 export function attachPort(fabric: Switch, port: Port, socket: Duplex): void {
   plug(fabric, port, socket);
   let partial = partialFrom(Buffer.alloc(0));

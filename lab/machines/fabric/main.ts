@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
+import { appendFileSync, existsSync, statSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -15,6 +15,7 @@ import { createSerialLine } from './serial-line.ts';
 import { drawn } from '../../util/seeded-random.ts';
 import { startVirtualTime } from './time/virtual-time.ts';
 import { closeSwitch, createSwitch } from './switch.ts';
+import { readOrEmpty } from '../../util/files.ts';
 
 /** How often the fabric checks that its folder still exists. */
 const lookEveryMs = 250;
@@ -70,7 +71,6 @@ async function main(configPath: string | undefined): Promise<void> {
       if (clients.size === 0) waitForClients();
     });
   };
-  const countGuest = config.endsWithoutClients ? () => undefined : count;
   const waitForClients = (): void => {
     clearTimeout(idle);
     idle = setTimeout(() => {
@@ -78,61 +78,50 @@ async function main(configPath: string | undefined): Promise<void> {
     }, idleMs);
   };
 
-  const guest = (name: string, socket: Socket): Duplex => time?.open(name, socket) ?? socket;
+  const listenForClients = async (name: string, serve: (socket: Socket) => void): Promise<void> => {
+    const server = await listen(join(directory, name), (socket) => {
+      count(socket);
+      serve(socket);
+    });
+    servers.push(server);
+  };
+  const listenForGuest = async (
+    name: string,
+    serve: (line: Duplex, socket: Socket) => void,
+  ): Promise<void> => {
+    const server = await listen(join(directory, name), (socket) => {
+      if (!config.endsWithoutClients) count(socket);
+      serve(time?.open(name, socket) ?? socket, socket);
+    });
+    servers.push(server);
+  };
   process.on('SIGTERM', endBecause);
   process.on('SIGINT', endBecause);
-  for (const [at, port] of fabric.ports.entries()) {
-    const name = config.ports[at]?.socket ?? '';
-    servers.push(
-      await listen(join(directory, name), (socket) => {
-        countGuest(socket);
-        attachPort(fabric, port, guest(name, socket));
-      }),
-    );
-  }
+  for (const [at, port] of fabric.ports.entries())
+    await listenForGuest(config.ports[at]?.socket ?? '', (line) => {
+      attachPort(fabric, port, line);
+    });
   for (const { node, channel } of config.powerSwitch)
-    servers.push(
-      await listen(join(directory, channel), (socket) => {
-        countGuest(socket);
-        fencing.serve(node, guest(channel, socket));
-      }),
-    );
-  for (const { node, guest: channel, clients: asking } of config.commands) {
-    const relay = createCommandRelay(node, log, time?.tell);
-    servers.push(
-      await listen(join(directory, channel), (socket) => {
-        countGuest(socket);
-        relay.attachGuest(guest(channel, socket));
-      }),
-      await listen(join(directory, asking), (socket) => {
-        count(socket);
-        relay.attachClient(socket);
-      }),
-    );
+    await listenForGuest(channel, (line) => {
+      fencing.serve(node, line);
+    });
+  for (const sockets of config.commands) {
+    const relay = createCommandRelay(sockets.node, log, time?.notify);
+    await listenForGuest(sockets.guest, relay.attachGuest);
+    await listenForClients(sockets.clients, relay.attachClient);
   }
   for (const sockets of config.serialLines ?? []) {
-    const line = createSerialLine(log);
+    const cable = createSerialLine(log);
     for (const end of [0, 1] as const)
-      servers.push(
-        await listen(join(directory, sockets[end]), (socket) => {
-          countGuest(socket);
-          line.plug(end, guest(sockets[end], socket));
-        }),
-      );
+      await listenForGuest(sockets[end], (line) => {
+        cable.plug(end, line);
+      });
   }
   for (const { node, socket: name } of config.gates ?? [])
-    servers.push(
-      await listen(join(directory, name), (socket) => {
-        countGuest(socket);
-        time?.attach(node, socket);
-      }),
-    );
-  servers.push(
-    await listen(join(directory, config.controlSocket), (socket) => {
-      count(socket);
-      serveControl(room, socket);
-    }),
-  );
+    await listenForGuest(name, (_line, socket) => time?.attach(node, socket));
+  await listenForClients(config.controlSocket, (socket) => {
+    serveControl(room, socket);
+  });
   setInterval(() => {
     if (!owns(directory, pidText)) endBecause('the folder is gone or belongs to another fabric');
   }, lookEveryMs);
@@ -175,11 +164,7 @@ async function claim(directory: string): Promise<string> {
 }
 
 function owns(directory: string, pidText: string): boolean {
-  try {
-    return readFileSync(join(directory, pidFile), 'utf8') === pidText;
-  } catch {
-    return false;
-  }
+  return readOrEmpty(join(directory, pidFile)) === pidText;
 }
 
 async function removeFiles(config: FabricConfig): Promise<void> {

@@ -2,18 +2,18 @@ import { hostClock } from '../../util/lab-clock.ts';
 import type { NetworkEvent } from './network-event.ts';
 
 const everyMs = 100;
-/** A frame that came meanwhile was as late as this. */
+/** A timer that is later than this is reported at once, because frames were delayed just as long. */
 const lateMs = 250;
-const tellEveryMs = 10_000;
+const reportEveryMs = 10_000;
 
 /**
- * Wakes up again and again, and reports every ten seconds, and whenever a wake was late, how often it woke since the last report
- * and by how much the latest of these wakes was late.
- * @returns a function that ends it
+ * Measures how late the fabric's timers fire. Reports the number of wake-ups and the worst delay every ten seconds, and after each late
+ * wake-up.
+ * @returns a function that ends the measurement
  */
 export function watchPace(report: (networkEvent: NetworkEvent) => void): () => void {
   let dueMs = hostClock.nowMs() + everyMs;
-  let toldMs = hostClock.nowMs();
+  let reportedMs = hostClock.nowMs();
   let wakes = 0;
   let worstLateMs = 0;
   const wake = (): void => {
@@ -21,9 +21,9 @@ export function watchPace(report: (networkEvent: NetworkEvent) => void): () => v
     const late = Math.max(0, nowMs - dueMs);
     wakes += 1;
     worstLateMs = Math.max(worstLateMs, late);
-    if (late > lateMs || nowMs - toldMs >= tellEveryMs) {
+    if (late > lateMs || nowMs - reportedMs >= reportEveryMs) {
       report({ kind: 'pace', atMs: nowMs, everyMs, wakes, worstLateMs });
-      toldMs = nowMs;
+      reportedMs = nowMs;
       wakes = 0;
       worstLateMs = 0;
     }

@@ -16,11 +16,11 @@ export interface Path {
 
 interface Step {
   rule: RuleState;
-  /** A rate's link is sending earlier frames until then. */
+  /** For a rate rule: the link is busy with earlier frames until this time. */
   busyUntilMs: number;
 }
 
-/** Refused by a rule; any other answer of admit is a time. */
+/** What `admit` returns for a frame that a rule drops. */
 export const refused = -1;
 
 const order = { drop: 0, loss: 1, rate: 2, delay: 3 } as const;
@@ -84,7 +84,7 @@ export function passesAtOnce(path: Path): boolean {
   return path.steps.every(({ rule }) => rule.effect.kind !== 'delay' && rule.effect.kind !== 'rate');
 }
 
-/** The rule that cuts this path; it also takes the frames that were still on their way. */
+/** Returns the drop rule of this path, if any. That rule also drops the frames that are being delayed. */
 export function cutOf(path: Path): RuleState | undefined {
   return path.steps.find(({ rule }) => rule.effect.kind === 'drop')?.rule;
 }

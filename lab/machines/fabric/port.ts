@@ -11,7 +11,7 @@ export interface Segment {
   readonly ports: Port[];
   /** Which port a unicast address was last seen on. Keys are the 48 bits of the address. */
   readonly macs: Map<number, Port>;
-  /** Grows with every change of macs, so that a port may keep its last answer. */
+  /** Increases with every change of `macs`, so that a port can cache its last lookup. */
   macsVersion: number;
   taps: Tap[];
   rules: RuleState[];
@@ -46,7 +46,7 @@ export interface Port {
   budgetBytes: number;
 }
 
-/** What waits for a node that does not read; more is dropped. */
+/** The size of the queue to a node that does not read. Further frames are dropped. */
 export const maxQueueBytes = 4 * 1024 * 1024;
 
 /** In a queue longer than this, small frames are copied: they must not keep whole 64 KiB read buffers alive. */
@@ -91,10 +91,18 @@ export function addPort(segment: Segment, node: string, nic: string): Port {
   return port;
 }
 
+/** Calls the tap for each frame of the segment. @returns a function that removes the tap */
+export function addTap(segment: Segment, tap: Tap): () => void {
+  segment.taps = [...segment.taps, tap];
+  return () => {
+    segment.taps = segment.taps.filter((one) => one !== tap);
+  };
+}
+
 /**
- * Hands bytes [start, end) of the chunk, a frame with its length, to a connected port. Neighbouring frames become one
- * write; nothing is copied and nothing is written before flush.
- * @returns true when the port now waits for a flush that it did not wait for before
+ * Queues bytes [start, end) of the chunk, a frame with its length prefix, for a connected port. Adjacent frames become one write;
+ * nothing is copied or written before `flush`.
+ * @returns true for the first frame since the port's last flush
  */
 export function queueFrame(port: Port, socket: Duplex, chunk: Buffer, start: number, end: number): boolean {
   const first = port.runChunk === undefined;
@@ -141,7 +149,7 @@ export function flush(port: Port): void {
   }
 }
 
-/** A copy when the run keeps alive a buffer of more than twice its size. */
+/** Copies a run that would keep a buffer of more than twice its size alive. */
 function compact(run: Buffer): Buffer {
   return run.length * 2 < run.buffer.byteLength ? Buffer.from(run) : run;
 }

@@ -1,21 +1,18 @@
-import { z } from 'zod';
 import { hostClock, labClock } from '../../util/lab-clock.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import type { PressPower } from './fence-channel.ts';
 import type { PowerState } from './fencing.ts';
-import { connectQmp, type Qmp } from '../qmp.ts';
+import { connectQmp, runState, type Qmp } from '../qmp.ts';
 import { pause } from '../../util/wait.ts';
 
 /** Time limit for a killed process to end. */
 const dyingMs = 5000;
 
-const Status = z.looseObject({ status: z.string() });
-
 /**
- * The process of a machine outlives its power here, so that nobody takes it for one that crashed: off is a machine that was
- * stopped and reset and stands at its reset vector. What was in memory is gone, the disk stays. A machine that has no process is
- * off, and stays so: only `lab` starts one.
- * @throws InfrastructureError or TimeoutError when it was not done, or is not known to be done
+ * Switches a machine off or on. Its QEMU process keeps running, so that fencing is not mistaken for a crash: "off" means that the
+ * machine is stopped and reset. It loses its memory and keeps its disk. A machine without a process is off and stays off, because only
+ * `lab` starts processes.
+ * @throws InfrastructureError or TimeoutError if the action failed, or its result is unknown
  */
 export async function pressPower(
   monitor: string,
@@ -27,21 +24,11 @@ export async function pressPower(
     return { state: 'off', atMs: labClock.nowMs() };
   }
   try {
-    switch (action) {
-      case 'status':
-        break;
-      case 'off':
-        await qmp.command('stop');
-        await reset(qmp);
-        break;
-      case 'on':
-        await letRun(qmp);
-        break;
-      case 'reboot':
-        await qmp.command('stop');
-        await reset(qmp);
-        await letRun(qmp);
+    if (action === 'off' || action === 'reboot') {
+      await qmp.command('stop');
+      await reset(qmp);
     }
+    if (action === 'on' || action === 'reboot') await letRun(qmp);
     const state = await powerOf(qmp);
     const atMs = labClock.nowMs();
     if (action !== 'status' && state !== (action === 'off' ? 'off' : 'on'))
@@ -57,23 +44,19 @@ async function reset(qmp: Qmp): Promise<void> {
 }
 
 async function letRun(qmp: Qmp): Promise<void> {
-  const status = await statusOf(qmp);
+  const status = await runState(qmp);
   if (status === 'shutdown') await reset(qmp);
   if (status !== 'running') await qmp.command('cont');
 }
 
-/** `prelaunch` is what a machine is called that was reset while it stood still (qapi/run-state.json); a frozen one has power. */
+/** `prelaunch` is the state of a machine that was reset while stopped (qapi/run-state.json). A paused machine still has power. */
 async function powerOf(qmp: Qmp): Promise<PowerState> {
-  return ['prelaunch', 'shutdown'].includes(await statusOf(qmp)) ? 'off' : 'on';
-}
-
-async function statusOf(qmp: Qmp): Promise<string> {
-  return Status.parse(await qmp.command('query-status')).status;
+  return ['prelaunch', 'shutdown'].includes(await runState(qmp)) ? 'off' : 'on';
 }
 
 /**
- * Undefined when no process listens there: the socket of a living QEMU accepts, or is slow to. One that is just dying closes
- * connections before it greets, so that is not the last word.
+ * Connects to the monitor; returns undefined if no process listens there. A QEMU that is exiting closes connections before its greeting,
+ * so that case is retried.
  */
 async function monitorOf(monitor: string, node: string): Promise<Qmp | undefined> {
   const deadline = hostClock.nowMs() + dyingMs;

@@ -29,7 +29,7 @@ const requestSchema = z.discriminatedUnion('op', [
   z.strictObject({ id, op: z.literal('stopCapture'), capture: z.string() }),
   /** Joins the lab in virtual time. The clock is paused while this client is busy. */
   z.strictObject({ id, op: z.literal('takePart') }),
-  /** Lets the clock run until this time, or with null until the client is told something. The answer comes when the clock is paused again. */
+  /** Lets the clock run until this time, or with null until there is a message for the client. The reply comes when it pauses again. */
   z.strictObject({ id, op: z.literal('sleep'), untilMs: z.number().nullable(), paced: z.boolean() }),
   z.strictObject({ id, op: z.literal('wake') }),
 ]);

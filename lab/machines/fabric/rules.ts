@@ -12,7 +12,7 @@ export interface RuleState extends NetworkRule {
   readonly endsAtMs: number;
   /** Copies of frames that the rule dropped, held back or passed through its queue. */
   hits: number;
-  /** Keeps its time from ending it. */
+  /** Cancels the timer that ends the rule. */
   readonly cancel: () => void;
 }
 

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 
-/** A machine that stands still does not read; what would wait for it is lost, as in a real port. */
+/** A paused machine does not read. Further bytes for it are lost, as with a real port. */
 const maxWaitingBytes = 4096;
 
 /** A null-modem cable between two machines. What one sends while the other one is off is lost. */

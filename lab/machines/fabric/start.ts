@@ -1,12 +1,10 @@
-import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
-import { open, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { HostError, InfrastructureError, messageOf } from '../../util/errors.ts';
 import { hostClock } from '../../util/lab-clock.ts';
-import { nodeArguments } from '../../util/node-arguments.ts';
 import { waitFor } from '../../util/wait.ts';
 import { connectFabric } from './client.ts';
 import {
@@ -21,6 +19,8 @@ import {
 } from './config.ts';
 import { identify, runningFabric, type ProcessIdentity } from './identity.ts';
 import { makeFolder } from '../../util/make-folder.ts';
+import { spawnDetached } from '../detached.ts';
+import { lastConsoleLines } from '../console-file.ts';
 
 const startTimeoutMs = 10_000;
 const stopTimeoutMs = 5000;
@@ -48,12 +48,9 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
     constants.O_CREAT | constants.O_APPEND | constants.O_RDWR,
     0o600,
   );
-  const { NODE_OPTIONS: _, ...env } = process.env;
-  const child = spawn(process.execPath, [...nodeArguments(new URL('main.ts', import.meta.url)), configPath], {
-    detached: true,
+  const child = spawnDetached(new URL('main.ts', import.meta.url), configPath, {
     stdio: ['ignore', log.fd, log.fd],
     cwd: '/',
-    env,
   });
   let death: string | undefined;
   child.once('error', (error) => {
@@ -79,18 +76,18 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
  */
 export async function stopFabric(directory: string): Promise<void> {
   const running = await runningFabric(directory);
-  if (running !== undefined) {
-    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-      if (!isAlive(running)) break;
-      try {
-        process.kill(running.pid, signal);
-        await waitForTheEnd(running);
-      } catch (error) {
-        if (signal === 'SIGKILL' && isAlive(running)) throw error;
-      }
+  for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+    if (running === undefined || !isAlive(running)) break;
+    try {
+      process.kill(running.pid, signal);
+      await waitForTheEnd(running);
+    } catch (error) {
+      if (signal === 'SIGKILL' && isAlive(running)) throw error;
     }
   }
-  await removeLeftovers(directory);
+  const config = await readFabricConfig(join(directory, configFile)).catch(() => undefined);
+  const sockets = config === undefined ? [] : socketsOf(config);
+  for (const name of [...sockets, pidFile]) await rm(join(directory, name), { force: true });
 }
 
 function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
@@ -110,27 +107,25 @@ async function waitUntilItAnswers(
   config: FabricConfig,
   death: () => string | undefined,
 ): Promise<{ pid: number }> {
-  let fatal: Error | undefined;
-  const found = await waitFor(
+  const found = await waitFor<{ pid: number } | Error>(
     `the fabric in ${config.directory}`,
     async () => {
       const dead = death();
       try {
         return { done: true, value: await ask(config) };
       } catch (error) {
-        if (error instanceof HostError) fatal = error;
-        else if (dead !== undefined && (await runningFabric(config.directory)) === undefined)
-          fatal = await deathReport(config.directory, dead);
-        else return { done: false, state: messageOf(error) };
-        return { done: true, value: undefined };
+        if (error instanceof HostError) return { done: true, value: error };
+        if (dead !== undefined && (await runningFabric(config.directory)) === undefined)
+          return { done: true, value: await deathReport(config.directory, dead) };
+        return { done: false, state: messageOf(error) };
       }
     },
     { timeoutMs: startTimeoutMs, everyMs: lookEveryMs, clock: hostClock },
   ).catch(async (error: unknown) => {
     throw await deathReport(config.directory, messageOf(error));
   });
-  if (found !== undefined) return found;
-  throw fatal ?? new InfrastructureError(`the fabric in ${config.directory} did not start`);
+  if (found instanceof Error) throw found;
+  return found;
 }
 
 async function ask(config: FabricConfig): Promise<{ pid: number }> {
@@ -149,16 +144,9 @@ async function ask(config: FabricConfig): Promise<{ pid: number }> {
 
 async function deathReport(directory: string, why: string): Promise<InfrastructureError> {
   const path = join(directory, logFile);
-  const text = await readFile(path, 'utf8').catch(() => '');
-  const last = text.trimEnd().split('\n').slice(-10).join('\n');
+  const last = await lastConsoleLines(path, 10);
   return new InfrastructureError(
     `the fabric did not start: ${why}${last === '' ? '' : `\n${last}`}`,
     `see ${path}`,
   );
-}
-
-async function removeLeftovers(directory: string): Promise<void> {
-  const config = await readFabricConfig(join(directory, configFile)).catch(() => undefined);
-  const sockets = config === undefined ? [] : socketsOf(config);
-  for (const name of [...sockets, pidFile]) await rm(join(directory, name), { force: true });
 }

@@ -156,7 +156,7 @@ export function plug(fabric: Switch, port: Port, socket: Duplex): void {
   port.socket = socket;
 }
 
-/** Ends the port's connection if it is this one: its addresses and what waited for it are forgotten. */
+/** Closes the socket. If it is the port's current one, also forgets the port's MAC addresses and delayed frames. */
 export function unplug(fabric: Switch, port: Port, socket: Duplex): void {
   socket.destroy();
   if (port.socket !== socket) return;

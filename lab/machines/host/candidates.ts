@@ -23,7 +23,7 @@ export interface Warning {
   hint: string;
 }
 
-/** One error for all that is in the way, so that the user needs only one more attempt. */
+/** Returns one error that lists all obstacles, so that the user can fix them at once. */
 export function errorOfAll(obstacles: readonly Warning[], before = ''): HostError {
   const hints = new Set(obstacles.map(({ hint }) => hint));
   return new HostError(before + obstacles.map(({ why }) => why).join('\n'), [...hints].join('\nhint: '));

@@ -1,10 +1,11 @@
-import { existsSync, readFileSync, statfsSync } from 'node:fs';
+import { existsSync, statfsSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { availableParallelism, cpus, freemem } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Warning } from './candidates.ts';
 import { limitsOf } from './limits.ts';
+import { readOrEmpty } from '../../util/files.ts';
 
 /** The built system is a tree of 0.9 GB and a disk of about the same, and both exist at once while it is built. */
 export const imageSpaceMib = 3072;
@@ -94,12 +95,8 @@ function noSpace(
 
 /** MemAvailable of proc(5), within the limit of a container; elsewhere what the system calls free. */
 export function availableMemoryMib(): number {
-  try {
-    const kib = /^MemAvailable:\s+(\d+) kB$/m.exec(readFileSync('/proc/meminfo', 'utf8'))?.[1];
-    if (kib !== undefined) return Math.min(Math.floor(Number(kib) / 1024), limitsOf().freeMemoryMib);
-  } catch {
-    // No /proc on macOS.
-  }
+  const kib = /^MemAvailable:\s+(\d+) kB$/m.exec(readOrEmpty('/proc/meminfo'))?.[1];
+  if (kib !== undefined) return Math.min(Math.floor(Number(kib) / 1024), limitsOf().freeMemoryMib);
   return Math.floor(freemem() / 2 ** 20);
 }
 

@@ -88,11 +88,8 @@ function row(what: string, found: string, verdict: Diagnosed['verdict'], follows
 
 function isUnusable({ requirement, where, version }: FoundRequirement): boolean {
   if (where === undefined) return true;
-  return (
-    requirement.version !== undefined &&
-    version !== undefined &&
-    !isAtLeast(version, requirement.version.least)
-  );
+  const least = requirement.version?.least;
+  return least !== undefined && version !== undefined && !isAtLeast(version, least);
 }
 
 function requirementRow(found: FoundRequirement, { host }: Findings): Diagnosed {

@@ -37,10 +37,7 @@ export interface Findings {
   candidates: Candidate[];
 }
 
-export interface FindingsRequest {
-  host: HostKind;
-  folders: { cache: string; labs: string };
-  neededMemoryMib: number;
+export interface FindingsRequest extends Pick<Findings, 'host' | 'folders' | 'neededMemoryMib'> {
   /** Tries the namespaces of the image build; only called if the programs for that are installed. */
   namespaceRefusal: () => Promise<{ why: string; remedy: string } | undefined>;
   /** Boots a kernel to test the accelerator; only called if QEMU is installed. */
@@ -61,6 +58,7 @@ export async function gatherFindings(request: FindingsRequest): Promise<Findings
   ]);
   const isInstalled = (name: string): boolean =>
     found.every((each) => each.requirement.name !== name || each.where !== undefined);
+  const hasQemu = isInstalled('qemu-system-x86_64');
   const canTryNamespaces = isInstalled('unshare') && isInstalled('newuidmap');
   return {
     host,
@@ -72,12 +70,8 @@ export async function gatherFindings(request: FindingsRequest): Promise<Findings
     imageIsBuilt: imageIsBuilt(folders.cache),
     namespaces: canTryNamespaces ? ((await request.namespaceRefusal()) ?? 'allowed') : 'not tested',
     kvm,
-    accelerator: isInstalled('qemu-system-x86_64')
-      ? await request.prove()
-      : { name: null, why: 'QEMU is missing' },
-    virtualTimeRefusal: isInstalled('qemu-system-x86_64')
-      ? await request.virtualTimeRefusal()
-      : 'QEMU is missing',
+    accelerator: hasQemu ? await request.prove() : { name: null, why: 'QEMU is missing' },
+    virtualTimeRefusal: hasQemu ? await request.virtualTimeRefusal() : 'QEMU is missing',
     candidates,
   };
 }

@@ -29,9 +29,8 @@ const busyTimeoutMs = 5 * 60_000;
 const listsAgeMs = 24 * 3_600_000;
 
 /**
- * Makes sure that this host has what the embedded provider needs: installs it where lab runs as root on Debian or Ubuntu,
- * after saying which and why.
- * @throws HostError with the command to type where it may not, or when apt-get failed
+ * Makes sure that this host has what the QEMU provider needs. As root on Debian or Ubuntu, lists and installs the missing packages.
+ * @throws HostError if apt-get fails, or with the command to run if lab may not install packages
  */
 export async function ensureHostPackages(options: InstallOptions): Promise<void> {
   const missing = missingRequirements(options.host, options.wanted);
@@ -66,24 +65,17 @@ async function installPackages(missing: readonly Requirement[], options: Install
   await options.progress.step(`install host packages: ${packages.join(' ')}`, async (progress) => {
     for (const each of missing) progress.note(`${each.name} is missing: it ${each.why}`);
     const apt = aptGet({ ...options, progress });
-    let updated = false;
-    if (!(await hasFreshLists(options.aptLists ?? '/var/lib/apt/lists'))) {
-      await progress.step('apt-get update', () => update(apt, options.signal));
-      updated = true;
-    }
-    const install = [
-      'install',
-      '-y',
-      '--no-install-recommends',
-      '-o',
-      'DPkg::Lock::Timeout=300',
-      ...packages,
-    ];
+    const updateLists = (): Promise<void> =>
+      progress.step('apt-get update', () => update(apt, options.signal));
+    const areFresh = await hasFreshLists(options.aptLists ?? '/var/lib/apt/lists');
+    if (!areFresh) await updateLists();
+    const flags = ['-y', '--no-install-recommends', '-o', 'DPkg::Lock::Timeout=300'];
+    const install = ['install', ...flags, ...packages];
     try {
       await apt(install);
     } catch (error) {
-      if (updated || !(error instanceof HostError)) throw error;
-      await progress.step('apt-get update', () => update(apt, options.signal));
+      if (!areFresh || !(error instanceof HostError)) throw error;
+      await updateLists();
       await apt(install);
     }
   });
@@ -95,7 +87,7 @@ async function installPackages(missing: readonly Requirement[], options: Install
     );
 }
 
-/** A mirror that is just being synchronised, or a name server that hiccups, is over a moment later. */
+/** Retries, because a mirror that is being synchronised or a name server often fails only briefly. */
 async function update(apt: ReturnType<typeof aptGet>, signal: AbortSignal): Promise<void> {
   await pRetry(() => apt(['update']), {
     retries: 2,
@@ -105,8 +97,8 @@ async function update(apt: ReturnType<typeof aptGet>, signal: AbortSignal): Prom
 }
 
 /**
- * Runs apt-get with its output in the log, bounded. apt itself waits for the lock of dpkg (DPkg::Lock::Timeout), but not for
- * that of the package lists, so this waits for it.
+ * Runs apt-get with a time limit and logs its output. apt waits for the lock of dpkg (DPkg::Lock::Timeout), but not for the lock of the
+ * package lists, so this function waits for that one.
  */
 function aptGet(options: InstallOptions): (parameters: readonly string[]) => Promise<void> {
   const logFile = logFileIn(options.folder);

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { readOrEmpty } from '../../util/files.ts';
 
-/** What the control groups of this process leave it, e.g. in a container; Infinity if they set no limit. */
+/** The limits that control groups set for this process, e.g. in a container; Infinity if there is none. */
 export interface Limits {
   cores: number;
   freeMemoryMib: number;

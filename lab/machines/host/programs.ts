@@ -34,12 +34,12 @@ export function findProgram(name: string, path: string): string | undefined {
     .find(isExecutable);
 }
 
-/** Windows tells a program by its ending (the usual ones of PATHEXT). */
-function programNames(name: string, platform: NodeJS.Platform = process.platform): string[] {
-  return platform === 'win32' ? [`${name}.exe`, `${name}.bat`, `${name}.cmd`] : [name];
+/** Windows recognises programs by their extension (the usual ones of PATHEXT). */
+function programNames(name: string): string[] {
+  return process.platform === 'win32' ? [`${name}.exe`, `${name}.bat`, `${name}.cmd`] : [name];
 }
 
-/** What the embedded provider lacks here. Starts no process, so that it can be asked before every command. */
+/** Returns the requirements that are not installed. Starts no process, so it is cheap enough for every command. */
 export function missingRequirements(
   host: HostKind,
   wanted: readonly Requirement[] = requirements,
@@ -55,7 +55,7 @@ export function isNeeded(requirement: Requirement, host: Pick<HostKind, 'root'>)
 
 export function whereIs(requirement: Requirement, host: Pick<HostKind, 'path'>): string | undefined {
   const { kind, name, elsewhere = '' } = requirement;
-  if (kind === 'file') return isFile(name) ? name : undefined;
+  if (kind === 'file') return statSync(name, { throwIfNoEntry: false })?.isFile() === true ? name : undefined;
   return findProgram(name, host.path) ?? (isExecutable(elsewhere) ? elsewhere : undefined);
 }
 
@@ -74,10 +74,7 @@ export async function versionOf(program: string, argument: string): Promise<stri
   return /\d+(?:\.\d+)+/.exec(all)?.[0];
 }
 
-/**
- * What is there, but older than it must be. Starts every program that has a version to keep to, so it is not asked before
- * every command.
- */
+/** Returns the programs that are installed but too old. It runs each program with a minimum version, so it is too slow for every command. */
 export async function outdatedRequirements(
   host: HostKind,
   wanted: readonly Requirement[] = requirements,
@@ -113,8 +110,4 @@ export function isExecutable(file: string): boolean {
   } catch {
     return false;
   }
-}
-
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
 }

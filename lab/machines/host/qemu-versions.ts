@@ -23,7 +23,7 @@ export function qemuProgram(): string {
   return isInPath || !existsSync(redHatQemu) ? usual : redHatQemu;
 }
 
-/** What machines are made of. Red Hat leaves many devices out, and some systems have packages for them. */
+/** The QEMU features that machines need. Red Hat leaves many devices out, and some systems package them separately. */
 const neededParts = {
   '-machine': ['pc'],
   '-netdev': ['user', 'stream', 'hubport'],
@@ -90,7 +90,7 @@ export const savedState = {
   }),
 };
 
-/** Finds the host's port that leads to a machine's sshd in the answer to `info usernet`, a text for people. */
+/** Finds the host port that is forwarded to a machine's sshd in the output of `info usernet`. */
 export function forwardedPort(usernet: string): number | undefined {
   const port = /TCP\[HOST_FORWARD\]\s+\S+\s+127\.0\.0\.1\s+(\d+)/.exec(usernet)?.[1];
   return port === undefined ? undefined : Number(port);

@@ -1,6 +1,6 @@
 import { oldestQemu, redHatQemu } from './qemu-versions.ts';
 
-/** Something this host must have for a job of lab, and where it comes from. */
+/** A program or file that lab needs on this host, and the packages that provide it. */
 export interface Requirement {
   /** A program that is looked for in PATH, or a file. */
   kind: 'program' | 'file';
@@ -9,7 +9,7 @@ export interface Requirement {
   /** The path of a program on systems that have it under another name. */
   elsewhere?: string;
   why: string;
-  /** Oldest version that will do, and how to ask for it. */
+  /** The oldest supported version, and the argument that makes the program print its version. */
   version?: { least: string; argument: string };
   /** Who needs it: everyone, or only who is not root. */
   who: 'everyone' | 'not root';
@@ -79,7 +79,7 @@ export const compilerRequirements: readonly Requirement[] = [
   ),
 ];
 
-/** What packing a Vagrant box needs: all that builds an image, and what makes a bootable disk and an archive of it. */
+/** What packing a Vagrant box needs: the tools that build an image, and those that turn it into a bootable disk and an archive. */
 export const boxRequirements: readonly Requirement[] = [
   ...requirements.filter((each) => each.name !== 'qemu-system-x86_64'),
   needed('debugfs', "changes the files of a box's disk without mounting it", e2fsprogs),
@@ -100,7 +100,7 @@ export function packageManagerOf(osRelease: string, platform: NodeJS.Platform): 
   return ids.some((id) => id === 'fedora' || id === 'rhel') ? 'dnf' : 'unknown';
 }
 
-/** The command that a person types to get what is missing. */
+/** Returns the command that installs the missing requirements. */
 export function mendCommand(
   missing: readonly Requirement[],
   manager: PackageManager,

@@ -3,18 +3,18 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs
 import { openTerminal } from '../../machines/ssh.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import { libvirtHypervisor } from '../libvirt/hypervisor.ts';
-import { FenceOrder, fencingFiles } from '../vagrant/fencing/files.ts';
+import { FenceConfig, fencingFiles } from '../vagrant/fencing/files.ts';
 import { offerTerminal, serveFencing } from '../vagrant/fencing/server.ts';
 import { virtualboxHypervisor } from '../virtualbox/hypervisor.ts';
 import { installedTools } from '../virtualbox/tools.ts';
 
 const files = fencingFiles(process.argv[2] ?? '');
-const order = FenceOrder.parse(JSON.parse(readFileSync(files.order, 'utf8')));
+const config = FenceConfig.parse(JSON.parse(readFileSync(files.config, 'utf8')));
 const lock = await holdLock(files.lock, 'fencing');
 const log = (line: string): void => void process.stderr.write(`${new Date().toISOString()} ${line}\n`);
 const withdrawn = new Promise<void>((resolve) => {
   setInterval(() => {
-    if (!existsSync(files.order)) resolve();
+    if (!existsSync(files.config)) resolve();
   }, 250);
 });
 // Their times are those of the monotonic clock, which may have started again since.
@@ -22,9 +22,9 @@ writeFileSync(files.events, '');
 await Promise.race([
   withdrawn,
   serveFencing({
-    order,
+    config,
     hypervisor:
-      order.provider === 'libvirt' ? libvirtHypervisor() : virtualboxHypervisor(installedTools(process.env)),
+      config.provider === 'libvirt' ? libvirtHypervisor() : virtualboxHypervisor(installedTools(process.env)),
     login: ({ node, ssh }) => openTerminal(node, ssh, offerTerminal),
     record: (event) => {
       appendFileSync(files.events, `${JSON.stringify(event)}\n`);

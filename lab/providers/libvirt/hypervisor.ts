@@ -50,16 +50,13 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
     });
     await until(id, 'off');
   };
-  const pause: Hypervisor['pause'] = async (id) => {
-    if ((await stateOf(id)) === 'paused') return;
-    await virsh(['suspend', id]);
-    await until(id, 'paused');
+  const change = async (id: string, command: string, wanted: 'running' | 'paused'): Promise<void> => {
+    if ((await stateOf(id)) === wanted) return;
+    await virsh([command, id]);
+    await until(id, wanted);
   };
-  const resume: Hypervisor['resume'] = async (id) => {
-    if ((await stateOf(id)) === 'running') return;
-    await virsh(['resume', id]);
-    await until(id, 'running');
-  };
+  const pause: Hypervisor['pause'] = (id) => change(id, 'suspend', 'paused');
+  const resume: Hypervisor['resume'] = (id) => change(id, 'resume', 'running');
   const nicOf = async ({ id, node }: MachineId, nic: string): Promise<Domain['nics'][number]> => {
     const domain = parseDomain(await virsh(['dumpxml', id]));
     // The first interface of a domain, eth0, is Vagrant's own; the others follow in the order of their numbers.
@@ -142,9 +139,5 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
 }
 
 async function forAll(machines: readonly MachineId[], work: (id: string) => Promise<unknown>): Promise<void> {
-  await together(
-    machines.map(({ id }) => async () => {
-      await work(id);
-    }),
-  );
+  await together(machines.map((machine) => () => work(machine.id)));
 }

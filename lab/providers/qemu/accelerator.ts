@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -11,6 +11,7 @@ import { diesWithParent } from '../../util/run-program.ts';
 import { processors, type Accelerator } from './arguments.ts';
 import { cacheDirectory, makePrivate } from './paths.ts';
 import { qemuProgram, qemuVersion } from '../../machines/host/qemu-versions.ts';
+import { readJson } from '../../machines/json.ts';
 
 export interface ProvenAccelerator extends Accelerator {
   /** What was tried and seen, as a sentence. */
@@ -29,10 +30,10 @@ const bootLimitMs = 15_000;
 const emulatedBootLimitMs = 60_000;
 
 /**
- * Which accelerator really boots this kernel here. /dev/kvm may open and a stock kernel still never start under it, so the
- * kernel is booted without a root, under KVM and emulated at the same time: a panic for want of one is the success that counts. The
- * answer is kept per host, kernel and QEMU.
- * @param again true tests even if there is an answer
+ * Finds out which accelerator can boot this kernel here. A kernel may fail under KVM even though /dev/kvm opens. So the kernel is booted
+ * without a root file system, under KVM and emulated at the same time; a panic about the missing root counts as success. The result is
+ * cached per host, kernel and QEMU version.
+ * @param again true ignores the cached result
  */
 export async function proveAccelerator(kernel: string, { again = false } = {}): Promise<ProvenAccelerator> {
   const processor = cpus()[0]?.model ?? '';
@@ -61,12 +62,9 @@ export function isFinal({ name, threads }: Accelerator, kvmShouldWork: boolean):
 }
 
 async function keptAnswer(): Promise<z.infer<typeof Kept> | undefined> {
-  try {
-    const kept = Kept.parse(JSON.parse(await readFile(answerFile(), 'utf8')));
-    return isFinal(kept, (await kvmDevice()) === 'usable' && hasVirtualisation()) ? kept : undefined;
-  } catch {
-    return undefined;
-  }
+  const kept = await readJson(answerFile(), Kept);
+  if (kept === undefined) return undefined;
+  return isFinal(kept, (await kvmDevice()) === 'usable' && hasVirtualisation()) ? kept : undefined;
 }
 
 async function prove(kernel: string): Promise<ProvenAccelerator> {

@@ -20,7 +20,7 @@ export function timeOf({ gateVersion }: Accelerator): LabTime {
   return gateVersion === undefined ? 'real' : 'virtual';
 }
 
-/** What records call it. Figures of different ones are never compared. */
+/** Returns the accelerator's name in records. Results of different accelerators are never compared. */
 export function acceleratorName({ name, gateVersion }: Accelerator): string {
   return gateVersion === undefined ? name : 'virtual';
 }
@@ -61,13 +61,13 @@ export interface MachineSpec {
   accelerator: Accelerator;
   files: MachineFiles;
   macs: { management: string; nics: readonly string[] };
-  /** Socket of the fabric for each cluster NIC; a base machine has none and its NICs hang in the air. */
+  /** Socket of the fabric for each cluster NIC. A base machine has none, so its NICs are not connected. */
   nicSockets: readonly string[];
   /** Socket of the fabric for the cable in the second serial port; that of a base machine leads nowhere. */
   serialSocket?: string;
   /** Socket of the fabric from which the guest takes commands. */
   commandSocket: string;
-  /** Socket of the fabric at which a server asks for another one's power; the channel of other machines leads nowhere. */
+  /** Socket of the fabric for the fencing requests of a server. On other machines, the channel is not connected. */
   fenceSocket?: string;
   /** Only in virtual time: the socket of the fabric that schedules the machine. */
   gateSocket?: string;

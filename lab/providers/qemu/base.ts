@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { cachedBuild } from '../../util/cached-build.ts';
@@ -10,7 +10,6 @@ import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
 import { processorId } from '../../machines/host/processor.ts';
 import { commandMachine } from '../../machines/commands/client.ts';
 import type { Progress } from '../../util/progress.ts';
-import { waitFor } from '../../util/wait.ts';
 import { firstDate, gateOf, type Accelerator, type Hardware, type MachineSpec } from './arguments.ts';
 import type { Image } from './image.ts';
 import { createOverlay, quitMachine, saveState, startMachine } from './machine.ts';
@@ -24,6 +23,8 @@ import {
 } from './paths.ts';
 import { endMachine } from './process.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
+import { untilTakesCommands } from '../../machines/wake.ts';
+import { lastConsoleLines } from '../../machines/console-file.ts';
 
 /** A machine that was booted once and frozen; every node is a clone of one. */
 export interface Base {
@@ -122,7 +123,7 @@ async function bootAndFreeze(
   }
 }
 
-/** A fabric for the base machine alone, with its time. @returns a function that ends it */
+/** Starts a fabric for the base machine alone, and joins its clock. @returns a function that ends the fabric */
 async function startOwnFabric(runtime: string, spec: MachineSpec): Promise<() => Promise<void>> {
   const sockets = commandSockets('', 'base');
   await startFabric({
@@ -142,18 +143,11 @@ async function startOwnFabric(runtime: string, spec: MachineSpec): Promise<() =>
   };
 }
 
-/** Waits for a quiet system, and warms what every provisioning uses, so that no clone has to read it again. */
+/** Waits until the boot is complete, and loads the programs that provisioning uses into the page cache, which the clones inherit. */
 async function booted(runtime: string, spec: MachineSpec, signal: AbortSignal): Promise<void> {
   const machine = commandMachine('base', commandSockets(runtime, 'base').clients);
   try {
-    await waitFor(
-      'the base machine to take commands',
-      async () => {
-        await machine.exec('true', { timeoutMs: 20_000 });
-        return { done: true, value: true };
-      },
-      { timeoutMs: 240_000, everyMs: 500, signal },
-    );
+    await untilTakesCommands(machine, 'the base machine', { timeoutMs: 240_000, everyMs: 500, signal });
     await machine.exec('systemctl is-system-running --wait', {
       timeoutMs: 120_000,
       allowFailure: true,
@@ -164,9 +158,9 @@ async function booted(runtime: string, spec: MachineSpec, signal: AbortSignal): 
       { allowFailure: true, signal },
     );
   } catch (error) {
-    const seen = await readFile(spec.files.console, 'utf8').catch(() => '');
+    const seen = await lastConsoleLines(spec.files.console, 15);
     throw new InfrastructureError(
-      `the base machine did not boot: ${messageOf(error)}\nlast lines of ${basename(spec.files.console)}:\n${seen.trimEnd().split('\n').slice(-15).join('\n')}`,
+      `the base machine did not boot: ${messageOf(error)}\nlast lines of ${basename(spec.files.console)}:\n${seen}`,
       undefined,
       error,
     );

@@ -1,10 +1,8 @@
 import { commandMachine } from '../../machines/commands/client.ts';
 import { addressOf, addressesOf, type Node } from '../../machines/topology.ts';
-import { seedCommand, setClockCommand } from '../../machines/wake.ts';
-import { InfrastructureError } from '../../util/errors.ts';
+import { seedCommand, setClockCommand, untilTakesCommands } from '../../machines/wake.ts';
 import { labToken } from '../../util/lab-token.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import { waitFor } from '../../util/wait.ts';
 import { macAddress } from './arguments.ts';
 import { interfacesFile } from './image-content.ts';
 import { commandSockets } from './paths.ts';
@@ -20,32 +18,23 @@ export interface Identity {
   hostKey: string;
 }
 
-/** Turns a clone of the base machine that has just come to life into its node. @param hostKey private, for the node's sshd */
+/** Turns a new clone of the base machine into a node. @param hostKey the private key of the node's sshd */
 export async function giveIdentity(
   place: LabPlace,
-  nodeName: string,
+  node: Node,
   hostKey: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const node = place.topology.nodes.find((each) => each.name === nodeName);
-  if (node === undefined) throw new InfrastructureError(`no node ${nodeName}`);
-  const machine = commandMachine(nodeName, commandSockets(place.runtime, nodeName).clients);
+  const machine = commandMachine(node.name, commandSockets(place.runtime, node.name).clients);
   try {
-    await waitFor(
-      `the clone for ${nodeName} to take commands`,
-      async () => {
-        await machine.exec('true', { timeoutMs: 20_000 });
-        return { done: true, value: true };
-      },
-      { timeoutMs: 90_000, signal },
-    );
+    await untilTakesCommands(machine, `the clone for ${node.name}`, { timeoutMs: 90_000, signal });
     await machine.exec('sh -s', {
       timeoutMs: 60_000,
       signal,
       input: identityScript({
         node,
         domain: place.topology.domain,
-        macs: node.nics.map((nic) => macAddress(place.name, nodeName, nic.name)),
+        macs: node.nics.map((nic) => macAddress(place.name, node.name, nic.name)),
         authorizedKey: place.machines.publicKey,
         hostKey,
       }),

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { processorId } from '../../machines/host/processor.ts';
 import type { LabRequest } from '../../provider.ts';
@@ -8,8 +7,9 @@ import { Machines } from './place.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
 import type { LabTime } from './virtual-time/choice.ts';
 import { keptHardware, type VirtualHardware } from './virtual-time/hardware.ts';
+import { readJson } from '../../machines/json.ts';
 
-/** Where the machines of labs are kept, and what is asked of emulated ones. What is undefined may be as it is. */
+/** Where the machines of labs are kept, and the settings that they must have. An undefined setting accepts any value. */
 export interface WantedMachines {
   /** The folder that holds the labs' state folders. */
   home: string;
@@ -34,15 +34,15 @@ export async function keepMachines(state: string, machines: Machines): Promise<v
 }
 
 /**
- * What a lab's machines are; undefined if that is not there, cannot be read, or is not what was asked for.
- * @param restores true if the machines are started again. Only then can their flushes take another time.
+ * Reads a lab's machines.json. Returns undefined if it is missing or unreadable, or does not match the wanted settings.
+ * @param restores true if the machines are started again; only then can their flush time change
  */
 export async function readMachines(
   { home, time, virtualTime }: WantedMachines,
   { name, topology }: Pick<LabRequest, 'name' | 'topology'>,
   { restores }: { restores: boolean },
 ): Promise<Machines | undefined> {
-  const machines = await parsed(fileOf(join(home, name)));
+  const machines = await readJson(fileOf(join(home, name)), Machines);
   if (machines === undefined) return undefined;
   const { accelerator, hostKeys } = machines;
   if (topology.nodes.some((node) => hostKeys[node.name] === undefined)) return undefined;
@@ -52,12 +52,4 @@ export async function readMachines(
   const wanted = { ...kept, ...virtualTime };
   if (wanted.mips !== kept.mips || (wanted.flushMs !== kept.flushMs && !restores)) return undefined;
   return { ...machines, accelerator: { ...accelerator, ...virtualTime } };
-}
-
-async function parsed(file: string): Promise<Machines | undefined> {
-  try {
-    return Machines.safeParse(JSON.parse(await readFile(file, 'utf8'))).data;
-  } catch {
-    return undefined;
-  }
 }

@@ -8,26 +8,26 @@ import { consoleBytes, lastConsoleLines } from '../../machines/console-file.ts';
 import { commandMachine } from '../../machines/commands/client.ts';
 import type { RemoteMachine } from '../../machines/remote-machine.ts';
 import { SshMachine } from '../../machines/ssh.ts';
-import { alignClock, seedCommand } from '../../machines/wake.ts';
+import { seedCommand, wake } from '../../machines/wake.ts';
 import type { Lab, ShellAccess } from '../../provider.ts';
 import { together } from '../../util/concurrent.ts';
 import { hasVirtualTime } from '../../util/lab-clock.ts';
-import { waitFor } from '../../util/wait.ts';
 import { acceleratorName } from './arguments.ts';
 import { continueLoaded, createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
 import { commandSockets, machineSockets, nodeFiles } from './paths.ts';
-import { machineSpec, noSuchNode, outgoingFile, type LabPlace } from './place.ts';
+import { machineSpec, outgoingFile, type LabPlace } from './place.ts';
 import { endMachine, killNow, livingProcess } from './process.ts';
 import { processesIn } from './running.ts';
-import { connectQmp, type Qmp } from '../../machines/qmp.ts';
+import { connectQmp, runState, type Qmp } from '../../machines/qmp.ts';
 import { makeFolder } from '../../util/make-folder.ts';
+import { nodeNamed } from '../../machines/topology.ts';
 
 const bootTimeoutMs = 300_000;
 
 /**
- * Attaches to machines that run. With `watch`, a machine that dies breaks the lab; a command that only looks in leaves the
- * monitors, which serve one client at a time, to the others.
- * @throws InfrastructureError when one does not answer its monitor
+ * Attaches to running machines. With `watch`, a machine that dies breaks the lab. Without it, the monitors stay free for other commands,
+ * because each serves only one client at a time.
+ * @throws InfrastructureError if a machine's monitor does not answer
  */
 export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boolean }): Promise<Lab> {
   const { topology, state, runtime } = place;
@@ -39,13 +39,13 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   /** NICs with an unplugged cable, as `<node> <nic>`. */
   const pulled = new Set<string>();
   let closing = false;
-  let tellBroken: (error: Error) => void = () => undefined;
+  let reportBroken: (error: Error) => void = () => undefined;
   const broken = new Promise<never>((_, reject) => {
-    tellBroken = reject;
+    reportBroken = reject;
   });
   broken.catch(() => undefined);
   void fabric.lost.then((error) => {
-    tellBroken(
+    reportBroken(
       new InfrastructureError(
         `the fabric ended unexpectedly: ${error.message}`,
         `see ${join(runtime, 'fabric.log')}`,
@@ -60,11 +60,13 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     // QEMU pauses the machine then, or hands the error on. Either would look like a failure of the cluster.
     qmp.on('BLOCK_IO_ERROR', (data) => {
       const reason = z.object({ reason: z.string() }).safeParse(data).data?.reason ?? 'I/O error';
-      tellBroken(new InfrastructureError(`the host cannot store the disk of ${node} in ${state}: ${reason}`));
+      reportBroken(
+        new InfrastructureError(`the host cannot store the disk of ${node} in ${state}: ${reason}`),
+      );
     });
     void qmp.ended.then(async () => {
       if (closing || mayBeDown.has(node) || monitors.get(node) !== qmp) return;
-      tellBroken(
+      reportBroken(
         new InfrastructureError(
           `${node} ended unexpectedly; last lines of its console:\n${await lastLines(node, 15)}`,
         ),
@@ -101,29 +103,22 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   });
   const machines = names.map((name) => {
     const { clients } = commandSockets(runtime, name);
-    // A cluster that an earlier release started.
+    // Clusters that an earlier release started have no command socket, and use SSH.
     return existsSync(clients) ? commandMachine(name, clients) : new SshMachine(name, () => accessTo(name));
   });
-  const machine = (node: string): RemoteMachine => {
-    const found = machines.find((each) => each.name === node);
-    if (found === undefined) throw noSuchNode(topology, node);
-    return found;
-  };
-  const dropMonitor = (node: string): void => {
-    const qmp = monitors.get(node);
-    monitors.delete(node);
-    qmp?.close();
-  };
+  const machine = (node: string): RemoteMachine => nodeNamed(machines, node);
   const powerOff = async (node: string): Promise<void> => {
     mayBeDown.add(node);
     const spec = machineSpec(place, node);
     const pid = await livingProcess(spec.files.pidFile, spec.files.qmp);
     if (pid !== undefined) await killNow(pid);
-    dropMonitor(node);
+    const qmp = monitors.get(node);
+    monitors.delete(node);
+    qmp?.close();
     await endMachine(spec.files);
     machine(node).setAway('its power is off');
   };
-  /** A server that boots would otherwise be behind the others. */
+  /** Returns the date on the other machines. A booting server starts with it; otherwise its clock would be behind theirs. */
   const dateOfOthers = async (node: string): Promise<string | undefined> => {
     const answers = await Promise.all(
       machines
@@ -132,21 +127,9 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     );
     return answers.find((answer) => answer !== undefined)?.stdout.trim();
   };
-  /** Connection, clock and random generator of a machine that has just come to life. */
-  const awaken = async (node: string, timeoutMs: number, signal?: AbortSignal): Promise<void> => {
-    const target = machine(node);
-    target.setAway(undefined);
-    target.wallClock.reset();
-    target.monotonicClock.reset();
-    await waitFor(
-      `${node} to take commands`,
-      async () => {
-        await target.exec(seedCommand(node), { timeoutMs: 20_000 });
-        await alignClock(target, 20_000);
-        return { done: true, value: true };
-      },
-      { timeoutMs, everyMs: 300, signal },
-    );
+  const reachable: Lab['reachable'] = async (node, timeoutMs, signal) => {
+    const options = { timeoutMs, everyMs: 300, signal };
+    await wake(machine(node), `${node} to take commands`, () => seedCommand(node), options);
   };
 
   const lab: Lab = {
@@ -168,8 +151,8 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
       const date = hasVirtualTime() ? await dateOfOthers(node) : undefined;
       const spec = { ...machineSpec(place, node), date };
       const qmp = await startMachine(spec, { outgoing: outgoingFile(place, node) });
-      // A new process has every cable in.
-      for (const { name: nic } of topology.nodes.find((each) => each.name === node)?.nics ?? [])
+      // A new QEMU process starts with all links up.
+      for (const { name: nic } of nodeNamed(topology.nodes, node).nics)
         if (pulled.has(`${node} ${nic}`)) await qmp.command('set_link', { name: nic, up: false });
       mayBeDown.delete(node);
       watch(node, qmp);
@@ -177,9 +160,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     powerState: async (node) => {
       const spec = machineSpec(place, node);
       if ((await livingProcess(spec.files.pidFile, spec.files.qmp)) === undefined) return 'off';
-      const { status } = z
-        .looseObject({ status: z.string() })
-        .parse(await (await monitorOf(node)).command('query-status'));
+      const status = await runState(await monitorOf(node));
       if (status === 'running') return 'running';
       // `prelaunch`: its peer has fenced it off.
       return ['shutdown', 'guest-panicked', 'prelaunch'].includes(status) ? 'off' : 'paused';
@@ -195,7 +176,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
       if (wanted === 'up') pulled.delete(`${node} ${nic}`);
       else pulled.add(`${node} ${nic}`);
     },
-    reachable: (node, timeoutMs, signal) => awaken(node, timeoutMs, signal),
+    reachable,
     shellAccess: accessTo,
     console: lastLines,
     consoleBytes: (node) => consoleBytes(nodeFiles(state, node).console),
@@ -216,11 +197,13 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
         );
         await keepSnapshot(place, name);
       });
-      await resumeFrom(place, name, async (node, qmp) => {
-        mayBeDown.delete(node);
-        watch(node, qmp);
-        await awaken(node, bootTimeoutMs, signal);
-      });
+      await Promise.all(
+        (await resumeFrom(place, name)).map(async ([node, qmp]) => {
+          mayBeDown.delete(node);
+          watch(node, qmp);
+          await reachable(node, bootTimeoutMs, signal);
+        }),
+      );
     },
     close: () => {
       closing = true;
@@ -259,14 +242,10 @@ async function keepSnapshot(place: LabPlace, name: string): Promise<void> {
 }
 
 /**
- * Starts every machine from a snapshot, on a fresh overlay of its frozen disk, and lets all of them go at one instant once
- * every one is loaded.
+ * Starts every machine from a snapshot, on a fresh overlay of its frozen disk, and resumes them together once all are loaded.
+ * @returns each node with its monitor
  */
-export async function resumeFrom(
-  place: LabPlace,
-  name: string,
-  onRunning: (node: string, qmp: Qmp) => Promise<void>,
-): Promise<void> {
+export async function resumeFrom(place: LabPlace, name: string): Promise<(readonly [string, Qmp])[]> {
   const directory = snapshotDirectory(place.state, name);
   const started = await together(
     place.topology.nodes.map(({ name: node }) => async () => {
@@ -282,5 +261,5 @@ export async function resumeFrom(
     }),
   );
   await Promise.all(started.map(([, qmp]) => continueLoaded(qmp)));
-  await Promise.all(started.map(([node, qmp]) => onRunning(node, qmp)));
+  return started;
 }

@@ -7,9 +7,10 @@ import { hostClock } from '../../util/lab-clock.ts';
 import { waitFor } from '../../util/wait.ts';
 import { qemuArguments, type MachineSpec } from './arguments.ts';
 import { endMachine, startQemu } from './process.ts';
-import { connectQmp, type Qmp } from '../../machines/qmp.ts';
+import { connectQmp, runState, type Qmp } from '../../machines/qmp.ts';
 import { forwardedPort, savedState } from '../../machines/host/qemu-versions.ts';
 import { gateEnvironment, pluginFolder } from './virtual-time/plugin.ts';
+import type { MachineSockets } from './paths.ts';
 
 export interface StartOptions {
   /** File with a saved state to load instead of booting. The machine is then paused. */
@@ -42,8 +43,6 @@ export async function startMachine(spec: MachineSpec, { incoming, outgoing }: St
   }
 }
 
-const Status = z.looseObject({ status: z.string() });
-
 async function loaded(qmp: Qmp, name: string): Promise<void> {
   let died = false;
   void qmp.ended.then(() => {
@@ -53,7 +52,7 @@ async function loaded(qmp: Qmp, name: string): Promise<void> {
     `${name} to load its saved state`,
     async () => {
       if (died) return { done: true, value: false };
-      const { status } = Status.parse(await qmp.command('query-status'));
+      const status = await runState(qmp);
       return status === 'inmigrate' ? { done: false, state: status } : { done: true, value: true };
     },
     { timeoutMs: 60_000, everyMs: 25, clock: hostClock },
@@ -88,10 +87,7 @@ export async function saveState(qmp: Qmp, name: string): Promise<void> {
 }
 
 /** Asks QEMU to end, so that it writes cached data to the disk. */
-export async function quitMachine(
-  qmp: Qmp,
-  files: { pidFile: string; qmp: string; switchQmp: string },
-): Promise<void> {
+export async function quitMachine(qmp: Qmp, files: MachineSockets): Promise<void> {
   await qmp.command('quit').catch(() => undefined);
   await Promise.race([qmp.ended, new Promise((resolve) => setTimeout(resolve, 5000).unref())]);
   qmp.close();

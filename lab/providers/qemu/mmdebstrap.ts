@@ -75,7 +75,7 @@ export async function mmdebstrap(
   await writeFile(log, output);
 }
 
-/** Returns what mmdebstrap begins to do, if a line of its output says so and people care. */
+/** Returns the build phase that a line of mmdebstrap's output announces, if it is worth showing. */
 export function buildPhase(line: string): string | undefined {
   if (/^I: running --customize-hook .*mke2fs/.test(line)) return 'writing the disk image';
   if (line.startsWith('I: running apt-get update')) return 'downloading package lists';

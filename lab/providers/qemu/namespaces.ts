@@ -1,9 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { HostKind } from '../../machines/host/programs.ts';
 import { messageOf } from '../../util/errors.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
+import { readOrEmpty } from '../../util/files.ts';
 
 /** Why this user cannot build the system image, and what to do. */
 export interface NamespaceRefusal {
@@ -83,12 +84,4 @@ function freeRange(ranges: string): string {
   );
   const first = Math.max(100_000, ...ends);
   return `${first}-${first + 65_535}`;
-}
-
-function readOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
 }

@@ -1,15 +1,14 @@
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
-import { homedir, tmpdir, userInfo } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { HostError } from '../../util/errors.ts';
 import { makeFolder } from '../../util/make-folder.ts';
+import { cacheFolder } from '../../machines/host/folders.ts';
 
-/** Where images and base machines are kept between labs: `$XDG_CACHE_HOME/lab`, else `~/.cache/lab`. */
 export function cacheDirectory(): string {
-  const configured = process.env['XDG_CACHE_HOME'];
-  return join(configured === undefined || configured === '' ? join(homedir(), '.cache') : configured, 'lab');
+  return cacheFolder(process.env);
 }
 
 /** Leaves room for `/lab-<uid>/<12 digits>/<node>.<nic>` with the longest names that a topology allows. */
@@ -66,41 +65,40 @@ export function isOurs(directory: string): boolean {
 export function nodeFiles(
   stateDirectory: string,
   node: string,
-): { directory: string; disk: string; console: string } {
+): Record<'directory' | 'disk' | 'console', string> {
   const directory = join(stateDirectory, 'nodes', node);
   return { directory, disk: join(directory, 'disk.qcow2'), console: join(directory, 'console.log') };
 }
 
 /** Sockets and pid file of one machine inside a runtime folder. */
-export function machineSockets(
-  runtime: string,
-  node: string,
-): { qmp: string; switchQmp: string; pidFile: string } {
+export type MachineSockets = Record<'qmp' | 'switchQmp' | 'pidFile', string>;
+
+export function machineSockets(runtime: string, node: string): MachineSockets {
   const at = (ending: string): string => join(runtime, `${node}.${ending}`);
   return { qmp: at('qmp'), switchQmp: at('switch'), pidFile: at('pid') };
 }
 
-/** The socket on which the fabric awaits a NIC. */
+/** The fabric's socket for a NIC. */
 export function nicSocket(runtime: string, node: string, nic: string): string {
   return join(runtime, `${node}.${nic}`);
 }
 
-/** The socket on which the fabric awaits what a server asks of the power switch. */
+/** The fabric's socket for the fencing requests of a server. */
 export function fenceSocket(runtime: string, node: string): string {
   return join(runtime, `${node}.fence`);
 }
 
-/** The sockets on which the fabric awaits the guest that takes commands, and those who have some. */
+/** The fabric's sockets for a guest that receives commands, and for the clients that submit them. */
 export function commandSockets(runtime: string, node: string): { guest: string; clients: string } {
   return { guest: join(runtime, `${node}.run`), clients: join(runtime, `${node}.ask`) };
 }
 
-/** The socket on which the fabric awaits the gate of a machine in virtual time. */
+/** The fabric's socket for the gate of a machine in virtual time. */
 export function gateSocket(runtime: string, node: string): string {
   return join(runtime, `${node}.gate`);
 }
 
-/** The socket on which the fabric awaits the second serial port of a node. */
+/** The fabric's socket for the second serial port of a node. */
 export function serialSocket(runtime: string, node: string): string {
   return join(runtime, `${node}.com2`);
 }

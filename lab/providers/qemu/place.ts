@@ -1,10 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import { UsageError } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
-import type { Platform } from '../../machines/platforms/platform.ts';
-import type { Topology } from '../../machines/topology.ts';
-import { hardwareOf, macAddress, type Accelerator, type MachineSpec } from './arguments.ts';
+import { nodeNamed } from '../../machines/topology.ts';
+import { hardwareOf, macAddress, type MachineSpec } from './arguments.ts';
 import { managementMac } from './base.ts';
 import {
   commandSockets,
@@ -16,6 +13,7 @@ import {
   serialSocket,
 } from './paths.ts';
 import { VirtualHardware } from './virtual-time/hardware.ts';
+import type { LabRequest } from '../../provider.ts';
 
 /** What a later process needs to attach: `.lab/<name>/machines.json`. Holds the keys of the lab, mode 0600. */
 export const Machines = z.strictObject({
@@ -35,11 +33,8 @@ export const Machines = z.strictObject({
 });
 export type Machines = z.infer<typeof Machines>;
 
-export interface LabPlace {
-  name: string;
-  topology: Topology;
-  platform: Platform;
-  isTemporary?: boolean | undefined;
+/** A lab with its folders and machines. */
+export interface LabPlace extends LabRequest {
   /** `.lab/<name>` */
   state: string;
   runtime: string;
@@ -49,41 +44,34 @@ export interface LabPlace {
 
 /** The command line of a node's machine. */
 export function machineSpec(place: LabPlace, node: string): MachineSpec {
-  const definition = place.topology.nodes.find((each) => each.name === node);
-  if (definition === undefined) throw noSuchNode(place.topology, node);
+  const { runtime, machines } = place;
+  const definition = nodeNamed(place.topology.nodes, node);
   const files = nodeFiles(place.state, node);
   const hardware = hardwareOf(definition, place.topology);
   return {
     name: `${place.name}-${node}`,
     hardware,
-    accelerator: place.machines.accelerator satisfies Accelerator,
+    accelerator: machines.accelerator,
     files: {
-      kernel: place.machines.kernel,
-      initrd: place.machines.initrd,
+      kernel: machines.kernel,
+      initrd: machines.initrd,
       disk: files.disk,
       console: files.console,
-      ...machineSockets(place.runtime, node),
+      ...machineSockets(runtime, node),
     },
     macs: {
       management: managementMac,
       nics: definition.nics.map((nic) => macAddress(place.name, node, nic.name)),
     },
-    nicSockets: definition.nics.map((nic) => nicSocket(place.runtime, node, nic.name)),
-    ...(hardware.secondSerial ? { serialSocket: serialSocket(place.runtime, node) } : {}),
-    commandSocket: commandSockets(place.runtime, node).guest,
-    ...(place.machines.accelerator.gateVersion !== undefined
-      ? { gateSocket: gateSocket(place.runtime, node) }
-      : {}),
-    ...(definition.role === 'server' ? { fenceSocket: fenceSocket(place.runtime, node) } : {}),
+    nicSockets: definition.nics.map((nic) => nicSocket(runtime, node, nic.name)),
+    ...(hardware.secondSerial ? { serialSocket: serialSocket(runtime, node) } : {}),
+    commandSocket: commandSockets(runtime, node).guest,
+    ...(machines.accelerator.gateVersion !== undefined ? { gateSocket: gateSocket(runtime, node) } : {}),
+    ...(definition.role === 'server' ? { fenceSocket: fenceSocket(runtime, node) } : {}),
   };
 }
 
 /** File into which a node's machine can be saved. */
 export function outgoingFile(place: LabPlace, node: string): string {
   return join(nodeFiles(place.state, node).directory, 'saved');
-}
-
-export function noSuchNode(topology: Topology, node: string): UsageError {
-  const names = topology.nodes.map((each) => each.name);
-  return new UsageError(`there is no node ${JSON.stringify(node)} in this lab`, didYouMean(node, names));
 }

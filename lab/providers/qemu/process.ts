@@ -1,10 +1,10 @@
 import { readFile, readdir, rm } from 'node:fs/promises';
 import { InfrastructureError } from '../../util/errors.ts';
-import { together } from '../../util/concurrent.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { waitFor } from '../../util/wait.ts';
 import { qemuProgram } from '../../machines/host/qemu-versions.ts';
+import type { MachineSockets } from './paths.ts';
 
 const withoutKvm =
   "stop VirtualBox's machines, which KVM cannot run beside; or emulate yours with --time virtual";
@@ -44,14 +44,9 @@ async function hasMark(pid: number, mark: string): Promise<boolean> {
   return holds(stdout, mark);
 }
 
-/** A path stands on QEMU's command line as it is, or with its commas doubled. */
+/** A path appears on QEMU's command line either unchanged or with its commas doubled. */
 function holds(commandLine: string, mark: string): boolean {
   return commandLine.includes(mark) || commandLine.includes(mark.replaceAll(',', ',,'));
-}
-
-/** Kills all of them, whichever resists. */
-export async function killAll(pids: readonly number[]): Promise<void> {
-  await together(pids.map((pid) => () => killNow(pid)));
 }
 
 /** Kills a process at once and waits until it is gone. */
@@ -103,10 +98,8 @@ export async function strayProcesses(mark: string): Promise<number[]> {
 }
 
 /** Ends the machine of a pid file, if it lives, and removes its pid file and monitor sockets. */
-export async function endMachine(files: { pidFile: string; qmp: string; switchQmp: string }): Promise<void> {
+export async function endMachine(files: MachineSockets): Promise<void> {
   const pid = await livingProcess(files.pidFile, files.qmp);
   if (pid !== undefined) await killNow(pid);
-  await rm(files.pidFile, { force: true });
-  await rm(files.qmp, { force: true });
-  await rm(files.switchQmp, { force: true });
+  for (const file of [files.pidFile, files.qmp, files.switchQmp]) await rm(file, { force: true });
 }

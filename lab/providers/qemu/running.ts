@@ -15,12 +15,20 @@ export async function processesIn(runtime: string): Promise<number[]> {
   return [...(await machinesIn(runtime)), ...(fabric === undefined ? [] : [fabric.pid])];
 }
 
-async function machinesIn(runtime: string): Promise<number[]> {
-  const living = (await readdir(runtime).catch(() => []))
+/** Returns the nodes that have a pid file in a runtime folder. */
+export async function nodesIn(runtime: string): Promise<string[]> {
+  return (await readdir(runtime).catch(() => []))
     .filter((entry) => entry.endsWith('.pid') && entry !== 'fabric.pid')
-    .map((entry) => {
-      const { pidFile, qmp } = machineSockets(runtime, entry.slice(0, -'.pid'.length));
-      return livingProcess(pidFile, qmp);
-    });
-  return (await Promise.all(living)).filter((pid) => pid !== undefined);
+    .map((entry) => entry.slice(0, -'.pid'.length));
+}
+
+/** Returns the process of a node's machine, if it is running. */
+export async function machineProcess(runtime: string, node: string): Promise<number | undefined> {
+  const { pidFile, qmp } = machineSockets(runtime, node);
+  return await livingProcess(pidFile, qmp);
+}
+
+async function machinesIn(runtime: string): Promise<number[]> {
+  const pids = await Promise.all((await nodesIn(runtime)).map((node) => machineProcess(runtime, node)));
+  return pids.filter((pid) => pid !== undefined);
 }

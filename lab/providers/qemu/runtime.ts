@@ -1,4 +1,4 @@
-import { readdir, rm, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { endsWithItsCommand } from '../../machines/fabric/config.ts';
 import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
@@ -15,9 +15,8 @@ import {
   serialSocket,
 } from './paths.ts';
 import { machineSpec, type LabPlace } from './place.ts';
-import { endMachine, killAll, strayProcesses } from './process.ts';
-
-const controlSocket = 'fabric.sock';
+import { endMachine, killNow, strayProcesses } from './process.ts';
+import { nodesIn } from './running.ts';
 
 /** Makes the folder of a lab's sockets, and starts its fabric. */
 export async function prepareRuntime(place: LabPlace): Promise<void> {
@@ -26,6 +25,7 @@ export async function prepareRuntime(place: LabPlace): Promise<void> {
   await writeFile(join(place.runtime, 'state-folder'), place.state);
   await writeFile(runtimeNote(place.state), place.runtime);
   const { topology, runtime } = place;
+  const isVirtual = place.machines.accelerator.gateVersion !== undefined;
   await startFabric({
     directory: runtime,
     networks: topology.networks.map((network) => network.name),
@@ -51,23 +51,19 @@ export async function prepareRuntime(place: LabPlace): Promise<void> {
             serialSocket('', other),
           ]),
         }),
-    ...(place.machines.accelerator.gateVersion !== undefined
+    ...(isVirtual
       ? { gates: topology.nodes.map((node) => gateOf(machineSpec(place, node.name), node.name)) }
       : {}),
-    controlSocket,
-    ...(place.isTemporary === true && place.machines.accelerator.gateVersion !== undefined
-      ? endsWithItsCommand
-      : {}),
+    controlSocket: 'fabric.sock',
+    ...(place.isTemporary === true && isVirtual ? endsWithItsCommand : {}),
   });
 }
 
 /** Ends all processes of a lab, and removes the folder of its sockets. */
 export async function endRuntime(runtime: string): Promise<void> {
-  const nodes = (await readdir(runtime).catch(() => []))
-    .filter((entry) => entry.endsWith('.pid') && entry !== 'fabric.pid')
-    .map((entry) => entry.slice(0, -'.pid'.length));
+  const nodes = await nodesIn(runtime);
   await together(nodes.map((node) => () => endMachine(machineSockets(runtime, node))));
-  await killAll(await strayProcesses(runtime));
+  await together((await strayProcesses(runtime)).map((pid) => () => killNow(pid)));
   await stopFabric(runtime);
   await rm(runtime, { recursive: true, force: true });
 }

@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
-import { readFile, readdir, rm, writeFile } from 'node:fs/promises';
+import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { stateFolder } from '../../machines/host/folders.ts';
 import { makeFolder } from '../../util/make-folder.ts';
+import { readJson } from '../../machines/json.ts';
 
 /**
- * Which folders hold labs whose machines Vagrant made, for a command that is to find all of them wherever they are. Unlike
- * processes, such machines outlive a restart of the host, so this is kept in the folder for state.
+ * Returns the folder that lists all Vagrant labs of this user, wherever they are. Their machines outlive a restart of the host, so the
+ * list is kept in the state folder.
  */
 function indexDirectory(): string {
   return join(stateFolder(process.env), 'vagrant-labs');
@@ -35,14 +36,6 @@ export async function forgetLab(directory: string): Promise<void> {
 
 export async function rememberedLabs(): Promise<VagrantLabEntry[]> {
   const names = await readdir(indexDirectory()).catch(() => []);
-  const entries = await Promise.all(
-    names.map(async (name) => {
-      try {
-        return Entry.safeParse(JSON.parse(await readFile(join(indexDirectory(), name), 'utf8'))).data;
-      } catch {
-        return undefined;
-      }
-    }),
-  );
+  const entries = await Promise.all(names.map((name) => readJson(join(indexDirectory(), name), Entry)));
   return entries.filter((entry) => entry !== undefined);
 }

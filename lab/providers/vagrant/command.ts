@@ -15,7 +15,7 @@ export interface VagrantOptions {
   /** Folder of the Vagrantfile. */
   cwd: string;
   progress: Progress;
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
   timeoutMs: number;
   env?: Readonly<Record<string, string>>;
 }
@@ -104,8 +104,8 @@ function lastNote(messages: readonly VagrantMessage[]): string {
 }
 
 /**
- * Vagrant's own class of error (lib/vagrant/errors.rb and its plugins), or words of its message where machines are made in
- * parallel and the class is always BatchMultiError; and what a user of lab does about it.
+ * Known failures: a name, a pattern and a hint. A pattern matches Vagrant's error class (lib/vagrant/errors.rb and its plugins) or its
+ * message, because the class is always BatchMultiError when machines are created in parallel.
  */
 const hints = [
   // Before it checks a machine, Vagrant reports problems of VirtualBox as ProviderNotUsable; only the text differs.
@@ -202,4 +202,18 @@ export async function vagrantVersion(cwd: string): Promise<string> {
   const version = /^Vagrant (\S+)/m.exec(end.stdout)?.[1];
   if (version !== undefined) return version;
   throw new HostError(`vagrant --version ${end.how}: ${end.output}`, 'run lab doctor');
+}
+
+/** `vagrant box list` prints a message box-name for each box, followed by its box-provider. */
+export function hasBox(
+  messages: readonly { type: string; data: readonly string[] }[],
+  name: string,
+  provider: string,
+): boolean {
+  let current = '';
+  for (const { type, data } of messages) {
+    if (type === 'box-name') current = data[0] ?? '';
+    if (type === 'box-provider' && current === name && data[0]?.startsWith(provider) === true) return true;
+  }
+  return false;
 }

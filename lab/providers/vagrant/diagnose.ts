@@ -7,7 +7,7 @@ import { runProgram } from '../../util/run-program.ts';
 export type VagrantDiagnosis = Pick<Candidate, 'usable' | 'found' | 'why' | 'hint' | 'further'>;
 
 /** The first release that was tried. */
-export const oldestVagrant = '2.3';
+const oldestVagrant = '2.3';
 
 export function vagrantInstallHint(platform: NodeJS.Platform): string {
   const commands: Partial<Record<NodeJS.Platform, string>> = {
@@ -17,7 +17,7 @@ export function vagrantInstallHint(platform: NodeJS.Platform): string {
   return `${commands[platform] ?? 'sudo apt-get install vagrant'} (or see https://www.vagrantup.com)`;
 }
 
-/** Vagrant itself: there, and new enough. Takes Vagrant's own start, most of a second. */
+/** Checks that Vagrant is installed and new enough. Starting Vagrant takes most of a second. */
 export async function diagnoseVagrant(path: string): Promise<VagrantDiagnosis & { version?: string }> {
   const program = findProgram('vagrant', path);
   const not = (why: string, hint: string): VagrantDiagnosis => ({ usable: false, found: [], why, hint });
@@ -45,7 +45,7 @@ const noPlugin: Warning = {
   hint: 'sudo apt-get install vagrant-libvirt, or run vagrant plugin install vagrant-libvirt',
 };
 
-/** The plugin vagrant-libvirt, and a daemon of libvirt that answers. Starts no program unless Vagrant is usable. */
+/** Checks the plugin vagrant-libvirt and the libvirt daemon. Starts no program unless Vagrant is usable. */
 export async function diagnoseLibvirt(
   path: string,
   vagrant: VagrantDiagnosis,

@@ -5,9 +5,9 @@ import { guestRules } from './guest-network/rules.ts';
 import { guestObserver } from './guest-network/observer.ts';
 
 /**
- * The network of a lab without a fabric: the receiving guests keep the rules, captures on the clients are the observer. What
- * that can do and see is stated at guestRules and guestObserver.
- * @param directory of the lab, where its fence server reports
+ * The network of a lab without a fabric. The receiving guests apply the rules, and captures on the clients observe the traffic; see
+ * guestRules and guestObserver for the limits.
+ * @param directory the lab's folder, where its fence server writes its events
  */
 export function guestNetwork(
   guests: Guests,

@@ -1,25 +1,20 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { InfrastructureError, UsageError, messageOf } from '../../util/errors.ts';
+import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { consoleBytes, lastConsoleLines } from '../../machines/console-file.ts';
-import { SshMachine } from '../../machines/ssh.ts';
-import { alignClock } from '../../machines/wake.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
-import type { Platform } from '../../machines/platforms/platform.ts';
-import type { Lab } from '../../provider.ts';
-import { serversOf, type Node, type Topology } from '../../machines/topology.ts';
-import { waitFor } from '../../util/wait.ts';
+import { SshMachine, type SshEndpoint } from '../../machines/ssh.ts';
+import { wake } from '../../machines/wake.ts';
+import type { Lab, LabRequest, ShellAccess } from '../../provider.ts';
+import { serversOf, nodeNamed } from '../../machines/topology.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { isFencedOff, isFencingServed, startFencing, untilFencingWorks } from './fencing/client.ts';
-import { fencingFiles, type FenceOrder } from './fencing/files.ts';
+import { fencingFiles, type FenceConfig } from './fencing/files.ts';
 import { guestNetwork } from './guest-network.ts';
 import type { Hypervisor, MachineId } from './hypervisor.ts';
 import type { VagrantState } from './state.ts';
 
-export interface VagrantPlace {
-  name: string;
-  topology: Topology;
-  platform: Platform;
+/** A lab with its folder and machines. */
+export interface VagrantPlace extends LabRequest {
   /** `.lab/<name>` */
   directory: string;
   state: VagrantState;
@@ -41,16 +36,16 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
   const names = topology.nodes.map((node) => node.name);
   const mayBeDown = new Set<string>();
   let closing = false;
-  let tellBroken: (error: Error) => void = () => undefined;
+  let reportBroken: (error: Error) => void = () => undefined;
   const broken = new Promise<never>((_, reject) => {
-    tellBroken = reject;
+    reportBroken = reject;
   });
   broken.catch(() => undefined);
 
   const idOf = (node: string): MachineId => {
-    const definition = topology.nodes.find((each) => each.name === node);
+    const definition = nodeNamed(topology.nodes, node);
     const id = place.ids.get(node);
-    if (definition === undefined || id === undefined) throw noSuchNode(topology.nodes, node);
+    if (id === undefined) throw new InfrastructureError(`${node} has no machine`);
     return { node: definition, id };
   };
   const everyId = names.map(idOf);
@@ -61,61 +56,49 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
         return Promise.resolve(endpointOf(place, node));
       }),
   );
-  const machine = (node: string): SshMachine => {
-    const found = machines.find((each) => each.name === node);
-    if (found === undefined) throw noSuchNode(topology.nodes, node);
-    return found;
-  };
-  const awaken = async (node: string, timeoutMs: number, signal?: AbortSignal): Promise<void> => {
-    const target = machine(node);
-    target.setAway(undefined);
-    target.wallClock.reset();
-    target.monotonicClock.reset();
-    await waitFor(
-      `${node} to answer SSH`,
-      async () => {
-        await target.exec(':', { timeoutMs: 20_000 });
-        await alignClock(target, 20_000);
-        return { done: true, value: true };
-      },
-      { timeoutMs, everyMs: 500, signal },
-    );
+  const machine = (node: string): SshMachine => nodeNamed(machines, node);
+  const reachable: Lab['reachable'] = async (node, timeoutMs, signal) => {
+    await wake(machine(node), `${node} to answer SSH`, () => ':', { timeoutMs, everyMs: 500, signal });
   };
   const lastLines = (node: string, lines: number, fromByte?: number): Promise<string> =>
     lastConsoleLines(consoleFile(directory, node), lines, fromByte);
-  let looking = false;
+  let isChecking = false;
   const isDown = async ({ node, id }: MachineId): Promise<string | undefined> => {
     if (mayBeDown.has(node.name)) return undefined;
     const seen = await hypervisor.state(id);
     return seen === 'running' || seen === 'paused' || mayBeDown.has(node.name) ? undefined : seen;
   };
-  const lookAround = async (): Promise<void> => {
+  const checkMachines = async (): Promise<void> => {
     for (const each of everyId) {
       const { name } = each.node;
       if ((await isDown(each)) === undefined || (await isFencedOff(directory, name))) continue;
       // Fencing may have switched it on again meanwhile.
       const seen = await isDown(each);
       if (seen === undefined) continue;
-      tellBroken(
+      reportBroken(
         new InfrastructureError(
           `${name} is ${seen}; last lines of its console:\n${await lastLines(name, 15)}`,
         ),
       );
     }
     if (mayBeDown.size < names.length && !(await isFencingServed(directory)))
-      tellBroken(new InfrastructureError('the fence server has ended', `see ${fencingFiles(directory).log}`));
+      reportBroken(
+        new InfrastructureError('the fence server has ended', `see ${fencingFiles(directory).log}`),
+      );
   };
   const timer =
     checkEveryMs !== undefined
       ? setInterval(() => {
-          if (looking) return;
-          looking = true;
-          lookAround()
+          if (isChecking) return;
+          isChecking = true;
+          checkMachines()
             .catch((error: unknown) => {
-              tellBroken(new InfrastructureError(`${hypervisor.name} does not answer: ${messageOf(error)}`));
+              reportBroken(
+                new InfrastructureError(`${hypervisor.name} does not answer: ${messageOf(error)}`),
+              );
             })
             .finally(() => {
-              looking = false;
+              isChecking = false;
             });
         }, checkEveryMs).unref()
       : undefined;
@@ -148,8 +131,8 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
       machine(node).setAway('its power is off');
       if (wanted === 'off') return;
       await hypervisor.powerOn(id);
-      // It has ended if no machine had power.
-      await startFencing(directory, fenceOrderOf(place));
+      // The fence server exits when all machines are off.
+      await startFencing(directory, fenceConfigOf(place));
       mayBeDown.delete(node);
     },
     powerState: async (node) => {
@@ -159,7 +142,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
     pause: (node) => hypervisor.pause(idOf(node).id),
     resume: (node) => hypervisor.resume(idOf(node).id),
     link: (node, nic, wanted) => hypervisor.link(idOf(node), nic, wanted),
-    reachable: awaken,
+    reachable,
     console: lastLines,
     consoleBytes: (node) => consoleBytes(consoleFile(directory, node)),
     shellAccess: (node) => {
@@ -172,7 +155,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
         await hypervisor.takeSnapshot(everyId, name);
         await keepSnapshot(directory, name);
       });
-      await Promise.all(names.map((node) => awaken(node, bootTimeoutMs, signal)));
+      await Promise.all(names.map((node) => reachable(node, bootTimeoutMs, signal)));
       for (const server of serversOf(topology))
         await untilFencingWorks(directory, machine(server.name), signal);
     },
@@ -185,7 +168,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
   };
 }
 
-export function fenceOrderOf(place: VagrantPlace): FenceOrder {
+export function fenceConfigOf(place: VagrantPlace): FenceConfig {
   return {
     provider: place.hypervisor.name,
     machines: [...place.ids.values()],
@@ -200,9 +183,7 @@ export function fenceOrderOf(place: VagrantPlace): FenceOrder {
 function endpointOf(
   { state, platform }: VagrantPlace,
   node: string,
-): { host: string; port: number; user: string; privateKey: string; hostKey: string } & {
-  algorithms?: NonNullable<Platform['ssh']>;
-} {
+): ShellAccess & Pick<SshEndpoint, 'algorithms'> {
   const known = state.nodes[node];
   if (known === undefined) throw new InfrastructureError(`vagrant.json does not list ${node}`);
   return {
@@ -217,16 +198,6 @@ function endpointOf(
 /** The serial console of a node, which its hypervisor writes. */
 export function consoleFile(directory: string, node: string): string {
   return join(directory, 'nodes', node, 'console.log');
-}
-
-function noSuchNode(nodes: readonly Node[], node: string): UsageError {
-  return new UsageError(
-    `there is no node ${JSON.stringify(node)} in this lab`,
-    didYouMean(
-      node,
-      nodes.map((each) => each.name),
-    ),
-  );
 }
 
 /** Notes in the lab's folder that the hypervisor has a snapshot of this name of every node. */

@@ -4,7 +4,6 @@ import { vagrantfile } from '../../../Vagrantfile.ts';
 import type { Box } from '../../machines/platforms/box.ts';
 import { CommandError, HostError, InfrastructureError, messageOf } from '../../util/errors.ts';
 import { generateKeyPair, SshMachine } from '../../machines/ssh.ts';
-import type { Platform } from '../../machines/platforms/platform.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { LabRequest } from '../../provider.ts';
 import { together } from '../../util/concurrent.ts';
@@ -68,19 +67,11 @@ export async function makeMachines(making: Making): Promise<void> {
       timeoutMs: upTimeoutMs,
     }),
   );
-  await progress.step('let root in on every node', () => letRootIn(making));
+  await progress.step('let root in on every node', () => allowRootLogin(making));
 }
 
-async function letRootIn({
-  request,
-  directory,
-  hypervisor,
-  emulated,
-  box,
-  progress,
-  signal,
-}: Making): Promise<void> {
-  const { topology, platform } = request;
+async function allowRootLogin(making: Making): Promise<void> {
+  const { request, directory, hypervisor, box, progress, signal } = making;
   const messages = await vagrant(['ssh-config'], { cwd: directory, progress, signal, timeoutMs: 120_000 });
   const text = messages
     .filter(({ type }) => type === 'ssh-config')
@@ -89,14 +80,14 @@ async function letRootIn({
   const accesses = parseSshConfig(text);
   const key = generateKeyPair(`lab ${request.name}`);
   const nodes = await together(
-    topology.nodes.map((node) => async (inner) => {
+    request.topology.nodes.map((node) => async (inner) => {
       const access = accesses.get(node.name);
       if (access === undefined)
         throw new InfrastructureError(
           `vagrant ssh-config does not list ${node.name}`,
           'run vagrant status in the folder of the cluster',
         );
-      return [node.name, await settle(node, platform, access, key.publicKey, emulated, inner)] as const;
+      return [node.name, await setUpNode(making, node, access, key.publicKey, inner)] as const;
     }),
     signal,
   );
@@ -111,13 +102,12 @@ async function letRootIn({
   await writeState(directory, state);
 }
 
-/** Through Vagrant's own user once, so that everything else is the same as on every other provider. */
-async function settle(
+/** Logs in as Vagrant's user to install the lab's key for root, and reads the node's host key and MAC addresses. */
+async function setUpNode(
+  { request: { platform }, emulated }: Making,
   node: Node,
-  platform: Platform,
   access: VagrantAccess,
   publicKey: string,
-  emulated: boolean,
   signal: AbortSignal,
 ): Promise<VagrantState['nodes'][string]> {
   let hostKey: string | undefined;

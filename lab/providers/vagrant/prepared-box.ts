@@ -13,8 +13,7 @@ import type { Progress } from '../../util/progress.ts';
 import { copyOwnPackages, ownPackagesFolder } from '../qemu/own-packages.ts';
 import { cacheDirectory } from '../qemu/paths.ts';
 import type { BoxProvider } from './box/formats.ts';
-import { vagrant } from './command.ts';
-import { hasBox } from './own-box.ts';
+import { hasBox, vagrant } from './command.ts';
 import { preparationScripts } from './preparation.ts';
 import { removeScratchMachine, withScratchMachine } from './scratch-machine.ts';
 
@@ -91,13 +90,11 @@ async function writeFolder(
   const own = platform.image?.own;
   if (own !== undefined) await copyOwnPackages(own, join(work, ownPackagesFolder));
   const machine = vagrantfile({
-    ...{
-      lab: `lab-${id}`,
-      topology: oneMachine,
-      platform: platform.addsTo ?? platform,
-      provider,
-      box: source,
-    },
+    lab: `lab-${id}`,
+    topology: oneMachine,
+    platform: platform.addsTo ?? platform,
+    provider,
+    box: source,
     options: {
       accelerator: emulated ? 'tcg' : 'kvm',
       consoleDirectory: join(work, 'nodes'),

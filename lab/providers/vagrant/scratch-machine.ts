@@ -1,9 +1,8 @@
-import { spawn } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { nodeArguments } from '../../util/node-arguments.ts';
 import { forgetLab } from './all-labs.ts';
 import { destroyMachines } from './unmake.ts';
+import { spawnDetached } from '../../machines/detached.ts';
 
 /** Removes a folder of Vagrant with its machines. */
 export async function removeScratchMachine(folder: string): Promise<void> {
@@ -17,18 +16,10 @@ export async function removeScratchMachine(folder: string): Promise<void> {
  * The caller holds the lock `<folder>.lock`.
  */
 export async function withScratchMachine(folder: string, work: () => Promise<void>): Promise<void> {
-  const { NODE_OPTIONS: _, ...env } = process.env;
-  const sweeper = spawn(
-    process.execPath,
-    [...nodeArguments(new URL('sweeper/main.ts', import.meta.url)), folder],
-    {
-      stdio: ['pipe', 'ignore', 'ignore'],
-      detached: true,
-      windowsHide: true,
-      cwd: dirname(folder),
-      env,
-    },
-  );
+  const sweeper = spawnDetached(new URL('sweeper/main.ts', import.meta.url), folder, {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    cwd: dirname(folder),
+  });
   // Without a sweeper, the next preparation removes the machine.
   sweeper.once('error', () => undefined);
   try {

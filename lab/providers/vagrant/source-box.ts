@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { missingRequirements, thisHost } from '../../machines/host/programs.ts';
 import { boxRequirements } from '../../machines/host/requirements.ts';
 import type { Box } from '../../machines/platforms/box.ts';
@@ -6,8 +7,9 @@ import { baseBox, defaultBox, type Platform } from '../../machines/platforms/pla
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { BoxProvider } from './box/formats.ts';
-import { ownBox } from './own-box.ts';
-import { preparedBox } from './prepared-box.ts';
+import { ensureBox } from './box/ensure-box.ts';
+import { hasBox, vagrant } from './command.ts';
+import { preparedBox, type Preparation } from './prepared-box.ts';
 
 export interface BoxHost {
   platform: NodeJS.Platform;
@@ -64,13 +66,9 @@ function buildObstacle({ platform, arch, missing }: BoxHost): string | undefined
   return missing.length === 0 ? undefined : `this host lacks ${missing.join(', ')}`;
 }
 
-export interface BoxRequest {
-  platform: Platform;
-  provider: BoxProvider;
-  emulated: boolean;
+export interface BoxRequest extends Omit<Preparation, 'source'> {
   /** The box of lab.yaml. */
   configured: Box | undefined;
-  packages: PackageSource | undefined;
 }
 
 /** Returns the box to clone the nodes from, after packing or preparing it if that has not been done yet. */
@@ -96,4 +94,26 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
     );
     return configured;
   }
+}
+
+/** Packs the system image of the platform as a box, and adds it to Vagrant's boxes. */
+export async function ownBox(
+  platform: Platform,
+  provider: BoxProvider,
+  progress: Progress,
+  signal: AbortSignal,
+  packages?: PackageSource,
+): Promise<Box> {
+  const { file, name } = await ensureBox(platform, provider, progress, signal, packages);
+  const options = { cwd: dirname(file), progress, signal };
+  const messages = await vagrant(['box', 'list'], { ...options, timeoutMs: 60_000 });
+  if (!hasBox(messages, name, provider))
+    await progress.step(`hand the box ${name} to Vagrant`, (inner) =>
+      vagrant(['box', 'add', '--name', name, '--provider', provider, file], {
+        ...options,
+        progress: inner,
+        timeoutMs: 10 * 60_000,
+      }),
+    );
+  return { name };
 }

@@ -9,8 +9,8 @@ export interface VagrantAccess {
 }
 
 /**
- * What `vagrant ssh-config` printed, by machine (ssh_config(5)).
- * @throws InfrastructureError when a machine lacks one of what a connection needs
+ * Parses the output of `vagrant ssh-config` (ssh_config(5)), by machine.
+ * @throws InfrastructureError if the entry of a machine is incomplete
  */
 export function parseSshConfig(text: string): Map<string, VagrantAccess> {
   const machines = new Map<string, Map<string, string>>();
@@ -33,13 +33,10 @@ function accessOf(name: string, options: ReadonlyMap<string, string>): VagrantAc
   const user = options.get('User');
   const identityFile = options.get('IdentityFile');
   const port = Number(options.get('Port') ?? '22');
-  if (host === undefined || user === undefined || identityFile === undefined || !isPort(port))
+  const isPort = Number.isInteger(port) && port >= 1 && port <= 65535;
+  if (host === undefined || user === undefined || identityFile === undefined || !isPort)
     throw new InfrastructureError(
       `vagrant ssh-config has no complete entry for ${name}: ${JSON.stringify([...options])}`,
     );
   return { host, port, user, identityFile };
-}
-
-function isPort(port: number): boolean {
-  return Number.isInteger(port) && port >= 1 && port <= 65535;
 }

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import type { Topology } from '../../machines/topology.ts';
 import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
+import { readJson } from '../../machines/json.ts';
 
 const Endpoint = z.strictObject({ host: z.string(), port: z.int().min(1).max(65535) });
 
@@ -38,15 +39,11 @@ export async function readState(
   provider: VagrantState['provider'],
   topology: Topology,
 ): Promise<VagrantState | undefined> {
-  try {
-    const state = VagrantState.safeParse(JSON.parse(await readFile(join(directory, stateFile), 'utf8'))).data;
-    const whole = topology.nodes.every(({ name, nics }) =>
-      nics.every((nic) => state?.nodes[name]?.macs[nic.name] !== undefined),
-    );
-    return state?.provider === provider && whole ? state : undefined;
-  } catch {
-    return undefined;
-  }
+  const state = await readJson(join(directory, stateFile), VagrantState);
+  const whole = topology.nodes.every(({ name, nics }) =>
+    nics.every((nic) => state?.nodes[name]?.macs[nic.name] !== undefined),
+  );
+  return state?.provider === provider && whole ? state : undefined;
 }
 
 export async function writeState(directory: string, state: VagrantState): Promise<void> {

@@ -1,26 +1,19 @@
 import { existsSync } from 'node:fs';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ProviderName } from '../../provider.ts';
-import { silent, type Progress } from '../../util/progress.ts';
+import { silent } from '../../util/progress.ts';
 import { Node } from '../../machines/topology.ts';
-import { vagrant } from './command.ts';
+import { vagrant, type VagrantOptions } from './command.ts';
 import { stopFencing } from './fencing/client.ts';
 import { fencingFiles } from './fencing/files.ts';
 import { machineId, stateFile } from './state.ts';
-
-type VagrantProviderName = Exclude<ProviderName, 'qemu'>;
+import type { Hypervisor } from './hypervisor.ts';
 
 /** Returns the ids of all machines that Vagrant made in this folder, also of nodes that the topology no longer has. */
-export async function madeMachines(directory: string, provider: VagrantProviderName): Promise<string[]> {
+export async function madeMachines(directory: string, provider: Hypervisor['name']): Promise<string[]> {
   const nodes = await readdir(join(directory, '.vagrant', 'machines')).catch(() => []);
   const ids = await Promise.all(nodes.map((node) => machineId(directory, node, provider)));
   return ids.filter((id) => id !== undefined);
-}
-
-export interface Unmaking {
-  progress?: Progress;
-  signal?: AbortSignal;
 }
 
 /**
@@ -30,7 +23,7 @@ export interface Unmaking {
  */
 export async function destroyMachines(
   directory: string,
-  { progress = silent, signal }: Unmaking = {},
+  { progress = silent, signal }: Partial<Pick<VagrantOptions, 'progress' | 'signal'>> = {},
 ): Promise<void> {
   await stopFencing(directory);
   await rm(join(directory, 'snapshots'), { recursive: true, force: true });
@@ -38,12 +31,7 @@ export async function destroyMachines(
   if (nodes.length > 0) {
     const file = join(directory, 'Vagrantfile');
     if (!existsSync(file)) await writeFile(file, standIn(nodes));
-    await vagrant(['destroy', '--force'], {
-      cwd: directory,
-      progress,
-      timeoutMs: 10 * 60_000,
-      ...(signal === undefined ? {} : { signal }),
-    });
+    await vagrant(['destroy', '--force'], { cwd: directory, progress, signal, timeoutMs: 10 * 60_000 });
   }
   // Not earlier: without this file, the next `up` would take provisioned machines for new ones.
   await rm(join(directory, stateFile), { force: true });
@@ -51,13 +39,13 @@ export async function destroyMachines(
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
 }
 
-/** Nodes of which Vagrant keeps something here. A folder of another name is none of ours: it would become Ruby. */
+/** Returns the nodes that Vagrant has state for. Folders that are not valid node names are skipped, because the names go into Ruby. */
 async function knownNodes(directory: string): Promise<string[]> {
   const folders = await readdir(join(directory, '.vagrant', 'machines')).catch(() => []);
   return folders.filter((name) => Node.shape.name.safeParse(name).success);
 }
 
-/** Enough for Vagrant to find the machines by what it keeps of them: it destroys none that no Vagrantfile defines. */
+/** Returns a minimal Vagrantfile. Vagrant only destroys machines that a Vagrantfile defines. */
 function standIn(nodes: readonly string[]): string {
   return [
     "Vagrant.configure('2') do |config|",

@@ -1,4 +1,4 @@
-import { baseBox, type Platform } from '../../machines/platforms/platform.ts';
+import { baseBox } from '../../machines/platforms/platform.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyComment, rubyString } from './ruby.ts';
 
@@ -21,15 +21,12 @@ export function boxSource({ box: { version, url, checksum } }: VagrantfileReques
 /** Returns the lines that make the base box, if the request names that one. */
 export function boxMaking({ box, platform, options }: VagrantfileRequest): string[] {
   if (box.name !== baseBox(platform)?.name || box.url !== undefined) return [];
+  const release = `system: ${rubyString(platform.name)}, suite: ${rubyString(platform.image?.suite ?? '')}`;
   return [
     ...rubyComment('The first "vagrant up" on a host makes this box from Debian\'s cloud image.'),
     ...Object.entries(options?.sources ?? {}).map(
       ([name, value]) => `ENV[${rubyString(name)}] ||= ${rubyString(value)}`,
     ),
-    `Lab::BaseBox.provide(config, ${rubyString(box.name)}, ${releaseOf(platform)})`,
+    `Lab::BaseBox.provide(config, ${rubyString(box.name)}, ${release})`,
   ];
-}
-
-function releaseOf({ name, image }: Platform): string {
-  return `system: ${rubyString(name)}, suite: ${rubyString(image?.suite ?? '')}`;
 }

@@ -7,8 +7,6 @@ import { machineName, networkName, plain, serialEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyComment, rubyString } from './ruby.ts';
 
-export const defaultManagementCidr = '192.168.124.0/24';
-
 export const libvirt: Dialect = {
   receiver: 'libvirt',
   devices,
@@ -72,7 +70,7 @@ function management({ options }: VagrantfileRequest): string[] {
   return [
     '# The host can reach the machines; they cannot reach other networks.',
     'libvirt.management_network_name = "lab-management"',
-    `libvirt.management_network_address = ${rubyString(options.managementCidr ?? defaultManagementCidr)}`,
+    'libvirt.management_network_address = "192.168.124.0/24"',
     'libvirt.management_network_mode = "none"',
     'libvirt.management_network_guest_ipv6 = "no"',
   ];
@@ -101,8 +99,8 @@ function xmlPreamble({ options }: VagrantfileRequest): string[] {
 }
 
 /**
- * The plugin's own serial ports have no end to listen at. TCP, because libvirt's AppArmor profile allows QEMU neither datagrams
- * nor sockets in the lab's folder; the far end is looked for again after its machine lost power.
+ * The plugin's own serial ports cannot listen. This uses TCP, because libvirt's AppArmor profile allows QEMU neither datagrams nor
+ * sockets in the lab's folder. The connecting end reconnects after the other machine has lost power.
  */
 function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   const end = serialEnd(lab, topology, node);

@@ -61,10 +61,7 @@ export function consoleFile(request: VagrantfileRequest, node: Node): string | u
   const directory = request.options?.consoleDirectory;
   if (directory === undefined) return undefined;
   const path = `${directory}/${plain(node.name)}/console.log`;
-  return isAbsolute(path) ? rubyString(path) : `File.join(__dir__, ${rubyString(path)})`;
-}
-
-/** Accepts the paths of all systems, because the Vagrantfile may be used on another host. */
-function isAbsolute(path: string): boolean {
-  return posix.isAbsolute(path) || win32.isAbsolute(path);
+  // The Vagrantfile may be used on a host with another system.
+  const isAbsolute = posix.isAbsolute(path) || win32.isAbsolute(path);
+  return isAbsolute ? rubyString(path) : `File.join(__dir__, ${rubyString(path)})`;
 }

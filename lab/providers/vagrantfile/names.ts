@@ -42,7 +42,7 @@ export function serialEnd(lab: string, topology: Topology, node: Node): SerialEn
   return { peer: first ? other : one, cable, first, port: portOf(`${lab}/${cable}`) };
 }
 
-/** Below the ports that systems give out by themselves (Linux: from 32768), above the registered services one meets. */
+/** Returns a port below the ephemeral range (Linux: from 32768) and above the ports of common services. */
 function portOf(text: string): number {
   return 20_000 + (createHash('sha256').update(text).digest().readUInt16BE() % 10_000);
 }

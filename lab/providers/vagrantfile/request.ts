@@ -17,8 +17,8 @@ export interface VagrantfileRequest {
 
 export interface VagrantfileOptions {
   /**
-   * Folder of a folder for each node, in which the hypervisor writes what the node's first serial port says: `console.log`.
-   * Relative to the Vagrantfile, or absolute. The folders have to exist. Absent: no console is kept.
+   * The hypervisor writes each node's first serial port to `<this folder>/<node>/console.log`. The path is absolute or relative to the
+   * Vagrantfile, and the folders must exist. By default, no console is kept.
    */
   consoleDirectory?: string;
   /** How long a machine may take until it answers. Emulated ones take minutes. */
@@ -27,8 +27,6 @@ export interface VagrantfileOptions {
   accelerator?: 'kvm' | 'tcg';
   /** False: the guests of libvirt reach the host and nothing beyond it. VirtualBox' NAT cannot be closed. Default true. */
   internet?: boolean;
-  /** Address range of the management network of labs without a way out. */
-  managementCidr?: string;
   /** Ruby at the end of `Vagrant.configure`. */
   lastLines?: readonly string[];
   /** Defaults of the environment variables that say where the base box comes from. */

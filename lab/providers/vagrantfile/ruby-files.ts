@@ -23,8 +23,7 @@ export interface Draft {
 }
 
 /** In a Vagrantfile that is one file, the machinery begins with this line. */
-export const machineryHeading =
-  '# The rest is machinery. "lab vagrantfile --out" writes it to files of its own.';
+const machineryHeading = '# The rest is machinery. "lab vagrantfile --out" writes it to files of its own.';
 
 /** Returns the Vagrantfile, followed by all that it needs. */
 export function asFolder(draft: Draft): VagrantFolderFile[] {

@@ -90,10 +90,5 @@ function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
 
 /** Sets something of the machine before it starts; values are Ruby expressions. */
 function customize(option: string, ...values: string[]): string {
-  return manage('modifyvm', ':id', rubyString(option), ...values);
-}
-
-/** A call of VBoxManage before the machine starts; values are Ruby expressions. */
-function manage(command: string, ...values: string[]): string {
-  return `vb.customize [${[rubyString(command), ...values].join(', ')}]`;
+  return `vb.customize ["modifyvm", :id, ${[rubyString(option), ...values].join(', ')}]`;
 }

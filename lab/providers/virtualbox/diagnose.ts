@@ -15,7 +15,7 @@ export interface VirtualBoxDiagnosis {
   usable: boolean;
   /** Why it is not usable; empty when it is. */
   why: string;
-  /** How to mend it; empty when there is nothing to mend. */
+  /** How to fix it; empty if there is nothing to fix. */
   hint: string;
 }
 
@@ -47,19 +47,13 @@ export async function diagnoseVirtualbox(
     stdout = await runVBoxManage(found, ['--version'], versionTimeoutMs);
     if (judge(found, stdout, vagrant).usable) headlessOf(found);
   } catch (error) {
-    const hint = error instanceof HostError ? error.hint : undefined;
-    return {
-      found,
-      version: undefined,
-      usable: false,
-      why: messageOf(error),
-      hint: hint ?? 'reinstall VirtualBox',
-    };
+    const hint = (error instanceof HostError ? error.hint : undefined) ?? 'reinstall VirtualBox';
+    return { found, version: undefined, usable: false, why: messageOf(error), hint };
   }
   return judge(found, stdout, vagrant);
 }
 
-/** What follows from the answer to `VBoxManage --version`. Pure. */
+/** Evaluates the output of `VBoxManage --version`. */
 export function judge(
   found: string,
   stdout: string,
@@ -67,13 +61,8 @@ export function judge(
   arch = process.arch,
 ): VirtualBoxDiagnosis {
   const { version, warning } = parseVersion(stdout);
-  const not = (why: string, hint: string): VirtualBoxDiagnosis => ({
-    found,
-    version,
-    usable: false,
-    why,
-    hint,
-  });
+  const unusable = { found, version, usable: false };
+  const not = (why: string, hint: string): VirtualBoxDiagnosis => ({ ...unusable, why, hint });
   if (warning !== undefined && /vboxdrv|kernel module/i.test(warning))
     return not(`the kernel module of VirtualBox is not loaded: ${warning}`, moduleHint);
   if (version === undefined)

@@ -9,7 +9,7 @@ export interface MachineInfo {
   locked: boolean;
   /** Whether the cable of a NIC is plugged in, by VirtualBox' number of the NIC. */
   cables: ReadonlyMap<number, 'on' | 'off'>;
-  /** Whether a serial port of it starts only where the machine at the other end of the line offers its own. */
+  /** Whether a serial port is the client end of a line. The machine then only starts if the one at the other end is running. */
   callsSerialPeer: boolean;
   snapshots: readonly SnapshotInfo[];
 }
@@ -90,13 +90,8 @@ function snapshotsOf(values: ReadonlyMap<string, string>): SnapshotInfo[] {
   return [...values].flatMap(([key, uuid]) => {
     const branch = /^SnapshotUUID((?:-\d+)*)$/.exec(key)?.[1];
     if (branch === undefined) return [];
-    return [
-      {
-        uuid,
-        name: values.get(`SnapshotName${branch}`) ?? '',
-        description: values.get(`SnapshotDescription${branch}`) ?? '',
-      },
-    ];
+    const name = values.get(`SnapshotName${branch}`) ?? '';
+    return [{ uuid, name, description: values.get(`SnapshotDescription${branch}`) ?? '' }];
   });
 }
 

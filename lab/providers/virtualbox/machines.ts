@@ -30,8 +30,8 @@ export async function knownInfo(tools: VirtualBoxTools, id: string): Promise<Mac
 }
 
 /**
- * Tries again while VirtualBox refuses for a reason that passes: a process that ends keeps its lock for an instant longer than
- * any question tells. @throws what else it refuses at once, and the passing refusal when it does not pass
+ * Repeats a command while VirtualBox refuses it for a temporary reason. An exiting process keeps its lock slightly longer than any query
+ * shows. Other errors are thrown at once, and a temporary one after the time limit.
  */
 export async function whileRefused<T>(passing: 'busy' | 'locked', command: () => Promise<T>): Promise<T> {
   let deadline: number | undefined;
@@ -53,12 +53,7 @@ export async function whileRefused<T>(passing: 'busy' | 'locked', command: () =>
  * @throws InfrastructureError for a machine that hangs in VirtualBox' guru meditation
  */
 export async function stateOf(tools: VirtualBoxTools, id: string): Promise<SettledState | 'missing'> {
-  const seen = await untilInfo(
-    tools,
-    id,
-    'a state that lasts',
-    (info) => info === undefined || info.state === 'gurumeditation' || settledState(info.state) !== undefined,
-  );
+  const seen = await untilInfo(tools, id, 'a state that lasts', isSettled);
   if (seen === undefined) return 'missing';
   const state = settledState(seen.state);
   if (state === undefined)
@@ -69,22 +64,18 @@ export async function stateOf(tools: VirtualBoxTools, id: string): Promise<Settl
   return state;
 }
 
+function isSettled(info: MachineInfo | undefined): boolean {
+  return info === undefined || info.state === 'gurumeditation' || settledState(info.state) !== undefined;
+}
+
 /** Cuts the power and waits until no process uses the machine; discards saved memory. Does nothing if it is off or missing. */
 export async function powerOff(tools: VirtualBoxTools, id: string): Promise<void> {
-  const info = await untilInfo(
-    tools,
-    id,
-    'a state in which power can be cut',
-    (seen) => seen === undefined || seen.state === 'gurumeditation' || settledState(seen.state) !== undefined,
-  );
+  const info = await untilInfo(tools, id, 'a state in which power can be cut', isSettled);
   if (info === undefined) return;
   const state = settledState(info.state);
   if (state === 'saved') await whileRefused('locked', () => tools.manage(['discardstate', id]));
   else if (state !== 'off')
-    await attempt(
-      () => tools.manage(['controlvm', id, 'poweroff']),
-      async () => (await stateOf(tools, id)) === 'off',
-    );
+    await attempt(tools, id, 'off', () => tools.manage(['controlvm', id, 'poweroff']));
   await untilInfo(
     tools,
     id,
@@ -100,30 +91,20 @@ export async function powerOn(tools: VirtualBoxTools, id: string): Promise<void>
     await resume(tools, id);
     return;
   }
-  if (state !== 'running') {
-    await attempt(
-      () => whileRefused('locked', () => tools.manage(['startvm', id, '--type', 'headless'], startTimeoutMs)),
-      async () => (await stateOf(tools, id)) === 'running',
-    );
-  }
+  const start = (): Promise<string> => tools.manage(['startvm', id, '--type', 'headless'], startTimeoutMs);
+  if (state !== 'running') await attempt(tools, id, 'running', () => whileRefused('locked', start));
   await until(tools, id, 'running');
 }
 
 export async function pause(tools: VirtualBoxTools, id: string): Promise<void> {
   if ((await stateOf(tools, id)) === 'paused') return;
-  await attempt(
-    () => tools.manage(['controlvm', id, 'pause']),
-    async () => (await stateOf(tools, id)) === 'paused',
-  );
+  await attempt(tools, id, 'paused', () => tools.manage(['controlvm', id, 'pause']));
   await until(tools, id, 'paused');
 }
 
 export async function resume(tools: VirtualBoxTools, id: string): Promise<void> {
   if ((await stateOf(tools, id)) === 'running') return;
-  await attempt(
-    () => tools.manage(['controlvm', id, 'resume']),
-    async () => (await stateOf(tools, id)) === 'running',
-  );
+  await attempt(tools, id, 'running', () => tools.manage(['controlvm', id, 'resume']));
   await until(tools, id, 'running');
 }
 
@@ -134,17 +115,11 @@ export async function until(
   wanted: SettledState,
   signal?: AbortSignal,
 ): Promise<void> {
-  await untilInfo(
-    tools,
-    id,
-    wanted,
-    (info) => info !== undefined && settledState(info.state) === wanted,
-    signal,
-  );
+  await untilInfo(tools, id, wanted, (info) => settledState(info?.state ?? '') === wanted, signal);
 }
 
 /** @throws TimeoutError with the last state seen; what VBoxManage refuses meanwhile ends the wait at once */
-export async function untilInfo(
+async function untilInfo(
   tools: VirtualBoxTools,
   id: string,
   awaited: string,
@@ -171,17 +146,20 @@ export async function untilInfo(
   return seen.info;
 }
 
-/** Runs a command that VirtualBox refuses if another command has already had the same effect. */
-async function attempt(command: () => Promise<unknown>, holds: () => Promise<boolean>): Promise<void> {
+/** Runs a command. VirtualBox refuses it if the machine has already reached the wanted state, which is no error. */
+async function attempt(
+  tools: VirtualBoxTools,
+  id: string,
+  wanted: SettledState,
+  command: () => Promise<unknown>,
+): Promise<void> {
   try {
     await command();
   } catch (error) {
-    const anyway =
-      error instanceof VBoxManageRefusal &&
-      error.what === 'wrong state' &&
-      (await holds().catch((second: unknown) => {
-        throw new InfrastructureError(`${error.message}; then: ${messageOf(second)}`, error.hint, error);
-      }));
-    if (!anyway) throw error;
+    if (!(error instanceof VBoxManageRefusal) || error.what !== 'wrong state') throw error;
+    const state = await stateOf(tools, id).catch((second: unknown) => {
+      throw new InfrastructureError(`${error.message}; then: ${messageOf(second)}`, error.hint, error);
+    });
+    if (state !== wanted) throw error;
   }
 }

@@ -81,7 +81,7 @@ const unreadablePattern = /object functionality is limited/;
  * @param stderr output of VBoxManage or VBoxHeadless
  */
 export function refusalOf(command: string, stderr: string, status: number | undefined): LabError {
-  const said = wordsOf(stderr);
+  const said = messageIn(stderr);
   const reason = said === '' ? `status ${status === undefined ? 'unknown' : String(status)}` : said;
   const message = `${command}: ${reason}`;
   if (unreadablePattern.test(stderr))
@@ -93,9 +93,7 @@ export function refusalOf(command: string, stderr: string, status: number | unde
   if (modulePattern.test(stderr))
     return new HostError(`VirtualBox cannot run machines here: ${reason}`, moduleHint);
   const found = known.find(({ pattern }) => pattern.test(stderr));
-  return found === undefined
-    ? new VBoxManageRefusal('other', message)
-    : new VBoxManageRefusal(found.what, message, found.hint);
+  return new VBoxManageRefusal(found?.what ?? 'other', message, found?.hint);
 }
 
 /** On rare occasions a program cannot connect to VBoxSVC. It has done nothing by then, so any command is safe to repeat. */
@@ -111,7 +109,7 @@ export const moduleHint =
   'run sudo modprobe vboxdrv; if the module does not exist, run sudo /sbin/vboxconfig';
 
 /** Returns the message of VBoxManage in one line, without progress output and COM details. */
-function wordsOf(stderr: string): string {
+function messageIn(stderr: string): string {
   return stderr
     .split(/\r?\n/)
     .map((line) => line.replace(/^(?:0%)?(?:\.{3}\d+%)+/, '').trim())

@@ -1,18 +1,11 @@
 import { isAtLeast } from '../../machines/host/programs.ts';
+import type { Warning } from '../../machines/host/candidates.ts';
 
 /**
- * Which Vagrant was the first to accept a series of VirtualBox (its VirtualBox provider refuses any other). `checked` says
- * what lab's own tests ran; the rest is from Vagrant's CHANGELOG.md.
+ * The first release of Vagrant that accepts each series of VirtualBox; its provider refuses any other series. `checked` says what
+ * lab's own tests ran; the rest is from Vagrant's CHANGELOG.md.
  */
-export interface AcceptedSeries {
-  /** Of VirtualBox. */
-  series: string;
-  firstVagrant: string;
-  source: string;
-  checked: string;
-}
-
-export const acceptedSeries: readonly AcceptedSeries[] = [
+export const acceptedSeries = [
   { series: '6.1', firstVagrant: '2.2.7', source: 'CHANGELOG of Vagrant, GH-11250', checked: 'not checked' },
   { series: '7.0', firstVagrant: '2.3.2', source: 'CHANGELOG of Vagrant, GH-12947', checked: 'not checked' },
   { series: '7.1', firstVagrant: '2.4.2', source: 'CHANGELOG of Vagrant, GH-13513', checked: 'not checked' },
@@ -30,30 +23,23 @@ export const acceptedSeries: readonly AcceptedSeries[] = [
  * @param virtualbox as `7.0.20r163906`
  * @param vagrant as `2.3.4`
  */
-export function refusedBy(virtualbox: string, vagrant: string): { why: string; hint: string } | undefined {
+export function refusedBy(virtualbox: string, vagrant: string): Warning | undefined {
   const series = virtualbox.split('.').slice(0, 2).join('.');
   const known = acceptedSeries.find((each) => each.series === series);
   const newest = acceptedSeries.findLast((each) => isAtLeast(vagrant, each.firstVagrant));
   const instead = newest === undefined ? '' : `, or install VirtualBox ${newest.series}`;
-  if (known !== undefined)
-    return isAtLeast(vagrant, known.firstVagrant)
-      ? undefined
-      : {
-          why: `Vagrant ${vagrant} does not support VirtualBox ${series}`,
-          hint: `install Vagrant ${known.firstVagrant} or newer${instead}`,
-        };
   const oldest = acceptedSeries[0]?.series ?? '';
   if (!isAtLeast(series, oldest))
     return {
       why: `VirtualBox ${series} is too old; lab needs ${oldest} or newer`,
       hint: `install VirtualBox ${newest?.series ?? oldest}`,
     };
-  // A series newer than this table: a Vagrant that is newer than it too may know it.
-  const newestKnown = acceptedSeries.at(-1);
-  return newestKnown !== undefined && isAtLeast(vagrant, newestKnown.firstVagrant)
-    ? undefined
-    : {
-        why: `Vagrant ${vagrant} does not support VirtualBox ${series}`,
-        hint: `install the newest Vagrant${instead}`,
-      };
+  // A Vagrant that knows the newest series of the table may also know a later one.
+  const needed = (known ?? acceptedSeries.at(-1))?.firstVagrant;
+  if (needed !== undefined && isAtLeast(vagrant, needed)) return undefined;
+  const wanted = known === undefined ? 'the newest Vagrant' : `Vagrant ${known.firstVagrant} or newer`;
+  return {
+    why: `Vagrant ${vagrant} does not support VirtualBox ${series}`,
+    hint: `install ${wanted}${instead}`,
+  };
 }

@@ -13,13 +13,13 @@ import type { VirtualBoxTools } from './tools.ts';
 const momentMark = 'lab moment ';
 
 /**
- * How far apart the first and the last machine may stop or go on, in milliseconds. Usually it is some 200; but while others use
+ * The longest allowed time between pausing or resuming the first and the last machine. It is usually about 200 ms. But while others use
  * VirtualBox too, a command may take ten seconds to reach its service, and a cluster would notice that.
  */
 const instantMs = 1000;
 const attempts = 4;
 
-/** Writing or reading a memory of gigabytes, or merging a disk. */
+/** Time limit for writing or reading gigabytes of memory, or for merging a disk. */
 const stateTimeoutMs = 600_000;
 
 /**
@@ -33,7 +33,10 @@ export async function takeSnapshot(
   name: string,
 ): Promise<void> {
   const ran: MachineId[] = [];
-  for (const { machine, state } of await statesOf(tools, machines)) {
+  const states = await all(
+    machines.map(async (machine) => [machine, await stateOf(tools, machine.id)] as const),
+  );
+  for (const [machine, state] of states) {
     if (state === 'running') ran.push(machine);
     else if (state !== 'paused')
       throw new InfrastructureError(
@@ -66,9 +69,8 @@ export async function hasSnapshot(
 }
 
 /**
- * Brings all machines back to the snapshot: their power is cut, disks and memory are put back, all are started standing
- * still, those at the calling end of a serial line last, and then let go together. When one does not come back, all are
- * powered off.
+ * Restores all machines: cuts their power, restores disks and memory, starts them paused (those at the client end of a serial line
+ * last), and resumes them together. If one machine fails, all are powered off.
  */
 export async function restoreSnapshot(
   tools: VirtualBoxTools,
@@ -89,7 +91,7 @@ export async function restoreSnapshot(
   if (apartMs > instantMs) throw notTogether('resume', apartMs);
 }
 
-/** @returns how far apart the machines went on, at most, in milliseconds */
+/** @returns how long it took to resume all machines, in milliseconds */
 async function bringBack(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],
@@ -112,7 +114,7 @@ async function bringBack(
     const infos = await all(machines.map(({ id }) => knownInfo(tools, id)));
     for (const calls of [false, true]) {
       const now = machines.filter((_, i) => infos[i]?.callsSerialPeer === calls);
-      await all(now.map(({ id }) => startStill(tools, id)));
+      await all(now.map(({ id }) => startPaused(tools, id)));
     }
     const fromMs = tools.nowMs();
     await all(machines.map(({ id }) => tools.manage(['controlvm', id, 'resume'])));
@@ -145,8 +147,8 @@ function notTogether(what: 'pause' | 'resume', apartMs: number): InfrastructureE
   );
 }
 
-/** VBoxHeadless may come too early, when the command that put the snapshot back has not quite let go. */
-async function startStill(tools: VirtualBoxTools, id: string): Promise<void> {
+/** Retries, because the command that restored the snapshot may still hold the machine's lock. */
+async function startPaused(tools: VirtualBoxTools, id: string): Promise<void> {
   const start = async (): Promise<void> => {
     const starting = await tools.startPaused(id);
     const over = new AbortController();
@@ -205,15 +207,12 @@ async function commonMoment(
   const kept = await all(
     machines.map(async ({ id }) => {
       const snapshots = (await infoOf(tools, id))?.snapshots ?? [];
-      return {
-        id,
-        byMoment: new Map(
-          snapshots.flatMap((each) => {
-            const moment = momentOf(each);
-            return each.name === name && moment !== undefined ? [[moment, each.uuid] as const] : [];
-          }),
-        ),
-      };
+      const byMoment = new Map<string, string>();
+      for (const snapshot of snapshots) {
+        const moment = momentOf(snapshot);
+        if (snapshot.name === name && moment !== undefined) byMoment.set(moment, snapshot.uuid);
+      }
+      return { id, byMoment };
     }),
   );
   const [first, ...others] = kept;
@@ -226,13 +225,6 @@ async function commonMoment(
 
 function momentOf({ description }: SnapshotInfo): string | undefined {
   return description.startsWith(momentMark) ? description.slice(momentMark.length).trim() : undefined;
-}
-
-async function statesOf(
-  tools: VirtualBoxTools,
-  machines: readonly MachineId[],
-): Promise<{ machine: MachineId; state: string }[]> {
-  return await all(machines.map(async (machine) => ({ machine, state: await stateOf(tools, machine.id) })));
 }
 
 /** Waits until all have ended, then throws the first error. */

@@ -17,8 +17,8 @@ export interface VirtualBoxTools {
    */
   manage(args: readonly string[], timeoutMs?: number): Promise<string>;
   /**
-   * Starts a machine that stands still, as VBoxManage startvm cannot. Returns when its process has started; whether the
-   * machine came up is told by `failed`, which resolves with the process's words if it ends.
+   * Starts a machine paused, which VBoxManage startvm cannot do. Returns once its process has started; if that process ends, `failed`
+   * resolves with its output.
    */
   startPaused(id: string): Promise<StartingMachine>;
   /** @throws HostError if the program for `startPaused` is missing */

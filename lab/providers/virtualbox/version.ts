@@ -17,8 +17,3 @@ export function parseVersion(stdout: string): VirtualBoxVersion {
   const before = (version === undefined ? lines : lines.slice(0, -1)).join(' ');
   return { version, warning: before === '' ? undefined : before };
 }
-
-/** 7.0.20r163906 -> 7.0 */
-export function seriesOf(version: string): string {
-  return version.split('.').slice(0, 2).join('.');
-}

@@ -225,7 +225,7 @@ describe('the provider through Vagrant', () => {
       await verbs();
       await up();
       expect(await verbs()).to.deep.equal(['destroy', 'up', 'ssh-config']);
-      expect(progress.steps).to.include('remove the machines of before');
+      expect(progress.steps).to.include('remove the old machines');
     }),
   );
 

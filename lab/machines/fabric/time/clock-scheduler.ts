@@ -4,16 +4,16 @@ import type { LabClock } from '../../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
 import {
   aloneUntilNs,
-  createMail,
+  createQueue,
   createGuestClock,
   look,
   nextNs,
   run,
-  type Letter,
+  type QueuedDelivery,
   type GuestClock,
 } from './guest-clock.ts';
 
-/** Those for whom time runs. */
+/** The commands that wait for the clock. They decide when it runs. */
 export interface Audience {
   /** Until when time may run now, on the common clock; undefined while it is paused. */
   untilNs(nowNs: number): number | undefined;
@@ -30,13 +30,19 @@ export interface Audience {
 export interface ClockScheduler {
   readonly clock: LabClock;
   /** Takes the gate of a machine. A new one replaces it. */
-  attach(node: string, socket: Socket): void;
+  attach: (node: string, socket: Socket) => void;
   /** Sends something to a guest, which gets it after this time. */
-  send(node: string, letter: Omit<Letter, 'dueNs'>, afterNs: number): void;
-  /** Tells that the audience has changed. */
-  stir(): void;
-  end(): void;
-  readonly counts: { rounds: number; orders: number };
+  send(node: string, delivery: Omit<QueuedDelivery, 'dueNs'>, afterNs: number): void;
+  /** Makes the scheduler ask the audience again, after that has changed. */
+  noteChange(): void;
+  end: () => void;
+  readonly counts: { rounds: number };
+}
+
+interface Timer {
+  atNs: number;
+  /** Undefined once the timer is cancelled. */
+  act: (() => void) | undefined;
 }
 
 /** After a pause of this length, the machines' monitors and SSH connections are served. */
@@ -49,19 +55,19 @@ const maxGrantNs = 20e6;
 const maxSoloRounds = 80;
 /** Machines answer within milliseconds, also on a busy host. */
 const stuckAfterMs = 120_000;
-const lookEveryMs = 10_000;
+const checkEveryMs = 10_000;
 
 /**
- * Returns a function to call every ten seconds with the number of the orders that machines are working on, if any. It returns true if
- * they hang. It counts calls instead of time, because the machines also stop when this process is stopped or the host sleeps.
+ * Returns a function that detects hanging machines. Call it every ten seconds with the number of the current batch of instructions, if
+ * any. It counts calls instead of time, because the machines also stop when this process is stopped or the host sleeps.
  */
-export function watchOrders(): (orders: number | undefined) => boolean {
+export function hangDetector(): (batch: number | undefined) => boolean {
   let last: number | undefined;
-  let looks = 0;
-  return (orders) => {
-    looks = orders !== undefined && orders === last ? looks + 1 : 0;
-    last = orders;
-    return looks * lookEveryMs >= stuckAfterMs;
+  let checks = 0;
+  return (batch) => {
+    checks = batch !== undefined && batch === last ? checks + 1 : 0;
+    last = batch;
+    return checks * checkEveryMs >= stuckAfterMs;
   };
 }
 
@@ -85,57 +91,57 @@ export function startClockScheduler({
 }): ClockScheduler {
   const guests = new Map<string, GuestClock>();
   // A machine connects its NICs and serial ports before its gate.
-  const mails = new Map<string, GuestClock['mail']>();
-  const mailFor = (node: string): GuestClock['mail'] => {
-    const mail = mails.get(node) ?? createMail();
-    mails.set(node, mail);
-    return mail;
+  const queues = new Map<string, GuestClock['queue']>();
+  const queueFor = (node: string): GuestClock['queue'] => {
+    const queue = queues.get(node) ?? createQueue();
+    queues.set(node, queue);
+    return queue;
   };
-  const timers = createHeap<{ atNs: number; act: (() => void) | undefined }>((a, b) => a.atNs - b.atNs);
-  const counts = { rounds: 0, orders: 0 };
+  const timers = createHeap<Timer>((a, b) => a.atNs - b.atNs);
+  const counts = { rounds: 0 };
   let nowNs = 0;
   let hasEnded = false;
   /** Grows with each change of the audience and of the machines. */
   let changes = 0;
-  let tellChange: () => void = () => undefined;
-  const stir = (): void => {
+  let onChange: () => void = () => undefined;
+  const noteChange = (): void => {
     changes++;
-    tellChange();
+    onChange();
   };
   /** Returns false if nothing has changed since then within this time. */
   const changeSince = async (seen: number, limitMs = Infinity): Promise<boolean> => {
     if (changes !== seen) return true;
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
-      tellChange = resolve;
+      onChange = resolve;
       if (limitMs !== Infinity) timer = setTimeout(resolve, limitMs);
     });
     clearTimeout(timer);
     return changes !== seen;
   };
-  let orders = 0;
+  let batch = 0;
   let areWorking = false;
-  const hang = watchOrders();
+  const isHanging = hangDetector();
   const watch = setInterval(() => {
-    if (!hang(areWorking ? orders : undefined)) return;
+    if (!isHanging(areWorking ? batch : undefined)) return;
     for (const { name, gate, isAsked } of guests.values())
       if (isAsked) {
         log(`${name}: its machine has been stuck for ${stuckAfterMs / 1000} s and is ended`);
         gate.close();
       }
-  }, lookEveryMs);
+  }, checkEveryMs);
   const whenDone = async (work: readonly Promise<void>[]): Promise<void> => {
-    orders++;
+    batch++;
     areWorking = true;
     await Promise.all(work);
     areWorking = false;
   };
-  const playing = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'here');
+  const atGate = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'here');
   /** `changes` at the last round, if nothing was sent and no timer rang. Otherwise the audience may be about to stop the clock. */
   let quietAt: number | undefined;
 
   /**
-   * Lets whoever has something to do before the end run on, by a quantum after the first of them does anything.
+   * Runs one round: every machine that has work before `endNs` runs until one quantum after the earliest such work.
    * @param paceNs no round begins after it. It depends on the host, so it must not shorten a round.
    */
   const step = async (endNs: number, seen: number, paceNs = Infinity): Promise<void> => {
@@ -145,7 +151,7 @@ export function startClockScheduler({
       quietAt = undefined;
     }
     const limitNs = Math.min(endNs, timers.first()?.atNs ?? Infinity);
-    const machines = playing();
+    const machines = atGate();
     const firstNs = Math.max(nowNs, Math.min(...machines.map(nextNs)));
     const idleUntilNs = Math.min(limitNs, paceNs);
     if (firstNs >= idleUntilNs) {
@@ -165,16 +171,15 @@ export function startClockScheduler({
     nowNs = untilNs;
     await whenDone(runs);
     counts.rounds++;
-    counts.orders += busy.length;
     // What the machines sent came before their reports. The poll that found a report may have passed those sockets earlier.
     await pollAgain();
     quietAt = (await collect()) ? undefined : seen;
   };
 
   /** Brings machines that had nothing to do to the common clock. */
-  const gather = async (): Promise<void> => {
+  const catchUp = async (): Promise<void> => {
     await whenDone(
-      playing()
+      atGate()
         .filter((guest) => guest.nowNs < nowNs)
         .map((guest) => run(guest, nowNs)),
     );
@@ -182,8 +187,8 @@ export function startClockScheduler({
 
   /** Lets the main loops of the machines work while the clock is paused: until something changes or the time is over. */
   const serve = async (seen: number, limitMs = Infinity): Promise<void> => {
-    await gather();
-    const served = playing();
+    await catchUp();
+    const served = atGate();
     for (const { gate } of served) gate.serve();
     await changeSince(seen, limitMs);
     await whenDone(served.filter(({ state }) => state === 'here').map(look));
@@ -234,10 +239,7 @@ export function startClockScheduler({
     clock: {
       nowMs: () => nowNs / 1e6,
       after: (ms, act) => {
-        const timer: { atNs: number; act: (() => void) | undefined } = {
-          atNs: nowNs + Math.max(1, Math.ceil(ms * 1e6)),
-          act,
-        };
+        const timer: Timer = { atNs: nowNs + Math.max(1, Math.ceil(ms * 1e6)), act };
         timers.add(timer);
         return () => {
           timer.act = undefined;
@@ -249,18 +251,18 @@ export function startClockScheduler({
       const onSolo = (rounds: number): void => {
         nowNs += rounds * quantumNs;
       };
-      const guest = createGuestClock(node, socket, mailFor(node), () => nowNs, stir, onSolo);
+      const guest = createGuestClock(node, socket, queueFor(node), () => nowNs, noteChange, onSolo);
       guests.set(node, guest);
     },
-    send: (node, letter, afterNs) => {
-      mailFor(node).add({ ...letter, dueNs: nowNs + afterNs });
+    send: (node, delivery, afterNs) => {
+      queueFor(node).add({ ...delivery, dueNs: nowNs + afterNs });
     },
-    stir,
+    noteChange,
     end: () => {
       hasEnded = true;
       clearInterval(watch);
       for (const { gate } of guests.values()) gate.close();
-      stir();
+      noteChange();
     },
     counts,
   };

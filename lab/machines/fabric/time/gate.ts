@@ -3,26 +3,26 @@ import { InfrastructureError } from '../../../util/errors.ts';
 
 /*
  * The fabric's end of a machine's gate. The other end, gate.c, is a plugin in QEMU: it holds the guest's clock at the end of the time
- * that was granted, reports, and waits for the next order.
+ * that was granted, reports, and waits for the next instruction.
  */
 
 /** What a machine does next. */
-const orders = {
+const instructions = {
   /** Run until a given time. Frames and characters come along, each with the time at which it reaches the guest. */
   run: 0,
-  /** Stand still while QEMU's main loop works for the monitor and for SSH, until the next order, which is `look`. */
+  /** Pause the guest while QEMU's main loop serves the monitor and SSH. The next instruction is `look`. */
   serve: 1,
   /** Report again: what the main loop did may have woken the guest. */
   look: 2,
 } as const;
-export type Order = keyof typeof orders;
+export type Instruction = keyof typeof instructions;
 
-/** Where a machine stands, on its own clock. */
+/** The state of a machine. Times are on its own clock. */
 export interface Report {
   nowNs: number;
   /** The next time at which the guest does something by itself; Infinity if it has no timer. */
   wakeNs: number;
-  /** A machine that was paused is `coming` when it is let go. Its next report comes by itself. */
+  /** A paused machine is `coming` once it is resumed. Its next report needs no instruction. */
   state: 'paused' | 'at gate' | 'coming';
   /** A bit for each wrapper of main-loop.c that has acted. */
   wrappers?: number | undefined;
@@ -38,28 +38,28 @@ export interface Delivery {
 
 export interface Gate {
   /**
-   * Sends an order and returns the report that answers it.
+   * Sends an instruction and returns the report that answers it.
    * @param soloRounds so many more rounds of the same length may follow, while the guest is busy and sends nothing
    * @throws InfrastructureError if the machine has ended
    */
   ask(
-    order: Exclude<Order, 'serve'>,
+    instruction: Exclude<Instruction, 'serve'>,
     untilNs?: number,
     deliveries?: readonly Delivery[],
     soloRounds?: number,
   ): Promise<Report>;
-  /** Lets the main loop work until the next order. */
+  /** Lets the main loop work until the next instruction. */
   serve(): void;
   close(): void;
 }
 
 const states = ['paused', 'at gate', 'coming'] as const;
 const reportBytes = 24;
-const orderBytes = 16;
+const instructionBytes = 16;
 const deliveryBytes = 16;
 
 interface Listeners {
-  /** Gets the reports that answer no order: the machine came to its gate by itself, or it was paused. */
+  /** Gets the reports that answer no instruction: the machine came to its gate by itself, or it was paused. */
   onReport: (report: Report) => void;
   /** Gets the number of solo rounds that the machine has used, before their report is handled. */
   onSolo?: (rounds: number) => void;
@@ -74,9 +74,14 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
   let last = 0;
   let ended: Error | undefined;
 
-  const send = (order: Order, untilNs = 0, deliveries: readonly Delivery[] = [], soloRounds = 0): void => {
+  const send = (
+    instruction: Instruction,
+    untilNs = 0,
+    deliveries: readonly Delivery[] = [],
+    soloRounds = 0,
+  ): void => {
     last = (last % 0xffff_ffff) + 1;
-    socket.write(encode(order, last, untilNs, deliveries, soloRounds));
+    socket.write(encode(instruction, last, untilNs, deliveries, soloRounds));
   };
   const handle = (bytes: Buffer): void => {
     const { answers, soloRounds, ...report } = readReport(bytes);
@@ -108,14 +113,14 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
     onEnd();
   });
   return {
-    ask: (...order) =>
+    ask: (...instruction) =>
       new Promise((resolve, reject) => {
         if (ended !== undefined) {
           reject(ended);
           return;
         }
         isServing = false;
-        send(...order);
+        send(...instruction);
         asked = { number: last, resolve, reject };
       }),
     serve: () => {
@@ -139,20 +144,20 @@ function readReport(bytes: Buffer): Report & { answers: number; soloRounds: numb
 }
 
 function encode(
-  order: Order,
+  instruction: Instruction,
   number: number,
   untilNs: number,
   deliveries: readonly Delivery[],
   soloRounds: number,
 ): Buffer {
-  const size = deliveries.reduce((sum, { bytes }) => sum + deliveryBytes + bytes.length, orderBytes);
+  const size = deliveries.reduce((sum, { bytes }) => sum + deliveryBytes + bytes.length, instructionBytes);
   const text = Buffer.allocUnsafe(size);
   text.writeBigInt64LE(BigInt(untilNs), 0);
   text.writeUInt32LE(number, 8);
   text.writeUInt16LE(deliveries.length, 12);
-  text.writeUInt8(orders[order], 14);
+  text.writeUInt8(instructions[instruction], 14);
   text.writeUInt8(soloRounds, 15);
-  let at = orderBytes;
+  let at = instructionBytes;
   for (const { dueNs, port, bytes } of deliveries) {
     text.writeBigInt64LE(BigInt(dueNs), at);
     text.writeUInt32LE(port, at + 8);

@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import { openGate, type Delivery, type Gate, type Report } from './gate.ts';
 import { createHeap, type Heap } from './heap.ts';
 
-/** Something on its way to a guest. `taken` is called when it leaves the fabric. */
-export interface Letter extends Delivery {
+/** A delivery that is queued for a guest. `taken` is called when it leaves the fabric. */
+export interface QueuedDelivery extends Delivery {
   taken: () => void;
 }
 
@@ -13,7 +13,7 @@ export interface GuestClock {
   readonly gate: Gate;
   /** `away` until its first report, and while the machine is paused. */
   state: 'away' | 'coming' | 'here';
-  /** True while it works on an order. */
+  /** True while it works on an instruction. */
   isAsked: boolean;
   /** The common clock minus the machine's own one. It grows while the machine is paused. */
   offsetNs: number;
@@ -21,15 +21,15 @@ export interface GuestClock {
   nowNs: number;
   wakeNs: number;
   /** On the common clock. */
-  readonly mail: Heap<Letter>;
+  readonly queue: Heap<QueuedDelivery>;
 }
 
 const stateAfter = { paused: 'away', coming: 'coming', 'at gate': 'here' } as const;
 
-/** The most that one order may bring. */
+/** The largest number of deliveries in one instruction. */
 const maxDeliveries = 60_000;
 
-export function createMail(): Heap<Letter> {
+export function createQueue(): Heap<QueuedDelivery> {
   return createHeap((a, b) => a.dueNs - b.dueNs);
 }
 
@@ -37,7 +37,7 @@ export function createMail(): Heap<Letter> {
 export function createGuestClock(
   name: string,
   socket: Socket,
-  mail: Heap<Letter>,
+  queue: Heap<QueuedDelivery>,
   nowNs: () => number,
   change: (guest: GuestClock) => void,
   onSolo: (rounds: number) => void,
@@ -46,13 +46,13 @@ export function createGuestClock(
     onReport: (report) => {
       guest.state = stateAfter[report.state];
       guest.offsetNs = nowNs() - report.nowNs;
-      hear(guest, report);
+      applyReport(guest, report);
       change(guest);
     },
     onSolo,
     onEnd: () => {
       guest.state = 'away';
-      for (let letter = guest.mail.take(); letter !== undefined; letter = guest.mail.take()) letter.taken();
+      for (let each = guest.queue.take(); each !== undefined; each = guest.queue.take()) each.taken();
       change(guest);
     },
   });
@@ -64,34 +64,34 @@ export function createGuestClock(
     offsetNs: 0,
     nowNs: 0,
     wakeNs: 0,
-    mail,
+    queue,
   };
   return guest;
 }
 
-function hear(guest: GuestClock, { nowNs, wakeNs }: Report): void {
+function applyReport(guest: GuestClock, { nowNs, wakeNs }: Report): void {
   guest.nowNs = nowNs + guest.offsetNs;
   guest.wakeNs = wakeNs + guest.offsetNs;
 }
 
 /** The next time at which the machine has something to do. */
-export function nextNs({ wakeNs, mail }: GuestClock): number {
-  return Math.min(wakeNs, mail.first()?.dueNs ?? Infinity);
+export function nextNs({ wakeNs, queue }: GuestClock): number {
+  return Math.min(wakeNs, queue.first()?.dueNs ?? Infinity);
 }
 
-/** The first time at which the machine gets mail, or another one has something to do. */
+/** Returns the first time at which a delivery is due for this machine, or another machine has work. */
 export function aloneUntilNs(guest: GuestClock, all: readonly GuestClock[]): number {
   const others = all.filter((each) => each !== guest);
-  return Math.min(guest.mail.first()?.dueNs ?? Infinity, ...others.map(nextNs));
+  return Math.min(guest.queue.first()?.dueNs ?? Infinity, ...others.map(nextNs));
 }
 
-/** Lets the machine run until this time, and gives it the mail that is due before. */
+/** Lets the machine run until this time, and passes it the deliveries that are due before then. */
 export async function run(guest: GuestClock, untilNs: number, soloRounds = 0): Promise<void> {
-  const { mail, offsetNs } = guest;
+  const { queue, offsetNs } = guest;
   const deliveries: Delivery[] = [];
-  for (let next = mail.first(); next !== undefined && next.dueNs < untilNs; next = mail.first()) {
+  for (let next = queue.first(); next !== undefined && next.dueNs < untilNs; next = queue.first()) {
     if (deliveries.length === maxDeliveries) break;
-    mail.take();
+    queue.take();
     deliveries.push({ ...next, dueNs: next.dueNs - offsetNs });
     next.taken();
   }
@@ -103,12 +103,12 @@ export async function look(guest: GuestClock): Promise<void> {
   await ask(guest, 'look');
 }
 
-async function ask(guest: GuestClock, ...order: Parameters<Gate['ask']>): Promise<void> {
+async function ask(guest: GuestClock, ...instruction: Parameters<Gate['ask']>): Promise<void> {
   guest.isAsked = true;
   try {
-    hear(guest, await guest.gate.ask(...order));
+    applyReport(guest, await guest.gate.ask(...instruction));
   } catch {
-    // The machine has ended, which `change` tells.
+    // The machine has ended, and `onEnd` reports that.
   } finally {
     guest.isAsked = false;
   }

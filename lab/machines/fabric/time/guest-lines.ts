@@ -19,7 +19,7 @@ export interface Place {
 export interface GuestLines {
   open(place: Place, socket: Socket): Duplex;
   /** Handles what came since the last call, and returns whether there was anything. */
-  collect(): Promise<boolean>;
+  collect: () => Promise<boolean>;
 }
 
 interface Line {
@@ -37,9 +37,21 @@ export function createGuestLines(latencyNs: number, scheduler: () => ClockSchedu
   return {
     open: (place, socket) => {
       const held: Buffer[] = [];
-      const duplex = place.isNic
-        ? nicLine(place, socket, latencyNs, scheduler)
-        : serialLine(place, socket, latencyNs, scheduler);
+      const deliver: Deliver = (bytes, taken = () => undefined) => {
+        scheduler().send(place.node, { port: place.port, bytes, taken }, latencyNs);
+      };
+      const send = place.isNic ? frameSender(deliver) : serialSender(socket, deliver);
+      const duplex = new Duplex({
+        read: () => undefined,
+        write: (chunk: Buffer, _encoding, done) => {
+          send(chunk);
+          done();
+        },
+        destroy: (error, done) => {
+          socket.destroy();
+          done(error);
+        },
+      });
       const line = { place, duplex, held };
       lines = [...lines, line].sort((a, b) => inOrder(a.place, b.place));
       socket.on('data', (chunk) => {
@@ -64,7 +76,7 @@ export function createGuestLines(latencyNs: number, scheduler: () => ClockSchedu
         if (!place.isNic) hasText = true;
         duplex.push(bytes);
       }
-      // Whoever reads a serial port may have to stop the time, e.g. to switch a server off.
+      // The reader of a serial port may have to pause the clock, e.g. to switch a server off.
       if (hasText) await settled();
       return hasAny;
     },
@@ -75,58 +87,30 @@ function inOrder(a: Place, b: Place): number {
   return a.node === b.node ? a.port - b.port : a.node < b.node ? -1 : 1;
 }
 
-function nicLine(
-  { node, port }: Place,
-  socket: Socket,
-  latencyNs: number,
-  scheduler: () => ClockScheduler,
-): Duplex {
+/** Sends bytes to a guest. `taken` is called when they leave the fabric. */
+type Deliver = (bytes: Buffer, taken?: () => void) => void;
+
+function frameSender(deliver: Deliver): (chunk: Buffer) => void {
   let waitingBytes = 0;
-  return new Duplex({
-    read: () => undefined,
-    write: (chunk: Buffer, _encoding, done) => {
-      for (let at = 0; at < chunk.length;) {
-        const end = at + lengthBytes + chunk.readUInt32BE(at);
-        const bytes = chunk.subarray(at + lengthBytes, end);
-        at = end;
-        // A machine that is paused does not read.
-        if (waitingBytes > maxQueueBytes) continue;
-        waitingBytes += bytes.length;
-        const taken = (): void => {
-          waitingBytes -= bytes.length;
-        };
-        scheduler().send(node, { port, bytes, taken }, latencyNs);
-      }
-      done();
-    },
-    destroy: (error, done) => {
-      socket.destroy();
-      done(error);
-    },
-  });
+  return (chunk) => {
+    for (let at = 0; at < chunk.length;) {
+      const end = at + lengthBytes + chunk.readUInt32BE(at);
+      const bytes = chunk.subarray(at + lengthBytes, end);
+      at = end;
+      // A machine that is paused does not read.
+      if (waitingBytes > maxQueueBytes) continue;
+      waitingBytes += bytes.length;
+      deliver(bytes, () => {
+        waitingBytes -= bytes.length;
+      });
+    }
+  };
 }
 
-function serialLine(
-  { node, port }: Place,
-  socket: Socket,
-  latencyNs: number,
-  scheduler: () => ClockScheduler,
-): Duplex {
-  return new Duplex({
-    read: () => undefined,
-    write: (chunk: Buffer, _encoding, done) => {
-      // Once the machine has ended, it would be kept for the next one.
-      for (let at = 0; at < chunk.length && socket.readable; at += pieceBytes)
-        scheduler().send(
-          node,
-          { port, bytes: chunk.subarray(at, at + pieceBytes), taken: () => undefined },
-          latencyNs,
-        );
-      done();
-    },
-    destroy: (error, done) => {
-      socket.destroy();
-      done(error);
-    },
-  });
+function serialSender(socket: Socket, deliver: Deliver): (chunk: Buffer) => void {
+  return (chunk) => {
+    // Data for a machine that has ended is dropped; otherwise its successor would get it.
+    for (let at = 0; at < chunk.length && socket.readable; at += pieceBytes)
+      deliver(chunk.subarray(at, at + pieceBytes));
+  };
 }

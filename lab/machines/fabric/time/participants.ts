@@ -3,7 +3,7 @@ import type { Audience } from './clock-scheduler.ts';
 /** A command that uses the lab. The clock is paused while one of them is busy, and while there is none. */
 export interface Participant {
   /**
-   * Lets time run until `untilMs`, but only while nothing is said to any participant.
+   * Lets time run until `untilMs`, or until there is a message for any participant.
    * @param isPaced true if time must not run faster than the host's
    * @returns a promise that settles when the clock is paused again for this participant
    */
@@ -14,11 +14,11 @@ export interface Participant {
 }
 
 export interface Participants extends Audience {
-  join(): Participant;
-  /** Something was said to a participant: all of them wake up before the next round begins. */
-  tell(): void;
+  join: () => Participant;
+  /** Call this before a message is sent to a participant. All of them wake up before the next round begins. */
+  notify: () => void;
   /** Pauses the clock during this work. */
-  whileStill<T>(work: () => Promise<T>): Promise<T>;
+  whilePaused<T>(work: () => Promise<T>): Promise<T>;
 }
 
 interface Sleep {
@@ -27,7 +27,7 @@ interface Sleep {
   wake: () => void;
 }
 
-/** @param publish tells the time to whoever reads the clock, before anything else is said */
+/** @param publish writes the time to the clock file; it is called before any message is sent */
 export function createParticipants({
   publish,
   changed,
@@ -36,28 +36,28 @@ export function createParticipants({
   changed: () => void;
 }): Participants {
   const participants = new Map<Participant, Sleep | undefined>();
-  /** Those who may not have read everything. One that works may have sent its request to sleep already. */
-  const told = new Set<Participant>();
+  /** Participants that may have unread messages. A busy one may already have sent its request to sleep. */
+  const notified = new Set<Participant>();
   let works = 0;
   const wake = (participant: Participant): void => {
     const sleep = participants.get(participant);
     if (sleep === undefined) return;
     participants.set(participant, undefined);
-    told.delete(participant);
+    notified.delete(participant);
     sleep.wake();
   };
   const afterRound = (nowNs: number): void => {
     // A participant may also wake up for something that happens on the host.
     publish();
     for (const [participant, sleep] of participants)
-      if (sleep !== undefined && (told.has(participant) || sleep.untilNs <= nowNs)) wake(participant);
+      if (sleep !== undefined && (notified.has(participant) || sleep.untilNs <= nowNs)) wake(participant);
   };
   return {
     untilNs: () => {
       if (works > 0 || participants.size === 0) return undefined;
       let untilNs = Infinity;
-      // News also comes between rounds, e.g. that a server was fenced. The host must not decide in which round the answer arrives.
-      for (const participant of told) wake(participant);
+      // Messages also come between rounds, e.g. after fencing. The host's timing must not decide in which round the answer arrives.
+      for (const participant of notified) wake(participant);
       for (const sleep of participants.values()) {
         if (sleep === undefined) return undefined;
         untilNs = Math.min(untilNs, sleep.untilNs);
@@ -80,7 +80,7 @@ export function createParticipants({
         leave: () => {
           wake(participant);
           participants.delete(participant);
-          told.delete(participant);
+          notified.delete(participant);
           changed();
         },
       };
@@ -89,11 +89,11 @@ export function createParticipants({
       changed();
       return participant;
     },
-    tell: () => {
+    notify: () => {
       publish();
-      for (const participant of participants.keys()) told.add(participant);
+      for (const participant of participants.keys()) notified.add(participant);
     },
-    whileStill: async (work) => {
+    whilePaused: async (work) => {
       works++;
       try {
         return await work();

@@ -43,7 +43,7 @@ const resolutionMs = 1e-6;
 /** Clock files; a process may have several connections to a lab. */
 const followed: string[] = [];
 
-/** Short work ends within some turns of the event loop; longer work is not worth a busy processor. */
+/** Short work ends within this many turns of the event loop. After that, polling slows down to save CPU time. */
 const patientTurns = 100;
 let settling: Promise<void> | undefined;
 

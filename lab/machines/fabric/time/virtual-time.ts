@@ -5,29 +5,24 @@ import type { Duplex } from 'node:stream';
 import { setLabClock } from '../../../util/lab-clock.ts';
 import { clockFile, type FabricConfig } from '../config.ts';
 import { pressPower } from '../power-switch.ts';
-import { startClockScheduler } from './clock-scheduler.ts';
+import { startClockScheduler, type ClockScheduler } from './clock-scheduler.ts';
 import { createGuestLines, type Place } from './guest-lines.ts';
-import { createParticipants, type Participant } from './participants.ts';
+import { createParticipants, type Participants } from './participants.ts';
 
 /** The time of a lab whose machines are emulated: it runs when somebody waits for it, and as fast as the machines can. */
-export interface VirtualTime {
+export interface VirtualTime
+  extends Pick<Participants, 'join' | 'notify'>, Pick<ClockScheduler, 'attach' | 'end'> {
   readonly clockFile: string;
-  join(): Participant;
-  /** Has to be called before a participant is told anything. */
-  readonly tell: () => void;
   readonly pressPower: typeof pressPower;
-  /** Takes the gate of a machine. */
-  attach(node: string, socket: Socket): void;
   /** Takes the connection of a guest to one of the fabric's sockets. */
   open(socketName: string, socket: Socket): Duplex;
-  end(): void;
 }
 
-/** How long a machine runs before others hear of what it sent. */
+/** How long a machine runs before its output is passed to the others. */
 const quantumNs = 250_000;
 /**
- * From the end of that time until a frame or a command arrives. It must not be 0: a machine that already stands at that moment would
- * get it a nanosecond later than one that comes to it.
+ * The delay from the end of a quantum until a frame or a command arrives. With 0, a machine whose clock is already at that time would
+ * get it a nanosecond later than one that is still running towards it.
  */
 const latencyNs = 1000;
 
@@ -53,33 +48,22 @@ export function startVirtualTime(
       writeSync(file, bytes, 0, 8, 0);
     },
     changed: () => {
-      scheduler.stir();
+      scheduler.noteChange();
     },
   });
   const lines = createGuestLines(latencyNs, () => scheduler);
-  const scheduler = startClockScheduler({
-    quantumNs,
-    audience: participants,
-    collect: () => lines.collect(),
-    log,
-  });
+  const scheduler = startClockScheduler({ quantumNs, audience: participants, collect: lines.collect, log });
   setLabClock(scheduler.clock);
   return {
     clockFile: path,
-    join: () => participants.join(),
-    tell: () => {
-      participants.tell();
-    },
-    pressPower: (...order) => participants.whileStill(() => pressPower(...order)),
-    attach: (node, socket) => {
-      scheduler.attach(node, socket);
-    },
+    join: participants.join,
+    notify: participants.notify,
+    pressPower: (...request) => participants.whilePaused(() => pressPower(...request)),
+    attach: scheduler.attach,
     open: (socketName, socket) => {
       const place = places.get(socketName);
       return place === undefined ? socket : lines.open(place, socket);
     },
-    end: () => {
-      scheduler.end();
-    },
+    end: scheduler.end,
   };
 }

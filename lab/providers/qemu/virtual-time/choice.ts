@@ -1,3 +1,3 @@
-/** Whether emulated machines have a time of their own, which only runs while somebody waits for it, or that of the host. */
+/** The clock of emulated machines: a virtual one, which only runs while a command waits for it, or the host's. */
 export const labTimes = ['virtual', 'real'] as const;
 export type LabTime = (typeof labTimes)[number];

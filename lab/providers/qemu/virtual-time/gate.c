@@ -1,11 +1,11 @@
 /*
- * Holds the clock of an emulated machine for the fabric, which conducts the time of a lab.
+ * Holds the clock of an emulated machine for the fabric, which schedules the time of a lab.
  *
  * QEMU loads it as a plugin: -plugin file=gate.so,socket=PATH,nic=ID,...,channel=ID,... A timer of the guest's clock, the gate, is always
  * set to the end of the time that the fabric has granted. With -icount the thread of the guest runs it, so the guest stands still
  * until the fabric has answered the report. The answer brings what reaches the guest meanwhile, each piece with its time.
  *
- * gate.ts describes the orders and has the other end of this protocol. All numbers are little endian.
+ * gate.ts describes the instructions (struct order) and has the other end of this protocol. All numbers are little endian.
  */
 #define _GNU_SOURCE
 #include "main-loop.h"
@@ -37,16 +37,16 @@ __attribute__((constructor)) static void choose_version(void)
 }
 
 enum { RUN, SERVE, LOOK };
-enum { PAUSED, AT_GATE, COMING /* to its gate, because the machine was let go */ };
+enum { PAUSED, AT_GATE, COMING /* to its gate, because the machine was resumed */ };
 
 struct report {
     int64_t now_ns;
     int64_t next_ns; /* until something happens in an idle guest, -1 for never */
-    uint32_t answers; /* number of an order, or 0 from a guest that came to its gate by itself */
+    uint32_t answers; /* number of an instruction, or 0 from a guest that came to its gate by itself */
     uint8_t state;
     uint8_t is_idle;
     uint8_t wrappers;
-    uint8_t solo_rounds; /* how many of those of the order it has begun */
+    uint8_t solo_rounds; /* how many of the granted solo rounds it has begun */
 };
 struct order {
     int64_t until_ns;
@@ -69,7 +69,7 @@ struct parcel {
 
 enum { MAX_PORTS = 16, MAX_BYTES = 66 * 1024, MAX_CABLE_BYTES = 4096, MAX_CHANNEL_BYTES = 64 * 1024 * 1024, RETRY_NS = 1000 * 1000 };
 
-/* Where something reaches the guest. What a channel has no room for waits, and nothing else waits with it. */
+/* A NIC or serial channel of the guest. Data waits while its channel is full, without blocking the other ports. */
 struct port {
     const char *id;
     bool is_nic;
@@ -81,7 +81,7 @@ struct port {
 static struct port ports[MAX_PORTS];
 static unsigned port_count;
 static int fabric = -1;
-static uint32_t answered; /* number of the order that the next report answers */
+static uint32_t answered; /* number of the instruction that the next report answers */
 
 /* Rounds in which no other machine has anything to do. */
 static struct {
@@ -221,7 +221,7 @@ static void receive_deliveries(uint32_t count)
     }
 }
 
-/* What a channel had no room for is delivered once the guest has made room. An idle guest does not. */
+/* Returns when waiting data can be delivered. Only channels with room count, because an idle guest makes no room. */
 static int64_t next_retry(void)
 {
     int64_t next = INT64_MAX;

@@ -19,10 +19,10 @@ export const VirtualHardware = strictShape({
 });
 export type VirtualHardware = z.infer<typeof VirtualHardware>;
 
-/** That of a new cluster. */
+/** The hardware of a new cluster. */
 export const defaultHardware = { mips: 1000, flushMs: 0.05 } as const;
 
-/** That of an existing cluster. One of an earlier release does not say it. */
+/** Returns the hardware of an existing cluster. Earlier releases did not store it, and used these defaults. */
 export function keptHardware({ mips = 1000, flushMs = 0 }: VirtualHardware): {
   mips: number;
   flushMs: number;
@@ -30,7 +30,7 @@ export function keptHardware({ mips = 1000, flushMs = 0 }: VirtualHardware): {
   return { mips, flushMs };
 }
 
-/** What records say about it. */
+/** Returns the hardware as it appears in records. */
 export function hardwareFacts(hardware: VirtualHardware): Record<string, string> {
   const { mips, flushMs } = keptHardware(hardware);
   return { mips: String(mips), flushMs: String(flushMs) };

@@ -61,19 +61,13 @@ export async function lacksCompiler(): Promise<boolean> {
   return (await builtPlugin(await sourcesHash(pluginSources))) === undefined;
 }
 
-/** Installs the compiler as QEMU is installed, if it is needed. @throws HostError with the command to type where lab may not */
+/** Installs the compiler if it is needed. @throws HostError with the command to run if lab may not install packages */
 export async function ensureCompiler(progress: Progress, signal: AbortSignal): Promise<void> {
   if (!(await lacksCompiler())) return;
   const { env } = process;
   const folder = cacheDirectory();
-  await ensureHostPackages({
-    host: thisHost(env),
-    env,
-    folder,
-    progress,
-    signal,
-    wanted: compilerRequirements,
-  });
+  const host = thisHost(env);
+  await ensureHostPackages({ host, env, folder, progress, signal, wanted: compilerRequirements });
 }
 
 /** @throws HostError with the reason */

@@ -17,9 +17,7 @@ export async function changeFileSystem(
 ): Promise<void> {
   const contents = join(folder, 'contents');
   await mkdir(contents);
-  await Promise.all(
-    changes.files.map(({ content }, i) => writeFile(join(contents, contentName(i)), content)),
-  );
+  await Promise.all(changes.files.map(({ content }, i) => writeFile(join(contents, String(i)), content)));
   await debugfs(folder, ['-w'], disk, editCommands(changes, 'contents'), signal);
   await rm(contents, { recursive: true });
   await runTool(['e2fsck', '-f', '-n', disk], { cwd: folder, signal });
@@ -43,17 +41,8 @@ export async function ensureFiles(
   paths: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  await debugfs(
-    folder,
-    [],
-    disk,
-    paths.map((path) => `stat ${path}`),
-    signal,
-  );
-}
-
-function contentName(index: number): string {
-  return String(index);
+  const commands = paths.map((path) => `stat ${path}`);
+  await debugfs(folder, [], disk, commands, signal);
 }
 
 /**
@@ -78,7 +67,7 @@ export function editCommands(changes: BoxChanges, contents: string): string[] {
     ...changes.files.flatMap(({ path, mode, owner, replaces }, i) => [
       ...(replaces ? [`rm ${path}`] : []),
       at(path),
-      `write ${contents}/${contentName(i)} ${posix.basename(path)}`,
+      `write ${contents}/${i} ${posix.basename(path)}`,
       ...own(path, 0o100000 | mode, owner),
     ]),
     ...changes.links.flatMap(({ path, target }) => [at(path), `symlink ${posix.basename(path)} ${target}`]),

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readFile, stat, writeFile } from 'node:fs/promises';
+import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { HostError } from '../../../util/errors.ts';
@@ -16,28 +16,22 @@ import { cacheDirectory, makePrivate } from '../../qemu/paths.ts';
 import { boxChanges } from './changes.ts';
 import { boxFormat, type BoxProvider } from './formats.ts';
 import { packBox } from './pack.ts';
+import { readJson } from '../../../machines/json.ts';
 
-/** Raise when the way a box is packed changes in a manner that neither its changes nor its format show. */
+/** Raise it when boxes are packed differently, but `boxChanges` and `boxFormat` stay the same. */
 const packerVersion = 1;
 
 /** Two copies of the image's file system and two of the compressed disk, not all at once. */
 const boxSpaceMib = 2560;
 
-/** A box that is packed. */
-export interface PackedBox {
-  file: string;
-  /** Its name in Vagrant. It depends on the content and is the same for both providers. */
-  name: string;
-  /** Of the file, 64 hex digits. */
-  sha256: string;
-  bytes: number;
-}
-
 const BoxJson = z.strictObject({
+  /** Its name in Vagrant. It depends on the content and is the same for both providers. */
   name: z.string(),
   sha256: z.string().regex(/^[0-9a-f]{64}$/),
   bytes: z.int().positive(),
 });
+
+export type PackedBox = z.infer<typeof BoxJson> & { file: string };
 
 /**
  * The box of a platform for a provider, packed from the cached image when the cache does not hold it. The image is built
@@ -58,7 +52,7 @@ export async function ensureBox(
   return await boxOfImage(image, platform, provider, join(cache, 'boxes'), progress, signal);
 }
 
-/** Content of a box but for the machine's own bytes: what the image is, what is changed in it, how it is packed. */
+/** Returns the name of a box. It has a hash of the image, the changes to the image, and the version of the packer. */
 export function boxName(image: Pick<Image, 'id'>, platform: Pick<Platform, 'name'>): string {
   const definition = [packerVersion, image.id, boxChanges(platform.name)];
   const hash = createHash('sha256').update(JSON.stringify(definition)).digest('hex');
@@ -111,19 +105,16 @@ export async function boxOfImage(
 /** @returns undefined when there is none, or it is not whole */
 async function openBox(boxes: string, id: string, provider: BoxProvider): Promise<PackedBox | undefined> {
   const file = join(boxes, id, fileOf(provider));
-  try {
-    const box = BoxJson.parse(JSON.parse(await readFile(join(boxes, id, 'box.json'), 'utf8')));
-    return (await stat(file)).size === box.bytes ? { file, ...box } : undefined;
-  } catch {
-    return undefined;
-  }
+  const box = await readJson(join(boxes, id, 'box.json'), BoxJson);
+  const found = await stat(file).catch(() => undefined);
+  return box !== undefined && found?.size === box.bytes ? { file, ...box } : undefined;
 }
 
 function fileOf(provider: BoxProvider): string {
   return `${provider}.box`;
 }
 
-/** So that another disk layout or descriptor is another file, under the same name: the guest is the same. */
+/** Another disk layout or descriptor gets its own file in the cache. The box keeps its name, because the guest is the same. */
 function formatHash(provider: BoxProvider, hostName: string): string {
   const definition = boxFormat(provider, hostName, 2 ** 30);
   return createHash('sha256').update(JSON.stringify(definition)).digest('hex').slice(0, 8);

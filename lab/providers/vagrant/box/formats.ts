@@ -3,7 +3,7 @@ import { ovfDescriptor } from './ovf.ts';
 export type BoxProvider = 'libvirt' | 'virtualbox';
 export const boxProviders: readonly BoxProvider[] = ['libvirt', 'virtualbox'];
 
-/** What a box of a provider consists of, and how its disk comes to be. */
+/** The files in a provider's box, and how its disk is converted. */
 export interface BoxFormat {
   /** Name of the disk in the box. */
   disk: string;

@@ -60,12 +60,11 @@ async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal)
   await changeFileSystem(work, partition, boxChanges(hostName), signal);
   await extractFile(work, partition, bootCode.sector, 'boot.img', signal);
   await extractFile(work, partition, bootCode.core, 'core.img', signal);
-  const [bootSector, core] = await Promise.all(
-    ['boot.img', 'core.img'].map((name) => readFile(join(work, name))),
-  );
+  const bootSector = await readFile(join(work, 'boot.img'));
+  const core = await readFile(join(work, 'core.img'));
   const { size: partitionBytes } = await stat(join(work, partition));
   const diskBytes = Math.ceil((partitionBytes + firstSector * sectorBytes) / gib) * gib;
-  const start = beforeFirstPartition(bootSector ?? Buffer.alloc(0), core ?? Buffer.alloc(0), partitionBytes);
+  const start = beforeFirstPartition(bootSector, core, partitionBytes);
   const handle = await open(join(work, disk), 'w');
   try {
     await handle.truncate(diskBytes);
@@ -74,13 +73,8 @@ async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal)
     await handle.close();
   }
   const seek = `seek=${(firstSector * sectorBytes) / mib}`;
-  await runTool(
-    ['dd', `if=${partition}`, `of=${disk}`, 'bs=1M', seek, 'conv=sparse,notrunc', 'status=none'],
-    {
-      cwd: work,
-      signal,
-    },
-  );
+  const operands = [`if=${partition}`, `of=${disk}`, 'bs=1M', seek, 'conv=sparse,notrunc', 'status=none'];
+  await runTool(['dd', ...operands], { cwd: work, signal });
   await rm(join(work, partition));
   return diskBytes;
 }

@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { parse } from 'node:path';
@@ -8,9 +7,9 @@ import type { Machine } from '../../../machines/machine.ts';
 import { InfrastructureError, TimeoutError } from '../../../util/errors.ts';
 import { lockPurpose } from '../../../util/file-lock.ts';
 import { replaceFile } from '../../../util/files.ts';
-import { nodeArguments } from '../../../util/node-arguments.ts';
 import { waitFor } from '../../../util/wait.ts';
-import { fencingFiles, readFenceEvents, type FenceOrder } from './files.ts';
+import { fencingFiles, readFenceEvents, type FenceConfig } from './files.ts';
+import { spawnDetached } from '../../../machines/detached.ts';
 
 /** Returns false if the cluster fences, but no process does that for it. */
 export async function isFencingServed(directory: string): Promise<boolean> {
@@ -19,24 +18,16 @@ export async function isFencingServed(directory: string): Promise<boolean> {
 }
 
 /** Starts the fence server of a cluster, unless it runs or the cluster needs none. */
-export async function startFencing(directory: string, order: FenceOrder): Promise<void> {
+export async function startFencing(directory: string, config: FenceConfig): Promise<void> {
   if (await isFencingServed(directory)) return;
   const files = fencingFiles(directory);
-  await replaceFile(files.order, JSON.stringify(order), { mode: 0o600 });
+  await replaceFile(files.config, JSON.stringify(config), { mode: 0o600 });
   const log = await open(files.log, 'a', 0o600);
-  const { NODE_OPTIONS: _, ...env } = process.env;
-  spawn(
-    process.execPath,
-    [...nodeArguments(new URL('../../fence-server/main.ts', import.meta.url)), directory],
-    {
-      stdio: ['ignore', log.fd, log.fd],
-      detached: true,
-      windowsHide: true,
-      // Windows cannot remove the working folder of a process.
-      cwd: parse(directory).root,
-      env,
-    },
-  )
+  spawnDetached(new URL('../../fence-server/main.ts', import.meta.url), directory, {
+    stdio: ['ignore', log.fd, log.fd],
+    // Windows cannot remove the working folder of a process.
+    cwd: parse(directory).root,
+  })
     .on('error', () => undefined)
     .unref();
   await log.close();
@@ -45,8 +36,8 @@ export async function startFencing(directory: string, order: FenceOrder): Promis
 
 /** Ends the fence server of a cluster. Does nothing if there is none. */
 export async function stopFencing(directory: string): Promise<void> {
-  const { order, lock } = fencingFiles(directory);
-  await rm(order, { force: true });
+  const { config, lock } = fencingFiles(directory);
+  await rm(config, { force: true });
   await until(directory, 'end', async () => (await lockPurpose(lock)) === undefined);
 }
 

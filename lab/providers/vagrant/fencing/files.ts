@@ -7,19 +7,19 @@ import { networkEventSchema } from '../../../machines/fabric/network-event.ts';
 /** Returns the files through which `lab` and the fence server of a cluster talk. The folder exists if the cluster fences. */
 export function fencingFiles(
   directory: string,
-): Record<'folder' | 'order' | 'lock' | 'events' | 'log', string> {
+): Record<'folder' | 'config' | 'lock' | 'events' | 'log', string> {
   const folder = join(directory, 'fencing');
   return {
     folder,
-    order: join(folder, 'order.json'),
+    config: join(folder, 'order.json'),
     lock: join(folder, 'lock'),
     events: join(folder, 'events.jsonl'),
     log: join(folder, 'fencing.log'),
   };
 }
 
-/** What the fence server is to do. It ends when this file is gone. */
-export const FenceOrder = z.strictObject({
+/** The configuration of the fence server, which ends when the file is removed. */
+export const FenceConfig = z.strictObject({
   provider: z.enum(['virtualbox', 'libvirt']),
   /** The ids of all machines of the cluster. */
   machines: z.array(z.string()),
@@ -34,7 +34,7 @@ export const FenceOrder = z.strictObject({
     }),
   ),
 });
-export type FenceOrder = z.infer<typeof FenceOrder>;
+export type FenceConfig = z.infer<typeof FenceConfig>;
 
 /** A line of the events. One that reports a change of power also has the result. */
 const FenceEvent = z.strictObject({ sighting: networkEventSchema, result: fencingSchema.optional() });

@@ -6,9 +6,9 @@ import { InfrastructureError, messageOf } from '../../../util/errors.ts';
 import { hostClock } from '../../../util/lab-clock.ts';
 import { pause } from '../../../util/wait.ts';
 import type { Hypervisor } from '../hypervisor.ts';
-import type { FenceEvent, FenceOrder } from './files.ts';
+import type { FenceEvent, FenceConfig } from './files.ts';
 
-type Server = FenceOrder['servers'][number];
+type Server = FenceConfig['servers'][number];
 
 /**
  * Puts the terminal of a login in the place of the serial port that the fence agent uses under qemu. An old login may end after
@@ -29,7 +29,7 @@ const silenceMs = 120_000;
 const hasPower = (state: string): boolean => state === 'running' || state === 'paused';
 
 export interface FenceServer {
-  order: FenceOrder;
+  config: FenceConfig;
   hypervisor: Hypervisor;
   /** Logs in to a server, and returns the terminal that it has offered to the fence agent. */
   login: (server: Server) => Promise<Duplex>;
@@ -43,13 +43,13 @@ export interface FenceServer {
  * network, so it opens no port, and no fault of the cluster's networks stops a request.
  */
 export async function serveFencing(server: FenceServer): Promise<void> {
-  const { order, hypervisor, login, record, log, retryMs = 1000 } = server;
+  const { config, hypervisor, login, record, log, retryMs = 1000 } = server;
   let isOver = false;
   const terminals = new Map<string, Duplex>();
   const switchedOff = new Set<string>();
 
   const press: PressPower = async (node, action) => {
-    const id = order.servers.find((each) => each.node === node)?.id ?? '';
+    const id = config.servers.find((each) => each.node === node)?.id ?? '';
     const before = await hypervisor.state(id);
     const wasOn = hasPower(before);
     if (action === 'status') return { state: wasOn ? 'on' : 'off', atMs: hostClock.nowMs() };
@@ -72,7 +72,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     return { state: 'on', atMs };
   };
   const room = createFenceRoom(
-    order.servers.map(({ node }) => node),
+    config.servers.map(({ node }) => node),
     log,
     press,
   );
@@ -95,7 +95,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
   let silentSinceMs: number | undefined;
   const haveEnded = async (): Promise<boolean> => {
     try {
-      const states = await Promise.all(order.machines.map((id) => hypervisor.state(id)));
+      const states = await Promise.all(config.machines.map((id) => hypervisor.state(id)));
       silentSinceMs = undefined;
       return !states.some(hasPower);
     } catch (error) {
@@ -104,7 +104,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     }
   };
   await Promise.all(
-    order.servers.map(async (each) => {
+    config.servers.map(async (each) => {
       while (!isOver) {
         // The login fails for as long as the server is down.
         await serveOnce(each).catch(() => undefined);

@@ -27,9 +27,9 @@ const stopWithinMs = 5000;
 const retryEveryMs = 1000;
 
 /**
- * Listens on a NIC of a node and resolves when nothing is missed any more. When the capture ends or the node is not there,
- * frames are missed meanwhile, which is reported, and the capture starts again as soon as the node answers.
- * @throws HostError when the node has no perl or no tcpdump
+ * Starts a capture on a NIC of a node, and resolves once it is listening. If the capture ends or the node is down, the gap is reported,
+ * and the capture starts again as soon as the node answers.
+ * @throws HostError if the node has no perl or no tcpdump
  */
 export async function startCapture(request: CaptureRequest): Promise<Capture> {
   const { machine, nic, onMissed } = request;
@@ -37,27 +37,27 @@ export async function startCapture(request: CaptureRequest): Promise<Capture> {
   const isOver = (): boolean => over.signal.aborted;
   let running: RunningCommand | undefined;
 
-  const tell = (count: number, why: string): void => {
+  const reportMissed = (count: number, why: string): void => {
     if (!isOver()) onMissed(count, `${machine.name} ${nic}: ${why}`);
   };
   const open = async (): Promise<void> => {
     try {
-      running = await openStream(request, tell);
+      running = await openStream(request, reportMissed);
     } catch (error) {
       if (error instanceof HostError) throw error;
-      tell(1, messageOf(error));
+      reportMissed(1, messageOf(error));
     }
   };
   const keepOpen = async (): Promise<void> => {
     while (!isOver()) {
       if (running === undefined) {
         await pause(retryEveryMs, over.signal);
-        running = await openStream(request, tell);
+        running = await openStream(request, reportMissed);
         if (isOver()) await running.stop(stopWithinMs);
       } else {
         await running.ended;
         running = undefined;
-        tell(1, 'the capture ended');
+        reportMissed(1, 'the capture ended');
       }
     }
   };
@@ -77,15 +77,15 @@ export async function startCapture(request: CaptureRequest): Promise<Capture> {
   };
 }
 
-/** Starts the program and waits for its word that it listens. */
+/** Starts capture.pl, and waits until it prints `ready`. */
 async function openStream(
   { machine, nic, expression, peers, onFrame }: CaptureRequest,
-  tell: CaptureRequest['onMissed'],
+  reportMissed: CaptureRequest['onMissed'],
 ): Promise<RunningCommand> {
-  let tellReady: () => void = () => undefined;
-  let lastWords = '';
+  let onReady: () => void = () => undefined;
+  let lastLine = '';
   const ready = new Promise<true>((resolve) => {
-    tellReady = () => {
+    onReady = () => {
       resolve(true);
     };
   });
@@ -96,10 +96,10 @@ async function openStream(
     if (frame !== undefined) {
       const mapped = machine.wallClock.toHost(frame.guestMs, arrivedMs)?.hostMs ?? arrivedMs;
       onFrame(frame.hex, Math.min(mapped, arrivedMs), arrivedMs);
-    } else if (line === 'ready') tellReady();
+    } else if (line === 'ready') onReady();
     else if (line.startsWith('dropped '))
-      tell(Number(line.slice(8)) || 1, 'the kernel had no room for frames');
-    else lastWords = line.replace(/^failed /, '');
+      reportMissed(Number(line.slice(8)) || 1, 'the kernel had no room for frames');
+    else lastLine = line.replace(/^failed /, '');
   });
   try {
     const begun = await within(
@@ -108,21 +108,19 @@ async function openStream(
       Promise.race([ready, running.ended]),
     );
     if (begun === true) return running;
-    if (begun === 127 || lastWords.includes('there is no tcpdump'))
+    if (begun === 127 || lastLine.includes('there is no tcpdump'))
       throw new HostError(
         `${machine.name}: ${begun === 127 ? 'perl' : 'tcpdump'} is not installed, but lab needs it to observe the network`,
         'use a box that has it',
       );
-    throw new InfrastructureError(
-      `cannot listen: ${lastWords === '' ? `status ${String(begun)}` : lastWords}`,
-    );
+    throw new InfrastructureError(`cannot listen: ${lastLine === '' ? `status ${String(begun)}` : lastLine}`);
   } catch (error) {
     await running.stop(stopWithinMs);
     throw error;
   }
 }
 
-/** A line of the program: `1700000000.123456789 ffffffffffff...`; undefined for what is none. */
+/** Parses a line of capture.pl such as `1700000000.123456789 ffffffffffff...`; returns undefined if the line is not a frame. */
 export function parseFrame(line: string): { guestMs: number; hex: string } | undefined {
   const found = /^(\d+)\.(\d{9}) ((?:[0-9a-f]{2}){14,128})$/.exec(line);
   if (found === null) return undefined;

@@ -3,7 +3,7 @@ const sameWithinMs = 100;
 /** How much later a capture may report a frame that another one has reported. */
 const rememberMs = 20_000;
 
-interface Told {
+interface ReportedFrame {
   atMs: number;
   arrivedMs: number;
   by: Set<string>;
@@ -15,7 +15,7 @@ interface Told {
  * @returns a function that returns whether another capture has reported the same frame
  */
 export function duplicates(): (capture: string, bytes: string, atMs: number, arrivedMs: number) => boolean {
-  const seen = new Map<string, Told[]>();
+  const seen = new Map<string, ReportedFrame[]>();
   let nextSweepMs = 0;
   return (capture, bytes, atMs, arrivedMs) => {
     if (arrivedMs >= nextSweepMs) {

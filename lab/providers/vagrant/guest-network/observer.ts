@@ -39,11 +39,8 @@ export function guestObserver(
     for (const key of [node, `${node} ${network}`])
       lastFrames.set(key, Math.max(atMs, lastFrames.get(key) ?? -Infinity));
   };
-  const listen = async (
-    filter: NetworkEventFilter,
-    report: (networkEvent: NetworkEvent) => void,
-  ): Promise<{ stop(): Promise<void> }> => {
-    const captures = await startCaptures(guests, filter, report, noteFrame);
+  const listen: LabNetwork['observe'] = async (filter, report) => {
+    const captures = await startCaptures(requestsFor(guests, filter, report, noteFrame));
     const listening = {
       stop: async () => {
         open.delete(listening);
@@ -75,13 +72,7 @@ export function guestObserver(
   };
 }
 
-async function startCaptures(
-  guests: Guests,
-  filter: NetworkEventFilter,
-  report: (networkEvent: NetworkEvent) => void,
-  noteFrame: (node: string, network: string, atMs: number) => void,
-): Promise<Capture[]> {
-  const requests = requestsFor(guests, filter, report, noteFrame);
+async function startCaptures(requests: readonly CaptureRequest[]): Promise<Capture[]> {
   if (requests.length === 0) throw new InfrastructureError('no client is connected to a network');
   const started = await Promise.allSettled(requests.map(startCapture));
   const captures = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));

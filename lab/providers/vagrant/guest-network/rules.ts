@@ -14,6 +14,7 @@ import { shellQuote } from '../../../util/shell-quote.ts';
 import { complaints } from '../../../util/strict-schema.ts';
 import type { Node } from '../../../machines/topology.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
+import { groupBy } from '../../../util/group-by.ts';
 
 /** Emulated guests are slow, and frames that wait get up to 5 s to leave when a rule ends. */
 const changeTimeoutMs = 60_000;
@@ -59,15 +60,12 @@ export function guestRules(
   const ask = async (node: string, words: readonly string[], timeoutMs: number): Promise<ExecResult> => {
     const command = `exec perl - ${words.map(shellQuote).join(' ')}`;
     try {
-      return await machine(node).exec(command, {
-        input: program(),
-        timeoutMs,
-      });
+      return await machine(node).exec(command, { input: program(), timeoutMs });
     } catch (error) {
       throw problemOf(node, error);
     }
   };
-  /** Of every node that answers. @throws HostError when one answers that it cannot */
+  /** Returns the output of every node that answers. @throws HostError if a node cannot apply rules */
   const askAll = async (
     nodes: readonly Node[],
     words: readonly string[],
@@ -80,7 +78,7 @@ export function guestRules(
     for (const [n, { name }] of nodes.entries()) if (answers[n]?.status === 'rejected') onSilent?.(name);
     return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value.stdout] : []));
   };
-  /** Rules of this process; one that does not concern a node that hangs does not wait for it. */
+  /** The nodes that hold each rule of this process. Removing a rule then need not wait for other nodes, which may hang. */
   const holders = new Map<string, readonly Node[]>();
   const removeRule = async (id: string): Promise<boolean> => {
     if (!/^r[0-9a-f]{1,32}$/.test(id)) return false;
@@ -153,13 +151,8 @@ function check(
   const member = (name: string): Node => {
     const found = members.find((node) => node.name === name);
     if (found !== undefined) return found;
-    throw new UsageError(
-      `network ${network} has no node ${name}`,
-      didYouMean(
-        name,
-        members.map((node) => node.name),
-      ),
-    );
+    const names = members.map((node) => node.name);
+    throw new UsageError(`network ${network} has no node ${name}`, didYouMean(name, names));
   };
   const sender = from === undefined ? undefined : member(from);
   const receivers = to === undefined ? members.filter((node) => node !== sender) : [member(to)];
@@ -173,7 +166,7 @@ function check(
   return { rule, sender, receivers };
 }
 
-/** What `add` of the program in the guest takes. Senders have numbers, 0 being any: their classes have to keep theirs. */
+/** Returns the arguments for `add` of rules.pl. Each sender has a fixed number for its traffic class; 0 means any sender. */
 function ruleWords(
   guests: Guests,
   id: string,
@@ -200,7 +193,7 @@ function ruleWords(
   return Object.entries(words).map(([key, value]) => `${key}=${value}`);
 }
 
-/** Parts per million; microseconds; bytes. */
+/** Returns the two parameters of an effect, in parts per million (loss), microseconds (delay) or bytes (rate). */
 function figuresOf(effect: NetworkRule['effect']): [number, number] {
   switch (effect.kind) {
     case 'drop':
@@ -214,7 +207,7 @@ function figuresOf(effect: NetworkRule['effect']): [number, number] {
   }
 }
 
-/** What a node printed for `list`. @throws InfrastructureError for what is no rule */
+/** Parses a node's output for `list`. @throws InfrastructureError for an invalid line */
 export function parseList(stdout: string): ActiveRule[] {
   return stdout
     .split('\n')
@@ -234,16 +227,11 @@ export function parseList(stdout: string): ActiveRule[] {
 
 /** Merges the entries of a rule that several receivers report. */
 function merge(parts: readonly ActiveRule[]): ActiveRule[] {
-  const byId = new Map<string, ActiveRule>();
-  for (const part of parts) {
-    const held = byId.get(part.id);
-    if (held === undefined) byId.set(part.id, { ...part });
-    else {
-      held.hits += part.hits;
-      held.expiresInMs = Math.max(held.expiresInMs, part.expiresInMs);
-    }
-  }
-  return [...byId.values()];
+  return [...groupBy(parts, ({ id }) => id).values()].map((entries) => ({
+    ...entries[0],
+    hits: entries.reduce((sum, { hits }) => sum + hits, 0),
+    expiresInMs: Math.max(...entries.map(({ expiresInMs }) => expiresInMs)),
+  }));
 }
 
 const packageOf: Readonly<Record<string, string>> = { nft: 'nftables', tc: 'iproute2', ip: 'iproute2' };

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { parseMessage } from '../../../../lab/providers/vagrant/command.ts';
-import { hasBox } from '../../../../lab/providers/vagrant/own-box.ts';
+import { hasBox } from '../../../../lab/providers/vagrant/command.ts';
 
 /** As `vagrant box list --machine-readable` of Vagrant 2.3.4 prints them. */
 const listed = [

@@ -118,8 +118,6 @@ const reduced: readonly Change[] = [
     ...request,
     options: { ...request.options, consoleDirectory: `/x${text}` },
   }),
-  // the management network
-  (request, text) => ({ ...request, options: { ...request.options, managementCidr: text } }),
 ];
 
 for (const provider of vagrantProviders)

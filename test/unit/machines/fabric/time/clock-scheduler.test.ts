@@ -1,6 +1,9 @@
 import { expect } from 'chai';
 import { once } from 'node:events';
-import { startClockScheduler, watchOrders } from '../../../../../lab/machines/fabric/time/clock-scheduler.ts';
+import {
+  startClockScheduler,
+  hangDetector,
+} from '../../../../../lab/machines/fabric/time/clock-scheduler.ts';
 import type { Audience, ClockScheduler } from '../../../../../lab/machines/fabric/time/clock-scheduler.ts';
 import { hostClock } from '../../../../../lab/util/lab-clock.ts';
 import { waitFor, within } from '../../../../../lab/util/wait.ts';
@@ -28,7 +31,7 @@ function listener({ isPaced = false } = {}): Audience & {
         5000,
         new Promise<void>((reached) => {
           limit = { ns, reached };
-          scheduler.stir();
+          scheduler.noteChange();
         }),
         hostClock,
       ),
@@ -37,13 +40,13 @@ function listener({ isPaced = false } = {}): Audience & {
 
 describe('the watch on machines that hang', () => {
   it('finds those that have not answered for two minutes', () => {
-    const hang = watchOrders();
+    const hang = hangDetector();
     const looks = Array.from({ length: 13 }, () => hang(7));
     expect(looks.indexOf(true)).to.equal(12);
   });
 
   it('leaves those alone that answer, or have nothing to do', () => {
-    const hang = watchOrders();
+    const hang = hangDetector();
     for (let look = 0; look < 100; look++) expect(hang(look)).to.equal(false);
     for (let look = 0; look < 100; look++) expect(hang(undefined)).to.equal(false);
   });
@@ -101,7 +104,7 @@ describe('the clock scheduler of virtual time', () => {
   it('reads the other sockets after every change before time runs, also after one that follows another', async () => {
     const turn = () => new Promise((resolve) => setImmediate(resolve));
     for (const turnsBetween of [0, 1, 2, 3]) {
-      scheduler.stir();
+      scheduler.noteChange();
       for (let turns = 0; turns < turnsBetween; turns++) await turn();
       const beforeMs = scheduler.clock.nowMs();
       const passed = audience.until((beforeMs + 1) * 1e6, scheduler);

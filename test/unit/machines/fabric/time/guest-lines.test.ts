@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { once } from 'node:events';
 import { createGuestLines } from '../../../../../lab/machines/fabric/time/guest-lines.ts';
 import type { ClockScheduler } from '../../../../../lab/machines/fabric/time/clock-scheduler.ts';
-import type { Letter } from '../../../../../lab/machines/fabric/time/guest-clock.ts';
+import type { QueuedDelivery } from '../../../../../lab/machines/fabric/time/guest-clock.ts';
 import { socketPair } from './machine.ts';
 
 const frame = (text: string): Buffer => {
@@ -15,7 +15,7 @@ const frame = (text: string): Buffer => {
 describe('the lines of guests in virtual time', () => {
   const create = () => {
     const sent: [string, number, string, number][] = [];
-    const send = (node: string, { port, bytes, taken }: Omit<Letter, 'dueNs'>, afterNs: number) => {
+    const send = (node: string, { port, bytes, taken }: Omit<QueuedDelivery, 'dueNs'>, afterNs: number) => {
       sent.push([node, port, bytes.toString(), afterNs]);
       taken();
     };

@@ -49,7 +49,7 @@ describe('the participants of virtual time', () => {
         .join()
         .sleep(1000, false)
         .then(() => log.push(name));
-    participants.tell();
+    participants.notify();
     log.length = 0;
     participants.afterRound(1);
     await settled();
@@ -60,9 +60,9 @@ describe('the participants of virtual time', () => {
     it(`let no round begin until one of them has read its messages ${when}`, async () => {
       const { participants, log } = create();
       const one = participants.join();
-      if (when !== 'while it sleeps') participants.tell();
+      if (when !== 'while it sleeps') participants.notify();
       void one.sleep(10, false).then(() => log.push('wakes'));
-      if (when === 'while it sleeps') participants.tell();
+      if (when === 'while it sleeps') participants.notify();
       expect(participants.untilNs(0)).to.equal(undefined);
       await settled();
       expect(log).to.include('wakes');
@@ -75,7 +75,7 @@ describe('the participants of virtual time', () => {
     void participants.join().sleep(10, false);
     let fail: () => void = () => undefined;
     const work = participants
-      .whileStill(
+      .whilePaused(
         () =>
           new Promise((_, reject) => {
             fail = () => {

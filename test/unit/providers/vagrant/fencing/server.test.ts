@@ -39,7 +39,7 @@ describe('the fence server of Vagrant', () => {
       false,
     ];
     void serveFencing({
-      order: {
+      config: {
         provider: 'libvirt',
         machines,
         servers: ['nfs01', 'nfs02'].map((node) => ({ node, id: node, ssh })),
