@@ -9,8 +9,9 @@ export type Locate = (at: Place) => Place;
 const textOf = ({ message, consequence, remedy }: AuditFinding): string =>
   `${message} ${consequence} ${remedy}`;
 
-/** Stand-ins are no fault of the files. Accepted findings are left out too, because GitHub ignores the suppressions of SARIF. */
-const isOpen = ({ id, accepted }: AuditFinding): boolean => id !== 'stand-in' && accepted === undefined;
+/** Stand-ins are not problems in the user's files. Accepted findings are left out too, because GitHub ignores the suppressions of SARIF. */
+export const isOpen = ({ id, accepted }: AuditFinding): boolean =>
+  id !== 'stand-in' && accepted === undefined;
 
 /** SARIF 2.1.0. */
 export function sarifOf(all: readonly AuditFinding[], locate: Locate): unknown {

@@ -3,12 +3,13 @@ import { isGap, severities, type AuditFinding } from '../../lab/own-cluster/audi
 import { counted } from '../../lab/util/counted.ts';
 import { hanging } from '../shared/terminal-text.ts';
 import type { Row } from '../../lab/own-cluster/audit/summary.ts';
+import { isOpen } from './for-ci.ts';
 
 export interface AuditReport {
   understood: readonly Row[];
   consequences: readonly Row[];
   findings: readonly AuditFinding[];
-  /** Runs a scenario on the twin; undefined if there is none. */
+  /** The command that runs a scenario on the twin; undefined without a twin. */
   firstRun: string | undefined;
 }
 
@@ -22,17 +23,15 @@ export function auditText(
     const widest = Math.max(...rows.map(([label]) => label.length));
     return rows.flatMap(([label, text]) => hanging(`  ${label.padEnd(widest)}  `, text, width));
   };
-  const list = (some: readonly AuditFinding[], text: (each: AuditFinding) => string): string[] =>
+  const list = (some: readonly AuditFinding[], text = (each: AuditFinding) => each.message): string[] =>
     some.flatMap((each) => hanging('  - ', `${text(each)} (${each.file}:${each.line})`, width));
-  const open = findings.filter(({ id, accepted }) => id !== 'stand-in' && accepted === undefined);
+  const open = findings.filter(isOpen);
   const [gaps, problems] = [open.filter(isGap), open.filter((each) => !isGap(each))];
+  const accepted = findings.filter((each) => each.accepted !== undefined);
+  const standIns = findings.filter(({ id }) => id === 'stand-in');
+  const countOf = (severity: string): number => problems.filter((each) => each.severity === severity).length;
   const counts = severities
-    .map((name) =>
-      counted(
-        problems.filter(({ severity }) => severity === name).length,
-        name === 'serious' ? 'serious finding' : name,
-      ),
-    )
+    .map((name) => counted(countOf(name), name === 'serious' ? 'serious finding' : name))
     .join(', ');
   return [
     ...block('Understood', table(understood)),
@@ -46,20 +45,11 @@ export function auditText(
     ]),
     ...block(
       'Accepted in lab.yaml',
-      list(
-        findings.filter(({ accepted }) => accepted !== undefined),
-        ({ id, accepted }) => `${id}: ${accepted ?? ''}`,
-      ),
+      list(accepted, (each) => `${each.id}: ${each.accepted ?? ''}`),
     ),
-    ...block(
-      'Stand-ins of the twin',
-      list(
-        findings.filter(({ id }) => id === 'stand-in'),
-        ({ message }) => message,
-      ),
-    ),
+    ...block('Stand-ins of the twin', list(standIns)),
     ...block('Not checked', [
-      ...list(gaps, ({ message }) => message),
+      ...list(gaps),
       ...[...new Set(gaps.map(({ remedy }) => remedy))].flatMap((remedy) =>
         hanging('  hint: ', remedy, width),
       ),

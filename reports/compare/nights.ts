@@ -14,7 +14,8 @@ import {
 } from './runs.ts';
 import { phaseChanges, phaseMedians, type PhaseChange } from '../night/phases.ts';
 import { distributionOf, sumByName } from '../../lab/util/statistics.ts';
-import { sum } from '../run/verdict.ts';
+import { countVerdicts } from '../run/verdict.ts';
+import { sum } from '../shared/figures.ts';
 
 export interface ComparedNight {
   night: Night;
@@ -58,19 +59,21 @@ export interface NightComparison {
 
 type NightSide = { night: string } & Pick<Night, 'startedAt' | 'hostClass' | 'provider' | 'seed'>;
 
-/** Compares two nights cell by cell. @param versions by digest, as far as records list them */
+/** The versions of the packages, as far as records list them. */
+type VersionsByDigest = ReadonlyMap<string, RunRecord['versions'] | undefined>;
+
+/** Compares two nights cell by cell. */
 export function compareNights(
   a: ComparedNight,
   b: ComparedNight,
-  versions: ReadonlyMap<string, RunRecord['versions'] | undefined>,
+  versions: VersionsByDigest,
 ): NightComparison {
-  const comparable = a.night.hostClass === b.night.hostClass;
   const keys = [...new Set([...a.night.cells, ...b.night.cells].map(({ key }) => key))];
   return {
     kind: 'nights',
     a: sideOf(a.night),
     b: sideOf(b.night),
-    comparable,
+    comparable: a.night.hostClass === b.night.hostClass,
     warnings: [
       ...hostWarning(a.night.hostClass, b.night.hostClass),
       ...[a, b].flatMap(({ night, runs }) =>
@@ -79,7 +82,7 @@ export function compareNights(
           : [],
       ),
     ],
-    cells: keys.map((key) => compareCell(key, a, b, comparable, versions)),
+    cells: keys.map((key) => compareCell(key, a, b, versions)),
   };
 }
 
@@ -87,36 +90,27 @@ function sideOf({ id, startedAt, hostClass, provider, seed }: Night): NightSide 
   return { night: id, startedAt, hostClass, provider, seed };
 }
 
-interface CellRuns {
-  measured: RunSummary[];
-  infrastructure: number;
-}
-
 function compareCell(
   key: string,
   a: ComparedNight,
   b: ComparedNight,
-  comparable: boolean,
-  versions: ReadonlyMap<string, RunRecord['versions'] | undefined>,
+  versions: VersionsByDigest,
 ): CellComparison {
-  const [ofA, ofB] = [runsOf(key, a), runsOf(key, b)];
-  const [runsA, runsB] = [ofA?.measured ?? [], ofB?.measured ?? []];
+  const comparable = a.night.hostClass === b.night.hostClass;
+  const [runsA, runsB] = [measuredRuns(key, a), measuredRuns(key, b)];
   const stall = pairOf(medianOf(runsA), medianOf(runsB), comparable);
   const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
   const phases = phaseChanges(phaseMedians(runsA), phaseMedians(runsB), comparable);
   return {
     cell: key,
-    a: countsOf(ofA),
-    b: countsOf(ofB),
+    a: countsOf(key, a.night, runsA),
+    b: countsOf(key, b.night, runsB),
     stall,
     share: stall.difference === null || stall.a === null || stall.a === 0 ? null : stall.difference / stall.a,
     phases,
     mostChanged: mostChanged(phases),
     errors: errorsOf(sumByName(runsA.map((run) => run.errors)), sumByName(runsB.map((run) => run.errors))),
-    settings:
-      lastA === undefined || lastB === undefined
-        ? []
-        : differing(withImplied(lastA.settings), withImplied(lastB.settings)),
+    settings: lastA && lastB ? differing(withImplied(lastA.settings), withImplied(lastB.settings)) : [],
     versions:
       lastA === undefined || lastB === undefined || lastA.versionsDigest === lastB.versionsDigest
         ? []
@@ -124,28 +118,18 @@ function compareCell(
   };
 }
 
-function runsOf(key: string, { night, runs }: ComparedNight): CellRuns | null {
-  if (!night.cells.some((each) => each.key === key)) return null;
-  const own = night.attempts.filter((attempt) => attempt.cell === key);
-  return {
-    measured: own
-      .filter(({ outcome }) => outcome === 'measured')
-      .flatMap(({ run }) => runs.find(({ id }) => id === run) ?? []),
-    infrastructure: own.filter(({ outcome }) => outcome === 'infrastructure').length,
-  };
+function measuredRuns(key: string, { night, runs }: ComparedNight): RunSummary[] {
+  return night.attempts
+    .filter(({ cell, outcome }) => cell === key && outcome === 'measured')
+    .flatMap(({ run }) => runs.find(({ id }) => id === run) ?? []);
 }
 
-function countsOf(own: CellRuns | null): CellSide | null {
-  if (own === null) return null;
-  const { measured, infrastructure } = own;
-  const count = (verdict: string): number =>
-    measured.filter((run) => (run.broken === null ? run.verdict : 'unknown') === verdict).length;
+function countsOf(key: string, { cells, attempts }: Night, measured: readonly RunSummary[]): CellSide | null {
+  if (!cells.some((each) => each.key === key)) return null;
   return {
     runs: measured.length,
-    pass: count('pass'),
-    fail: count('fail'),
-    unknown: count('unknown'),
-    infrastructure,
+    ...countVerdicts(measured),
+    infrastructure: attempts.filter((each) => each.cell === key && each.outcome === 'infrastructure').length,
     lost: sum(measured.map(({ lost }) => lost ?? 0)),
     damaged: sum(measured.map(({ damaged }) => damaged ?? 0)),
   };

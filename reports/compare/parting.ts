@@ -2,7 +2,7 @@ import { digestOf, eventKey, observedIn } from '../../lab/results/digest.ts';
 import { tryName } from '../../lab/results/hunt.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 
-/** Where two runs in virtual time part. */
+/** The first difference between two runs in virtual time. */
 export interface Parting {
   atMs: number;
   /** What happened next in each; null if nothing did. */
@@ -14,7 +14,7 @@ type Event = RunRecord['events'][number];
 
 /**
  * Compares what happened in two runs of the same experiment, to the microsecond.
- * @returns `identical`, or the first difference; null if a run was not in virtual time, where two runs never are the same
+ * @returns `identical`, or the first difference; null if a run was not in virtual time, because only there can two runs be identical
  */
 export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical' | Parting | null {
   if (a?.accelerator !== 'virtual' || b?.accelerator !== 'virtual') return null;

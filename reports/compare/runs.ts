@@ -7,6 +7,7 @@ import { partingOf, type Parting } from './parting.ts';
 import { summedByName } from '../../lab/results/phases.ts';
 import { phaseChanges, type PhaseChange } from '../night/phases.ts';
 import { thousandths } from '../../lab/util/statistics.ts';
+import { shownVerdict } from '../run/verdict.ts';
 
 /** A run to compare. Without its record, clients and versions are unknown. */
 export interface ComparedRun {
@@ -60,14 +61,15 @@ export interface RunComparison {
   settings: Difference[];
   /** Packages, e.g. `drbd-utils on nfs01`; null if they differ and the records with the details are missing. */
   versions: Difference[] | null;
-  /** Where the runs part; null if they were not both in virtual time. */
+  /** Where the runs first differ; null if they were not both in virtual time. */
   parting: 'identical' | Parting | null;
-  /** Hashes of all that happened; null for a run that was not in virtual time. */
+  /** Hashes of the events; null for a run that was not in virtual time. */
   digests: { a: string | null; b: string | null };
 }
 
 export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
   const comparable = a.summary.hostClass === b.summary.hostClass;
+  const [versionsA, versionsB] = [a, b].map(({ record }) => (record ? versionsBehind(record) : undefined));
   return {
     kind: 'runs',
     a: sideOf(a.summary),
@@ -88,9 +90,7 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
     errors: errorsOf(a.summary.errors, b.summary.errors),
     settings: differing(withImplied(a.summary.settings), withImplied(b.summary.settings)),
     versions:
-      a.summary.versionsDigest === b.summary.versionsDigest
-        ? []
-        : versionsDiffering(versionsOf(a), versionsOf(b)),
+      a.summary.versionsDigest === b.summary.versionsDigest ? [] : versionsDiffering(versionsA, versionsB),
     parting: partingOf(a.record, b.record),
     digests: { a: virtualDigest(a), b: virtualDigest(b) },
   };
@@ -98,10 +98,6 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
 
 function virtualDigest({ record }: ComparedRun): string | null {
   return record?.accelerator === 'virtual' ? digestOf(record) : null;
-}
-
-function versionsOf({ record }: ComparedRun): RunRecord['versions'] | undefined {
-  return record === null ? undefined : versionsBehind(record);
 }
 
 export function hostWarning(a: string, b: string): string[] {
@@ -113,15 +109,12 @@ export function hostWarning(a: string, b: string): string[] {
 function sideOf(summary: RunSummary): RunSide {
   const { id: run, stack, edition, scenario, startedAt, hostClass, provider } = summary;
   const { broken, lost, damaged, lock } = summary;
-  const result = { verdict: broken === null ? summary.verdict : 'unknown', broken, lost, damaged, lock };
+  const result = { verdict: shownVerdict(summary), broken, lost, damaged, lock };
   return { run, stack, edition, scenario, startedAt, hostClass, provider, ...result };
 }
 
 /** A window, from the record or from the summary. */
-interface KnownWindow {
-  name: string;
-  stallSeconds: number | null;
-  stalls: Window['stalls'];
+interface KnownWindow extends Pick<Window, 'name' | 'stallSeconds' | 'stalls'> {
   phases: PhaseSummary[];
   band: Band | null;
 }
@@ -152,9 +145,7 @@ function windowsOf(a: ComparedRun, b: ComparedRun, comparable: boolean): WindowC
 function knownWindows({ summary, record }: ComparedRun, other: ComparedRun): KnownWindow[] {
   if (record !== null)
     return record.windows.map((window) => ({
-      name: window.name,
-      stallSeconds: window.stallSeconds,
-      stalls: window.stalls,
+      ...window,
       phases: summedByName(window.phases).map((phase) => ({
         ...phase,
         governedBy: phase.governedBy ?? null,

@@ -1,62 +1,53 @@
 import type { CellComparison, CellSide, NightComparison } from './nights.ts';
 import type { Difference, RunComparison, RunSide, SecondsPair, WindowComparison } from './runs.ts';
 import { printable } from '../../lab/util/printable.ts';
-import { shortSeconds } from '../shared/figures.ts';
+import { shortSeconds, signedPercent, signedSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import type { PhaseChange } from '../night/phases.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
-import { signedPercent, signedSeconds } from '../night/words.ts';
 import {
   aligned,
   hanging,
-  painter,
   paragraphs,
+  screenOf,
+  titled,
   verdictStyle,
-  wrap,
   type Layout,
   type Paint,
 } from '../shared/terminal-text.ts';
 
 /** Renders two runs or two nights side by side for a terminal. */
 export function renderComparison(comparison: RunComparison | NightComparison, options: Layout): string {
-  const paint = painter(options.colour);
-  const width = Math.max(40, options.width);
-  const blocks =
-    comparison.kind === 'runs' ? ofRuns(comparison, width, paint) : ofNights(comparison, width, paint);
-  return paragraphs(blocks);
+  const { width, paint } = screenOf(options);
+  return paragraphs(
+    comparison.kind === 'runs' ? ofRuns(comparison, width, paint) : ofNights(comparison, width, paint),
+  );
 }
 
 function ofRuns(comparison: RunComparison, width: number, paint: Paint): string[][] {
   const { a, b, windows, errors, settings, versions } = comparison;
+  const errorRows = errors.map((each) => [each.error, String(each.a), String(each.b)]);
   return [
     [...runHead('A', a, width, paint), ...runHead('B', b, width, paint)],
     warningLines(comparison.warnings, width, paint),
     partingLines(comparison.parting, width),
     ...windows.map((window) => windowLines(window, paint)),
     clientLines(comparison),
-    errors.length === 0
-      ? []
-      : aligned([
-          ['errors', 'A', 'B'],
-          ...errors.map((each) => [each.error, String(each.a), String(each.b)]),
-        ]),
-    differenceLines('Different settings', settings, width, paint),
-    differenceLines('Different versions', versions, width, paint),
+    errors.length === 0 ? [] : aligned([['errors', 'A', 'B'], ...errorRows]),
+    titled('Different settings', differenceLines(settings, width), paint),
+    titled('Different versions', differenceLines(versions, width), paint),
   ];
 }
 
 function runHead(side: string, run: RunSide, width: number, paint: Paint): string[] {
   const verdict = run.verdict.toUpperCase().padEnd(7);
   const lead = `${side}  ${verdict}  `;
-  const [first = '', ...rest] = hanging(
-    lead,
-    `${run.scenario} on ${run.stack} (${run.edition}), ${run.run}, ${run.hostClass}`,
-    width,
-  );
+  const text = `${run.scenario} on ${run.stack} (${run.edition}), ${run.run}, ${run.hostClass}`;
+  const [first = '', ...rest] = hanging(lead, text, width);
   return [`${side}  ${paint(verdictStyle[run.verdict], verdict)}  ${first.slice(lead.length)}`, ...rest];
 }
 
-/** Says whether two runs in virtual time are identical, or where they part. */
+/** Says whether two runs in virtual time are identical, or where they first differ. */
 export function partingLines(
   parting: RunComparison['parting'],
   width: number,
@@ -77,7 +68,7 @@ export function partingLines(
 function windowLines({ name, stall, clients, phases, predicted }: WindowComparison, paint: Paint): string[] {
   const band = (of: WindowComparison['predicted']['a']): string =>
     of === null ? '-' : `${of.fromSeconds.toFixed(1)}-${of.toSeconds.toFixed(1)} s`;
-  const [head = '', first = '', ...rest] = withLast([
+  const [head = '', first = '', ...rest] = alignedWithNotes([
     [name, 'A', 'B', 'change', ''],
     ['stall', ...pairCells(stall), ''],
     ...clients.map((pair) => [`  ${pair.client}`, ...pairCells(pair), '']),
@@ -103,7 +94,7 @@ function pairCells({ a, b, difference }: SecondsPair): string[] {
 }
 
 /** Aligned columns; the last one is a text, and left-aligned. */
-function withLast(rows: readonly (readonly string[])[]): string[] {
+function alignedWithNotes(rows: readonly (readonly string[])[]): string[] {
   const figures = aligned(rows.map((row) => [...row.slice(0, -1), '|']));
   return figures.map((line, i) => `${line.slice(0, -1)}${printable(rows[i]?.at(-1) ?? '')}`.trimEnd());
 }
@@ -125,18 +116,10 @@ function warningLines(warnings: readonly string[], width: number, paint: Paint):
   );
 }
 
-function differenceLines(
-  title: string,
-  differences: readonly Difference[] | null,
-  width: number,
-  paint: Paint,
-): string[] {
-  if (differences === null) return [paint('bold', title), `  ${versionsUnknown}`];
-  if (differences.length === 0) return [];
-  return [
-    paint('bold', title),
-    ...differences.flatMap((difference) => hanging('  ', differenceText(difference), width)),
-  ];
+function differenceLines(differences: readonly Difference[] | null, width: number): string[] {
+  return (
+    differences?.flatMap((each) => hanging('  ', differenceText(each), width)) ?? [`  ${versionsUnknown}`]
+  );
 }
 
 /** Shown if the digests of the versions differ, and the records that list them are gone. */
@@ -181,16 +164,15 @@ function passes(side: CellSide | null): string {
 function cellLines(cell: CellComparison, width: number, paint: Paint): string[] {
   if (cell.a === null || cell.b === null || cell.a.runs === 0 || cell.b.runs === 0) return [];
   const errors = cell.errors.map((each) => `${each.error} ${each.a} -> ${each.b}`);
-  const [head = '', ...phases] = withLast([[cell.cell, 'A', 'B', 'change', ''], ...phaseRows(cell.phases)]);
+  const [head = '', ...phases] = alignedWithNotes([
+    [cell.cell, 'A', 'B', 'change', ''],
+    ...phaseRows(cell.phases),
+  ]);
+  const largest = cell.mostChanged === null ? '' : `; largest change: ${phaseLabel(cell.mostChanged)}`;
   return [
     paint('bold', head),
     ...phases,
-    ...wrap(
-      `medians of ${cell.a.runs} and ${counted(cell.b.runs, 'run')}${
-        cell.mostChanged === null ? '' : `; largest change: ${phaseLabel(cell.mostChanged)}`
-      }`,
-      width - 2,
-    ).map((line) => `  ${line}`),
+    ...hanging('  ', `medians of ${cell.a.runs} and ${counted(cell.b.runs, 'run')}${largest}`, width),
     ...(errors.length === 0 ? [] : hanging('  errors: ', errors.join(', '), width)),
     ...cell.settings.flatMap((each) => hanging('  setting ', differenceText(each), width)),
     ...(cell.versions === null

@@ -4,12 +4,11 @@ import { findingName, huntVerdict, type HuntFinding, type Hunt, type Try } from 
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { hanging } from '../shared/terminal-text.ts';
 import { detailsOf, inconclusiveTries, gapsOf, headlineOf, summaryOf } from './words.ts';
-import { table } from '../run/html/facts.ts';
-import { pageHead } from '../shared/html-head.ts';
-import { h, htmlText, type Html } from '../shared/html.ts';
+import { h, type Html } from '../shared/html.ts';
 import { renderJunit, withoutAttachments, type Problem, type TestCase } from '../shared/junit.ts';
+import { renderPage, table } from '../shared/page.ts';
 
-/** Renders a hunt for a terminal. @param paths from the working folder */
+/** Renders a hunt for a terminal. @param paths relative to the working folder */
 export function huntText(hunt: Hunt, paths: { folder: string; results: string }, width: number): string {
   const inconclusive = inconclusiveTries(hunt);
   return [
@@ -40,10 +39,7 @@ export function huntText(hunt: Hunt, paths: { folder: string; results: string },
 /** Renders a hunt as a self-contained page. */
 export function huntHtml(hunt: Hunt): string {
   const rows = hunt.tries.map((each, n) => [n + 1, each.steps.map(stepInWords).join('; '), resultOf(each)]);
-  const head = pageHead(`Hunt on ${hunt.name}`, { ownStyle: ' td { white-space: normal }' });
-  return htmlText(h`${head}
-<body>
-<header class="top"><p class="what"><b>hunt</b> on <b>${hunt.name}</b></p>
+  const body = h`<header class="top"><p class="what"><b>hunt</b> on <b>${hunt.name}</b></p>
 <h1>${summaryOf(hunt)}</h1>
 <p class="meta">${[...hunt.set, `seed ${hunt.seed}`].join(' · ')} · the first server is the one that is active at the start</p>
 </header>
@@ -51,10 +47,8 @@ export function huntHtml(hunt: Hunt): string {
 ${hunt.findings.map(findingSection)}
 <section><h2>What it leaves open</h2>${gapsOf(hunt).map((each) => h`<p>${each}</p>`)}</section>
 <section><h2>All tries</h2>${table('Tries', ['Try', 'Steps', 'Result'], rows)}</section>
-</main>
-</body>
-</html>
-`);
+</main>`;
+  return renderPage(`Hunt on ${hunt.name}`, body, { ownStyle: ' td { white-space: normal }' });
 }
 
 function resultOf({ outcome: { harm, doubt, excused, isMissed } }: Try): string {

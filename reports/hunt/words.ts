@@ -41,12 +41,13 @@ export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: Hun
       : replay.isIdentical
         ? 'A second run was identical.'
         : 'A second run was NOT identical, which is a fault of lab.',
-    ...(remedy === undefined
-      ? []
-      : [
-          `With ${remedy.setting}, ${remedy.harm !== null ? `these steps still do harm. ${headlineOf(remedy.harm)}` : remedy.doubt === undefined ? 'these steps do no harm' : `the run could not be judged: ${remedy.doubt}`}.`,
-        ]),
+    ...(remedy === undefined ? [] : [`With ${remedy.setting}, ${effectOf(remedy)}.`]),
   ];
+}
+
+function effectOf({ harm, doubt }: NonNullable<HuntFinding['remedy']>): string {
+  if (harm !== null) return `these steps still do harm. ${headlineOf(harm)}`;
+  return doubt === undefined ? 'these steps do no harm' : `the run could not be judged: ${doubt}`;
 }
 
 const situations: readonly [string, Situation][] = [
@@ -58,7 +59,7 @@ const situations: readonly [string, Situation][] = [
   ['while both servers are down', 'both-down'],
 ];
 
-/** Returns what the search has not done or not counted, so that "no finding" is not taken for more than it is. */
+/** Returns what the search has not done or not counted, so that "no finding" is not mistaken for proof. */
 export function gapsOf({ tries, actions }: Hunt): string[] {
   const taken = tries.filter(({ outcome }) => !outcome.isMissed && outcome.doubt === undefined);
   const unused = actions.filter(

@@ -1,11 +1,11 @@
 import type { NightReport } from '../../lab/results/night-report.ts';
-import { nightView, type CellView, type RunView } from './view.ts';
-import { csvOf, pairs, summaryColumns, type Value } from '../shared/csv.ts';
-import { whyNotMeasured } from './words.ts';
+import { nightView, whyNotMeasured, type CellView, type RunView } from './view.ts';
+import { csvOf, summaryColumns, type Value } from '../shared/csv.ts';
+import { assignments } from '../shared/figures.ts';
 
 type Column = readonly [string, (cell: CellView, run: RunView | null, report: NightReport) => Value];
 
-/** Columns with their values. A new column is a new line here, and in docs/files.md. */
+/** Columns with their values. Describe a new column in docs/files.md too. */
 const columns: readonly Column[] = [
   ['night', (_cell, _run, { night }) => night.id],
   ['cell', ({ cell }) => cell.key],
@@ -29,7 +29,7 @@ const columns: readonly Column[] = [
   ['seed', (_cell, run) => run?.summary?.seed ?? null],
   ['provider', (_cell, run, { night }) => run?.summary?.provider ?? night.provider],
   ['host_class', (_cell, run, { night }) => run?.summary?.hostClass ?? night.hostClass],
-  ['settings', ({ cell }, run) => pairs(run?.summary?.settings ?? cell.settings)],
+  ['settings', ({ cell }, run) => assignments(run?.summary?.settings ?? cell.settings, ';')],
 ];
 
 /** Renders a row for each run, and one for each cell without runs (RFC 4180). */

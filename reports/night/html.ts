@@ -1,26 +1,21 @@
 import type { CellJudgement } from '../../lab/results/judgement.ts';
 import type { Night } from '../../lab/results/night.ts';
-import type { NightReport } from '../../lab/results/night-report.ts';
+import type { NightPoint, NightReport } from '../../lab/results/night-report.ts';
 import { count, counted } from '../../lab/util/counted.ts';
 import { spoken } from '../../lab/util/duration.ts';
-import { h, htmlText, type Html } from '../shared/html.ts';
-import { unbroken, wallTime } from '../run/html/head.ts';
-import { pageHead } from '../shared/html-head.ts';
-import { noticeSection, regressionSection } from './page/findings.ts';
-import { matrixSection } from './page/matrix.ts';
-import { cellSection, factSection, gapSection } from './page/rest.ts';
+import { h, type Content, type Html } from '../shared/html.ts';
+import { noticeSection, regressionSection, runList } from './page/findings.ts';
 import { nightStyle } from './page/style.ts';
-import { nightView, type NightView } from './view.ts';
-import { nightWords } from './words.ts';
+import { cellsInRow, cellWords, nightView, nightWords, type CellView, type NightView } from './view.ts';
+import { badge, chartHeight, renderPage, table, unbroken, wallTime } from '../shared/page.ts';
+import { assignments, shortSeconds, signedPercent, sum } from '../shared/figures.ts';
+import { isVirtual } from '../../lab/results/host-class.ts';
 
 /** Renders a night as a self-contained page that links to the pages of its runs. */
 export function renderNightHtml(report: NightReport): string {
   const view = nightView(report);
   const { night, judgement } = report;
-  const head = pageHead(`${nightWords[judgement.verdict].word}: ${night.id}`, { ownStyle: nightStyle });
-  return htmlText(h`${head}
-<body>
-<a class="skip" href="#matrix">Skip to the matrix</a>
+  const body = h`<a class="skip" href="#matrix">Skip to the matrix</a>
 ${header(view)}
 <main>
 ${figures(view)}
@@ -31,15 +26,12 @@ ${gapSection(view)}
 ${cellSection(view)}
 ${factSection(view)}
 </main>
-<footer class="note"><p>Night ${night.id}. docs/nightly.md explains this page.</p></footer>
-</body>
-</html>
-`);
+<footer class="note"><p>Night ${night.id}. docs/nightly.md explains this page.</p></footer>`;
+  return renderPage(`${nightWords[judgement.verdict].word}: ${night.id}`, body, { ownStyle: nightStyle });
 }
 
 function header({ report: { night, judgement } }: NightView): Html {
-  const { word, sign } = nightWords[judgement.verdict];
-  return h`<header class="top"><p class="what"><span class="badge ${judgement.verdict}"><span aria-hidden="true">${sign}</span> ${word}</span> <b>${night.id}</b></p>
+  return h`<header class="top"><p class="what">${badge(judgement.verdict, nightWords[judgement.verdict])} <b>${night.id}</b></p>
 <h1>${unbroken(judgement.sentence)}</h1>
 <p class="meta">${night.hostClass} · ${night.provider} · <time datetime="${night.startedAt}">${wallTime(night.startedAt)}</time> · ${lengthOf(night)}${
     night.shard !== null && ` · shard ${night.shard.index} of ${night.shard.of}`
@@ -54,8 +46,8 @@ function lengthOf({ startedAt, endedAt }: Night): string {
 }
 
 function figures(view: NightView): Html {
-  const measured = view.cells.reduce((sum, cell) => sum + cell.measured.length, 0);
-  const broken = view.cells.reduce((sum, cell) => sum + cell.infrastructure.length, 0);
+  const measured = sum(view.cells.map((cell) => cell.measured.length));
+  const broken = sum(view.cells.map((cell) => cell.infrastructure.length));
   const cells = (verdict: CellJudgement['verdict']): number =>
     view.cells.filter(({ judged }) => judged.verdict === verdict).length;
   const regressed = view.regressed.length;
@@ -73,4 +65,152 @@ ${figure('Measured', measured, `runs; ${counted(broken, 'infrastructure failure'
 
 function figure(name: string, value: number, note: string, tone: 'fail' | 'unknown' | 'plain'): Html {
   return h`<div class="${tone}"><dt>${name}</dt><dd><b>${count(value)}</b><span>${note}</span></dd></div>`;
+}
+
+/**
+ * Renders the table of stacks and scenarios. On a narrow screen each stack becomes a list. The roles are explicit because some
+ * browsers drop those of a table that is laid out as blocks.
+ */
+function matrixSection(view: NightView): Html {
+  const rows = view.rows.map(
+    (row) =>
+      h`<tr role="row"><th scope="row" role="rowheader">${row}</th>${cellsInRow(view, row).map(matrixCell)}</tr>\n`,
+  );
+  return h`<section aria-labelledby="matrix"><h2 id="matrix" tabindex="-1">Stacks and scenarios</h2>
+<p class="note">Each cell shows tonight's median stall, its change from the accepted history, the verdict, and the medians of the last nights. – means that the stack is not tested with this scenario.</p>
+<div class="scroll" role="region" tabindex="0" aria-labelledby="matrix"><table class="matrix" role="table">
+<thead role="rowgroup"><tr role="row">${columnHead('Stack')}${view.scenarios.map(columnHead)}</tr></thead>
+<tbody role="rowgroup">${rows}</tbody></table></div></section>`;
+}
+
+function columnHead(name: string): Html {
+  return h`<th scope="col" role="columnheader">${name}</th>`;
+}
+
+function matrixCell(cell: CellView | undefined): Html {
+  if (cell === undefined)
+    return h`<td class="none" role="cell"><span aria-hidden="true">–</span><span class="unseen-text">not in this night</span></td>`;
+  const { verdict, shift } = cell.judged;
+  const { word, sign } = cellWords[verdict];
+  const { pass } = cell.verdicts;
+  const runs = cell.measured.length;
+  const change = shift === null || cell.medianSeconds === null ? '' : signedPercent(shift.share);
+  return h`<td class="cell ${verdict}" role="cell" data-scenario="${cell.cell.scenario}"><a href="${`#${cell.id}`}"><b>${
+    cell.medianSeconds === null ? '–' : shortSeconds(cell.medianSeconds)
+  }</b>${change !== '' && h` <span class="change">${change}</span>`} <span class="word"><span aria-hidden="true">${sign}</span> ${word}</span></a>${
+    pass < runs && h`<span class="rate">${pass} of ${runs} pass</span>`
+  }${sparkline(cell.trend)}</td>`;
+}
+
+const mostNights = 30;
+const sparklineWidth = 300;
+/** The axis covers at least this share of the highest value, so that noise does not look like a change. */
+const leastSpan = 0.5;
+
+/** Draws the medians of the last nights as a line, with gaps for nights without a measurement. */
+function sparkline(trend: readonly NightPoint[]): Html {
+  const nights = trend.slice(-mostNights);
+  const values = nights.flatMap(({ medianSeconds }) => medianSeconds ?? []);
+  if (values.length === 0) return h``;
+  const high = Math.max(...values);
+  const span = Math.max(high - Math.min(...values), high * leastSpan, 0.001);
+  const middle = (high + Math.min(...values)) / 2;
+  const x = (i: number): string => (((i + 0.5) * sparklineWidth) / nights.length).toFixed(1);
+  const y = (seconds: number): string =>
+    (chartHeight * (0.5 - (0.84 * (seconds - middle)) / span)).toFixed(1);
+  let line = '';
+  let worse = '';
+  let last = '';
+  for (const [i, { medianSeconds, judged }] of nights.entries()) {
+    if (medianSeconds === null) continue;
+    const place = `${x(i)} ${y(medianSeconds)}`;
+    const joined = (nights[i - 1]?.medianSeconds ?? null) !== null;
+    const alone = !joined && (nights[i + 1]?.medianSeconds ?? null) === null;
+    line += `${joined ? 'L' : 'M'}${place}${alone ? 'h0' : ''}`;
+    if (i === nights.length - 1) last = `M${place}h0`;
+    else if (judged === 'regressed') worse += `M${place}h0`;
+  }
+  return h`<span class="spark" role="img" aria-label="${trendInWords(nights, values)}"><svg viewBox="0 0 ${sparklineWidth} ${chartHeight}" preserveAspectRatio="none" aria-hidden="true"><path class="trend" d="${line}"/>${
+    worse !== '' && h`<path class="worse" d="${worse}"/>`
+  }${last !== '' && h`<path class="tonight" d="${last}"/>`}</svg></span>`;
+}
+
+function trendInWords(nights: readonly NightPoint[], values: readonly number[]): string {
+  const missing = nights.length - values.length;
+  const tonight = nights.at(-1)?.medianSeconds ?? null;
+  return [
+    `Medians of ${counted(nights.length, 'night')}: ${shortSeconds(Math.min(...values))} to ${shortSeconds(Math.max(...values))}`,
+    ...(missing === 0 ? [] : [`${missing} without a measurement`]),
+    tonight === null ? 'none tonight' : `tonight ${shortSeconds(tonight)}`,
+  ].join(', ');
+}
+
+/** Runs without a measurement, and records that cannot be used. */
+function gapSection({ gaps }: NightView): Html {
+  if (gaps.length === 0) return h``;
+  const rows = gaps.map(({ kind, name, runs, why }) => [name, runs || '–', kind, why]);
+  return h`<section aria-labelledby="unmeasured"><h2 id="unmeasured">Not measured</h2>
+${table('Not measured', ['Cell or record', 'Runs', 'What happened', 'Why'], rows, { stacked: true })}</section>`;
+}
+
+/** All cells with their figures and runs. A cell that is described above links there. */
+function cellSection(view: NightView): Html {
+  const described = new Set([...view.regressed, ...view.noticed]);
+  const { cells } = view;
+  if (cells.length === 0) return h``;
+  return h`<section aria-labelledby="cells"><h2 id="cells">Every cell</h2>
+<div class="scroll" role="region" tabindex="0" aria-labelledby="cells"><table class="cells" role="table">
+<thead role="rowgroup"><tr role="row">${['Cell', 'Verdict', 'Tonight', 'Before', 'Change', 'Runs'].map(columnHead)}</tr></thead>
+<tbody role="rowgroup">${cells.map((cell) => cellRow(cell, described.has(cell)))}</tbody></table></div></section>`;
+}
+
+function cellRow(cell: CellView, isDescribed: boolean): Html {
+  const { id, judged, medianSeconds, beforeSeconds } = cell;
+  const runsBefore = counted(judged.before.length, 'run');
+  const columns: [string, Content][] = [
+    ['Verdict', badge(judged.verdict, cellWords[judged.verdict])],
+    ['Tonight', medianSeconds === null ? '–' : shortSeconds(medianSeconds)],
+    ['Before', beforeSeconds === null ? 'no history' : `${shortSeconds(beforeSeconds)} (${runsBefore})`],
+    ['Change', judged.shift === null ? '–' : signedPercent(judged.shift.share)],
+    ['Runs', runList(cell)],
+  ];
+  return h`<tr role="row"${!isDescribed && h` id="${id}" tabindex="-1"`}><th scope="row" role="rowheader">${
+    isDescribed ? h`<a href="#${id}">${cell.cell.key}</a>` : cell.cell.key
+  }</th>${columns.map(([name, content]) => h`<td role="cell" data-name="${name}">${content}</td>`)}</tr>\n`;
+}
+
+/** Time, host, rules and settings of the night, and what changed since the accepted history. */
+function factSection(view: NightView): Html {
+  const { night, judgement } = view.report;
+  const { rules } = judgement;
+  const changes = view.changes.map(({ change, cells }) => [
+    h`<code>${change}</code>`,
+    cells.length === view.cells.length ? 'all' : cells.map(({ cell }) => cell.key).join(', '),
+  ]);
+  const facts = [
+    ['Night', night.id],
+    ['Started', wallTime(night.startedAt)],
+    ['Ended', night.endedAt === null ? 'unfinished' : wallTime(night.endedAt)],
+    ['Kind of host', night.hostClass],
+    ['Provider', night.provider],
+    ['Seed', String(night.seed)],
+    ...(night.shard === null ? [] : [['Shard', `${night.shard.index} of ${night.shard.of}`]]),
+    ['Smallest regression', `${signedPercent(rules.shiftShare)} and ${shortSeconds(rules.shiftSeconds)}`],
+    ...(isVirtual(night.hostClass)
+      ? []
+      : [
+          ['False alarms', `${rules.falseAlarmsPerNight} per night`],
+          ['History of a cell', `${rules.leastHistory} to ${rules.mostHistory} accepted runs`],
+        ]),
+    ...(rules.ignoredErrors.length === 0 ? [] : [['Ignored errors', rules.ignoredErrors.join(', ')]]),
+  ];
+  const settings = view.cells
+    .filter(({ cell }) => Object.keys(cell.settings).length > 0)
+    .map(({ cell }) => [cell.key, h`<code>${assignments(cell.settings, ' ')}</code>`]);
+  const titledTable = (title: string, head: string[], rows: Content[][], stacked: boolean): Content =>
+    rows.length > 0 && h`<h3>${title}</h3>${table(title, head, rows, { stacked })}`;
+  return h`<section aria-labelledby="facts"><h2 id="facts">About this night</h2>
+${titledTable('Changed since the accepted history', ['What', 'Cells'], changes, true)}
+${titledTable('Facts', ['What', 'Value'], facts, false)}
+${titledTable('Changed settings', ['Cell', 'Settings'], settings, true)}</section>`;
 }

@@ -5,6 +5,7 @@ import type { NightReport } from '../../lab/results/night-report.ts';
 import { Verdict } from '../../lab/results/record.ts';
 import { RunSummary } from '../../lab/results/run-summary.ts';
 import { nightView } from './view.ts';
+import { jsonEscape } from '../shared/html.ts';
 
 const schema = 1;
 
@@ -57,10 +58,11 @@ export const NightDocument = z.object({
 });
 export type NightDocument = z.infer<typeof NightDocument>;
 
-function nightDocument(report: NightReport): NightDocument {
+/** Renders the document, with escapes for characters that could control a terminal. */
+export function renderNightJson(report: NightReport): string {
   const { cells: _cells, attempts: _attempts, leftOut: _leftOut, ...night } = report.night;
   const { cells: _judged, ...judgement } = report.judgement;
-  return {
+  const document: NightDocument = {
     schema,
     kind: 'lab-night',
     night,
@@ -86,13 +88,5 @@ function nightDocument(report: NightReport): NightDocument {
     })),
     setAside: [...report.setAside],
   };
-}
-
-/** Renders the document, with escapes for characters that could control a terminal. */
-export function renderNightJson(report: NightReport): string {
-  const text = JSON.stringify(nightDocument(report), null, 2);
-  return `${text.replace(
-    /[\u007f-\u009f\u2028\u2029]|\p{Bidi_Control}/gu,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  )}\n`;
+  return `${JSON.stringify(document, null, 2).replace(/[\u007f-\u009f\u2028\u2029]|\p{Bidi_Control}/gu, jsonEscape)}\n`;
 }

@@ -1,15 +1,25 @@
 import type { NightReport } from '../../lab/results/night-report.ts';
 import { counted } from '../../lab/util/counted.ts';
-import { shortSeconds } from '../shared/figures.ts';
+import { shortSeconds, sum } from '../shared/figures.ts';
 import { errorList } from '../run/verdict.ts';
-import { nightView, type CellView, type RunView } from './view.ts';
-import { cellWords, detailsOf, findingWords, runName, stallChange, whyNotMeasured } from './words.ts';
+import {
+  cellWords,
+  detailsOf,
+  findingWords,
+  nightView,
+  runName,
+  stallChange,
+  whyNotMeasured,
+  type CellView,
+  type RunView,
+} from './view.ts';
 import { renderJunit, type Problem, type TestCase } from '../shared/junit.ts';
 
 /** Renders a night as JUnit XML, with a suite for each stack and a test case for each cell. docs/files.md describes the mapping. */
 export function renderNightJunit(report: NightReport): string {
   const view = nightView(report);
   const { night, judgement } = report;
+  const { startedAt } = night;
   const properties = {
     night: night.id,
     verdict: judgement.verdict,
@@ -19,24 +29,15 @@ export function renderNightJunit(report: NightReport): string {
   };
   const suites = view.rows.map((row) => {
     const cells = view.cells.filter((cell) => cell.row === row);
-    return {
-      name: row,
-      time: timeOf(cells),
-      startedAt: night.startedAt,
-      properties,
-      cases: cells.map(caseOf),
-    };
+    return { name: row, time: timeOf(cells), startedAt, properties, cases: cells.map(caseOf) };
   });
   return renderJunit({ name: night.id, time: timeOf(view.cells) }, suites);
 }
 
+/** The length of all runs in seconds, infrastructure failures included. */
 function timeOf(cells: readonly CellView[]): string {
-  return cells.reduce((sum, cell) => sum + secondsOf(cell), 0).toFixed(3);
-}
-
-/** The length of all its runs, infrastructure failures included. */
-function secondsOf({ runs }: CellView): number {
-  return runs.reduce((sum, { summary }) => sum + (summary?.durationMs ?? 0), 0) / 1000;
+  const runs = cells.flatMap((cell) => cell.runs);
+  return (sum(runs.map(({ summary }) => summary?.durationMs ?? 0)) / 1000).toFixed(3);
 }
 
 function caseOf(cell: CellView): TestCase {
@@ -78,11 +79,10 @@ function errorOf(cell: CellView): Problem {
 
 /** Details of the cell, whatever its verdict. */
 function outLines(cell: CellView): string[] {
-  const { pass, fail, unknown } = cell.verdicts;
-  const runs = pass + fail + unknown;
+  const runs = cell.measured.length;
   return [
     `verdict: ${cellWords[cell.judged.verdict].word}; ${stallChange(cell)}`,
-    ...(runs === 0 ? [] : [`${pass} of ${counted(runs, 'run')} passed`]),
+    ...(runs === 0 ? [] : [`${cell.verdicts.pass} of ${counted(runs, 'run')} passed`]),
     ...cell.findings.map(({ kind, weight, message }) => `${weight}, ${findingWords[kind]}: ${message}`),
     ...cell.leftOut.map(({ repeats, why }) => `skipped, ${counted(repeats, 'run')}: ${why}`),
     ...cell.runs.map(runLine),
@@ -91,12 +91,9 @@ function outLines(cell: CellView): string[] {
 
 function runLine(run: RunView): string {
   const { summary, attempt, verdict } = run;
-  const found =
-    attempt.outcome === 'infrastructure'
-      ? `not measured: ${whyNotMeasured(summary)}`
-      : summary === null || summary.stallSeconds === null
-        ? 'no stall'
-        : `stall ${shortSeconds(summary.stallSeconds)}`;
+  const stall = summary?.stallSeconds ?? null;
+  const measured = stall === null ? 'no stall' : `stall ${shortSeconds(stall)}`;
+  const found = attempt.outcome === 'infrastructure' ? `not measured: ${whyNotMeasured(summary)}` : measured;
   const errors = errorList(summary?.errors ?? {});
   return `${runName(run)} (${attempt.run}): ${verdict}, ${found}${errors === '' ? '' : `, errors ${errors}`}`;
 }

@@ -1,9 +1,18 @@
 import type { NightReport } from '../../lab/results/night-report.ts';
-import { shortSeconds } from '../shared/figures.ts';
+import { shortSeconds, signedPercent } from '../shared/figures.ts';
 import { plain, tableLine } from '../shared/markdown.ts';
 import { counted } from '../../lab/util/counted.ts';
-import { cellsInRow, nightView, type CellView, type NightView } from './view.ts';
-import { cellWords, detailsOf, gapText, nightWords, signedPercent, stallChange } from './words.ts';
+import {
+  cellsInRow,
+  cellWords,
+  detailsOf,
+  gapText,
+  nightView,
+  nightWords,
+  stallChange,
+  type CellView,
+  type NightView,
+} from './view.ts';
 
 /** GitHub accepts 1 MiB for a job summary. */
 const mostLines = 200;
@@ -13,20 +22,18 @@ export function renderNightMarkdown(report: NightReport): string {
   const view = nightView(report);
   const { night, judgement } = report;
   const { word, sign } = nightWords[judgement.verdict];
+  const gaps = view.gaps.map((gap) => `- ${plain(gapText(gap))}`);
+  const changes = view.changes.map(
+    (each) => `- ${plain(each.change)} (${counted(each.cells.length, 'cell')})`,
+  );
   const parts = [
     `## ${sign} ${word}: ${plain(judgement.sentence)}`,
     [night.id, night.hostClass, night.provider, night.startedAt, `seed ${night.seed}`].map(plain).join(' · '),
     matrix(view),
     section('Regressions', view.regressed.flatMap(cellLines)),
     section('Improvements and notices', view.noticed.flatMap(cellLines)),
-    section(
-      'Not measured',
-      view.gaps.map((gap) => `- ${plain(gapText(gap))}`),
-    ),
-    section(
-      'Changed since the accepted history',
-      view.changes.map(({ change, cells }) => `- ${plain(change)} (${counted(cells.length, 'cell')})`),
-    ),
+    section('Not measured', gaps),
+    section('Changed since the accepted history', changes),
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }

@@ -2,7 +2,7 @@ import type { PhaseSummary, RunSummary } from '../../lab/results/run-summary.ts'
 import { distributionOf, thousandths } from '../../lab/util/statistics.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
-/** Returns each phase of the first window in order: its median where its end was observed, and what governs it in the last run. */
+/** Returns each phase of the first window in order: its median where its end was observed, and the setting that governs it in the last run. */
 export function phaseMedians(runs: readonly Pick<RunSummary, 'phases'>[]): PhaseSummary[] {
   const all = runs.flatMap(({ phases }) => phases);
   return [...groupBy(all, ({ name }) => name)].map(([name, own]) => ({

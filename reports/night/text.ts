@@ -1,21 +1,31 @@
 import type { NightReport } from '../../lab/results/night-report.ts';
 import { printable } from '../../lab/util/printable.ts';
-import { shortSeconds } from '../shared/figures.ts';
+import { shortSeconds, signedPercent } from '../shared/figures.ts';
 import {
   aligned,
   hanging,
-  painter,
   paragraphs,
+  screenOf,
+  titled,
   wrap,
   type Layout,
   type Paint,
   type Style,
 } from '../shared/terminal-text.ts';
-import { cellsInRow, nightView, type CellView, type NightView } from './view.ts';
-import { cellWords, detailsOf, gapText, nightWords, signedPercent, stallChange } from './words.ts';
+import {
+  cellsInRow,
+  cellWords,
+  detailsOf,
+  gapText,
+  nightView,
+  nightWords,
+  stallChange,
+  type CellView,
+  type NightView,
+} from './view.ts';
 
 const bad: Style = ['bold', 'red'];
-const styles: Readonly<Record<string, Style>> = {
+const styles: Readonly<Record<keyof typeof cellWords | 'incomplete', Style>> = {
   regressed: bad,
   improved: 'green',
   unchanged: 'green',
@@ -27,21 +37,20 @@ const styles: Readonly<Record<string, Style>> = {
 
 /** Renders a night for a terminal: verdict, matrix, regressions, notices and gaps. */
 export function renderNightText(report: NightReport, options: Layout): string {
-  const paint = painter(options.colour);
-  const width = Math.max(40, options.width);
+  const { width, paint } = screenOf(options);
   const view = nightView(report);
   const { verdict, sentence } = report.judgement;
-  const blocks = [
+  const gaps = view.gaps.flatMap((gap) => hanging('  ', gapText(gap), width));
+  return paragraphs([
     [
-      `${paint(styles[verdict] ?? 'bold', nightWords[verdict].word.toUpperCase())}  ${paint('bold', printable(report.night.id))}`,
+      `${paint(styles[verdict], nightWords[verdict].word.toUpperCase())}  ${paint('bold', printable(report.night.id))}`,
       ...wrap(sentence, width),
     ],
     matrixLines(view, width, paint),
-    cellList('Regressions', view.regressed, width, paint),
-    cellList('Improvements and notices', view.noticed, width, paint),
-    gapList(view, width, paint),
-  ];
-  return paragraphs(blocks);
+    titled('Regressions', cellLines(view.regressed, width, paint), paint),
+    titled('Improvements and notices', cellLines(view.noticed, width, paint), paint),
+    titled('Not measured', gaps, paint),
+  ]);
 }
 
 /** A table if the terminal is wide enough, else a line for each cell. */
@@ -75,23 +84,11 @@ function figuresOf({ judged, medianSeconds }: CellView): string {
   return `${shortSeconds(medianSeconds)} ${change}`;
 }
 
-function cellList(title: string, cells: readonly CellView[], width: number, paint: Paint): string[] {
-  if (cells.length === 0) return [];
-  return [
-    paint('bold', title),
-    ...cells.flatMap((cell) => {
-      const head = `${cell.cell.scenario} on ${cell.row}: ${stallChange(cell)}`;
-      const [first = '', ...rest] = hanging('  ', head, width);
-      return [
-        paint(styles[cell.judged.verdict] ?? 'bold', first),
-        ...rest,
-        ...detailsOf(cell).flatMap((line) => hanging('    ', line, width)),
-      ];
-    }),
-  ];
-}
-
-function gapList({ gaps }: NightView, width: number, paint: Paint): string[] {
-  if (gaps.length === 0) return [];
-  return [paint('bold', 'Not measured'), ...gaps.flatMap((gap) => hanging('  ', gapText(gap), width))];
+function cellLines(cells: readonly CellView[], width: number, paint: Paint): string[] {
+  return cells.flatMap((cell) => {
+    const head = `${cell.cell.scenario} on ${cell.row}: ${stallChange(cell)}`;
+    const [first = '', ...rest] = hanging('  ', head, width);
+    const details = detailsOf(cell).flatMap((line) => hanging('    ', line, width));
+    return [paint(styles[cell.judged.verdict], first), ...rest, ...details];
+  });
 }

@@ -1,11 +1,13 @@
-import type { CellJudgement, NightFinding } from '../../lab/results/judgement.ts';
+import type { CellJudgement, Judgement, NightFinding } from '../../lab/results/judgement.ts';
 import type { Attempt, NightCell } from '../../lab/results/night.ts';
 import type { NightPoint, NightReport } from '../../lab/results/night-report.ts';
 import type { Verdict } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { distributionOf } from '../../lab/util/statistics.ts';
-import { runName, whyNotMeasured } from './words.ts';
+import { shownVerdict } from '../run/verdict.ts';
+import { shortSeconds, signedPercent, signedSeconds } from '../shared/figures.ts';
+import { phaseLabel } from '../../lab/results/phases.ts';
 
 /** One attempt at a run of a cell. */
 export interface RunView {
@@ -60,17 +62,16 @@ export interface NightView {
   /** Cells that did not regress, with an improvement or a notice. */
   noticed: readonly CellView[];
   gaps: readonly Gap[];
-  /** Settings, packages and providers that differ from the accepted history; those of most cells first. */
+  /** Settings, packages and providers that differ from the accepted history; those that affect the most cells come first. */
   changes: readonly { change: string; cells: readonly CellView[] }[];
 }
 
 export function nightView(report: NightReport): NightView {
-  const { night } = report;
-  const cells = night.cells.map((cell, i) => cellView(cell, `cell-${i + 1}`, report));
+  const cells = report.night.cells.map((cell, i) => cellView(cell, `cell-${i + 1}`, report));
   return {
     report,
     rows: [...new Set(cells.map(({ row }) => row))],
-    scenarios: [...new Set(night.cells.map(({ scenario }) => scenario))],
+    scenarios: [...new Set(cells.map(({ cell }) => cell.scenario))],
     cells,
     regressed: cells.filter(({ judged }) => judged.verdict === 'regressed'),
     noticed: cells.filter(
@@ -83,7 +84,7 @@ export function nightView(report: NightReport): NightView {
   };
 }
 
-/** Returns what is in a row of the matrix, for each scenario. */
+/** Returns the cells in a row of the matrix, one for each scenario. */
 export function cellsInRow({ scenarios, cells }: NightView, row: string): (CellView | undefined)[] {
   return scenarios.map((scenario) =>
     cells.find((each) => each.row === row && each.cell.scenario === scenario),
@@ -158,7 +159,7 @@ function runView(attempt: Attempt, report: NightReport): RunView {
   return {
     attempt,
     summary,
-    verdict: summary === null || summary.broken !== null ? 'unknown' : summary.verdict,
+    verdict: summary === null ? 'unknown' : shownVerdict(summary),
     page: relativeOnly(report.pages.get(attempt.run)),
   };
 }
@@ -186,4 +187,78 @@ function notJudged(cell: string): CellJudgement {
     phase: null,
     suspects: [],
   };
+}
+
+/** A verdict as a word, and as a sign that needs no colour. */
+type VerdictWord = Record<'word' | 'sign', string>;
+
+export const cellWords: Readonly<Record<CellJudgement['verdict'], VerdictWord>> = {
+  regressed: { word: 'regressed', sign: '✕' },
+  improved: { word: 'improved', sign: '▼' },
+  unchanged: { word: 'unchanged', sign: '=' },
+  'first-night': { word: 'first night', sign: '◇' },
+  'not-run': { word: 'not run', sign: '○' },
+  unknown: { word: 'unknown', sign: '?' },
+};
+
+export const nightWords: Readonly<Record<Judgement['verdict'], VerdictWord>> = {
+  ...cellWords,
+  incomplete: { word: 'incomplete', sign: '?' },
+};
+
+export const findingWords: Readonly<Record<NightFinding['kind'], string>> = {
+  'lost-write': 'lost writes',
+  'lost-lock': 'lost lock',
+  'new-error': 'new error',
+  'verdict-rate': 'failed runs',
+  slower: 'slower',
+  faster: 'faster',
+  moved: 'changed',
+  'outside-prediction': 'outside prediction',
+  infrastructure: 'infrastructure failure',
+  'not-run': 'not run',
+};
+
+/** Why a run measured nothing. */
+export function whyNotMeasured(summary: RunSummary | null): string {
+  if (summary === null) return 'its record is missing';
+  if (summary.broken !== null) return summary.broken;
+  const unknown = summary.failed.filter(({ verdict }) => verdict === 'unknown');
+  return unknown.map(({ name, message }) => `${name}: ${message}`).join('; ') || 'no reason recorded';
+}
+
+/** `run 2`, or `run 2, attempt 2` after an infrastructure failure. */
+export function runName({ attempt }: RunView): string {
+  return `run ${attempt.repeat}${attempt.attempt > 1 ? `, attempt ${attempt.attempt}` : ''}`;
+}
+
+/** `median stall 77.2 s, was 61.2 s (+16.0 s, +26 %)`. */
+export function stallChange({ medianSeconds, beforeSeconds, judged }: CellView): string {
+  if (medianSeconds === null) return 'no stall measured';
+  const stall = `median stall ${shortSeconds(medianSeconds)}`;
+  if (beforeSeconds === null) return `${stall}, no earlier runs to compare with`;
+  const { shift } = judged;
+  const change = shift === null ? '' : ` (${signedSeconds(shift.seconds)}, ${signedPercent(shift.share)})`;
+  return `${stall}, was ${shortSeconds(beforeSeconds)}${change}`;
+}
+
+/** What explains the verdict of a cell: its findings, the phase that changed most, and what else changed. */
+export function detailsOf({ findings, judged: { phase, suspects } }: CellView): string[] {
+  return [
+    ...findings.map(({ kind, message }) => `${findingWords[kind]}: ${message}`),
+    ...(phase === null ? [] : [phaseChange(phase)]),
+    ...suspects.map((suspect) => `changed: ${suspect}`),
+  ];
+}
+
+/** `largest change: detect failure, 10.2 s -> 27.1 s (deadtime=30)`. */
+function phaseChange(phase: NonNullable<CellJudgement['phase']>): string {
+  const { name, beforeSeconds, nowSeconds, governedBy } = phase;
+  const setting = governedBy === null ? '' : ` (${governedBy})`;
+  return `largest change: ${phaseLabel(name)}, ${shortSeconds(beforeSeconds)} -> ${shortSeconds(nowSeconds)}${setting}`;
+}
+
+/** `skipped: heartbeat-sarge/hard-halt, 2 runs: no time left`. */
+export function gapText({ kind, name, runs, why }: Gap): string {
+  return `${kind}: ${name}${runs === '' ? '' : `, ${runs}`}: ${why}`;
 }

@@ -2,7 +2,7 @@ import { summedByName } from '../../lab/results/phases.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
-import { shownVerdict, stillOpen } from '../run/verdict.ts';
+import { countVerdicts, shownVerdict, stillOpen } from '../run/verdict.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
 /** Runs of one scenario on one stack with the same settings, as a distribution. */
@@ -62,12 +62,6 @@ function summaryOf(records: readonly [RunRecord, ...RunRecord[]]): RepeatSummary
     seeds: seedsOf(records),
     windows: [...windows].map(([name, own]) => windowSummary(name, own)),
   };
-}
-
-export function countVerdicts(records: readonly RunRecord[]): Record<Verdict, number> {
-  const counts = { pass: 0, fail: 0, unknown: 0 };
-  for (const record of records) counts[shownVerdict(record)] += 1;
-  return counts;
 }
 
 /** Returns the seeds of the timing of the faults, each once. */

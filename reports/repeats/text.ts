@@ -5,43 +5,41 @@ import { printable } from '../../lab/util/printable.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
-import { aligned, painter, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
+import { aligned, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
 
 /** Renders repeated runs for a terminal: verdicts, then the distribution of each stall and its phases. */
 export function renderRepeats(summaries: readonly RepeatSummary[], options: Layout): string {
-  const paint = painter(options.colour);
-  const width = Math.max(40, options.width);
+  const { width, paint } = screenOf(options);
   return `${summaries.map((summary) => lines(summary, summaries, width, paint).join('\n')).join('\n\n')}\n`;
 }
 
 function lines(summary: RepeatSummary, all: readonly RepeatSummary[], width: number, paint: Paint): string[] {
-  const { runs, verdicts, broken, seeds, windows } = summary;
-  const seed = seeds.length === 0 ? '' : `, seed ${seeds.join(', ')}`;
-  const left =
-    verdicts.unknown === 0
-      ? []
-      : wrap(
-          `The figures exclude ${counted(verdicts.unknown, 'unknown run')} (${counted(broken, 'infrastructure failure')}).`,
-          width,
-        );
+  const { runs, verdicts, broken, windows } = summary;
+  const excluded = `The figures exclude ${counted(verdicts.unknown, 'unknown run')} (${counted(broken, 'infrastructure failure')}).`;
   return [
-    paint(
-      'bold',
-      printable(`${summary.scenario} on ${summary.stack}, ${counted(runs.length, 'run')}${seed}`),
-    ),
+    paint('bold', seriesTitle(summary, runs.length)),
     ...wrap(differing(summary, all), width).filter((line) => line !== ''),
     `${verdicts.pass} pass, ${verdicts.fail} fail, ${verdicts.unknown} unknown`,
-    ...left,
+    ...(verdicts.unknown === 0 ? [] : wrap(excluded, width)),
     ...windows.flatMap((window) => windowLines(window, width, paint)),
   ];
 }
 
-/** The settings that tell this summary from others of the same scenario and stack. */
+/** `hard-halt on heartbeat-sarge, 5 runs, seed 1`. */
+export function seriesTitle(
+  series: Pick<RepeatSummary, 'scenario' | 'stack' | 'seeds'>,
+  runs: number,
+): string {
+  const seeds = series.seeds.length === 0 ? '' : `, seed ${series.seeds.join(', ')}`;
+  return printable(`${series.scenario} on ${series.stack}, ${counted(runs, 'run')}${seeds}`);
+}
+
+/** The settings that distinguish this summary from others of the same scenario and stack. */
 function differing({ stack, scenario, settings }: RepeatSummary, all: readonly RepeatSummary[]): string {
-  const akin = all.filter((each) => each.stack === stack && each.scenario === scenario);
+  const similar = all.filter((each) => each.stack === stack && each.scenario === scenario);
   const own = withImplied(settings);
-  return [...new Set(akin.flatMap((each) => Object.keys(each.settings)))]
-    .filter((name) => akin.some((each) => withImplied(each.settings)[name] !== own[name]))
+  return [...new Set(similar.flatMap((each) => Object.keys(each.settings)))]
+    .filter((name) => similar.some((each) => withImplied(each.settings)[name] !== own[name]))
     .map((name) => `${name}=${String(own[name] ?? 'not set')}`)
     .join(' ');
 }
@@ -63,22 +61,11 @@ function windowLines(window: WindowSummary, width: number, paint: Paint): string
       : [`${counted(open, 'stall')} had not ended when the run did, and would have been longer`]),
     ...(surprising === 0 ? [] : [`${counted(surprising, 'run')} outside the prediction`]),
     ...(stallSeconds.count === 1 ? ['Only one run: use --repeat to see the spread.'] : []),
-  ];
-  return [
-    '',
-    paint('dim', head),
-    paint('bold', stall),
-    ...rest,
-    ...notes.flatMap((note) => wrap(note, width)),
-  ];
+  ].flatMap((note) => wrap(note, width));
+  return ['', paint('dim', head), paint('bold', stall), ...rest, ...notes];
 }
 
 function cells({ count, median, worst, spread, least }: Distribution): string[] {
-  return [
-    String(count),
-    shortSeconds(median),
-    shortSeconds(worst),
-    count === 1 ? '-' : shortSeconds(spread),
-    shortSeconds(least),
-  ];
+  const spreadText = count === 1 ? '-' : shortSeconds(spread);
+  return [String(count), shortSeconds(median), shortSeconds(worst), spreadText, shortSeconds(least)];
 }

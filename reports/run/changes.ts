@@ -12,10 +12,10 @@ import {
   type Tuning,
 } from '../../lab/results/tuning.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
-import { shortSeconds } from '../shared/figures.ts';
+import { shortSeconds, sum } from '../shared/figures.ts';
 import { savedByDetection } from './estimated-stall.ts';
 import { isUndivided } from './explain/parts.ts';
-import { stillOpen, sum } from './verdict.ts';
+import { stillOpen } from './verdict.ts';
 import { changedLines } from '../../lab/results/twin-facts.ts';
 
 /** A change of a setting that would have shortened a wait. */
@@ -99,7 +99,7 @@ type Changeable = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 
   clients?: readonly Pick<ClientResult, 'errors'>[];
 };
 
-/** What prevents failed writes. It need not shorten the stall. */
+/** Returns the change that prevents failed writes. It need not shorten the stall. */
 function errorChanges({ clients = [], settings, windows }: Changeable): Change[] {
   const tuning = clients.some(({ errors }) => 'EACCES' in errors) ? addressLast(settings) : undefined;
   const phase = windows.flatMap(({ phases }) => phases).find(({ name }) => name === 'export');
@@ -117,19 +117,19 @@ export function ungovernedIn(record: Changeable): Ungoverned {
   };
 }
 
-/** Phases that took time; none of a stall in which the service was not to move. */
+/** Returns the phases that took time; none if the service was not expected to move. */
 function phasesOf(window: Window): Phase[] {
   return isUndivided(window) ? [] : window.phases.filter(({ seconds }) => (seconds ?? 0) > 0);
 }
 
-/** Nobody can tell what a quicker takeover would have saved if it got nowhere. */
+/** The gain of a quicker takeover cannot be estimated if the takeover did not succeed. */
 function isInterrupted({ phases }: Window): boolean {
   return phases.some(({ name }) =>
     ['no-server', 'server-boot', 'no-data', 'no-quorum', 'fence-failed'].includes(name),
   );
 }
 
-/** Advice on a shorter phase would distract from those that matter. */
+/** Returns false for a short phase, because advice on it would distract from the phases that matter. */
 function isNoticeable({ name, seconds }: Phase, window: Window): boolean {
   // Quicker fencing does not help if no server can take over afterwards.
   if (
@@ -140,7 +140,7 @@ function isNoticeable({ name, seconds }: Phase, window: Window): boolean {
   return (seconds ?? 0) >= Math.max(leastGainSeconds, 0.05 * (window.stallSeconds ?? 0));
 }
 
-/** Advice on these settings is calculated: older records have none, or some that does not hold. */
+/** Advice on these settings is calculated here, because older records have none, or store advice that is wrong. */
 const isTimer = ({ setting = '' }: Phase): boolean =>
   ['deadtime', 'token', 'autoFailback', 'fencing'].includes(setting);
 
@@ -149,35 +149,27 @@ interface Gain {
   savesSeconds: number;
 }
 
-/** `shouldSaveSeconds`: what the timer alone gives. */
+/** `shouldSaveSeconds` is the gain if only the timer counted, and not the retries of the client. */
 type PossibleGain = Gain & { shouldSaveSeconds: number };
 
 /** Smaller gains are no reason to change a cluster. */
 const leastGainSeconds = 0.5;
 
 /** Returns the setting that shortens the stall by way of this phase; undefined if none does. */
-function gainOf(phase: Phase, window: Window, { settings, events }: Changeable): Gain | undefined {
+function gainOf(phase: Phase, window: Window, record: Changeable): Gain | undefined {
   // A stall that has not ended could have lasted for any time.
-  if (stillOpen(window)) return undefined;
-  const gains = gainsOf(phase, window, settings, events).filter(
-    ({ savesSeconds }) => savesSeconds >= leastGainSeconds,
-  );
-  // The first one has the least risk. It may give much less than it should, because the client does not notice.
+  if (stillOpen(window) || isInterrupted(window)) return undefined;
+  const gains = gainsOf(phase, window, record).filter(({ savesSeconds }) => savesSeconds >= leastGainSeconds);
+  // The first gain has the least risk, but may save far less than expected if the client does not retry sooner.
   return (
     gains.find(({ savesSeconds, shouldSaveSeconds }) => savesSeconds >= shouldSaveSeconds / 2) ??
     gains.sort((a, b) => b.savesSeconds - a.savesSeconds)[0]
   );
 }
 
-function gainsOf(
-  phase: Phase,
-  window: Window,
-  settings: RunRecord['settings'],
-  events: RunRecord['events'],
-): PossibleGain[] {
+function gainsOf(phase: Phase, window: Window, { settings, events }: Changeable): PossibleGain[] {
   const seconds = phase.seconds ?? 0;
   const stallSeconds = window.stallSeconds ?? 0;
-  if (isInterrupted(window)) return [];
   if (phase.name === 'detect')
     return shorterDetections(settings).map((tuning) => ({
       tuning,
@@ -210,7 +202,7 @@ const untuned = {
   trial: null,
 };
 
-/** @param window whose stall becomes shorter; null if only file locks gain */
+/** @param window the window whose stall becomes shorter; null if only file locks gain */
 function tuned({ tuning, savesSeconds }: Gain, phase: Phase, window: string | null): Change {
   const { setting, from, to, set, reason, risk, source } = tuning;
   return {
@@ -234,26 +226,33 @@ function tuned({ tuning, savesSeconds }: Gain, phase: Phase, window: string | nu
 function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Changeable): Change[] {
   const secondsOf = (name: string): number => phases.find((phase) => phase.name === name)?.seconds ?? 0;
   const changes: Change[] = [];
+  const add = (tuning: Tuning | undefined, phase: Phase | undefined, savesSeconds: number): void => {
+    if (tuning !== undefined && phase !== undefined && savesSeconds >= leastGainSeconds)
+      changes.push(tuned({ tuning, savesSeconds }, phase, null));
+  };
   const again = phases.find(({ name }) => name === 'away-again');
-  const stays = windows.some(isFailback) ? noFailback(settings) : undefined;
-  const shorter = shorterGrace(settings);
-  if (again !== undefined && stays !== undefined) {
-    const graceSeconds = Number(settings['nfs.graceTime'] ?? 90);
-    const savesSeconds = seconds - secondsOf('away') - graceSeconds - secondsOf('lock-retry');
-    if (savesSeconds >= leastGainSeconds) changes.push(tuned({ tuning: stays, savesSeconds }, again, null));
-  }
+  const graceSeconds = Number(settings['nfs.graceTime'] ?? 90);
+  if (windows.some(isFailback))
+    add(noFailback(settings), again, seconds - secondsOf('away') - graceSeconds - secondsOf('lock-retry'));
   const graces = phases.filter(({ name }) => name.startsWith('lock-grace'));
-  const [longest] = [...graces].sort((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
-  if (longest !== undefined && shorter !== undefined) {
-    const savesSeconds = sum(graces.map((grace) => Math.max(0, (grace.seconds ?? 0) - Number(shorter.to))));
-    if (savesSeconds >= leastGainSeconds)
-      changes.push(tuned({ tuning: shorter, savesSeconds }, longest, null));
-  }
-  const newer = newerNfs(settings);
-  if (longest !== undefined && newer !== undefined) {
-    // Locks are then back as soon as writes are.
-    const savesSeconds = seconds - Math.max(...windows.map(({ stallSeconds }) => stallSeconds ?? 0));
-    if (savesSeconds >= leastGainSeconds) changes.push(tuned({ tuning: newer, savesSeconds }, longest, null));
-  }
+  const [longest] = graces.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
+  const shorter = shorterGrace(settings);
+  add(shorter, longest, sum(graces.map((grace) => Math.max(0, (grace.seconds ?? 0) - Number(shorter?.to)))));
+  // With a newer NFS, locks are back as soon as writes are.
+  add(
+    newerNfs(settings),
+    longest,
+    seconds - Math.max(...windows.map(({ stallSeconds }) => stallSeconds ?? 0)),
+  );
   return changes;
+}
+
+/** Says how a piece of advice was tested, or that it was not. */
+export function trialSentence({ trial, change }: Pick<Change, 'trial' | 'change'>): string {
+  if (trial === null) return 'Not tested.';
+  const { stack, measure, before, after, set } = trial;
+  const figures =
+    measure === 'EACCES errors' ? `${before} to ${after}` : `${before.toFixed(1)} to ${after.toFixed(1)} s`;
+  const otherValues = set.join(' ') === change ? '' : ` with ${set.join(' ')}`;
+  return `Tested on ${stack}${otherValues}: ${measure} from ${figures}.`;
 }

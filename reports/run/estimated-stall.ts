@@ -1,6 +1,7 @@
 import { isClientTimer, retryKinds } from '../../lab/results/client-timers.ts';
 import type { Phase, RunRecord, Window } from '../../lab/results/record.ts';
 import type { Detection } from '../../lab/results/tuning.ts';
+import { sum } from '../shared/figures.ts';
 
 /** Returns when a client tried to reach the service, in seconds since its stall began. */
 export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']): number[] {
@@ -32,7 +33,7 @@ export function savedByDetection(
   events: RunRecord['events'],
 ): number {
   const stallSeconds = window.stallSeconds ?? 0;
-  // The rest passed while the server still answered, for example with a hanging disk.
+  // Any time beyond the present timeout passed while the server still answered, for example with a hanging disk.
   const detectSeconds = Math.min(detect.seconds ?? 0, presentSeconds);
   const reconnect = window.phases.findLast(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;
@@ -45,8 +46,7 @@ export function savedByDetection(
   const addressSeconds =
     address === -1
       ? servedSeconds
-      : window.phases.slice(0, address + 1).reduce((total, { seconds }) => total + (seconds ?? 0), 0) -
-        detectSeconds;
+      : sum(window.phases.slice(0, address + 1).map(({ seconds }) => seconds ?? 0)) - detectSeconds;
   const stallFor = (detected: number): number => {
     const back = detected + servedSeconds;
     if (retries.length === 0) return back + clientSeconds;
@@ -58,5 +58,5 @@ export function savedByDetection(
     const detected = leastSeconds + ((i + 0.5) / moments) * (mostSeconds - leastSeconds) - lateSeconds;
     return Math.min(stallSeconds, stallFor(Math.min(detected, detectSeconds)));
   });
-  return stallSeconds - stalls.reduce((total, each) => total + each, 0) / moments;
+  return stallSeconds - sum(stalls) / moments;
 }

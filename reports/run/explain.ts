@@ -5,7 +5,7 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { confirmedFindings, preventionSentence, type ConfirmedFinding } from './findings.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
-import { changesOf, ungovernedIn, type Change, type Ungoverned } from './changes.ts';
+import { changesOf, trialSentence, ungovernedIn, type Change, type Ungoverned } from './changes.ts';
 import { budgetSentences } from './explain/budget.ts';
 import { networkSentences, clientSentences, errorSentences, hostSentences } from './explain/meanwhile.ts';
 import { lockPartsOf, partsOf, type ExplainedPart } from './explain/parts.ts';
@@ -14,9 +14,8 @@ import { throughoutSentences } from './explain/throughout.ts';
 import { exactSeconds, moment, aboutSeconds, capitalised } from '../shared/figures.ts';
 import { blamelessSentence, openChecks, shownVerdict, stillOpen, verdictSentence } from './verdict.ts';
 import { counted } from '../../lab/util/counted.ts';
-import { trialSentence } from './trial-sentence.ts';
 
-/** A run in sentences, from its record alone. It holds texts of guests as they were: escape them before you show them. */
+/** A run in sentences, from its record alone. It has unescaped text from guests, so escape it before showing it. */
 export interface Explanation {
   run: string;
   startedAt: string;
@@ -29,7 +28,7 @@ export interface Explanation {
   summary: string;
   /** What to know before reading the figures. */
   conditions: string[];
-  /** What was watched from the beginning of the run to its end: who held the service, a lock. */
+  /** Observations over the whole run, such as who held the service or a lock. */
   throughout: string[];
   /** The story of each outage that was no clean takeover. */
   outages: Story[];
@@ -53,7 +52,7 @@ export interface ExplainedWindow {
   stallSeconds: number | null;
   /** When the stall began, after the window did. */
   beganAfterSeconds: number | null;
-  /** The stall and whose it is. */
+  /** The longest stall, and the client that had it. */
   lead: string;
   parts: ExplainedPart[];
   /** What the scenario did meanwhile and what went wrong, if that was more than the title says. */
@@ -61,7 +60,7 @@ export interface ExplainedWindow {
   /** For how much of the stall no server could have served safely; empty if one always could. */
   blameless: string;
   isUnexpected: boolean;
-  /** Each a list of sentences; empty where there is nothing to say. */
+  /** These are lists of sentences, which may be empty. */
   budget: string[];
   prediction: string[];
   clients: string[];
@@ -126,7 +125,7 @@ function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
     stallSeconds: window.stallSeconds,
     beganAfterSeconds:
       stall === undefined ? null : Math.max(0, Math.round(stall.startMs - window.startMs)) / 1000,
-    lead: leadOf(window),
+    lead: leadOf(window, stall),
     parts: partsOf(window, record),
     faults: rowsOf(outage?.story ?? [], outage?.startMs ?? 0).map(({ at, event }) => ({
       afterSeconds: at,
@@ -144,8 +143,7 @@ function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
   };
 }
 
-function leadOf(window: Window): string {
-  const stall = window.stalls.find((each) => each.client === window.worst);
+function leadOf(window: Window, stall: Window['stalls'][number] | undefined): string {
   if (window.stallSeconds === null || stall === undefined) return 'No write was acknowledged in this window.';
   if (window.stallSeconds === 0) return 'No write stalled.';
   const length = exactSeconds(window.stallSeconds);
@@ -156,22 +154,19 @@ function leadOf(window: Window): string {
 
 /** The modelled hardware of virtual time. */
 function hardwareOf({ accelerator, host }: RunRecord): string[] {
-  return accelerator === 'virtual' && host['mips'] !== undefined
-    ? [
-        `In virtual time, the CPU did ${host['mips']} million instructions per second, and a flush of a disk took ${host['flushMs']} ms.`,
-      ]
-    : [];
+  if (accelerator !== 'virtual' || host['mips'] === undefined) return [];
+  return [
+    `In virtual time, the CPU did ${host['mips']} million instructions per second, and a flush of a disk took ${host['flushMs']} ms.`,
+  ];
 }
 
 /** What to know before reading the figures: emulation, late heartbeats, a fault without effect. */
 export function cautionsOf(record: RunRecord): string[] {
   const { accelerator, faults } = record;
+  const emulated =
+    'This host has no hardware virtualisation: start-up steps take longer than on real servers, timers do not.';
   return [
-    ...(accelerator === 'tcg'
-      ? [
-          'This host has no hardware virtualisation: start-up steps take longer than on real servers, timers do not.',
-        ]
-      : []),
+    ...(accelerator === 'tcg' ? [emulated] : []),
     ...lateHeartbeats(record),
     ...faults
       .filter(({ provenAt }) => provenAt === null)
@@ -203,9 +198,8 @@ export function lateHeartbeats({ events, faults }: Pick<RunRecord, 'events' | 'f
       ),
   );
   const first = late[0];
-  return first === undefined
-    ? []
-    : [
-        `${counted(late.length, 'heartbeat')} came late while nothing was broken (“${first.text}”), so a shorter timer may declare a live server dead.`,
-      ];
+  if (first === undefined) return [];
+  return [
+    `${counted(late.length, 'heartbeat')} came late while nothing was broken (“${first.text}”), so a shorter timer may declare a live server dead.`,
+  ];
 }

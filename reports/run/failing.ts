@@ -1,4 +1,5 @@
 import type { ClientResult } from '../../lab/results/record.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
 
 /** Errors that follow each other within this time count as one period: the client got errors, and did not wait. */
 const togetherMs = 1000;
@@ -13,28 +14,13 @@ export interface ErrorStretch {
 
 /** Periods of each kind of error, ordered by the first error of each kind: kinds can alternate. */
 export function errorStretchesOf({ samples }: Pick<ClientResult, 'samples'>): ErrorStretch[] {
-  const failures = failuresOf(samples);
-  return [...new Set(failures.map((failure) => failure.error))].flatMap((error) =>
-    stretchesOf(failures.filter((failure) => failure.error === error)),
-  );
-}
-
-interface Failure {
-  error: string;
-  endMs: number;
-}
-
-function failuresOf({ error, endMs }: ClientResult['samples']): Failure[] {
-  return error
-    .flatMap((each, i) => (each === null ? [] : [{ error: each, endMs: endMs[i] ?? 0 }]))
+  const failures = samples.error
+    .flatMap((error, i) => (error === null ? [] : { error, endMs: samples.endMs[i] ?? 0 }))
     .sort((a, b) => a.endMs - b.endMs);
-}
-
-function stretchesOf(failures: readonly Failure[]): ErrorStretch[] {
   const stretches: ErrorStretch[] = [];
-  for (const { error, endMs } of failures) {
+  for (const { error, endMs } of [...groupBy(failures, (each) => each.error).values()].flat()) {
     const last = stretches.at(-1);
-    if (last === undefined || endMs - last.toMs > togetherMs)
+    if (last?.error !== error || endMs - last.toMs > togetherMs)
       stretches.push({ error, fromMs: endMs, toMs: endMs, operations: 1 });
     else Object.assign(last, { toMs: endMs, operations: last.operations + 1 });
   }

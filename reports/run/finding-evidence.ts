@@ -45,7 +45,7 @@ export function factsOf(record: RunRecord) {
     isStranded:
       addresses.some((each) => each.node === crashed && each.fromMs < fromMs) &&
       !moves.some(({ to }) => to.fromMs < toMs),
-    /** The lines of the stories about what the cluster took no notice of. */
+    /** The events in the stories that the cluster did not react to. */
     unnoticed: outagesOf(record).flatMap(({ story }) => story.filter(({ isUnnoticed }) => isUnnoticed)),
     isBlocked: all('resource-failed', 'takeover-failed', 'fence-failed', 'quorum-lost').length > 0,
     /** For how long the clients waited while the only fault lasted. */
@@ -119,14 +119,14 @@ function addressWithoutData({ held, split }: Facts): HoldingPeriod | undefined {
   );
 }
 
-/** The other findings keep a twin from starting, or their cause is not in the twin. */
+/** How a run confirms each finding. Those not listed keep a twin from starting, or their cause is not in the twin. */
 export const evidence: Partial<Record<FindingId, Evidence>> = {
   'no-fencing': (facts, about) =>
     facts.split !== undefined
       ? !facts.isFenced && !isChanged(facts, /-enabled=/) && 'both servers were active'
       : facts.all('fence-asked').length === 0 && notFenced(facts, about),
   'fence-delay-eats-timeout': notFenced,
-  // No server boots in two seconds.
+  // Two fencings within two seconds are a race, because no server boots that fast.
   'fence-race': (facts) =>
     !isChanged(facts, /delay\w*=/) &&
     facts

@@ -57,9 +57,9 @@ export function findingLines(found: readonly ConfirmedFinding[], width: number):
 export function preventionSentence(record: RunRecord): string {
   const { twin, settings } = record;
   const { split, isFenced, stale } = factsOf(record);
-  const told =
+  const hasOwnRemedy =
     /^(?:no-fencing|stale-takeover|handler-never-called|forced-promotion|boots-alone|ignores-quorum)$/;
-  if (confirmedFindings(record).some(({ id }) => told.test(id))) return '';
+  if (confirmedFindings(record).some(({ id }) => hasOwnRemedy.test(id))) return '';
   const advice = advices[twin === undefined ? 'builtIn' : (managerOf(record) ?? 'keepalived')];
   if (split !== undefined) return isFenced ? '' : advice.split;
   if (stale === undefined) return '';

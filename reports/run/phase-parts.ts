@@ -1,7 +1,7 @@
 import { phaseLabel } from '../../lab/results/phases.ts';
-import type { Phase, Window } from '../../lab/results/record.ts';
+import type { Window } from '../../lab/results/record.ts';
 
-/** The name of the time that no phase has. */
+/** The name for the part of a stall that belongs to no phase. */
 export const unattributed = 'not attributed';
 
 /** One piece of a stall as it is drawn. */
@@ -17,7 +17,7 @@ export interface PhasePart {
   /** Share of the stall, 0 to 1. */
   share: number;
   observed: boolean;
-  /** Label of the phase that the time of an unobserved one is in. */
+  /** For an unobserved phase, the label of the phase that includes its time. */
   insideOf: string | undefined;
   /** Labels of unobserved phases whose time is in this one. */
   includes: readonly string[];
@@ -27,11 +27,10 @@ export interface PhasePart {
 }
 
 /**
- * The stall of a window cut into parts. Ends are rounded rather than lengths, so that what is shown adds up to what is
- * shown. Time that the record attributes to no phase becomes a last part, `not attributed`.
+ * The stall of a window cut into parts. Ends are rounded rather than lengths, so that the parts add up to the
+ * total. Time that the record attributes to no phase becomes a last part, `not attributed`.
  */
-export function phaseParts(window: Pick<Window, 'phases' | 'stallSeconds'>): PhasePart[] {
-  const { phases, stallSeconds } = window;
+export function phaseParts({ phases, stallSeconds }: Pick<Window, 'phases' | 'stallSeconds'>): PhasePart[] {
   const totalMs = stallSeconds === null ? 0 : Math.round(stallSeconds * 1000);
   const share = (ms: number): number => (totalMs === 0 ? 0 : Math.min(1, ms / totalMs));
   let elapsedMs = 0;
@@ -39,6 +38,7 @@ export function phaseParts(window: Pick<Window, 'phases' | 'stallSeconds'>): Pha
     const beforeMs = Math.round(elapsedMs);
     elapsedMs += (phase.seconds ?? 0) * 1000;
     const ms = phase.seconds === null ? null : Math.round(elapsedMs) - beforeMs;
+    const holder = phases.find((other) => other.includes.includes(phase.name));
     return {
       number: i + 1,
       name: phase.name,
@@ -47,7 +47,7 @@ export function phaseParts(window: Pick<Window, 'phases' | 'stallSeconds'>): Pha
       endsAfterMs: ms === null ? null : Math.round(elapsedMs),
       share: share(ms ?? 0),
       observed: phase.observed && phase.seconds !== null,
-      insideOf: phase.seconds === null ? holderOf(phase, phases) : undefined,
+      insideOf: phase.seconds === null && holder ? phaseLabel(holder.name) : undefined,
       includes: phase.includes.map(phaseLabel),
       evidence: phase.evidence,
       uncertaintyMs: phase.uncertaintyMs,
@@ -71,9 +71,4 @@ export function phaseParts(window: Pick<Window, 'phases' | 'stallSeconds'>): Pha
       governedBy: undefined,
     });
   return parts;
-}
-
-function holderOf(phase: Phase, phases: readonly Phase[]): string | undefined {
-  const holder = phases.find((other) => other.includes.includes(phase.name));
-  return holder === undefined ? undefined : phaseLabel(holder.name);
 }

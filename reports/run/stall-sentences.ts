@@ -3,8 +3,7 @@ import { worstOf, type RunRecord, type Window } from '../../lab/results/record.t
 import { unnoticedSeconds } from '../../lab/results/stalls-outside-windows.ts';
 import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
 import { counted } from '../../lab/util/counted.ts';
-import { moment, shortSeconds } from '../shared/figures.ts';
-import { listed } from './explain/words.ts';
+import { listed, moment, shortSeconds } from '../shared/figures.ts';
 
 const stallChecks = ['stall-within-budget', 'stall-when-owed'];
 
@@ -32,11 +31,8 @@ export function stallSentences(record: RunRecord): string[] {
   const [outages, main] = [outagesOf(record), mainOutage(record)];
   if (main === undefined) {
     if (record.clients.every(({ acknowledged }) => acknowledged === 0)) return ['No write was acknowledged.'];
-    return [
-      worstOf(record.windows) === undefined
-        ? 'No stall was measured.'
-        : 'Writes stall for less than a second.',
-    ];
+    if (worstOf(record.windows) === undefined) return ['No stall was measured.'];
+    return ['Writes stall for less than a second.'];
   }
   const length = ({ open, seconds }: Outage): string => `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
   const clauses = (those: readonly Outage[]): string =>

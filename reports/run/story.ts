@@ -11,11 +11,11 @@ import { isTooLong, mainOutage } from './stall-sentences.ts';
 /** The story of an outage as reports show it. */
 export interface Story {
   title: string;
-  /** The length of the outage; 0 for what went wrong in a run without one. */
+  /** The length of the outage; 0 for problems in a run without an outage. */
   seconds: number;
   /** The names of the windows that measured it. */
   windows: string[];
-  /** It is the one that matters most. */
+  /** True for the story that matters most. */
   isMain: boolean;
   rows: StoryRow[];
 }
@@ -31,29 +31,23 @@ export interface StoryRow {
   weight?: Happening['weight'];
 }
 
-/** Returns the stories that phases alone do not tell, in order of time. */
+/** Returns the stories of the outages that phases alone do not explain, in order of time. */
 export function storiesOf(record: RunRecord): Story[] {
   const outages = outagesOf(record);
   const { happenings } = happeningsOf(record);
-  if (outages.length === 0 && happenings.some(isTrouble))
-    return [
-      {
-        title: 'What happened, since the run began',
-        seconds: 0,
-        windows: [],
-        isMain: true,
-        rows: rowsOf(happenings, 0),
-      },
-    ];
+  if (outages.length === 0 && happenings.some(isTrouble)) {
+    const title = 'What happened, since the run began';
+    return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(happenings, 0) }];
+  }
   const longest = mainOutage(record);
-  const told = outages.filter(
+  const shown = outages.filter(
     (each) => !each.isClean || (each === longest && isTooLong(record) && each.causes.length > 0),
   );
   const main =
-    told.find(({ story }) => story.some(({ risksData }) => risksData)) ??
-    told.find((each) => each === longest) ??
-    told.find(({ story }) => story.some(isTrouble));
-  return told.map((outage) => {
+    shown.find(({ story }) => story.some(({ risksData }) => risksData)) ??
+    shown.find((each) => each === longest) ??
+    shown.find(({ story }) => story.some(isTrouble));
+  return shown.map((outage) => {
     const { service, seconds, open, startMs, windows, story } = outage;
     const length = `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
     return {
@@ -66,7 +60,7 @@ export function storiesOf(record: RunRecord): Story[] {
   });
 }
 
-/** What happens three times or more is counted, and each line of a log is quoted once. A command is always shown. */
+/** An event that occurs three times or more gets one row with a count, and each line of a log is quoted once. A command is always shown. */
 export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] {
   const seen = new Set<string>();
   const isNew = (text: string): boolean => seen.size < seen.add(shapeOf(text)).size;
@@ -112,11 +106,8 @@ export function timelineLines(
     const lead = `${time}${printable(event).padEnd(eventWidth)}   `;
     const proof = quotes.flatMap((quote) => {
       const line = below + printable(quote);
-      return wraps
-        ? hanging(below, quote, width)
-        : line.length > width
-          ? `${line.slice(0, width - 1)}…`
-          : line;
+      if (wraps) return hanging(below, quote, width);
+      return line.length > width ? `${line.slice(0, width - 1)}…` : line;
     });
     if (note === '' || lead.length + Math.min(note.length, leastNoteWidth) > width)
       return [
@@ -129,7 +120,7 @@ export function timelineLines(
   });
 }
 
-/** Renders a story in about so many lines. It leaves out what matters least, and says so. */
+/** Renders a story in about `most` lines. It leaves out what matters least, and says so. */
 export function storyLines({ title, rows }: Story, most: number, width: number, paint: Paint): string[] {
   const isKept = (weights: string) => (row: StoryRow, n: number) =>
     n === rows.length - 1 ||

@@ -2,43 +2,32 @@ import { phaseColour } from '../../lab/results/phases.ts';
 import { worstOf, type ClientResult, type RunRecord } from '../../lab/results/record.ts';
 import { count } from '../../lab/util/counted.ts';
 import { printable } from '../../lab/util/printable.ts';
-import { aboutSeconds, shortSeconds } from '../shared/figures.ts';
+import { aboutSeconds, listed, shortSeconds, sum } from '../shared/figures.ts';
 import {
   aligned,
   hanging,
-  painter,
+  paragraphs,
+  screenOf,
   verdictStyle,
   wrap,
+  type Layout,
   type Paint,
   type Style,
 } from '../shared/terminal-text.ts';
 import { changesOf } from './changes.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
-import { listed } from './explain/words.ts';
 import { confirmedFindings, findingLines, preventionSentence } from './findings.ts';
 import { isTooLong, stallIn } from './stall-sentences.ts';
 import { storiesOf, storyLines } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
-import {
-  brokenDetail,
-  lockWaitSentence,
-  openChecks,
-  shownVerdict,
-  sum,
-  verdictSentences,
-} from './verdict.ts';
+import { brokenDetail, lockWaitSentence, openChecks, shownVerdict, verdictSentences } from './verdict.ts';
 
 /** With the four lines that follow it, a failed run fits on a screen of 30 lines. */
 const screenLines = 26;
 
-/**
- * The result of a run for a terminal: what happened, the clients, and where the longest stall comes from.
- * @param options.colour whether escape sequences may be used
- * @param options.width columns of the terminal
- */
-export function renderTerminal(record: RunRecord, options: { colour: boolean; width: number }): string {
-  const paint = painter(options.colour);
-  const width = Math.max(40, options.width);
+/** Renders a run for a terminal: what happened, the clients, and the phases of the longest stall. */
+export function renderTerminal(record: RunRecord, options: Layout): string {
+  const { width, paint } = screenOf(options);
   const story = storiesOf(record).find(({ isMain }) => isMain);
   const head = headLines(record, width, paint);
   const findings =
@@ -52,15 +41,11 @@ export function renderTerminal(record: RunRecord, options: { colour: boolean; wi
     story === undefined
       ? [clientLines(record, paint), stallLines(record, width, paint)]
       : [storyLines(story, room, width, paint)];
-  // The table and the bars give way to what a failed run has to say. The bars matter only if the stall was too long.
+  // Drop the table or the bars if a failed run needs the room. The bars matter only if the stall was too long.
   const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
   while (story === undefined && record.verdict !== 'pass' && isCrowded())
     middle.splice(isTooLong(record) ? 0 : -1, 1);
-  const sections = [head, ...middle, surprises, advice];
-  return `${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  return paragraphs([head, ...middle, surprises, advice]);
 }
 
 /** The verdict, what happened, and every check that did not pass. */
@@ -93,7 +78,7 @@ interface Column {
   cell: (client: ClientResult) => string;
 }
 
-/** The table of clients: a new column is a new entry. */
+/** The columns of the table of clients. */
 function columnsOf({ clients, windows, twin }: RunRecord): Column[] {
   const missing = (writes: number | null): string => (writes === null ? 'unread' : count(writes));
   return [
@@ -122,17 +107,10 @@ function clientLines(record: RunRecord, paint: Paint): string[] {
 
 const longestBar = 20;
 
-function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
-  const window = worstOf(record.windows);
-  if (window === undefined || (window.stallSeconds ?? 0) < 1) return [];
-  const title = `Where the ${shortSeconds(window.stallSeconds ?? 0)} went`;
-  return phaseLines(title, phaseParts(window), width, paint);
-}
-
-/** The setting that shortens the longest stall most, and how long file locks were away. */
+/** The setting that shortens the longest stall most, and how long file locks were unavailable. */
 function adviceLines(record: RunRecord, width: number, withLocks: boolean): string[] {
   const worst = worstOf(record.windows)?.name;
-  // Nobody wants a shorter stall first, if data was lost.
+  // If data was lost, advice on a shorter stall would distract.
   const isLost = record.clients.some(({ lost }) => (lost ?? 0) > 0);
   const change = changesOf(record).find(
     ({ window, option }) => !isLost && option !== null && window === worst,
@@ -148,8 +126,11 @@ function adviceLines(record: RunRecord, width: number, withLocks: boolean): stri
   ].filter((line) => line !== '');
 }
 
-/** Phases with bars in proportion. Ends are rounded rather than lengths, so that the figures add up. */
-function phaseLines(title: string, parts: readonly PhasePart[], width: number, paint: Paint): string[] {
+/** The phases of the longest stall, with bars. Ends are rounded rather than lengths, so that the figures add up. */
+function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
+  const window = worstOf(record.windows);
+  if (window === undefined || (window.stallSeconds ?? 0) < 1) return [];
+  const parts = phaseParts(window);
   if (parts.length < 2 && parts[0]?.name !== 'unexplained') return [];
   const tenths = (ms: number): number => Math.round(ms / 100);
   const rows = parts.flatMap((part) => {
@@ -162,7 +143,7 @@ function phaseLines(title: string, parts: readonly PhasePart[], width: number, p
   const longest = Math.max(...rows.map(({ length }) => length));
   const labelWidth = Math.max(...rows.map(({ label }) => label.length));
   return [
-    paint('bold', title),
+    paint('bold', `Where the ${shortSeconds(window.stallSeconds ?? 0)} went`),
     ...rows.flatMap(({ part, length, label }) => {
       const bar = '█'.repeat(Math.max(1, Math.round((length / longest) * longestBar)));
       const seconds = `${(length / 10).toFixed(1)} s`.padStart(7);
@@ -180,7 +161,7 @@ function noteOf({ governedBy, includes }: PhasePart): string {
   return [...(governedBy === undefined ? [] : [governedBy]), ...included].join('; ');
 }
 
-/** The nearest to the colours 1 to 8 of the page (reports/shared/html-style.ts). */
+/** The terminal colours closest to the colours 1 to 8 of the page (reports/shared/html-style.ts). */
 const colours: readonly Style[] = [
   'blue',
   'yellow',
@@ -198,13 +179,8 @@ function styleOf(part: PhasePart): Style {
 
 /** Predictions that did not come true. */
 function predictionLines({ windows }: RunRecord, width: number, paint: Paint): string[] {
-  return windows
-    .filter(isSurprising)
-    .flatMap((window) =>
-      wrap(
-        `Unexpected: ${window.name} took ${shortSeconds(window.stallSeconds ?? 0)}; ${predictionLine(window)}`,
-        width,
-      ),
-    )
-    .map((line) => paint(verdictStyle.unknown, line));
+  return windows.filter(isSurprising).flatMap((window) => {
+    const text = `Unexpected: ${window.name} took ${shortSeconds(window.stallSeconds ?? 0)}; ${predictionLine(window)}`;
+    return wrap(text, width).map((line) => paint(verdictStyle.unknown, line));
+  });
 }

@@ -13,21 +13,28 @@ import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/
 import { isTrouble } from '../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
-import { capitalised, shortSeconds } from '../shared/figures.ts';
+import { capitalised, listed, shortSeconds, sum } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
-import { listed } from './explain/words.ts';
 import { confirmedFindings } from './findings.ts';
 import { isOverLimit, isTooLong, limitSentence, mainOutage, stallSentences } from './stall-sentences.ts';
 import { settingOf } from '../../lab/results/state/story/name-settings.ts';
 import { lostByCrash, factsOf } from './finding-evidence.ts';
 
-/** The verdict to show: a run whose rig broke is never anything but `unknown`. */
-export function shownVerdict(record: RunRecord): Verdict {
-  return record.broken === null ? record.verdict : 'unknown';
+type Judged = Pick<RunRecord, 'verdict' | 'broken'>;
+
+/** Returns the verdict to show, which is always `unknown` after an infrastructure failure. */
+export function shownVerdict({ verdict, broken }: Judged): Verdict {
+  return broken === null ? verdict : 'unknown';
 }
 
-/** Sums up a run in a few short sentences, the worst and its cause first. Of a broken run it gives no figures. */
+export function countVerdicts(records: readonly Judged[]): Record<Verdict, number> {
+  const counts = { pass: 0, fail: 0, unknown: 0 };
+  for (const record of records) counts[shownVerdict(record)] += 1;
+  return counts;
+}
+
+/** Sums up a run in a few short sentences, starting with the worst result and its cause. A broken run gets no figures. */
 export function verdictSentence(record: RunRecord): string {
   return verdictSentences(record).join(' ');
 }
@@ -43,7 +50,7 @@ export function verdictSentences(record: RunRecord): string[] {
   const incidents = incidentSentences(record, [...harms, ...stalls].join(' '));
   const check = leadingCheck(record);
   const main = mainOutage(record);
-  // A lost lock has no cause of its own to begin with.
+  // If only a lock was lost, begin with the stall, whose sentence gives the cause.
   const isLesser = harms.join() === sentence(lostLock) && main?.isClean === false && main.causes.length > 0;
   const isStallFirst = (harms.length === 0 || isLesser) && check === undefined;
   const unchecked = uncheckedSentence(record);
@@ -87,7 +94,7 @@ function leadingCheck(record: RunRecord): CheckResult | undefined {
 
 /** Returns the checks that did not pass, and whether the summary has said why. */
 export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean })[] {
-  const told = new Map([
+  const explained = new Map([
     ['stall-within-budget', outagesOf(record).some((each) => isOverLimit(each, record))],
     ['no-acknowledged-write-lost', record.clients.some(({ acknowledged }) => acknowledged > 0)],
     ['never-two-active', splitSeconds(record) > 0],
@@ -96,7 +103,7 @@ export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean 
   ]);
   const isTold = (check: CheckResult): boolean =>
     record.broken === null
-      ? told.get(check.name) === true || isOfApplication(check)
+      ? explained.get(check.name) === true || isOfApplication(check)
       : check.verdict === 'unknown';
   return record.checks
     .filter(({ verdict }) => verdict !== 'pass')
@@ -104,7 +111,7 @@ export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean 
     .sort((a, b) => a.verdict.localeCompare(b.verdict));
 }
 
-/** What is serious in any run, and what went wrong first if no other sentence gives a cause. */
+/** Reports the serious events, and the first problem if no other sentence gives a cause. */
 function incidentSentences(record: RunRecord, said: string): string[] {
   const needsFirst =
     (record.verdict !== 'pass' && said === '') ||
@@ -207,7 +214,7 @@ function silenceSentence(clients: readonly ClientResult[]): string {
 }
 
 function failureSentence(clients: readonly ClientResult[]): string {
-  const errors = errorsOf(clients);
+  const errors = sumByName(clients.map((client) => client.errors));
   const failed = sum(Object.values(errors));
   return failed === 0 ? '' : `${counted(failed, 'write')} failed with ${Object.keys(errors).join(', ')}.`;
 }
@@ -239,18 +246,9 @@ function noLossSentence({ clients, unseenLoss, applications }: RunRecord): strin
     : `No loss was found, but the NFS writer of this older run could not see small losses (up to ${unseenLoss} writes of each client).`;
 }
 
-/** Failed operations of all clients together, by errno or HTTP status. */
-export function errorsOf(clients: readonly ClientResult[]): Record<string, number> {
-  return sumByName(clients.map(({ errors }) => errors));
-}
-
 /** Failed operations by errno name, as `EIO 34, EACCES 2`; empty when there were none. */
 export function errorList(errors: Readonly<Record<string, number>>): string {
   return Object.entries(errors)
     .map(([name, operations]) => `${name} ${operations}`)
     .join(', ');
-}
-
-export function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }

@@ -1,12 +1,12 @@
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { summaryOf } from '../../lab/results/summarise.ts';
-import { csvOf, pairs, summaryColumns, type Value } from '../shared/csv.ts';
+import { csvOf, summaryColumns, type Value } from '../shared/csv.ts';
 import { reasonsOf, runsSentence, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { renderJunit, withoutAttachments, type Problem, type TestCase } from '../shared/junit.ts';
 import { shownVerdict, verdictSentence } from '../run/verdict.ts';
 import { plain, tableLine } from '../shared/markdown.ts';
-import type { Verdict } from '../../lab/results/record.ts';
+import { assignments, sum, verdictSigns } from '../shared/figures.ts';
 
 /** Columns with their values, named as in the CSV of a night. */
 const columns: readonly (readonly [string, (summary: RunSummary) => Value])[] = [
@@ -16,13 +16,13 @@ const columns: readonly (readonly [string, (summary: RunSummary) => Value])[] = 
   ['scenario', ({ scenario }) => scenario],
   ['started_at', ({ startedAt }) => startedAt],
   ['duration_seconds', ({ durationMs }) => Math.round(durationMs) / 1000],
-  ['verdict', ({ verdict, broken }) => (broken === null ? verdict : 'unknown')],
+  ['verdict', shownVerdict],
   ...summaryColumns,
   ['problem', ({ broken }) => broken],
   ['seed', ({ seed }) => seed],
   ['provider', ({ provider }) => provider],
   ['host_class', ({ hostClass }) => hostClass],
-  ['settings', ({ settings }) => pairs(settings)],
+  ['settings', ({ settings }) => assignments(settings, ';')],
 ];
 
 /** Renders a row for each run (RFC 4180). */
@@ -46,7 +46,7 @@ export function renderRunsJunit(runs: readonly ListedRun[]): string {
 }
 
 function timeOf(runs: readonly ListedRun[]): string {
-  return (runs.reduce((sum, { record }) => sum + record.durationMs, 0) / 1000).toFixed(3);
+  return (sum(runs.map(({ record }) => record.durationMs)) / 1000).toFixed(3);
 }
 
 /** GitLab wants each name once in a suite, so repeated scenarios are numbered. */
@@ -72,15 +72,9 @@ function problemOf(record: ListedRun['record']): Problem | undefined {
       ? (record.checks.find((check) => check.verdict === verdict)?.name ?? verdict)
       : 'infrastructure';
   const message = reasons[0] ?? 'no check was run';
-  return {
-    kind: verdict === 'fail' ? 'failure' : 'error',
-    type,
-    message,
-    text: reasons.join('\n') || message,
-  };
+  const kind = verdict === 'fail' ? 'failure' : 'error';
+  return { kind, type, message, text: reasons.join('\n') || message };
 }
-
-const signs: Readonly<Record<Verdict, string>> = { pass: '✓', fail: '✕', unknown: '?' };
 
 /** GitHub accepts 1 MiB for a job summary. */
 const mostRuns = 500;
@@ -92,7 +86,7 @@ export function renderRunsMarkdown(runs: readonly ListedRun[]): string {
   const rows = shown.map(({ record }) => [
     plain(record.scenario),
     plain(record.stack),
-    `${signs[shownVerdict(record)]} ${shownVerdict(record)}`,
+    `${verdictSigns[shownVerdict(record)]} ${shownVerdict(record)}`,
     plain(stallText(record)),
     plain(record.id),
   ]);
@@ -106,7 +100,7 @@ export function renderRunsMarkdown(runs: readonly ListedRun[]): string {
         ],
   );
   const parts = [
-    `## ${signs[verdict]} ${verdict}: ${plain(runsSentence(runs))}`,
+    `## ${verdictSigns[verdict]} ${verdict}: ${plain(runsSentence(runs))}`,
     [head, head.map(() => '---'), ...rows].map(tableLine).join('\n'),
     ...(runs.length > mostRuns ? [`and ${runs.length - mostRuns} more runs`] : []),
     ...(reasons.length === 0 ? [] : [`### Not passed\n\n${reasons.join('\n')}`]),

@@ -3,17 +3,14 @@ import { phaseLabel } from '../../lab/results/phases.ts';
 import { count, counted } from '../../lab/util/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
 import { summariseRepeats, type RepeatSummary } from '../repeats/repeats.ts';
-import { changesOf } from '../run/changes.ts';
+import { changesOf, trialSentence } from '../run/changes.ts';
 import { changeTable } from '../run/html/changes.ts';
-import { table } from '../run/html/facts.ts';
-import { unbroken, verdictBadge } from '../run/html/head.ts';
-import { shownVerdict, sum } from '../run/verdict.ts';
-import { aboutSeconds, capitalised, shortSeconds } from '../shared/figures.ts';
-import { pageHead } from '../shared/html-head.ts';
-import { h, htmlText, type Content, type Html } from '../shared/html.ts';
+import { shownVerdict } from '../run/verdict.ts';
+import { aboutSeconds, capitalised, shortSeconds, sum } from '../shared/figures.ts';
+import { h, type Content, type Html } from '../shared/html.ts';
 import { reasonsOf, runsSentence, worstVerdict, type ListedRun } from './listed-run.ts';
-import { trialSentence } from '../run/trial-sentence.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
+import { relativeUrl, renderPage, table, unbroken, verdictBadge } from '../shared/page.ts';
 
 const runsStyle = `
 @media (min-width:46rem){.stalls td:last-child{width:55%}}
@@ -24,20 +21,15 @@ const runsStyle = `
 /** Renders the runs of one command as a self-contained page that links to the page of each run. */
 export function renderRunsHtml(runs: readonly ListedRun[]): string {
   const verdict = worstVerdict(runs);
-  const head = pageHead(`${verdict}: ${counted(runs.length, 'run')}`, { ownStyle: runsStyle });
-  return htmlText(h`${head}
-<body>
-<header class="top ${verdict}"><p class="what">${verdictBadge(verdict)} ${[...new Set(runs.map(({ record }) => record.stack))].join(', ')}</p>
+  const body = h`<header class="top ${verdict}"><p class="what">${verdictBadge(verdict)} ${[...new Set(runs.map(({ record }) => record.stack))].join(', ')}</p>
 <h1>${unbroken(runsSentence(runs))}</h1></header>
 <main>
 ${runSection(runs)}
 ${changeSection(runs)}
 ${summariseRepeats(runs.map(({ record }) => record)).map(distributionSection)}
 </main>
-<footer class="note"><p>Runs of one command, first ${runs[0]?.record.id ?? ''}.</p></footer>
-</body>
-</html>
-`);
+<footer class="note"><p>Runs of one command, first ${runs[0]?.record.id ?? ''}.</p></footer>`;
+  return renderPage(`${verdict}: ${counted(runs.length, 'run')}`, body, { ownStyle: runsStyle });
 }
 
 /** A bar for the longest stall of each run, and why it did not pass. */
@@ -52,7 +44,7 @@ function runSection(runs: readonly ListedRun[]): Html {
       const window = worstOf(record.windows);
       const reasons = reasonsOf(record);
       return [
-        h`<a href="${pathOf(page)}">${count(i + 1)} ${record.scenario}</a> on ${record.stack}`,
+        h`<a href="${relativeUrl(page)}">${count(i + 1)} ${record.scenario}</a> on ${record.stack}`,
         verdictBadge(shownVerdict(record)),
         [
           window !== undefined &&
@@ -63,11 +55,6 @@ function runSection(runs: readonly ListedRun[]): Html {
     }),
     { stacked: true },
   )}</section>`;
-}
-
-/** Starts with a dot, so that no name can be read as a scheme or a host. */
-function pathOf(page: string): string {
-  return `./${page.split('/').map(encodeURIComponent).join('/')}`;
 }
 
 /** What would shorten the stalls of these runs, with the mean gain. */
@@ -101,10 +88,7 @@ function distributionSection(summary: RepeatSummary, i: number): Html {
   const figures = (found: Distribution | null): Content[] =>
     found === null
       ? ['0', '–', '–', '–', '–']
-      : [
-          found.count,
-          ...[found.median, found.worst, found.spread, found.least].map((seconds) => shortSeconds(seconds)),
-        ];
+      : [found.count, ...[found.median, found.worst, found.spread, found.least].map(shortSeconds)];
   return h`<section aria-labelledby="${`repeats-${i}`}"><h2 id="${`repeats-${i}`}">${scenario} on ${stack}, ${counted(runs.length, 'run')}</h2>${windows.map(
     (window) =>
       table(

@@ -1,7 +1,7 @@
 import { worstOf, type RunRecord, type Verdict } from '../../lab/results/record.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { shortSeconds } from '../shared/figures.ts';
-import { countVerdicts } from '../repeats/repeats.ts';
+import { countVerdicts } from '../run/verdict.ts';
 
 /** A run in a report of several runs. */
 export interface ListedRun {

@@ -1,4 +1,4 @@
-/** Steps between ticks of time that people count in, in seconds. */
+/** Round distances between the ticks of a time axis, in seconds. */
 const timeSteps = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400];
 
 /** Ticks from 0 to the end of the run, at most `most` steps; milliseconds. */
@@ -10,7 +10,7 @@ export function timeTicks(endMs: number, most: number): number[] {
   return ticks;
 }
 
-/** `0:30`, `12:00`; with tenths where the step asks for them. */
+/** `0:30`, `12:00`; with tenths if the ticks are less than a second apart. */
 export function timeLabel(ms: number, stepMs: number): string {
   const minutes = Math.floor(ms / 60_000);
   const seconds = (ms - minutes * 60_000) / 1000;
@@ -28,18 +28,10 @@ export interface LogAxis {
 }
 
 /** An axis that holds the given latencies (milliseconds), never below 0.1 ms, never less than two decades. */
-export function logAxis(values: Iterable<number>): LogAxis {
-  let low = Infinity;
-  let high = -Infinity;
-  for (const value of values) {
-    low = Math.min(low, value);
-    high = Math.max(high, value);
-  }
-  const first = Math.max(-1, Math.floor(Math.log10(low === Infinity ? 1 : Math.max(low, 0.1))));
-  const last = Math.max(
-    first + 2,
-    Math.ceil(Math.log10(high === -Infinity ? 100 : Math.max(high, 0.1)) - 1e-9),
-  );
+export function logAxis(values: readonly number[]): LogAxis {
+  const exponents = (values.length === 0 ? [1, 100] : values).map((ms) => Math.log10(Math.max(ms, 0.1)));
+  const first = Math.max(-1, Math.floor(exponents.reduce((a, b) => Math.min(a, b))));
+  const last = Math.max(first + 2, Math.ceil(exponents.reduce((a, b) => Math.max(a, b)) - 1e-9));
   const decades = Array.from({ length: last - first + 1 }, (_, i) => 10 ** (first + i));
   return {
     decades,

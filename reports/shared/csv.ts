@@ -1,8 +1,9 @@
 import type { RunSummary } from '../../lab/results/run-summary.ts';
+import { assignments } from './figures.ts';
 
 export type Value = string | number | null;
 
-/** What clients went through in a run. */
+/** The columns with the stalls, errors and losses of a run. */
 export const summaryColumns: readonly (readonly [string, (summary: RunSummary) => Value])[] = [
   ['stall_seconds', ({ stallSeconds }) => stallSeconds],
   ['phases_seconds', ({ phases }) => phases.map(({ name, seconds }) => `${name}=${seconds ?? ''}`).join(';')],
@@ -10,7 +11,7 @@ export const summaryColumns: readonly (readonly [string, (summary: RunSummary) =
     'other_stalls_seconds',
     ({ windows }) => windows.map(({ name, stallSeconds }) => `${name}=${stallSeconds ?? ''}`).join(';'),
   ],
-  ['errors', ({ errors }) => pairs(errors)],
+  ['errors', ({ errors }) => assignments(errors, ';')],
   ['lost', ({ lost }) => lost],
   ['damaged', ({ damaged }) => damaged],
   ['lock', ({ lock }) => lock],
@@ -36,10 +37,4 @@ export function field(value: Value): string {
     ? `'${text}`
     : text;
   return /[",\r\n]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
-}
-
-export function pairs(table: Readonly<Record<string, unknown>>): string {
-  return Object.entries(table)
-    .map(([name, value]) => `${name}=${String(value)}`)
-    .join(';');
 }

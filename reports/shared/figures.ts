@@ -1,4 +1,4 @@
-/** Numbers as people read them. All pure; seconds and milliseconds in, text out. */
+export const verdictSigns = { pass: '✓', fail: '✕', unknown: '?' };
 
 /** A length of time for prose: `240 ms`, `28.4 s`, `152 s`. */
 export function shortSeconds(seconds: number): string {
@@ -16,7 +16,7 @@ export function exactSeconds(seconds: number): string {
   return `${seconds.toFixed(3)} s`;
 }
 
-/** A figure that was set by people rather than measured: `45 s`, `2.5 s`. */
+/** A configured time, as opposed to a measured one: `45 s`, `2.5 s`. */
 export function roundSeconds(seconds: number): string {
   return `${Math.round(seconds * 1000) / 1000} s`;
 }
@@ -44,6 +44,20 @@ export function percent(fraction: number): string {
   return `${rounded} %`;
 }
 
+/** `+28 %`, `-5 %`, `±0 %`. */
+export function signedPercent(share: number): string {
+  const whole = Math.round(share * 100);
+  if (whole === 0) return '±0 %';
+  return `${whole > 0 ? '+' : '-'}${Math.abs(whole)} %`;
+}
+
+/** `+16.1 s`, `-240 ms`, `±0 s`. */
+export function signedSeconds(seconds: number): string {
+  const text = shortSeconds(Math.abs(seconds));
+  if (text === '0 ms') return '±0 s';
+  return `${seconds > 0 ? '+' : '-'}${text}`;
+}
+
 /** The value below which the given share of sorted values lies (nearest rank). */
 export function quantile(sorted: readonly number[], share: number): number | undefined {
   return sorted[Math.min(sorted.length - 1, Math.max(0, Math.ceil(share * sorted.length) - 1))];
@@ -51,4 +65,25 @@ export function quantile(sorted: readonly number[], share: number): number | und
 
 export function capitalised(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
+/** `a`, `a and b`, `a, b and c`. */
+export function listed(words: readonly string[]): string {
+  return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1) ?? ''}`;
+}
+
+/** `once`, `twice`, `5 times`. */
+export function times(n: number): string {
+  return n === 1 ? 'once' : n === 2 ? 'twice' : `${n} times`;
+}
+
+/** `deadtime=5 keepalive=1`. */
+export function assignments(values: Readonly<Record<string, unknown>>, separator: string): string {
+  return Object.entries(values)
+    .map(([name, value]) => `${name}=${String(value)}`)
+    .join(separator);
 }

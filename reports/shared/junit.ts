@@ -28,7 +28,7 @@ export type Problem =
 export function renderJunit(whole: Timed, suites: readonly TestSuite[]): string {
   const cases = suites.flatMap((suite) => suite.cases);
   const root = element('testsuites', totals(whole, cases), suites.map(suiteElement));
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${root.lines.join('\n')}\n`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${root.join('\n')}\n`;
 }
 
 /** GitLab would attach a file for `[[ATTACHMENT|file]]` in the output of a test, so that is broken up. */
@@ -66,15 +66,15 @@ function suiteElement(suite: TestSuite): Xml {
   ]);
 }
 
+function problemElement({ kind, text, ...attributes }: Problem): Xml {
+  return element(kind, attributes, text);
+}
+
 function caseElement({ name, classname, time, problem, output }: TestCase): Xml {
   return element('testcase', { name, classname, time }, [
     ...(problem === undefined ? [] : [problemElement(problem)]),
     ...(output === undefined ? [] : [element('system-out', {}, withoutAttachments(output.join('\n')))]),
   ]);
-}
-
-function problemElement({ kind, text, ...attributes }: Problem): Xml {
-  return element(kind, attributes, text);
 }
 
 const entities: Readonly<Record<string, string>> = {
@@ -88,10 +88,8 @@ const entities: Readonly<Record<string, string>> = {
   '\r': '&#13;',
 };
 
-/** Escaped markup. Only `element` creates it. */
-interface Xml {
-  readonly lines: readonly string[];
-}
+/** Lines of escaped markup. Only `element` creates them. */
+type Xml = readonly string[];
 
 /** Creates an element that contains text or other elements. */
 function element(
@@ -103,10 +101,9 @@ function element(
     ([key, value]) => ` ${key}="${escaped(String(value), /[&<>"'\t\n\r]/g)}"`,
   );
   const open = `${name}${given.join('')}`;
-  if (content.length === 0) return { lines: [`<${open}/>`] };
-  if (typeof content === 'string') return { lines: [`<${open}>${escaped(content, /[&<>"'\r]/g)}</${name}>`] };
-  const inner = content.flatMap(({ lines }) => lines.map((line) => `  ${line}`));
-  return { lines: [`<${open}>`, ...inner, `</${name}>`] };
+  if (content.length === 0) return [`<${open}/>`];
+  if (typeof content === 'string') return [`<${open}>${escaped(content, /[&<>"'\r]/g)}</${name}>`];
+  return [`<${open}>`, ...content.flat().map((line) => `  ${line}`), `</${name}>`];
 }
 
 /** Escapes text, and removes characters that XML 1.0 does not allow. */

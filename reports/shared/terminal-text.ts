@@ -13,8 +13,17 @@ export interface Layout {
 /** Colours a text, or leaves it as it is. */
 export type Paint = (style: Style, text: string) => string;
 
-export function painter(colour: boolean): Paint {
-  return (style, text) => (colour ? styleText(style, text, { validateStream: false }) : text);
+/** What the parts of a report need to render their lines. */
+export interface Screen {
+  width: number;
+  paint: Paint;
+}
+
+export function screenOf({ colour, width }: Layout): Screen {
+  return {
+    width: Math.max(40, width),
+    paint: (style, text) => (colour ? styleText(style, text, { validateStream: false }) : text),
+  };
 }
 
 export const verdictStyle: Readonly<Record<Verdict, Style>> = {
@@ -72,4 +81,9 @@ export function aligned(rows: readonly (readonly string[])[]): string[] {
 export function paragraphs(blocks: readonly (readonly string[])[]): string {
   const texts = blocks.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
   return `${texts.join('\n\n')}\n`;
+}
+
+/** Puts a title above lines, unless there are none. */
+export function titled(title: string, lines: readonly string[], paint: Paint): string[] {
+  return lines.length === 0 ? [] : [paint('bold', title), ...lines];
 }

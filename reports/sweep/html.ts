@@ -1,24 +1,18 @@
 import { count, counted } from '../../lab/util/counted.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
 import { sweepTitle, type Sweep, type SweptCell, type SweptWindow } from './sweep.ts';
-import { cellText, figureCells } from './text.ts';
-import { h, htmlText, type Content, type Html } from '../shared/html.ts';
-import { table } from '../run/html/facts.ts';
-import { pageHead } from '../shared/html-head.ts';
-import { roundSeconds, shortSeconds } from '../shared/figures.ts';
+import { figureCells } from './text.ts';
+import { h, type Content, type Html } from '../shared/html.ts';
+import { assignments, roundSeconds, shortSeconds } from '../shared/figures.ts';
 import { timeTicks } from '../shared/chart-axis.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
+import { chartHeight, chartWidth, renderPage, table, valueAxis, valueTable } from '../shared/page.ts';
 
 /** Renders a sweep as a self-contained page that links to the pages of its runs. */
 export function renderSweepHtml(sweep: Sweep): string {
   const runs = sweep.cells.flatMap((cell) => cell.runs);
   const unknown = runs.filter((run) => run.verdict === 'unknown').length;
-  const head = pageHead(`${sweep.scenario} on ${sweep.stack}: ${sweepTitle(sweep)}`, {
-    ownStyle: sweepStyle,
-  });
-  return htmlText(h`${head}
-<body>
-<header class="top"><p class="what"><b>${sweep.scenario}</b> on <b>${sweep.stack}</b></p>
+  const body = h`<header class="top"><p class="what"><b>${sweep.scenario}</b> on <b>${sweep.stack}</b></p>
 <h1>${sweepTitle(sweep)}</h1>
 <p class="meta">${sweep.edition} edition · ${sweep.accelerators.join(', ') || 'no machine ran'} · ${counted(sweep.cells.length, 'combination')} · ${counted(runs.length, 'run')}${
     sweep.seeds.length > 0 && ` · seed ${sweep.seeds.join(', ')}`
@@ -28,15 +22,11 @@ ${unknown > 0 && h`<p>The figures exclude ${counted(unknown, 'unknown run')}.</p
 <main>
 ${sweep.windows.map((name) => windowSection(sweep, name))}
 ${brokenSection(sweep.cells)}
-<section aria-labelledby="constant"><h2 id="constant">Settings of all runs</h2>${table(
-    'Settings',
-    ['Setting', 'Value'],
-    Object.entries(sweep.constant).map(([name, value]) => [name, h`<code>${String(value)}</code>`]),
-  )}</section>
-</main>
-</body>
-</html>
-`);
+<section aria-labelledby="constant"><h2 id="constant">Settings of all runs</h2>${valueTable('Settings', 'Setting', sweep.constant)}</section>
+</main>`;
+  return renderPage(`${sweep.scenario} on ${sweep.stack}: ${sweepTitle(sweep)}`, body, {
+    ownStyle: sweepStyle,
+  });
 }
 
 function windowSection(sweep: Sweep, name: string): Html {
@@ -69,19 +59,13 @@ function cellRow(cell: SweptCell, name: string, { axes }: Sweep): Content[] {
 function brokenSection(cells: readonly SweptCell[]): Html {
   const broken = cells.filter((cell) => cell.broken.length > 0);
   if (broken.length === 0) return h``;
-  return h`<section aria-labelledby="broken"><h2 id="broken">Infrastructure failures</h2>${table(
-    'Infrastructure failures',
-    ['Combination', 'Why'],
-    broken.map((cell) => [
-      cellText(cell),
-      h`<ul>${[...new Set(cell.broken)].map((why) => h`<li>${why}</li>`)}</ul>`,
-    ]),
-  )}</section>`;
+  const rows = broken.map((cell) => [
+    assignments(cell.at, ' '),
+    h`<ul>${[...new Set(cell.broken)].map((why) => h`<li>${why}</li>`)}</ul>`,
+  ]);
+  return h`<section aria-labelledby="broken"><h2 id="broken">Infrastructure failures</h2>${table('Infrastructure failures', ['Combination', 'Why'], rows)}</section>`;
 }
 
-/** The drawing is stretched to the room there is; strokes keep their size. */
-const across = 1000;
-const down = 100;
 /** Half the width of a bar that shows a band. */
 const halfBar = 11;
 
@@ -114,7 +98,7 @@ function sweepCharts(sweep: Sweep, window: string): Html[] {
   const series = groupBy(points, ({ cell }) =>
     others.map(({ name }) => `${name}=${String(cell.at[name] ?? '')}`).join(' '),
   );
-  const values = axis.values.map((value) => ({ text: String(value), x: placeOf(value) }));
+  const values = axis.values.map((value) => ({ text: String(value), left: placeOf(value) * 100 }));
   return [...series].map(([key, own]) => chart(key, axis.name, own, topOf(points), values));
 }
 
@@ -134,10 +118,10 @@ function chart(
   setting: string,
   points: readonly Point[],
   top: number,
-  values: readonly { text: string; x: number }[],
+  values: readonly { text: string; left: number }[],
 ): Html {
-  const x = (at: number): string => (at * across).toFixed(1);
-  const y = (seconds: number): string => ((1 - seconds / top) * down).toFixed(2);
+  const x = (at: number): string => (at * chartWidth).toFixed(1);
+  const y = (seconds: number): string => ((1 - seconds / top) * chartHeight).toFixed(2);
   const levels = timeTicks(top * 1000, 5).map((ms) => ms / 1000);
   const line = (of: (point: Point) => number | null | undefined): string =>
     points
@@ -159,13 +143,13 @@ function chart(
 <div class="row panel"><div class="label">${levels.map(
     (seconds) => h`<span class="level" style="${`top:${y(seconds)}%`}">${roundSeconds(seconds)}</span>`,
   )}</div>
-<div class="plot"><svg role="img" aria-label="${inWords(setting, points)}" viewBox="0 0 ${across} ${down}" preserveAspectRatio="none">
-<path class="grid" d="${levels.map((seconds) => `M0 ${y(seconds)}H${across}`).join('')}"/>
+<div class="plot"><svg role="img" aria-label="${inWords(setting, points)}" viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none">
+<path class="grid" d="${levels.map((seconds) => `M0 ${y(seconds)}H${chartWidth}`).join('')}"/>
 ${points.map(({ x: at, window }) => {
   const band = window.predicted?.band ?? null;
   return (
     band !== null &&
-    h`<rect class="band" x="${(at * across - halfBar).toFixed(1)}" y="${y(band.toSeconds)}" width="${2 * halfBar}" height="${(((band.toSeconds - band.fromSeconds) / top) * down).toFixed(2)}"/>`
+    h`<rect class="band" x="${(at * chartWidth - halfBar).toFixed(1)}" y="${y(band.toSeconds)}" width="${2 * halfBar}" height="${(((band.toSeconds - band.fromSeconds) / top) * chartHeight).toFixed(2)}"/>`
   );
 })}
 <path class="floor" d="${line(({ window }) => window.predicted?.floorSeconds)}"/>
@@ -173,10 +157,7 @@ ${points.map(({ x: at, window }) => {
 <path class="median" d="${line(({ window }) => window.distribution?.median)}"/>
 <path class="dots" d="${dots(false)}"/>
 <path class="errors" d="${dots(true)}"/></svg></div></div>
-<div class="row lane axis"><div class="label"></div><div class="track">${values.map(
-    ({ text, x: at }) =>
-      h`<span class="tick middle" style="${`left:${(at * 100).toFixed(2)}%`}">${text}</span>`,
-  )}</div></div><p class="note axis-name">${setting}</p></figure>`;
+${valueAxis(values)}<p class="note axis-name">${setting}</p></figure>`;
 }
 
 function inWords(setting: string, points: readonly Point[]): string {

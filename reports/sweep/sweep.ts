@@ -3,9 +3,9 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { standingOf, type Standing } from '../run/explain/prediction.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
-import { shownVerdict, stillOpen } from '../run/verdict.ts';
+import { countVerdicts, shownVerdict, stillOpen } from '../run/verdict.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
-import { countVerdicts, seedsOf } from '../repeats/repeats.ts';
+import { seedsOf } from '../repeats/repeats.ts';
 
 type Value = string | number | boolean;
 
@@ -87,9 +87,7 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
     stack: first.stack,
     edition: first.edition,
     scenario: first.scenario,
-    accelerators: [
-      ...new Set(records.map((record) => record.accelerator).filter((accelerator) => accelerator !== 'none')),
-    ],
+    accelerators: [...new Set(records.map((record) => record.accelerator))].filter((each) => each !== 'none'),
     seeds: seedsOf(records),
     axes,
     constant,

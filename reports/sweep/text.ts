@@ -1,23 +1,17 @@
 import { printable } from '../../lab/util/printable.ts';
-import { shortSeconds } from '../shared/figures.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { assignments, shortSeconds, sum } from '../shared/figures.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
-import { sweepTitle, type Sweep, type SweptCell, type SweptWindow } from './sweep.ts';
-import { aligned, painter, paragraphs, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
+import { sweepTitle, type Sweep, type SweptWindow } from './sweep.ts';
+import { aligned, paragraphs, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
+import { seriesTitle } from '../repeats/text.ts';
 
 /** Renders a sweep for a terminal: a table for each window, with a row for each combination of settings. */
 export function renderSweep(sweep: Sweep, options: Layout): string {
-  const paint = painter(options.colour);
-  const width = Math.max(40, options.width);
-  const runs = sweep.cells.reduce((sum, cell) => sum + cell.runs.length, 0);
-  const seeds = sweep.seeds.length === 0 ? '' : `, seed ${sweep.seeds.join(', ')}`;
-  const head = paint(
-    'bold',
-    printable(`${sweep.scenario} on ${sweep.stack}, ${counted(runs, 'run')}${seeds}`),
-  );
+  const { width, paint } = screenOf(options);
+  const head = paint('bold', seriesTitle(sweep, sum(sweep.cells.map(({ runs }) => runs.length))));
   const broken = sweep.cells.flatMap((cell) =>
     [...new Set(cell.broken)].flatMap((why) =>
-      wrap(`${cellText(cell)}: infrastructure failure: ${why}`, width),
+      wrap(`${assignments(cell.at, ' ')}: infrastructure failure: ${why}`, width),
     ),
   );
   const tables = sweep.windows.map((name) => windowTable(name, sweep, paint));
@@ -25,19 +19,8 @@ export function renderSweep(sweep: Sweep, options: Layout): string {
 }
 
 function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string[] {
-  const head = [
-    ...axes.map((axis) => axis.name),
-    'pass',
-    'fail',
-    'unknown',
-    'median',
-    'worst',
-    'spread',
-    'floor',
-    'predicted',
-    'band',
-    '',
-  ];
+  const figures = ['median', 'worst', 'spread', 'floor', 'predicted', 'band'];
+  const head = [...axes.map((axis) => axis.name), 'pass', 'fail', 'unknown', ...figures, ''];
   const rows = cells.map((cell) => {
     const window = cell.windows.find((each) => each.name === name);
     const { pass, fail, unknown } = cell.verdicts;
@@ -52,7 +35,7 @@ function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string
   return [paint('bold', printable(name)), paint('dim', headLine), ...lines];
 }
 
-/** Median, worst, spread, floor, prediction and band. @param words stand for a missing figure, and between the ends of the band */
+/** Median, worst, spread, floor, prediction and band. `none` replaces a missing figure; `to` joins the ends of the band. */
 export function figureCells(
   window: SweptWindow | undefined,
   { none, to }: { none: string; to: string },
@@ -76,11 +59,4 @@ function noteOf(window: SweptWindow | undefined): string {
   const measured = window?.measured ?? [];
   const unexpected = measured.filter((each) => isUnexpected(each.standing)).length;
   return unexpected === 0 ? '' : `${unexpected} of ${measured.length} outside prediction`;
-}
-
-/** `deadtime=5 keepalive=1` */
-export function cellText({ at }: SweptCell): string {
-  return Object.entries(at)
-    .map(([name, value]) => `${name}=${String(value)}`)
-    .join(' ');
 }

@@ -1,13 +1,12 @@
-import { exactSeconds, shortSeconds } from '../../shared/figures.ts';
+import { exactSeconds, shortSeconds, signedPercent, signedSeconds, sum } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/counted.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
-import { verdictBadge } from '../../run/html/head.ts';
-import type { CellView, NightView, RunView } from '../view.ts';
-import { cellWords, findingWords, runName, signedPercent, signedSeconds } from '../words.ts';
+import { cellWords, findingWords, runName, type CellView, type NightView, type RunView } from '../view.ts';
 import { errorList } from '../../run/verdict.ts';
 import { phaseColour, phaseLabel } from '../../../lab/results/phases.ts';
 import { phaseChanges, phaseMedians, type PhaseChange } from '../phases.ts';
 import { distributionOf } from '../../../lab/util/statistics.ts';
+import { badge, chartHeight, chartWidth, valueAxis, verdictBadge } from '../../shared/page.ts';
 
 /** Each regression with its plots, phases and runs. */
 export function regressionSection({ regressed: cells }: NightView): Html {
@@ -25,11 +24,11 @@ function article(cell: CellView): Html {
   const { judged } = cell;
   const title = `${cell.id}-title`;
   return h`<article class="${`finding ${judged.verdict}`}" id="${cell.id}" tabindex="-1" aria-labelledby="${title}">
-<h3 id="${title}">${cell.cell.scenario} on ${cell.row} ${cellBadge(cell)}</h3>
+<h3 id="${title}">${cell.cell.scenario} on ${cell.row} ${badge(judged.verdict, cellWords[judged.verdict])}</h3>
 ${figures(cell)}
 <ul class="told">${cell.findings.map(
     ({ kind, weight, message, runs }) =>
-      h`<li><em class="tag ${weight}">${findingWords[kind]}</em> <span>${message}${runs.length > 0 && h` <span class="note">in ${shownBy(runs, cell)}</span>`}</span></li>`,
+      h`<li><em class="tag ${weight}">${findingWords[kind]}</em> <span>${message}${runs.length > 0 && h` <span class="note">in ${runLinks(runs, cell)}</span>`}</span></li>`,
   )}</ul>
 ${stripPlot(judged.before, judged.now)}
 ${phaseComparison(cell)}
@@ -38,11 +37,6 @@ ${
   h`<h4>Changed since the accepted history</h4><ul class="suspects">${judged.suspects.map((suspect) => h`<li><code>${suspect}</code></li>`)}</ul>`
 }
 <h4>Runs</h4>${runList(cell)}</article>`;
-}
-
-export function cellBadge({ judged }: CellView): Html {
-  const { word, sign } = cellWords[judged.verdict];
-  return h`<span class="badge ${judged.verdict}"><span aria-hidden="true">${sign}</span> ${word}</span>`;
 }
 
 /** Median before and tonight, and the probability that the difference is due to chance. */
@@ -61,10 +55,10 @@ function chance(pValue: number): string {
   return pValue < 0.0001 ? '< 0.0001' : `= ${pValue.toFixed(4)}`;
 }
 
-function shownBy(runs: readonly string[], cell: CellView): Content {
+function runLinks(runs: readonly string[], cell: CellView): Content {
   return runs.map((id, i) => {
     const own = cell.runs.find(({ attempt }) => attempt.run === id);
-    return h`${i > 0 && ', '}${own === undefined ? h`<code>${id}</code>` : runLink(own, runName(own))}`;
+    return h`${i > 0 && ', '}${own === undefined ? h`<code>${id}</code>` : runLink(own)}`;
   });
 }
 
@@ -73,13 +67,9 @@ export function runList(cell: CellView): Html {
   if (cell.runs.length === 0) return h`<p class="note">None.</p>`;
   return h`<ul class="runs">${cell.runs.map((run) => {
     const stall = run.summary?.stallSeconds ?? null;
-    const found =
-      run.attempt.outcome === 'infrastructure'
-        ? 'not measured'
-        : stall === null
-          ? 'no stall'
-          : shortSeconds(stall);
-    return h`<li>${runLink(run, runName(run))} ${found} ${verdictBadge(run.verdict)}${failures(run)}</li>`;
+    const measured = stall === null ? 'no stall' : shortSeconds(stall);
+    const found = run.attempt.outcome === 'infrastructure' ? 'not measured' : measured;
+    return h`<li>${runLink(run)} ${found} ${verdictBadge(run.verdict)}${failures(run)}</li>`;
   })}</ul>`;
 }
 
@@ -98,33 +88,28 @@ function failures({ summary }: RunView): Content {
   return notes.length > 0 && h` <span class="note">${notes.join('; ')}</span>`;
 }
 
-function runLink({ page, attempt }: RunView, name: string): Html {
-  return page === null
-    ? h`<span title="${attempt.run}">${name}</span>`
-    : h`<a href="${page}" title="${attempt.run}">${name}</a>`;
+function runLink(run: RunView): Html {
+  return run.page === null
+    ? h`<span title="${run.attempt.run}">${runName(run)}</span>`
+    : h`<a href="${run.page}" title="${run.attempt.run}">${runName(run)}</a>`;
 }
 
-/** The phases before and tonight as two bars of one scale, and as a table; the one that changed most is marked. */
+/** The phases before and tonight as two bars with the same scale, and as a table that marks the largest change. */
 function phaseComparison(cell: CellView): Html {
   const changes = phaseChanges(
     phaseMedians(cell.history),
     phaseMedians(cell.measured.flatMap(({ summary }) => summary ?? [])),
   );
   if (changes.length === 0) return h``;
-  const before = sumOf(changes, 'beforeSeconds');
-  const now = sumOf(changes, 'nowSeconds');
-  const longest = Math.max(before, now);
+  const longest = Math.max(sumOf(changes, 'beforeSeconds'), sumOf(changes, 'nowSeconds'));
+  const heads = ['Before', 'Tonight', 'Change'].map(
+    (name) => h`<th scope="col" role="columnheader" class="num">${name}</th>`,
+  );
   const grown = cell.judged.phase?.name;
   return h`<h4>Phases</h4>
 ${longest > 0 && [bar('Before', changes, 'beforeSeconds', longest), bar('Tonight', changes, 'nowSeconds', longest)]}
 <div class="scroll" role="region" tabindex="0" aria-label="${`Phases of ${cell.cell.scenario} on ${cell.row}`}"><table class="phase-table" role="table">
-<thead role="rowgroup"><tr role="row"><th scope="col" role="columnheader">Phase</th>${[
-    'Before',
-    'Tonight',
-    'Change',
-  ].map(
-    (name) => h`<th scope="col" role="columnheader" class="num">${name}</th>`,
-  )}<th scope="col" role="columnheader" class="governed">Governed by</th></tr></thead>
+<thead role="rowgroup"><tr role="row"><th scope="col" role="columnheader">Phase</th>${heads}<th scope="col" role="columnheader" class="governed">Governed by</th></tr></thead>
 <tbody role="rowgroup">${changes.map((change, i) => phaseRow(change, i, change.name === grown))}</tbody></table></div>
 <p class="note">Medians of each phase over the runs in which its end was observed; they need not add up to the median stall. – is not observed.</p>`;
 }
@@ -144,34 +129,25 @@ type Side = 'beforeSeconds' | 'nowSeconds';
 
 function bar(name: string, changes: readonly PhaseChange[], side: Side, longest: number): Html {
   const total = sumOf(changes, side);
-  const told = changes
-    .flatMap((change) => {
-      const seconds = change[side];
-      return seconds === null ? [] : [`${phaseLabel(change.name)} ${shortSeconds(seconds)}`];
-    })
-    .join(', ');
   if (total === 0)
     return h`<div class="row bars"><div class="label">${name}</div><p class="note">nothing observed</p></div>`;
-  return h`<div class="row bars"><div class="label">${name}</div><div class="bar" role="img" aria-label="${`${name}: ${told}`}" style="${`width:${((total / longest) * 100).toFixed(2)}%`}">${changes.map(
-    (change, i) => {
-      const seconds = change[side];
-      return (
-        seconds !== null &&
-        seconds > 0 &&
-        h`<span class="part p${phaseColour(change.name)}" style="${`flex-grow:${((seconds / total) * 1000).toFixed(3)}`}" title="${`${phaseLabel(change.name)} ${shortSeconds(seconds)}`}"><b>${i + 1}</b><i>${phaseLabel(change.name)}</i></span>`
-      );
-    },
-  )}</div></div>`;
+  const phases = changes.flatMap(({ name: phase, [side]: seconds }, i) =>
+    seconds === null ? [] : { phase, seconds, i, text: `${phaseLabel(phase)} ${shortSeconds(seconds)}` },
+  );
+  const parts = phases.map(
+    ({ phase, seconds, i, text }) =>
+      seconds > 0 &&
+      h`<span class="part p${phaseColour(phase)}" style="${`flex-grow:${((seconds / total) * 1000).toFixed(3)}`}" title="${text}"><b>${i + 1}</b><i>${phaseLabel(phase)}</i></span>`,
+  );
+  return h`<div class="row bars"><div class="label">${name}</div><div class="bar" role="img" aria-label="${name}: ${phases.map(({ text }) => text).join(', ')}" style="${`width:${((total / longest) * 100).toFixed(2)}%`}">${parts}</div></div>`;
 }
 
 function sumOf(changes: readonly PhaseChange[], side: Side): number {
-  return changes.reduce((sum, change) => sum + (change[side] ?? 0), 0);
+  return sum(changes.map((change) => change[side] ?? 0));
 }
 
-const across = 1000;
-const down = 100;
 /** Dots that would be closer than this are drawn above each other. */
-const apart = 16;
+const leastDistance = 16;
 const lanes = 5;
 
 /** Plots the stalls before and tonight, with a dot for each run and a line for the median. */
@@ -183,15 +159,13 @@ function stripPlot(before: readonly number[], now: readonly number[]): Html {
     { name: `Before, ${counted(before.length, 'run')}`, values: before, kind: 'dots' },
     { name: `Tonight, ${counted(now.length, 'run')}`, values: now, kind: 'dots tonight' },
   ];
-  return h`<figure class="strip"><div role="img" aria-label="${inWords(before, now)}">
+  const ticks = scale.ticks.map((tick) => ({ text: scale.label(tick), left: Number(scale.x(tick)) / 10 }));
+  return h`<figure class="strip"><div role="img" aria-label="Stall. ${rangeInWords('Before', before)}. ${rangeInWords('Tonight', now)}.">
 ${rows.map(
   ({ name, values, kind }) => h`<div class="row"><div class="label">${name}</div>
-<div class="plot"><svg viewBox="0 0 ${across} ${down}" preserveAspectRatio="none" aria-hidden="true"><path class="grid" d="${scale.ticks.map((tick) => `M${scale.x(tick)} 0V${down}`).join('')}"/>${median(values, scale)}<path class="${kind}" d="${dots(values, scale)}"/></svg></div></div>
+<div class="plot"><svg viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none" aria-hidden="true"><path class="grid" d="${scale.ticks.map((tick) => `M${scale.x(tick)} 0V${chartHeight}`).join('')}"/>${median(values, scale)}<path class="${kind}" d="${dots(values, scale)}"/></svg></div></div>
 `,
-)}<div class="row lane axis"><div class="label"></div><div class="track">${scale.ticks.map(
-    (tick) =>
-      h`<span class="tick middle" style="${`left:${(Number(scale.x(tick)) / 10).toFixed(2)}%`}">${scale.label(tick)}</span>`,
-  )}</div></div></div>
+)}${valueAxis(ticks)}</div>
 <figcaption>Stall of each run; the line is the median.</figcaption></figure>`;
 }
 
@@ -216,7 +190,7 @@ function scaleOf(values: readonly number[]): Scale {
   const digits = Math.max(0, -Math.floor(Math.log10(step) + 1e-9));
   return {
     ticks,
-    x: (seconds) => (((seconds - from) / (to - from)) * across).toFixed(1),
+    x: (seconds) => (((seconds - from) / (to - from)) * chartWidth).toFixed(1),
     label: (seconds) => `${seconds.toFixed(digits)} s`,
   };
 }
@@ -227,12 +201,12 @@ function dots(values: readonly number[], scale: Scale): string {
     .sort((a, b) => a - b)
     .map((seconds) => {
       const x = Number(scale.x(seconds));
-      const free = taken.findIndex((last) => x - last >= apart);
+      const free = taken.findIndex((last) => x - last >= leastDistance);
       const lane = free >= 0 ? free : taken.indexOf(Math.min(...taken));
       taken[lane] = x;
       // From the middle outwards: 0, 1 above, 1 below, 2 above, 2 below.
       const offset = Math.ceil(lane / 2) * (lane % 2 === 1 ? -1 : 1);
-      return `M${x.toFixed(1)} ${down / 2 + offset * 16}h0`;
+      return `M${x.toFixed(1)} ${chartHeight / 2 + offset * 16}h0`;
     })
     .join('');
 }
@@ -242,11 +216,8 @@ function median(values: readonly number[], scale: Scale): Html {
   return found === null ? h`` : h`<path class="median" d="${`M${scale.x(found.median)} 6V94`}"/>`;
 }
 
-function inWords(before: readonly number[], now: readonly number[]): string {
-  const summary = (name: string, values: readonly number[]): string => {
-    const found = distributionOf(values);
-    if (found === null) return `${name}: nothing measured`;
-    return `${name}, ${counted(found.count, 'run')}: median ${shortSeconds(found.median)}, from ${shortSeconds(found.least)} to ${shortSeconds(found.worst)}`;
-  };
-  return `Stall. ${summary('Before', before)}. ${summary('Tonight', now)}.`;
+function rangeInWords(name: string, values: readonly number[]): string {
+  const found = distributionOf(values);
+  if (found === null) return `${name}: nothing measured`;
+  return `${name}, ${counted(found.count, 'run')}: median ${shortSeconds(found.median)}, from ${shortSeconds(found.least)} to ${shortSeconds(found.worst)}`;
 }

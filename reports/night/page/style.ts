@@ -1,4 +1,4 @@
-/** What the page of a night has beyond the sheet of all pages (reports/shared/html-style.ts). Colours are that sheet's. */
+/** Additional styles for the page of a night. The colours are defined in reports/shared/html-style.ts. */
 export const nightStyle = `
 .skip{position:absolute;left:1rem;top:-4rem;padding:.5rem 1rem;background:var(--card);color:var(--accent);border:1px solid var(--strong);border-radius:.35rem;z-index:2}
 .skip:focus{top:.5rem}

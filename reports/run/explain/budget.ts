@@ -1,18 +1,17 @@
 import { phaseLabel } from '../../../lab/results/phases.ts';
 import type { Window } from '../../../lab/results/record.ts';
-import { percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
-import { sum } from '../verdict.ts';
-import { listed } from './words.ts';
+import { listed, percent, roundSeconds, shortSeconds, sum } from '../../shared/figures.ts';
 
-/** What the settings allowed: for the whole stall, and for the phases that terms of the budget are meant for. */
+/** Compares the stall with its budget, and each group of phases with its terms of the budget. */
 export function budgetSentences(window: Window): string[] {
   const { stallSeconds, budget } = window;
   if (stallSeconds === null) return [];
   const rest = budget.seconds - stallSeconds;
-  const whole =
+  const used =
     rest >= 0
-      ? `The settings allow a stall of up to ${roundSeconds(budget.seconds)}; this one used ${percent(stallSeconds / budget.seconds)} of that.`
-      : `The settings allow a stall of up to ${roundSeconds(budget.seconds)}; this one was ${shortSeconds(-rest)} longer.`;
+      ? `used ${percent(stallSeconds / budget.seconds)} of that`
+      : `was ${shortSeconds(-rest)} longer`;
+  const whole = `The settings allow a stall of up to ${roundSeconds(budget.seconds)}; this one ${used}.`;
   return [whole, ...groupsOf(window).map((group) => groupSentence(group, window))];
 }
 
@@ -45,7 +44,7 @@ function groupSentence({ phases, terms }: Group, window: Window): string {
   const own = window.phases.filter((phase) => phases.includes(phase.name));
   const took = sum(own.map((phase) => phase.seconds ?? 0));
   const allowed = sum(terms.map((term) => term.seconds));
-  const astray = own
+  const countedElsewhere = own
     .filter((phase) => phase.seconds === null)
     .flatMap((phase) => {
       const holder = window.phases.find((each) => each.includes.includes(phase.name));
@@ -53,7 +52,7 @@ function groupSentence({ phases, terms }: Group, window: Window): string {
         ? []
         : [`${phaseLabel(phase.name)} is part of ${phaseLabel(holder.name)}`];
     });
-  const aside = astray.length === 0 ? '' : ` (${astray.join(', ')})`;
+  const aside = countedElsewhere.length === 0 ? '' : ` (${countedElsewhere.join(', ')})`;
   const reasons = terms
     .filter((term) => term.seconds > 0)
     .map((term) => `${roundSeconds(term.seconds)}: ${term.from}`);

@@ -1,70 +1,49 @@
 import type { RunRecord, Window, ClientResult } from '../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
-import { moment, shortSeconds, percent } from '../../shared/figures.ts';
-import { times, listed } from './words.ts';
+import { listed, moment, percent, shortSeconds, times } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/counted.ts';
+import { groupBy } from '../../../lab/util/group-by.ts';
 
 /** What each client sent while it waited, and what its kernel logged. */
 export function networkSentences(window: Window, { events }: RunRecord): string[] {
   return window.stalls.flatMap((stall) => {
     const during = events.filter((event) => event.atMs >= stall.startMs && event.atMs <= stall.endMs);
-    const of = (kind: string): TimelineEvent[] =>
-      during.filter(
-        (event) => event.kind === kind && (event.node === stall.client || event.subject === stall.client),
-      );
+    const { client } = stall;
     const before = (event: TimelineEvent): string =>
       `${shortSeconds((stall.endMs - event.atMs) / 1000)} before ${stall.open ? 'the window ended' : 'it wrote again'}`;
-    return [
-      ...told(of('retransmission'), (sent, last) => {
-        const longest = longestGapMs(sent, stall.startMs);
-        return `${stall.client} retransmitted data ${times(sent.length)}, last ${before(last)}; the longest pause was ${shortSeconds(longest / 1000)}.`;
-      }),
-      ...told(of('request-unanswered'), (sent, last) => {
-        return `${stall.client} sent a request that got no answer ${times(sent.length)}, last ${before(last)}: ${last.text}.`;
-      }),
-      ...told(
-        of('connection-attempt'),
-        (attempts, last) =>
-          `${stall.client} tried to connect ${times(attempts.length)}, last ${before(last)}.`,
-      ),
-      ...told(
-        of('connection-refused'),
-        (refused, _last, first) =>
-          `The server reset connections of ${stall.client} ${times(refused.length)}, first at ${moment(first.atMs)}: the address was up, but the old connection was gone.`,
-      ),
-      ...told(
-        of('connection-reset'),
-        (resets) => `${stall.client} reset its connection ${times(resets.length)}.`,
-      ),
-      ...told(
-        of('address-asked'),
-        (asked, last) =>
-          `${stall.client} sent an ARP request for the service address ${times(asked.length)}, last ${before(last)}.`,
-      ),
-      ...told(of('client-tries'), (_all, last) => `${last.text}.`),
-      ...told(
-        of('server-silent'),
-        (silent, _last, first) =>
-          `The kernel of ${stall.client} reported ${times(silent.length)} that the server does not respond, first ${shortSeconds((first.atMs - stall.startMs) / 1000)} into the stall: “${first.text}”.`,
-      ),
-    ];
+    const sentences: Record<string, (seen: Occurrences) => string> = {
+      retransmission: ({ all, last }) =>
+        `${client} retransmitted data ${times(all.length)}, last ${before(last)}; the longest pause was ${shortSeconds(longestGapMs(all, stall.startMs) / 1000)}.`,
+      'request-unanswered': ({ all, last }) =>
+        `${client} sent a request that got no answer ${times(all.length)}, last ${before(last)}: ${last.text}.`,
+      'connection-attempt': ({ all, last }) =>
+        `${client} tried to connect ${times(all.length)}, last ${before(last)}.`,
+      'connection-refused': ({ all, first }) =>
+        `The server reset connections of ${client} ${times(all.length)}, first at ${moment(first.atMs)}: the address was up, but the old connection was gone.`,
+      'connection-reset': ({ all }) => `${client} reset its connection ${times(all.length)}.`,
+      'address-asked': ({ all, last }) =>
+        `${client} sent an ARP request for the service address ${times(all.length)}, last ${before(last)}.`,
+      'client-tries': ({ last }) => `${last.text}.`,
+      'server-silent': ({ all, first }) =>
+        `The kernel of ${client} reported ${times(all.length)} that the server does not respond, first ${shortSeconds((first.atMs - stall.startMs) / 1000)} into the stall: “${first.text}”.`,
+    };
+    return Object.entries(sentences).flatMap(([kind, sentence]) => {
+      const all = during.filter((each) => each.kind === kind && [each.node, each.subject].includes(client));
+      const [first, last] = [all[0], all.at(-1)];
+      return first === undefined || last === undefined ? [] : sentence({ all, first, last });
+    });
   });
 }
 
-function told(
-  events: readonly TimelineEvent[],
-  sentence: (all: readonly TimelineEvent[], last: TimelineEvent, first: TimelineEvent) => string,
-): string[] {
-  const first = events[0];
-  const last = events.at(-1);
-  return first === undefined || last === undefined ? [] : [sentence(events, last, first)];
+/** The events of one kind. */
+interface Occurrences {
+  all: readonly TimelineEvent[];
+  first: TimelineEvent;
+  last: TimelineEvent;
 }
 
 function longestGapMs(events: readonly TimelineEvent[], startMs: number): number {
-  return events.reduce(
-    ({ longest, fromMs }, { atMs }) => ({ longest: Math.max(longest, atMs - fromMs), fromMs: atMs }),
-    { longest: 0, fromMs: startMs },
-  ).longest;
+  return events.reduce((most, { atMs }, n) => Math.max(most, atMs - (events[n - 1]?.atMs ?? startMs)), 0);
 }
 
 /** Compares the other clients with the one that stalled longest. */
@@ -97,8 +76,7 @@ export function errorSentences(window: Window, clients: readonly ClientResult[])
     }),
   );
   failures.sort((a, b) => a.endMs - b.endMs);
-  return [...new Set(failures.map(({ error }) => error))].map((error) => {
-    const own = failures.filter((each) => each.error === error);
+  return [...groupBy(failures, ({ error }) => error)].map(([error, own]) => {
     const who = listed([...new Set(own.map(({ name }) => name))].sort());
     const [from, to] = [own[0], own.at(-1)].map((each) => moment(each?.endMs ?? 0));
     return `${counted(own.length, 'write')} of ${who} failed with ${error}, ${from === to ? 'at' : `from ${from} to`} ${to}.`;
@@ -108,14 +86,13 @@ export function errorSentences(window: Window, clients: readonly ClientResult[])
 /** Shares below this are usual on a shared host. */
 const notableShare = 0.05;
 
-/** Who got no CPU time while clients waited: the cluster is not to blame for that time. */
+/** Reports the processes that got no CPU time during a stall, because the cluster did not cause that delay. */
 export function hostSentences(window: Window, { load }: RunRecord): string[] {
   const stall = window.stalls.find((each) => each.client === window.worst);
   if (load === null || stall === undefined) return [];
   const { startMs, endMs } = stall;
   const late = load.late.filter((wake) => wake.atMs > startMs && wake.atMs - wake.lateMs < endMs);
-  const sentences = [...new Set(late.map((wake) => wake.of))].map((of) => {
-    const own = late.filter((wake) => wake.of === of);
+  const sentences = [...groupBy(late, (wake) => wake.of)].map(([of, own]) => {
     const longest = own.reduce((most, wake) => Math.max(most, wake.lateMs), 0);
     return `${of} got no CPU time ${times(own.length)}, for up to ${shortSeconds(longest / 1000)}.`;
   });

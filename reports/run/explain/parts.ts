@@ -1,10 +1,9 @@
 import { phaseFacts } from '../../../lab/results/phases.ts';
 import type { LockWait } from '../../../lab/results/lock-wait.ts';
 import type { RunRecord, Window } from '../../../lab/results/record.ts';
-import { exactSeconds, shortSeconds } from '../../shared/figures.ts';
+import { exactSeconds, listed, shortSeconds } from '../../shared/figures.ts';
 import { retriesIn } from '../estimated-stall.ts';
 import { phaseParts, unattributed, type PhasePart } from '../phase-parts.ts';
-import { listed } from './words.ts';
 
 /** Frames that follow each other within this time belong to one attempt. */
 const sameAttemptSeconds = 0.1;
@@ -22,17 +21,13 @@ export interface ExplainedPart {
   /** What its length depends on, or how it came about; empty where nothing is known. */
   note: string;
   sentence: string;
-  /** What was seen, by whom, and how well the length is known; empty where nothing was. */
+  /** What was observed, by whom, and how precisely; empty if nothing was observed. */
   evidence: string;
 }
 
 /** The stall part by part, in order; the seconds of the observed ones add up to it. */
-export function partsOf(
-  window: Window,
-  { faults, events }: Pick<RunRecord, 'faults' | 'events'>,
-): ExplainedPart[] {
-  const { stallSeconds } = window;
-  if (stallSeconds === null || stallSeconds === 0) return [];
+export function partsOf(window: Window, { faults, events }: RunRecord): ExplainedPart[] {
+  if (window.stallSeconds === null || window.stallSeconds === 0) return [];
   const parts = phaseParts(window);
   return parts.map((part, i) => {
     const ended = events.find(({ kind, atMs }) => kind !== 'log' && atMs === window.phases[i]?.endMs);
@@ -53,7 +48,7 @@ export function lockPartsOf({ client, phases, seconds }: LockWait): ExplainedPar
   );
 }
 
-/** When the client tried before, in vain: it does not notice that the service is back until it tries again. */
+/** Says when the client made its last failed attempt. It only notices that the service is back when it retries. */
 function attemptNote(window: Window, events: RunRecord['events']): string {
   const retries = retriesIn(window, events);
   const last = retries.at(-1) ?? 0;
@@ -68,15 +63,16 @@ function inWords(part: PhasePart, event: string): ExplainedPart {
     endsAfterSeconds: part.endsAfterMs === null ? null : part.endsAfterMs / 1000,
     event,
     governedBy: part.governedBy ?? null,
-    note:
-      part.name === 'unexplained'
-        ? 'no event explains this time'
-        : part.name === 'detect' && part.governedBy !== undefined
-          ? `${part.governedBy}, counted from the last heartbeat`
-          : (part.governedBy ?? ''),
+    note: noteOf(part),
     sentence: sentenceOf(part, event),
     evidence: evidenceOf(part),
   };
+}
+
+function noteOf({ name, governedBy }: PhasePart): string {
+  if (name === 'unexplained') return 'no event explains this time';
+  if (governedBy === undefined) return '';
+  return name === 'detect' ? `${governedBy}, counted from the last heartbeat` : governedBy;
 }
 
 /** True for a stall without phases, because the service was not expected to move. Older records call it `reconnect`. */

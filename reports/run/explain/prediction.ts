@@ -47,37 +47,25 @@ export function predictionSentences(window: Window): string[] {
     floorSeconds > 0
       ? `Timers alone account for at least ${shortSeconds(floorSeconds)}.`
       : 'No timer makes clients wait in this window.';
+  const standing = standingOf(window);
+  const belowFloor = 'Unexpected: the stall is shorter than its timers allow, so something else ended it.';
   if (expectedSeconds === null || band === null)
     return [
       floor,
       `There is no further prediction: ${basis}.`,
-      ...(standingOf(window) === 'below the floor'
-        ? ['Unexpected: the stall is shorter than its timers allow, so something else ended it.']
-        : []),
+      ...(standing === 'below the floor' ? [belowFloor] : []),
     ];
   const why = terms.map((term) => `${shortSeconds(term.seconds)} ${term.name}: ${term.from}`).join('; ');
-  const from = shortSeconds(band.fromSeconds);
-  const to = shortSeconds(band.toSeconds);
+  const range = `${shortSeconds(band.fromSeconds)} to ${shortSeconds(band.toSeconds)}`;
+  const outcomes: Partial<Record<Standing, string>> = {
+    'above the band': `Unexpected: the stall is ${shortSeconds(stallSeconds - band.toSeconds)} longer than the expected ${range}.`,
+    'below the band': `Unexpected: the stall is ${shortSeconds(band.fromSeconds - stallSeconds)} shorter than the expected ${range}.`,
+    'below the floor': belowFloor,
+    open: 'The stall had not ended with the window, so it cannot be compared.',
+  };
   return [
     floor,
-    `Expected: ${shortSeconds(expectedSeconds)} (${from} to ${to}), ${basis}: ${why}.`,
-    outcome(window, band),
+    `Expected: ${shortSeconds(expectedSeconds)} (${range}), ${basis}: ${why}.`,
+    outcomes[standing] ?? `Measured: ${shortSeconds(stallSeconds)}, as expected.`,
   ];
-}
-
-function outcome(window: Window, band: { fromSeconds: number; toSeconds: number }): string {
-  const stall = window.stallSeconds ?? 0;
-  const expected = `${shortSeconds(band.fromSeconds)} to ${shortSeconds(band.toSeconds)}`;
-  switch (standingOf(window)) {
-    case 'above the band':
-      return `Unexpected: the stall is ${shortSeconds(stall - band.toSeconds)} longer than the expected ${expected}.`;
-    case 'below the band':
-      return `Unexpected: the stall is ${shortSeconds(band.fromSeconds - stall)} shorter than the expected ${expected}.`;
-    case 'below the floor':
-      return 'Unexpected: the stall is shorter than its timers allow, so something else ended it.';
-    case 'open':
-      return 'The stall had not ended with the window, so it cannot be compared.';
-    default:
-      return `Measured: ${shortSeconds(stall)}, as expected.`;
-  }
 }

@@ -1,18 +1,23 @@
-import type { Change } from '../changes.ts';
+import { trialSentence, type Change } from '../changes.ts';
 import type { Explanation, ExplainedWindow } from '../explain.ts';
 import { phaseLabel } from '../../../lab/results/phases.ts';
 import { printable } from '../../../lab/util/printable.ts';
-import { aboutSeconds, capitalised, shortSeconds } from '../../shared/figures.ts';
-import { hanging, painter, verdictStyle, wrap, type Paint } from '../../shared/terminal-text.ts';
+import { aboutSeconds, capitalised, listed, shortSeconds } from '../../shared/figures.ts';
+import {
+  hanging,
+  paragraphs,
+  screenOf,
+  titled,
+  verdictStyle,
+  wrap,
+  type Layout,
+  type Screen,
+} from '../../shared/terminal-text.ts';
 import { findingLines } from '../findings.ts';
 import { timelineLines, type StoryRow } from '../story.ts';
 import { ordinaryWriteSeconds, type ExplainedPart } from './parts.ts';
-import { listed } from './words.ts';
-import { trialSentence } from '../trial-sentence.ts';
 
-interface Layout {
-  width: number;
-  paint: Paint;
+interface ExplainScreen extends Screen {
   /** Show what was observed, and by whom. */
   evidence: boolean;
 }
@@ -25,63 +30,38 @@ interface Layout {
  */
 export function renderExplanation(
   explanation: Explanation,
-  options: { colour: boolean; width: number; evidence?: boolean; command?: string; withHead?: boolean },
+  options: Layout & { evidence?: boolean; command?: string; withHead?: boolean },
 ): string {
-  const layout: Layout = {
-    paint: painter(options.colour),
-    width: Math.max(40, options.width),
-    evidence: options.evidence === true,
-  };
-  const { paint, width, evidence } = layout;
+  const screen = { ...screenOf(options), evidence: options.evidence === true };
+  const { paint, width, evidence } = screen;
   const { verdict, scenario, stack, startedAt, summary, conditions, windows, throughout, outages, findings } =
     explanation;
   const name = printable(`${scenario} on ${stack}`);
+  const inStories = outages.flatMap((each) => each.windows);
+  const hint = `Evidence for each line: ${options.command ?? 'lab explain'} --evidence, or report.html of the run`;
   const sections = [
     [
       `${paint(verdictStyle[verdict], verdict.toUpperCase())}  ${paint('bold', name)}, ${printable(dateOf(startedAt))}`,
       ...wrap(summary, width),
     ],
     ...outages.map(({ title, rows }) => titled(printable(title), timelineLines(rows, width, paint), paint)),
-    ...windows.map((window) =>
-      windowLines(
-        window,
-        outages.some((each) => each.windows.includes(window.name)),
-        layout,
-      ),
-    ),
+    ...windows.map((window) => windowLines(window, inStories.includes(window.name), screen)),
     titled('What the audit predicted', findingLines(findings, width), paint),
     titled('What you can change', changeLines(explanation, width), paint),
-    lockLines(explanation, layout),
+    lockLines(explanation, screen),
     titled('During the whole run', evidence ? indented(throughout, width) : [], paint),
-    [
-      ...(evidence
-        ? []
-        : wrap(
-            `Evidence for each line: ${options.command ?? 'lab explain'} --evidence, or report.html of the run`,
-            width,
-          )),
-      ...conditions.flatMap((sentence) => wrap(sentence, width)),
-    ],
+    [...(evidence ? [] : [hint]), ...conditions].flatMap((sentence) => wrap(sentence, width)),
   ];
-  return `${(options.withHead === false ? sections.slice(1) : sections)
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  return paragraphs(options.withHead === false ? sections.slice(1) : sections);
 }
 
-const monthsAndDay = new Intl.DateTimeFormat('en-GB', { dateStyle: 'long', timeZone: 'UTC' });
+const longDate = new Intl.DateTimeFormat('en-GB', { dateStyle: 'long', timeZone: 'UTC' });
 
-/** `18 December 2026, 15:00 UTC`; what is not ISO 8601 is shown as it is. */
+/** `18 December 2026, 15:00 UTC`; a time that is not ISO 8601 is left unchanged. */
 function dateOf(iso: string): string {
   const time = /^\d{4}-\d\d-\d\dT(\d\d:\d\d):\d\d(?:\.\d+)?Z$/.exec(iso)?.[1];
   const date = new Date(iso);
-  return time === undefined || Number.isNaN(date.getTime())
-    ? iso
-    : `${monthsAndDay.format(date)}, ${time} UTC`;
-}
-
-function titled(title: string, lines: readonly string[], paint: Paint): string[] {
-  return lines.length === 0 ? [] : [paint('bold', title), ...lines];
+  return time === undefined || Number.isNaN(date.getTime()) ? iso : `${longDate.format(date)}, ${time} UTC`;
 }
 
 function indented(sentences: readonly string[], width: number): string[] {
@@ -93,21 +73,14 @@ const immediateSeconds = 1;
 
 /**
  * A timeline from the beginning of the stall to the next write, then whatever was unusual.
- * @param isTold the story of an outage has told it already
+ * @param hasStory the story of an outage already covers this window
  */
-function windowLines(window: ExplainedWindow, isTold: boolean, layout: Layout): string[] {
+function windowLines(window: ExplainedWindow, hasStory: boolean, screen: ExplainScreen): string[] {
   const { name, title, stallSeconds, beganAfterSeconds, lead, parts, errors, host, prediction } = window;
-  const { width, paint, evidence } = layout;
+  const { width, paint, evidence } = screen;
   const isOrdinary = (stallSeconds ?? Infinity) < ordinaryWriteSeconds && parts.at(-1)?.phase !== 'open';
-  if ((isTold || isOrdinary) && !evidence) return [];
-  const heading = paint(
-    'bold',
-    printable(
-      stallSeconds === null
-        ? `No write acknowledged (${name})`
-        : `Stall of ${shortSeconds(stallSeconds)} (${name})`,
-    ),
-  );
+  if ((hasStory || isOrdinary) && !evidence) return [];
+  const heading = stallSeconds === null ? 'No write acknowledged' : `Stall of ${shortSeconds(stallSeconds)}`;
   const late = beganAfterSeconds ?? 0;
   const first =
     late < immediateSeconds
@@ -117,14 +90,11 @@ function windowLines(window: ExplainedWindow, isTold: boolean, layout: Layout): 
     ? [lead, ...window.budget, ...prediction, ...window.clients, ...errors, ...window.network, ...host]
     : [...errors, ...host, ...(window.isUnexpected ? prediction.slice(-1) : [])];
   return [
-    heading,
+    paint('bold', printable(`${heading} (${name})`)),
     ...(parts.length > 1 && !isOrdinary
       ? timelineLines([first, ...rowsOf(parts, evidence)], width, paint)
       : indented([isOrdinary ? 'No write stalled.' : (parts[0]?.sentence ?? lead)], width)),
-    ...indented(
-      [window.blameless, ...others].filter((each) => each !== ''),
-      width,
-    ),
+    ...indented([window.blameless, ...others].filter(Boolean), width),
   ];
 }
 
@@ -157,25 +127,16 @@ function changeLines(explanation: Explanation, width: number): string[] {
   const widest = (cells: readonly string[]): number => Math.max(0, ...cells.map(({ length }) => length));
   const nameWidth = widest(named.map(({ name }) => printable(name)));
   const valueWidth = widest(named.map(({ value }) => printable(value)));
-  const option = ofStalls.find((change) => change.option !== null)?.option;
+  const lead = (name: string, value: string): string =>
+    `  ${printable(name).padEnd(nameWidth)}  ${printable(value).padEnd(valueWidth)}  `;
+  const edits = ofStalls.flatMap(({ lines = [] }) => lines.map((line) => `Change ${line}`));
+  const [option] = ofStalls.flatMap((change) => change.option ?? []);
+  const tryIt =
+    option === undefined ? [] : [`Try it: repeat the run with ${option} added, then run lab compare`];
   return [
     ...(prevention === '' ? [] : indented([prevention], width)),
-    ...named.flatMap(({ name, value, effect }) =>
-      hanging(
-        `  ${printable(name).padEnd(nameWidth)}  ${printable(value).padEnd(valueWidth)}  `,
-        effect,
-        width,
-      ),
-    ),
-    ...ofStalls.flatMap(({ lines = [] }) =>
-      indented(
-        lines.map((line) => `Change ${line}`),
-        width,
-      ),
-    ),
-    ...(option === undefined || option === null
-      ? []
-      : indented([`Try it: repeat the run with ${option} added, then run lab compare`], width)),
+    ...named.flatMap(({ name, value, effect }) => hanging(lead(name, value), effect, width)),
+    ...indented([...edits, ...tryIt], width),
   ];
 }
 
@@ -190,9 +151,9 @@ function gainOf({ change }: Change, seconds: number): string {
 }
 
 /** How long no client could lock a file, by cause, and what would shorten that. */
-function lockLines({ locking, changes }: Explanation, layout: Layout): string[] {
+function lockLines({ locking, changes }: Explanation, screen: ExplainScreen): string[] {
   if (locking === null) return [];
-  const { width, paint, evidence } = layout;
+  const { width, paint, evidence } = screen;
   const length = `${locking.open ? 'at least ' : ''}${shortSeconds(locking.seconds)}`;
   const causes = locking.parts.flatMap(({ phase, seconds }) =>
     seconds === null || seconds < 0.05 ? [] : [`${phaseLabel(phase)} ${shortSeconds(seconds)}`],
@@ -203,14 +164,8 @@ function lockLines({ locking, changes }: Explanation, layout: Layout): string[] 
       const risk = change.savesSeconds === 0 ? ` ${caveats(change)}` : '';
       return `${change.setting ?? ''}=${change.to ?? ''} ${gainOf(change, change.savesLockSeconds)}${risk}`;
     });
-  return titled(
-    `Locks: unavailable for ${length}`,
-    [
-      ...(evidence
-        ? timelineLines(rowsOf(locking.parts, true), width, paint)
-        : indented([`${capitalised(causes.join(', '))}.`], width)),
-      ...indented(gains, width),
-    ],
-    paint,
-  );
+  const lines = evidence
+    ? timelineLines(rowsOf(locking.parts, true), width, paint)
+    : indented([`${capitalised(causes.join(', '))}.`], width);
+  return titled(`Locks: unavailable for ${length}`, [...lines, ...indented(gains, width)], paint);
 }

@@ -1,18 +1,18 @@
 import type { RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
-import { moment, shortSeconds } from '../../shared/figures.ts';
+import { listed, moment, shortSeconds } from '../../shared/figures.ts';
 import { overlapsOf } from '../../../lab/results/overlaps.ts';
-import { listed } from './words.ts';
 
-/** What can be held, in the order in which it is reported. */
-const things = {
+/** The names of what a server can hold. */
+const titles = {
   address: 'Service address',
   announcement: 'Service address in ARP',
   service: 'Answers to clients',
   replica: 'DRBD primary',
 } as const;
-const kinds = ['address', 'announcement', 'service', 'replica'] as const;
+/** The order in which they are reported. */
+export const holdingKinds = ['address', 'announcement', 'service', 'replica'] as const;
 
-/** What two servers do that hold it at once. */
+/** Completes the sentence "Both servers ...". */
 const heldByTwo = {
   address: 'used the service address',
   announcement: 'announced the service address by ARP',
@@ -20,30 +20,29 @@ const heldByTwo = {
   replica: 'were DRBD primary',
 } as const;
 
-/** What was watched for the whole run: who held the service, a file lock, the delay of the first fault. */
+/** Reports who held the service, what happened to the file lock, and the delay of the first fault. */
 export function throughoutSentences(record: RunRecord): string[] {
   return [...holderSentences(record), ...lockSentences(record), ...delaySentences(record)];
 }
 
 export function delaySentences({ blow }: RunRecord): string[] {
-  return blow === null
-    ? []
-    : [
-        `The first fault was delayed by ${shortSeconds(blow.waitMs / 1000)}, a random part of the ${shortSeconds(blow.heartbeatIntervalMs / 1000)} between two heartbeats (seed ${blow.seed}, run ${blow.run} of ${blow.of}).`,
-      ];
+  if (blow === null) return [];
+  return [
+    `The first fault was delayed by ${shortSeconds(blow.waitMs / 1000)}, a random part of the ${shortSeconds(blow.heartbeatIntervalMs / 1000)} between two heartbeats (seed ${blow.seed}, run ${blow.run} of ${blow.of}).`,
+  ];
 }
 
 function holderSentences({ tenures, durationMs }: RunRecord): string[] {
   const overlaps = overlapsOf(tenures);
-  const watched = kinds.filter((of) => tenures.some((period) => period.of === of));
+  const watched = holdingKinds.filter((of) => tenures.some((period) => period.of === of));
   if (watched.length === 0) return [];
   // ARP repeats what the frames show, unless two servers announce the address.
-  const told = watched.filter((of) => of !== 'announcement' || overlaps.some((each) => each.of === of));
+  const shown = watched.filter((of) => of !== 'announcement' || overlaps.some((each) => each.of === of));
   return [
-    ...told.map((of) => {
+    ...shown.map((of) => {
       const held = tenures.filter((period) => period.of === of);
       const several = new Set(held.map((each) => each.subject)).size > 1;
-      return `${things[of]}: ${held.map((each) => spanOf(each, durationMs, several)).join(', ')}.`;
+      return `${titles[of]}: ${held.map((each) => spanOf(each, durationMs, several)).join(', ')}.`;
     }),
     ...(overlaps.length === 0
       ? ['The servers were never active at the same time.']
@@ -62,12 +61,7 @@ function spanOf({ node, subject, fromMs, toMs }: HoldingPeriod, endMs: number, s
 function lockSentences({ locks, events }: RunRecord): string[] {
   if (locks === null || locks.outcome === 'none') return [];
   const { holder, takenMs, outcome, reason } = locks;
-  const words = {
-    kept: 'was kept',
-    lost: 'was lost',
-    local: 'was local',
-    unknown: 'could not be checked',
-  } as const;
+  const words = { kept: 'was kept', lost: 'was lost', local: 'was local', unknown: 'could not be checked' };
   const since = takenMs === null ? '' : ` since ${moment(takenMs)}`;
   const refused = events.find((event) => event.kind === 'lock-not-reclaimed');
   return [

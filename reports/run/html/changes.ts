@@ -1,10 +1,9 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { aboutSeconds, capitalised } from '../../shared/figures.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
-import { changesOf, type Change } from '../changes.ts';
+import { changesOf, trialSentence, type Change } from '../changes.ts';
 import { confirmedFindings, preventionSentence } from '../findings.ts';
-import { unbroken } from './head.ts';
-import { trialSentence } from '../trial-sentence.ts';
+import { unbroken } from '../../shared/page.ts';
 
 /** What could be changed: seconds saved, reason, risk and the option that does it. */
 export function changeSection(record: RunRecord): Html {

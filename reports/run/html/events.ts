@@ -9,9 +9,7 @@ export function eventSection(record: RunRecord): Html {
   if (record.events.length === 0) return h``;
   const events = [...record.events].sort((a, b) => a.atMs - b.atMs);
   const sources = [...new Set(events.map((event) => event.source))].sort();
-  const nodes = [
-    ...new Set(events.flatMap((event) => (event.node === undefined ? [] : [event.node]))),
-  ].sort();
+  const nodes = [...new Set(events.flatMap((event) => event.node ?? []))].sort();
   return h`<section aria-labelledby="timeline"><h2 id="timeline">Events</h2>
 <form class="filter" id="event-filter" hidden>
 ${choice('source', 'Source', 'all sources', sources)}

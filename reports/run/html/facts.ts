@@ -6,29 +6,8 @@ import { count, counted } from '../../../lab/util/counted.ts';
 import { errorStretchesOf } from '../failing.ts';
 import { errorList } from '../verdict.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
-import { verdictBadge } from './head.ts';
 import { stallIn } from '../stall-sentences.ts';
-
-/**
- * A table that scrolls sideways where it does not fit. The first cell of each row is its heading.
- * @param look.numeric columns of numbers, from 0
- * @param look.stacked for name, verdict and a long text: on a narrow screen the text stands below
- */
-export function table(
-  label: string,
-  head: readonly Content[],
-  rows: readonly (readonly Content[])[],
-  look: { numeric?: readonly number[]; stacked?: boolean } = {},
-): Html {
-  const kind = (i: number): Content => look.numeric?.includes(i) === true && h` class="num"`;
-  return h`<div class="scroll" role="region" tabindex="0" aria-label="${label}"><table${look.stacked === true && h` class="stacked"`}>
-<thead><tr>${head.map((cell, i) => h`<th scope="col"${kind(i)}>${cell}</th>`)}</tr></thead>
-<tbody>${rows.map(
-    (cells) =>
-      h`<tr>${cells.map((cell, i) => (i === 0 ? h`<th scope="row">${cell}</th>` : h`<td${kind(i)}>${cell}</td>`))}</tr>
-`,
-  )}</tbody></table></div>`;
-}
+import { fold, table, verdictBadge } from '../../shared/page.ts';
 
 /** Further rows of the table of failed writes are only counted. */
 const mostStretches = 40;
@@ -37,14 +16,14 @@ const mostStretches = 40;
 export function checkSection({ checks }: RunRecord): Html {
   const passed = checks.filter(({ verdict }) => verdict === 'pass');
   if (checks.length > 0 && passed.length === 0) return h``;
+  const rows = passed.map(({ name, message }) => [name, message]);
   const body =
     passed.length === 0
       ? h`<p class="note">No check was run.</p>`
-      : h`<details open><summary><h3>${counted(passed.length, 'check')} passed</h3></summary>${table(
-          'Checks that passed',
-          ['Check', 'Found'],
-          passed.map(({ name, message }) => [name, message]),
-        )}</details>`;
+      : fold(
+          `${counted(passed.length, 'check')} passed`,
+          table('Checks that passed', ['Check', 'Found'], rows),
+        );
   return h`<section aria-labelledby="checks"><h2 id="checks">Checks</h2>${body}</section>`;
 }
 
@@ -59,33 +38,22 @@ export function clientSection(record: RunRecord): Html {
       count(readBack.records),
       ...(readBack.cutOff === true
         ? [`${count(readBack.lost)} missing, replica is not up to date`, count(readBack.damaged)]
-        : [spoiled(readBack.lost), spoiled(readBack.damaged)]),
+        : [lossCount(readBack.lost), lossCount(readBack.damaged)]),
       missingNumbers(readBack, 10),
     ]),
   );
-  return h`<section aria-labelledby="clients"><h2 id="clients">Clients</h2>
-${table(
-  'Clients',
-  [
-    'Client',
-    ...windows.map((window) => `Stall, ${window.name}`),
-    'Writes',
-    'Acknowledged',
-    'Lost',
-    'Damaged',
-    'Errors',
-  ],
-  record.clients.map((client) => [
+  const stallHeads = windows.map((window) => `Stall, ${window.name}`);
+  const rows = record.clients.map((client) => [
     client.name,
     ...windows.map((window) => stallIn(window, client.name)),
     count(client.operations),
     count(client.acknowledged),
-    client.lost === null ? 'not known' : spoiled(client.lost),
-    client.damaged === null ? 'not known' : spoiled(client.damaged),
+    lossCount(client.lost),
+    lossCount(client.damaged),
     errorList(client.errors) || 'none',
-  ]),
-  { numeric },
-)}
+  ]);
+  return h`<section aria-labelledby="clients"><h2 id="clients">Clients</h2>
+${table('Clients', ['Client', ...stallHeads, 'Writes', 'Acknowledged', 'Lost', 'Damaged', 'Errors'], rows, { numeric })}
 ${failingTable(record)}
 <h3>Read back afterwards</h3>
 ${
@@ -124,7 +92,8 @@ ${table('Errors', ['Client', 'Error', 'Writes', 'First', 'Last', 'Duration'], ro
 ${rows.length > mostStretches && h`<p class="note">and ${count(rows.length - mostStretches)} more rows.</p>`}`;
 }
 
-function spoiled(records: number): Content {
+function lossCount(records: number | null): Content {
+  if (records === null) return 'not known';
   return records === 0 ? '0' : h`<strong class="bad">${count(records)}</strong>`;
 }
 
@@ -146,34 +115,19 @@ export function faultSection(record: RunRecord): Html {
   )}</section>`;
 }
 
-export function finalSection(record: RunRecord): Html {
-  const final = record.final;
+export function finalSection({ final, twin }: RunRecord): Html {
   const body =
-    final === null
-      ? h`<p class="note">The final state was not read.</p>`
-      : [
-          h`<p>Service on ${final.active.length === 0 ? 'no node' : final.active.join(' and ')}, expected on ${final.expectedActive}.</p>`,
-          table(
-            'Health at the end',
-            ['Condition', 'Verdict', 'Found'],
-            [
-              ...final.health.map((each) => [
-                each.what,
-                verdictBadge(each.ok ? 'pass' : 'fail'),
-                each.problem ?? each.found,
-              ]),
-              final.replicas === null
-                ? lacksReplicas(record.twin)
-                  ? ['replicas compared', '', 'there are no replicas']
-                  : ['replicas compared', verdictBadge('unknown'), 'the replicas were not compared']
-                : [
-                    `replicas identical (${final.replicas.method})`,
-                    verdictBadge(final.replicas.identical ? 'pass' : 'fail'),
-                    final.replicas.found,
-                  ],
-            ],
-            { stacked: true },
-          ),
-        ];
+    final === null ? h`<p class="note">The final state was not read.</p>` : finalState(final, twin);
   return h`<section aria-labelledby="final"><h2 id="final">Final state</h2>${body}</section>`;
+}
+
+function finalState(final: NonNullable<RunRecord['final']>, twin: RunRecord['twin']): Html {
+  const { active, expectedActive, health, replicas } = final;
+  const badgeOf = (ok: boolean): Html => verdictBadge(ok ? 'pass' : 'fail');
+  const rows = health.map((each) => [each.what, badgeOf(each.ok), each.problem ?? each.found]);
+  if (replicas !== null)
+    rows.push([`replicas identical (${replicas.method})`, badgeOf(replicas.identical), replicas.found]);
+  else if (lacksReplicas(twin)) rows.push(['replicas compared', '', 'there are no replicas']);
+  else rows.push(['replicas compared', verdictBadge('unknown'), 'the replicas were not compared']);
+  return h`<p>Service on ${active.length === 0 ? 'no node' : active.join(' and ')}, expected on ${expectedActive}.</p>${table('Health at the end', ['Condition', 'Verdict', 'Found'], rows, { stacked: true })}`;
 }

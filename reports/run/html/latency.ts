@@ -5,25 +5,20 @@ import { decadeLabel, logAxis, timeTicks, type LogAxis } from '../../shared/char
 import { h, inlineJson, type Html } from '../../shared/html.ts';
 import { axisLane, failingLane, overlapLanes, runLanes, serverLanes, writesEndMs } from './lanes.ts';
 import { pointsOf, thinned, type Point } from './points.ts';
+import { chartHeight, chartWidth } from '../../shared/page.ts';
 
-/** Most operations drawn per client; beyond it stretches keep their extremes. */
+/** The most operations that are drawn for a client. If there are more, only the extremes are kept. */
 const mostPoints = 2400;
-/** The drawing is stretched to the room there is; strokes and dots keep their size. */
-const across = 1000;
-const down = 100;
 
 /** Latency of each client over the run on a log axis, one panel per client, with what happened on the same axis of time. */
 export function latencySection(record: RunRecord): Html {
   const endMs = writesEndMs(record);
-  const clients = record.clients.map((client) => ({ client, points: pointsOf(client.samples) }));
-  if (endMs <= 0 || clients.every(({ points }) => points.length === 0)) return h``;
-  const axis = logAxis(clients.flatMap(({ points }) => points.map((point) => point.latencyMs)));
-  const drawn = clients.map(({ client, points }) => ({
-    client,
-    all: points,
-    points: thinned(points, mostPoints),
-  }));
-  const ticks = timeTicks(endMs, 12);
+  const drawn = record.clients.map((client): Series => {
+    const all = pointsOf(client.samples);
+    return { client, all, points: thinned(all, mostPoints) };
+  });
+  if (endMs <= 0 || drawn.every(({ all }) => all.length === 0)) return h``;
+  const axis = logAxis(drawn.flatMap(({ all }) => all.map((point) => point.latencyMs)));
   const thin = drawn.some(({ all, points }) => points.length < all.length);
   const hover = drawn.map(({ client, points }) => ({
     client: client.name,
@@ -34,7 +29,7 @@ export function latencySection(record: RunRecord): Html {
   return h`<section aria-label="How long each write took" class="latency"><figure>
 <div class="chart" id="chart">
 ${runLanes(record, endMs)}
-${drawn.map(({ client, all, points }) => [panel(record, client, all, points, axis, ticks, endMs), failingLane(client, endMs)])}
+${drawn.map((series) => [panel(record, series, axis, endMs), failingLane(series.client, endMs)])}
 ${serverLanes(record, endMs)}
 ${overlapLanes(record.tenures, endMs)}
 ${axisLane(endMs)}
@@ -48,22 +43,23 @@ ${axisLane(endMs)}
 <script type="application/json" id="chart-data">${inlineJson({ endMs, clients: hover })}</script></section>`;
 }
 
-function panel(
-  record: RunRecord,
-  client: ClientResult,
-  all: readonly Point[],
-  points: readonly Point[],
-  axis: LogAxis,
-  ticks: readonly number[],
-  endMs: number,
-): Html {
-  const x = (ms: number): string => ((Math.min(Math.max(ms, 0), endMs) / endMs) * across).toFixed(1);
-  const y = (ms: number): string => ((1 - axis.position(ms)) * down).toFixed(2);
+/** The operations of a client; `points` are those that are drawn. */
+interface Series {
+  client: ClientResult;
+  all: Point[];
+  points: Point[];
+}
+
+function panel(record: RunRecord, { client, all, points }: Series, axis: LogAxis, endMs: number): Html {
+  const ticks = timeTicks(endMs, 12);
+  const edges = record.windows.flatMap((window) => [window.startMs, window.endMs]);
+  const x = (ms: number): string => ((Math.min(Math.max(ms, 0), endMs) / endMs) * chartWidth).toFixed(1);
+  const y = (ms: number): string => ((1 - axis.position(ms)) * chartHeight).toFixed(2);
   const dots = (some: readonly Point[]): string =>
     some.map((point) => `M${x(point.dueMs)} ${y(point.latencyMs)}h0`).join('');
   const band = (name: string, fromMs: number, toMs: number): Html => {
-    const width = ((Math.min(toMs, endMs) - Math.max(0, fromMs)) / endMs) * across;
-    return h`<rect class="${name}" x="${x(fromMs)}" y="0" width="${Math.max(0, width).toFixed(1)}" height="${down}"/>`;
+    const width = ((Math.min(toMs, endMs) - Math.max(0, fromMs)) / endMs) * chartWidth;
+    return h`<rect class="${name}" x="${x(fromMs)}" y="0" width="${Math.max(0, width).toFixed(1)}" height="${chartHeight}"/>`;
   };
   const stalls = record.windows.flatMap((window) =>
     window.stalls.filter((stall) => stall.client === client.name),
@@ -73,14 +69,11 @@ function panel(
       (axis.decades.length - 1 - i) % 2 === 0 &&
       h`<span class="level" style="${`top:${y(ms)}%`}">${decadeLabel(ms)}</span>`,
   )}</div>
-<div class="plot"><svg role="img" aria-label="${summary(client, all)}" viewBox="0 0 ${across} ${down}" preserveAspectRatio="none">
+<div class="plot"><svg role="img" aria-label="${summary(client, all)}" viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none">
 ${record.faults.map((fault) => fault.injectedMs !== null && band('fault', fault.injectedMs, fault.healedMs ?? endMs))}
 ${stalls.map((stall) => band('stall', stall.startMs, stall.endMs))}
-<path class="grid" d="${ticks.map((ms) => `M${x(ms)} 0V${down}`).join('')}${axis.decades.map((ms) => `M0 ${y(ms)}H${across}`).join('')}"/>
-<path class="edge" d="${record.windows
-    .flatMap((window) => [window.startMs, window.endMs])
-    .map((ms) => `M${x(ms)} 0V${down}`)
-    .join('')}"/>
+<path class="grid" d="${ticks.map((ms) => `M${x(ms)} 0V${chartHeight}`).join('')}${axis.decades.map((ms) => `M0 ${y(ms)}H${chartWidth}`).join('')}"/>
+<path class="edge" d="${edges.map((ms) => `M${x(ms)} 0V${chartHeight}`).join('')}"/>
 <path class="dots" d="${dots(points.filter((point) => point.error === null))}"/>
 <path class="errors" d="${dots(points.filter((point) => point.error !== null))}"/></svg>
 ${stalls

@@ -17,8 +17,8 @@ export function pointsOf(samples: Samples): Point[] {
 }
 
 /**
- * Fewer points with the same look: where there are more than `most`, the run is cut into stretches and each keeps its
- * fastest and slowest operation and the slowest of each kind of error. The maximum of the whole is always kept.
+ * Reduces the points without changing the look of the chart. If there are more than `most`, the run is divided into intervals.
+ * Each keeps its fastest and its slowest operation, and the slowest one with each kind of error.
  */
 export function thinned(points: readonly Point[], most: number): Point[] {
   if (points.length <= most) return [...points];

@@ -1,6 +1,6 @@
 /**
- * The page's script: filters the events, reads out the chart under a pointer or the arrow keys, closes the folds on a
- * screen. Without it everything is there and open. It holds no text of a record; what it shows goes through `textContent`.
+ * The script of the page. It filters the events, shows the values of the chart at the pointer, and closes the <details> on a
+ * screen. The page is complete without it. It contains no text from a record, and only shows text through `textContent`.
  */
 export const script = `
 (() => {

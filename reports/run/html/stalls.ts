@@ -8,9 +8,8 @@ import { phaseParts, type PhasePart } from '../phase-parts.ts';
 import { blamelessSentence, stillOpen } from '../verdict.ts';
 import { timeTicks } from '../../shared/chart-axis.ts';
 import { h, type Html } from '../../shared/html.ts';
-import { unbroken } from './head.ts';
 import { storiesOf } from '../story.ts';
-import { table } from './facts.ts';
+import { table, unbroken } from '../../shared/page.ts';
 
 /** The stall of each window: a bar cut into phases, what ended each of them and which setting governs it. */
 export function stallSections(record: RunRecord): Html {
@@ -47,14 +46,14 @@ ${parts.length > 0 ? bar(parts, window.stallSeconds, id) : h`<p class="note">The
 ${parts.length > 0 && legend(parts, stall)}
 ${blameless !== '' && h`<p>${unbroken(blameless)}</p>`}${budget(window, window.stallSeconds)}
 ${predicted(window)}
-${more(window, record)}</article>`;
+${observations(window, record)}</article>`;
 }
 
 function bar(parts: readonly PhasePart[], seconds: number, id: string): Html {
   const drawn = parts.filter((part) => part.ms !== null);
-  const told = drawn.map((part) => `${part.label} ${exactSeconds((part.ms ?? 0) / 1000)}`).join(', ');
+  const inWords = drawn.map((part) => `${part.label} ${exactSeconds((part.ms ?? 0) / 1000)}`).join(', ');
   const ticks = seconds <= 0 ? [] : timeTicks(seconds * 1000, 6);
-  return h`<div class="phases" role="img" aria-label="${`${exactSeconds(seconds)} in phases: ${told}`}" data-window="${id}">
+  return h`<div class="phases" role="img" aria-label="${`${exactSeconds(seconds)} in phases: ${inWords}`}" data-window="${id}">
 <div class="bar">${drawn.map(
     (part) =>
       h`<span class="part ${colourOf(part)}${part.observed && part.includes.length > 0 && ' mixed'}" style="${`flex-grow:${(part.share * 1000).toFixed(3)}`}" title="${`${part.label} ${exactSeconds((part.ms ?? 0) / 1000)}`}"><b>${part.number}</b><i>${part.label}</i></span>`,
@@ -96,23 +95,23 @@ function predicted(window: Window): Html {
 function legend(parts: readonly PhasePart[], length: string, total = 'Stall'): Html {
   return h`<div class="scroll" role="region" tabindex="0" aria-label="Phases"><table class="legend">
 <thead><tr><th scope="col">Phase</th><th scope="col" class="num">Time</th><th scope="col">Ended by</th><th scope="col">Setting</th></tr></thead>
-<tbody>${parts.map(
-    (
-      part,
-    ) => h`<tr><th scope="row"><span class="key ${colourOf(part)}" aria-hidden="true">${part.number}</span>${part.label}</th>
-<td class="num">${part.ms === null ? '–' : exactSeconds(part.ms / 1000)}</td>
-<td class="evidence">${!part.observed && h`<em class="tag">not observed</em> `}${
-      part.ms === null && part.insideOf !== undefined && h`part of <b>${part.insideOf}</b>. `
-    }${part.evidence}${part.includes.length > 0 && h` <span class="note">includes ${part.includes.join(', ')}</span>`}${
-      part.uncertaintyMs > 0 && h` <span class="note keep">± ${part.uncertaintyMs.toFixed(1)} ms</span>`
-    }</td>
-<td class="governed">${part.governedBy !== undefined && h`<code>${part.governedBy}</code>`}</td></tr>`,
-  )}</tbody>
+<tbody>${parts.map(legendRow)}</tbody>
 <tfoot><tr><th scope="row">${total}</th><td class="num">${length}</td><td></td><td></td></tr></tfoot></table></div>`;
 }
 
+function legendRow(part: PhasePart): Html {
+  return h`<tr><th scope="row"><span class="key ${colourOf(part)}" aria-hidden="true">${part.number}</span>${part.label}</th>
+<td class="num">${part.ms === null ? '–' : exactSeconds(part.ms / 1000)}</td>
+<td class="evidence">${!part.observed && h`<em class="tag">not observed</em> `}${
+    part.ms === null && part.insideOf !== undefined && h`part of <b>${part.insideOf}</b>. `
+  }${part.evidence}${part.includes.length > 0 && h` <span class="note">includes ${part.includes.join(', ')}</span>`}${
+    part.uncertaintyMs > 0 && h` <span class="note keep">± ${part.uncertaintyMs.toFixed(1)} ms</span>`
+  }</td>
+<td class="governed">${part.governedBy !== undefined && h`<code>${part.governedBy}</code>`}</td></tr>`;
+}
+
 /** What else was seen during the stall: on the network, of other clients, and on the host. */
-function more(window: Window, record: RunRecord): Html {
+function observations(window: Window, record: RunRecord): Html {
   const sentences = [
     ...clientSentences(window, record.clients),
     ...errorSentences(window, record.clients),

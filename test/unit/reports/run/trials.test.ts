@@ -2,8 +2,7 @@ import { expect } from 'chai';
 import { mean } from 'simple-statistics';
 import { meanOf, measures, readSeries, type SmallRecord } from '../../../../bench/advice/series.ts';
 import { trials, type Trial } from '../../../../lab/results/trials.ts';
-import { changesOf } from '../../../../reports/run/changes.ts';
-import { trialSentence } from '../../../../reports/run/trial-sentence.ts';
+import { changesOf, trialSentence } from '../../../../reports/run/changes.ts';
 
 /** Returns how the runs contradict the advice that `lab` gives for those before the change. */
 function contradictions(
