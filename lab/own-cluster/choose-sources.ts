@@ -1,14 +1,15 @@
 import { basename } from 'node:path/posix';
 import { UsageError } from '../util/errors.ts';
 import { kindByPath, ofPacemaker, type Kind } from './input/file-kinds.ts';
-import { oneHint } from './one-cluster.ts';
-import { nameOf, type Source } from './source.ts';
+import { nameOf, unreadable, valueOf, type Source } from './source.ts';
+import type { Configuration } from './cluster.ts';
+import { isSameMachine, nodeLists, type NamedNode } from './nodes.ts';
 
 const isCopy = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
 
 export const hasOddName = ({ file, path = file }: Source): boolean => kindByPath(path) === undefined;
 
-/** Tells whether it can be one of several steps, or of several attempts. */
+/** Returns true for a script, which may be one of several steps or attempts of a setup. */
 export const isScript = (source: Source): boolean =>
   ['pcs', 'crmsh'].includes(source.kind) && (hasOddName(source) || nameOf(source).endsWith('.crm'));
 
@@ -19,7 +20,7 @@ export function bestFirst(among: readonly Source[]): Source[] {
   return among.toSorted((a, b) => rank(a) - rank(b) || (a.kind === b.kind ? depth(a) - depth(b) : 0));
 }
 
-/** Returns the scripts that make up one setup, in the order of their names. Of two that define the same resource, the larger counts. */
+/** Returns the scripts that make up one setup, in the order of their names. If two define the same resource, the one with more resources is used. */
 export function stepsAmong(sources: readonly Source[]): Source[] {
   const [best] = bestFirst(sources);
   if (best === undefined || !isScript(best)) return best === undefined ? [] : [best];
@@ -45,16 +46,16 @@ function folderOf({ file }: Source): string {
     .slice(1);
 }
 
-/** Folders belong to servers if they have the same formats. What a server lacks, it takes from the other folders. */
+/** Folders belong to servers if they have the same formats. Files that a server lacks are taken from the other folders. */
 export function byServer(sources: readonly Source[]): [string, Source[]][] {
   const formatOf = ({ kind }: Source): Kind => (ofPacemaker.includes(kind) ? 'cib' : kind);
   // The scripts of one setup can be in several folders, as those of Ansible roles are.
-  const isTwin = (one: Source, other: Source): boolean =>
+  const isCounterpart = (one: Source, other: Source): boolean =>
     formatOf(other) === formatOf(one) &&
     folderOf(other) !== folderOf(one) &&
     !/(?:^|\/)roles\//.test(one.file) &&
     (!isScript(one) || nameOf(one) === nameOf(other));
-  const repeated = sources.filter((one) => sources.some((other) => isTwin(one, other)));
+  const repeated = sources.filter((one) => sources.some((other) => isCounterpart(one, other)));
   const all = [
     ...new Set(repeated.filter(({ kind }) => kind !== 'versions' && kind !== 'copied').map(folderOf)),
   ];
@@ -78,4 +79,48 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
       );
     return [folder, [...own, ...sources.filter(isLacking)]];
   });
+}
+
+const oneHint = 'give the files of one cluster: in one folder, or in one folder for each server';
+
+/** @throws UsageError if the files are of several clusters, or of a single server */
+export function ensureOneCluster(configurations: readonly Configuration[], isTemplate: boolean): void {
+  const lists = configurations.flatMap(nodeLists);
+  for (const { name, at } of lists.flat())
+    if (!/^[A-Za-z0-9][\w.-]{0,63}$/.test(name))
+      throw unreadable(
+        at,
+        `Linux does not allow the host name '${name}'`,
+        'use up to 64 letters, digits, dots and hyphens, as uname -n prints them',
+      );
+  const clusters: NamedNode[][] = [];
+  const seen: NamedNode[] = [];
+  for (const list of lists) {
+    if (!seen.some((known) => list.some((node) => isSameMachine(node, known)))) clusters.push(list);
+    seen.push(...list);
+  }
+  const found = clusters.map(
+    (nodes) => `${nodes.map(({ name }) => name).join(' and ')} (${nodes[0]?.at.file ?? ''})`,
+  );
+  // Within the files of one server, the finding unknown-node reports this.
+  if (clusters.length > 1 && configurations.length > 1)
+    throw new UsageError(
+      `these are the files of ${clusters.length} different clusters: ${found.join('; ')}`,
+      oneHint,
+    );
+  const names = new Set(
+    configurations.flatMap(({ corosync }) => valueOf(corosync?.options, 'totem.cluster_name') ?? []),
+  );
+  const most = Math.max(2, ...lists.map((nodes) => nodes.length));
+  if (names.size > 1 || configurations.length > most)
+    throw new UsageError(
+      `these folders have the files of different clusters: ${configurations.map(({ folder }) => folder).join(', ')}`,
+      oneHint,
+    );
+  const [only, other] = lists
+    .flat()
+    .filter((node, n, nodes) => nodes.findIndex(({ name }) => name === node.name) === n);
+  const joinsByItself = configurations.some(({ haCf }) => (valueOf(haCf, 'autojoin') ?? 'none') !== 'none');
+  if (only !== undefined && other === undefined && !joinsByItself && !isTemplate)
+    throw unreadable(only.at, `a node is missing: found only ${only.name}`, 'name both servers');
 }

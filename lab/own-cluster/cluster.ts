@@ -11,18 +11,18 @@ import type { Keepalived } from './formats/keepalived.ts';
 export interface OwnCluster {
   /** One for each server that has files of its own. */
   configurations: [Configuration, ...Configuration[]];
-  /** In the sources, made-up values stand for them. */
+  /** Values that were never filled in. The sources have made-up values in their place. */
   placeholders: Line[];
   /** Files, lines and commands that were left out because they cannot be read. */
   unread: UnreadableError[];
   /** What was left out and cannot change the result, with the reason. */
   skipped: Line[];
-  /** What was left out although it may. */
+  /** What was left out and may change the result. */
   unchecked: Line[];
   others: Collected['others'];
 }
 
-/** What one server has. A format is undefined if its files were not given. */
+/** The configuration of one server. A format is undefined if its files were not given. */
 export interface Configuration {
   /** Its folder or archive; empty if all servers have the same files. */
   folder: string;

@@ -1,10 +1,10 @@
 import type { Configuration, Resource } from './cluster.ts';
 import { propertyOf } from './formats/cib-pairs.ts';
 import { sectionsOf } from './formats/corosync.ts';
-import { resourcesOf } from './resources.ts';
+import { locationsOf, resourcesOf } from './resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
 import { isMadeUp } from './input/placeholders.ts';
-import { attribute, descendantsOf } from './tools/element.ts';
+import { attribute } from './tools/element.ts';
 
 /** How a cluster uses SBD. */
 export interface Sbd {
@@ -81,23 +81,16 @@ export function isMakeshift(type: string): boolean {
 /** Returns the devices that Pacemaker can use against a node, as far as their parameters and bans show. */
 export function devicesAgainst(configuration: Configuration, node: string, nodes: string[]): Resource[] {
   const others = nodes.filter((each) => each !== node);
-  const bans = descendantsOf(configuration.cib?.configuration, 'rsc_location').filter(
-    (each) => attribute(each, 'score') === '-INFINITY',
-  );
+  const bans = locationsOf(configuration).filter((each) => attribute(each, 'score') === '-INFINITY');
   return resourcesOf(configuration, 'fence').filter(({ id, type, params, meta }) => {
-    const lists = [
-      ['pcmk_host_list', 'pcmk_host_map'],
-      ['hostlist', 'hostname'],
-    ].map((names) =>
-      names.flatMap(
-        (name) =>
-          valueOf(params, name)
-            ?.toLowerCase()
-            .match(/(?<=^|[\s,;])[^\s,;:=]+/g) ?? [],
-      ),
-    );
-    // Only the plugins of cluster-glue have the second pair.
-    const named = lists.slice(0, type.startsWith('fence_') ? 1 : 2).find(({ length }) => length > 0);
+    const hostsIn = (name: string): string[] =>
+      valueOf(params, name)
+        ?.toLowerCase()
+        .match(/(?<=^|[\s,;])[^\s,;:=]+/g) ?? [];
+    const ofPacemaker = ['pcmk_host_list', 'pcmk_host_map'].flatMap(hostsIn);
+    // Only the plugins of cluster-glue have these parameters.
+    const ofPlugin = type.startsWith('fence_') ? [] : ['hostlist', 'hostname'].flatMap(hostsIn);
+    const named = [ofPacemaker, ofPlugin].find(({ length }) => length > 0);
     const isListed =
       (valueOf(params, 'pcmk_host_check') ?? 'static-list') !== 'static-list' ||
       (named?.some((each) => each === node.toLowerCase() || isMadeUp(each)) ?? true);

@@ -8,7 +8,7 @@ import { isMadeUp } from './input/placeholders.ts';
 
 export interface NamedNode {
   name: string;
-  /** As far as this file has them. */
+  /** The addresses that this file gives. */
   addresses: readonly string[];
   at: Place;
 }
@@ -68,7 +68,7 @@ export function isSameMachine(one: NamedNode, other: NamedNode): boolean {
   );
 }
 
-/** Without domain and capitals. */
+/** Returns the name in lower case and without its domain. */
 export function shortName(host: string): string {
   return host.toLowerCase().replace(/\..*/, '');
 }

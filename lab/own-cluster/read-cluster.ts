@@ -1,4 +1,4 @@
-import { bestFirst, byServer, hasOddName, isScript, stepsAmong } from './choose-sources.ts';
+import { bestFirst, byServer, ensureOneCluster, hasOddName, isScript, stepsAmong } from './choose-sources.ts';
 import type { OwnCluster, Configuration } from './cluster.ts';
 import { olderNames } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
@@ -11,7 +11,6 @@ import { readPcsScript } from './formats/pcs.ts';
 import type { Collected } from './input/collect.ts';
 import { ofPacemaker, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
-import { ensureOneCluster } from './one-cluster.ts';
 import { asSentence } from '../util/sentence.ts';
 import { UnreadableError, nameOf, startOf, unreadable, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
@@ -25,7 +24,7 @@ const changesCluster =
 type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
 
 /**
- * Reads all that can be read. The rest is in `unread`.
+ * Reads the files of a cluster. Those that cannot be read are listed in `unread`.
  * @throws UsageError if nothing can be read, or the files do not describe one cluster
  */
 export async function readCluster(
@@ -61,14 +60,9 @@ export async function readCluster(
   );
   if (first === undefined) throw new TypeError('no folder');
   const { haCf, haresources, corosync, keepalived, cib, drbd } = first;
-  if (
-    report.unread[0] !== undefined &&
-    placeholders.length === 0 &&
-    [haCf, haresources, corosync, keepalived, cib, drbd?.resources[0], drbd?.common[0]].every(
-      (each) => each === undefined,
-    )
-  )
-    throw report.unread[0];
+  const parts = [haCf, haresources, corosync, keepalived, cib, drbd?.resources[0], drbd?.common[0]];
+  const isEmpty = placeholders.length === 0 && parts.every((each) => each === undefined);
+  if (isEmpty && report.unread[0] !== undefined) throw report.unread[0];
   for (const each of [first, ...further].flatMap((own) => own.cib ?? []))
     each.isPartial ||= [
       ...report.unchecked,
@@ -78,16 +72,13 @@ export async function readCluster(
   return { configurations: [first, ...further], placeholders, others, ...report };
 }
 
-/** Tells whether the line of a placeholder has no other one than an address or an account, which the scheduler does not look at. */
+/** Returns true if the only placeholders in a line are addresses or accounts, which the scheduler ignores. */
 function isPlainValue({ at }: Line, sources: readonly Source[]): boolean {
-  const line =
-    sources.find(({ file, path }) => file === at.file && path === undefined)?.text.split('\n')[at.line - 1] ??
-    '';
-  return (
-    !/unknown-\d|\$[\w{(]/.test(
-      line.replace(/\b(?:ip|ipaddr|cidr_netmask|nic|login|username|clientspec)=\S+/g, ''),
-    ) && /\b(?:ip|ipaddr|cidr_netmask|nic|login|username|clientspec)=/.test(line)
-  );
+  const source = sources.find(({ file, path }) => file === at.file && path === undefined);
+  const line = source?.text.split('\n')[at.line - 1] ?? '';
+  const ignored = '\\b(?:ip|ipaddr|cidr_netmask|nic|login|username|clientspec)=';
+  const rest = line.replace(new RegExp(`${ignored}\\S+`, 'g'), '');
+  return new RegExp(ignored).test(line) && !/unknown-\d|\$[\w{(]/.test(rest);
 }
 
 async function readConfiguration(
@@ -110,7 +101,7 @@ async function readConfiguration(
       // Nothing says which of the two is in use.
       (isOpen ? report.unchecked : skipped).push({
         text: `${first.file} is read instead of this file`,
-        at: { file: source.file, line: 1 },
+        at: startOf(source.file),
       });
     }
     return chosen;
@@ -132,7 +123,7 @@ async function readConfiguration(
   const [pacemaker, ...later] = only(stepsAmong(ofPacemaker.flatMap(all)), ofPacemaker.flatMap(all));
   for (const name of new Set(all('drbd').map(nameOf)))
     best(all('drbd').filter((each) => nameOf(each) === name));
-  /** Without a file that drbdadm refuses, the others may be fine. */
+  /** If drbdadm refuses a file, tries again without it, because the others may be fine. */
   const readReplication = async (): Promise<Drbd | undefined> => {
     const sources = all('drbd').toSorted((a, b) => Number(hasOddName(a)) - Number(hasOddName(b)));
     if (sources.length === 0) return undefined;

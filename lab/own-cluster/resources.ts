@@ -3,6 +3,9 @@ import type { Configuration, Resource } from './cluster.ts';
 import { startsPacemaker, type ResourceLine } from './formats/heartbeat.ts';
 import type { Export } from './formats/nfs.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from './source.ts';
+import type { Parent } from './formats/cib.ts';
+import { descendantsOf, Element } from './tools/element.ts';
+import type { DrbdResource } from './formats/drbd.ts';
 
 /** What a resource does, by the name of its agent, script or unit. */
 const kinds = {
@@ -43,13 +46,11 @@ export function kindOf({ agent, type }: Resource): ResourceKind {
   return (found?.[0] ?? 'other') as ResourceKind;
 }
 
-/** Undefined if the files do not say what runs. */
-export function managerOf({
-  haCf,
-  haresources,
-  cib,
-  keepalived,
-}: Configuration): 'heartbeat' | 'pacemaker' | 'keepalived' | undefined {
+/** Returns the cluster manager; undefined if the files do not show it. */
+export function managerOf(
+  configuration: Configuration,
+): 'heartbeat' | 'pacemaker' | 'keepalived' | undefined {
+  const { haCf, haresources, cib, keepalived } = configuration;
   if (cib !== undefined) return 'pacemaker';
   if (haresources !== undefined && !startsPacemaker(haCf)) return 'heartbeat';
   return keepalived?.instances.length ? 'keepalived' : undefined;
@@ -58,13 +59,8 @@ export function managerOf({
 /** Returns what heartbeat or keepalived start together. */
 export function resourceLinesOf(configuration: Configuration): ResourceLine[] {
   const manager = managerOf(configuration);
-  return (
-    (manager === 'heartbeat'
-      ? configuration.haresources
-      : manager === 'keepalived'
-        ? configuration.keepalived?.instances
-        : []) ?? []
-  );
+  if (manager === 'heartbeat') return configuration.haresources ?? [];
+  return manager === 'keepalived' ? (configuration.keepalived?.instances ?? []) : [];
 }
 
 /** Returns the resources of these kinds, or all. */
@@ -74,7 +70,7 @@ export function resourcesOf(configuration: Configuration, ...wanted: ResourceKin
   return all.filter((resource) => wanted.length === 0 || wanted.includes(kindOf(resource)));
 }
 
-/** How the resources of a configuration depend on each other. It is made once, so that a large one stays quick. */
+/** How the resources of a configuration depend on each other. It is cached, because large configurations would be slow. */
 interface Links {
   members: Map<string, Resource[]>;
   /** What starts directly before each. */
@@ -129,7 +125,7 @@ export function membersOf(configuration: Configuration, id: string): Resource[] 
   return linksOf(configuration).members.get(id) ?? [];
 }
 
-/** Tells whether it runs on every server. */
+/** Returns true if a resource runs on every server. */
 export function isCloned({ parents }: Resource): boolean {
   return parents.some(({ kind }) => kind === 'clone');
 }
@@ -140,12 +136,12 @@ function reachable(start: Resource, next: ReadonlyMap<Resource, Resource[]>): Re
   return [...found];
 }
 
-/** Returns all that has to run before it starts. */
+/** Returns the resources that have to run before this one starts. */
 export function startedBefore(configuration: Configuration, resource: Resource): Resource[] {
   return reachable(resource, linksOf(configuration).before);
 }
 
-/** Returns the resource and all that moves with it, in the order of their start. */
+/** Returns the resource and those that move with it, in the order of their start. */
 export function movingWith(configuration: Configuration, resource: Resource): Resource[] {
   const { beside, together } = linksOf(configuration);
   if (!together.has(resource)) {
@@ -189,18 +185,26 @@ export function monitorsOf({ operations }: Resource): { seconds: number; role: s
 
 /** Returns a meta attribute: its own, that of its group or clone, or the default. */
 export function metaOf({ cib }: Configuration, resource: Resource, name: string): Option | undefined {
-  return optionOf(
-    [
-      ...(cib?.defaults ?? []),
-      ...resource.parents.toReversed().flatMap(({ meta }) => meta),
-      ...resource.meta,
-    ],
-    name,
-  );
+  const inherited = resource.parents.toReversed().flatMap(({ meta }) => meta);
+  return optionOf([...(cib?.defaults ?? []), ...inherited, ...resource.meta], name);
 }
 
 export function isPromotable({ parents }: Resource): boolean {
   return parents.some(({ kind }) => kind === 'promotable');
+}
+
+/** Returns the outermost group or clone of a resource, or else the resource itself. */
+export function outermostOf(resource: Resource): Resource | Parent {
+  return resource.parents.at(-1) ?? resource;
+}
+
+export function locationsOf({ cib }: Configuration): Element[] {
+  return descendantsOf(cib?.configuration, 'rsc_location');
+}
+
+/** Returns the resource in the files of DRBD that a resource of the cluster manager promotes. */
+export function drbdResourceOf({ drbd }: Configuration, disk: Resource): DrbdResource | undefined {
+  return drbd?.resources.find(({ name }) => name === valueOf(disk.params, 'drbd_resource'));
 }
 
 export function isBelow(path: string, folder: string | undefined): boolean {

@@ -31,7 +31,7 @@ export interface Line {
   at: Place;
 }
 
-/** Returns its own name, which is not that of a script that writes it. */
+/** Returns the name of the file. For a here-document, that is the file that the script writes. */
 export function nameOf({ file, path = file }: Source): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
@@ -45,7 +45,7 @@ export function uncommented(line: string): string {
   return line.replace(/"[^"]*"|#.*/g, (found) => (found.startsWith('#') ? '' : found));
 }
 
-/** Returns the lines that say something: trimmed, without comments, and joined where one ends with a backslash. */
+/** Returns the lines that are not empty: trimmed, without comments, and joined where one ends with a backslash. */
 export function statementsOf(source: Pick<Source, 'file' | 'text'> | Line[], clean = uncommented): Line[] {
   const statements: Line[] = [];
   for (const { text, at } of Array.isArray(source) ? source : linesOf(source)) {

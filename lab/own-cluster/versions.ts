@@ -1,7 +1,7 @@
 import type { Configuration } from './cluster.ts';
 import { linesOf, valueOf, type Option } from './source.ts';
 
-/** As rpm -qa, dpkg -l, /proc/drbd, os-release and the sysinfo.txt of crm report write them. */
+/** Matches a version as rpm -qa, dpkg -l, /proc/drbd, os-release and the sysinfo.txt of crm report write it. */
 const packaged = (names: string): RegExp =>
   new RegExp(String.raw`^(?:ii\s+)?(?:${names})(?:-|:?\s+)(?:\d:)?(\d+(?:\.\d+)+)`, 'i');
 const patterns = {
@@ -16,7 +16,7 @@ const patterns = {
 };
 export type Software = keyof typeof patterns;
 
-/** Returns the versions on the user's servers, as far as the files tell. */
+/** Returns the versions on the user's servers, as far as the files show them. */
 export function versionsOf({ sources, cib }: Configuration): (Option & { name: Software })[] {
   const lines = [
     ...sources.filter(({ kind }) => kind === 'versions').flatMap(linesOf),

@@ -1,10 +1,18 @@
 import { basename } from 'node:path/posix';
 import type { OwnCluster } from '../cluster.ts';
 import type { Answers } from './ask/answers.ts';
-import { missingParts, unreadParts } from './coverage.ts';
+import { missingParts, notRead, serversDiffer, unreadParts } from './coverage.ts';
 import { earlyAcknowledgement, notReplicated } from './durability.ts';
-import { fenceDelayEatsTimeout, fenceRace, noFencing, sameController, skipsFencing } from './fencing.ts';
-import { notRead, serversDiffer } from './files.ts';
+import {
+  fenceDelayEatsTimeout,
+  fenceRace,
+  noFencing,
+  sameController,
+  sbdWithoutMajority,
+  skipsFencing,
+  watchdogBeforeVote,
+  watchdogWithoutSbd,
+} from './fencing.ts';
 import { severities, type AuditFinding, type Rule } from './finding.ts';
 import { forcedPromotion, stopKeepsDisk, weightWithoutPreemption } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
@@ -19,7 +27,6 @@ import {
   riskyOptions,
   hangingHandler,
 } from './replication.ts';
-import { sbdWithoutMajority, watchdogBeforeVote, watchdogWithoutSbd } from './sbd.ts';
 import { neverPromoted, promotedTwice, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
 import { failsBack, noTakeover, notRestarted, unwatched } from './takeover.ts';
 import { unknownOption } from './unknown-option.ts';
@@ -38,8 +45,8 @@ const rules: readonly Rule[] = [
 ];
 
 /**
- * Returns what is wrong with a cluster, the most serious first. What both servers have is reported once.
- * @param answers for each configuration; without them, the rules that ask Pacemaker or Corosync find nothing
+ * Returns what is wrong with a cluster, the most serious first. A finding that both servers have is reported once.
+ * @param answers one for each configuration; without them, the rules that ask Pacemaker or Corosync find nothing
  */
 export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): AuditFinding[] {
   const seen = new Map<string, AuditFinding[]>();

@@ -1,6 +1,6 @@
 export interface Entry {
   finds: string;
-  /** Shows the consequence in a twin. */
+  /** The scenario that shows the consequence in a twin. */
   scenario?: string;
   /** Where the behaviour is documented, or the program that is asked. */
   source?: string;

@@ -1,14 +1,16 @@
 import type { OwnCluster, Configuration } from '../cluster.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { include } from '../formats/keepalived-includes.ts';
-import { collectHint } from '../input/collect.ts';
+import { collectHint, othersInWords } from '../input/collect.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf } from '../resources.ts';
-import { valueOf, type Line } from '../source.ts';
-import { listed } from '../../util/counted.ts';
+import { startOf, statementsOf, valueOf, type Line, type Source } from '../source.ts';
+import { counted, listed } from '../../util/counted.ts';
 import { asSentence } from '../../util/sentence.ts';
 import type { Answers } from './ask/answers.ts';
 import { finding, type AuditFinding } from './finding.ts';
 import { deviceOf, isDrbdDevice, replicatedName, selfReplicating } from './needs.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { basename } from 'node:path/posix';
 
 const collect = `Add the missing files; ${collectHint}.`;
 const checkByHand = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
@@ -23,17 +25,12 @@ function gap({ text, at }: Line, remedy = collect): AuditFinding {
 
 /** Returns what could not be read. */
 export function unreadParts({ unread, unchecked, placeholders }: OwnCluster): AuditFinding[] {
-  const firsts = placeholders.filter(
-    ({ at }, n) => placeholders.findIndex((other) => other.at.file === at.file) === n,
-  );
   return [
     ...unread.map(({ at, reason, hint }) => gap({ text: reason, at }, asSentence(hint ?? ''))),
     ...unchecked.map((each) => gap(each, `Use what the servers really have; ${collectHint}.`)),
-    ...firsts.map(({ at }) => {
-      const all = [
-        ...new Set(placeholders.filter((each) => each.at.file === at.file).map(({ text }) => text)),
-      ];
-      return finding('placeholder', 'warning', at, {
+    ...[...groupBy(placeholders, ({ at }) => at.file).values()].map((inFile) => {
+      const all = [...new Set(inFile.map(({ text }) => text))];
+      return finding('placeholder', 'warning', inFile[0].at, {
         message: `${listed(all)} ${all.length === 1 ? 'is a placeholder' : 'are placeholders'}.`,
         consequence: 'The rest of the file was checked with made-up values.',
         remedy: `Fill in the values, or use the file from a server; ${collectHint}.`,
@@ -47,7 +44,7 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
   const { haCf, corosync, cib, drbd, keepalived, sources } = configuration;
   const manager = managerOf(configuration);
   const resources = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
-  const at = { file: cib?.source.file ?? resources[0]?.at.file ?? sources[0]?.file ?? '.', line: 1 };
+  const at = startOf(cib?.source.file ?? resources[0]?.at.file ?? sources[0]?.file ?? '.');
   const ofManager =
     corosync !== undefined || startsPacemaker(haCf)
       ? 'the configuration of Pacemaker'
@@ -71,7 +68,7 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
       : (drbd?.resources ?? []);
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
   const [nfs] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
-  // lab collect writes the host name, and has looked for the files of a pattern without braces.
+  // A host name shows that lab collect was used, which has already looked for the files of each pattern without braces.
   const isCollected = sources.some(({ kind }) => kind === 'hostname');
   const lines: (Line | false)[] = [
     manager === undefined && { text: `Nothing says what the cluster runs: ${ofManager} is missing`, at },
@@ -117,4 +114,44 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
     gap({ text: `lab does not check how ${id} replicates its data`, at: place }, checkByHand),
   );
   return [...lines.flatMap((each) => (each === false ? [] : gap(each))), ...ownData];
+}
+
+export function notRead(cluster: OwnCluster): AuditFinding[] {
+  const { skipped, others } = cluster;
+  const text = `lab did not use ${counted(others.length, 'file')}: ${listed(othersInWords(cluster), 8)}`;
+  return [...skipped, ...others.slice(0, 1).map(({ file }) => ({ text, at: { file, line: 1 } }))].map(
+    (each) =>
+      finding('not-read', 'note', each.at, {
+        message: `${each.text}.`,
+        consequence: 'What is not read is neither checked nor part of the twin.',
+        remedy: 'If it matters, see docs/own-clusters.md for the files that lab reads.',
+      }),
+  );
+}
+
+export function serversDiffer({ configurations: [first, ...further] }: OwnCluster): AuditFinding[] {
+  // These lines name the server itself or its peer.
+  const shared = (source: Source): Line[] =>
+    statementsOf(source)
+      .filter(({ text }) => !/^(?:ucast|bindnetaddr|stonith)/i.test(text))
+      .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }));
+  const onlyIn = (one: Source, other: Source): AuditFinding[] => {
+    const known = new Set(shared(other).map(({ text }) => text));
+    return shared(one)
+      .filter(({ text }) => !known.has(text))
+      .map(({ text, at }) =>
+        finding('servers-differ', 'warning', at, {
+          message: `${other.file} does not have '${text}'.`,
+          consequence: 'The cluster behaves differently after a failover.',
+          remedy: 'Use the same file on both servers.',
+        }),
+      );
+  };
+  return further
+    .flatMap(({ sources }) => sources)
+    .filter(({ kind }) => ['ha.cf', 'haresources', 'corosync', 'drbd', 'exports', 'nfs.conf'].includes(kind))
+    .flatMap((source) => {
+      const other = first.sources.find(({ file }) => basename(file) === basename(source.file));
+      return other === undefined ? [] : [...onlyIn(source, other), ...onlyIn(other, source)].slice(0, 1);
+    });
 }

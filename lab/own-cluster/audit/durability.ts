@@ -1,7 +1,15 @@
 import type { Configuration } from '../cluster.ts';
 import type { Host } from '../formats/drbd.ts';
 import { isAmong, membersNamed } from '../nodes.ts';
-import { exportsOf, isBelow, isCloned, isPromotable, metaOf, resourcesOf } from '../resources.ts';
+import {
+  drbdResourceOf,
+  exportsOf,
+  isBelow,
+  isCloned,
+  isPromotable,
+  metaOf,
+  resourcesOf,
+} from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isUnknownStorage } from './needs.ts';
@@ -55,12 +63,12 @@ export const earlyAcknowledgement: Rule = (configuration) => [
 
 /** Data that the other server never gets. */
 export const notReplicated: Rule = (configuration) => [
-  ...pastDrbd(configuration),
+  ...bypassesDrbd(configuration),
   ...oneReplica(configuration),
   ...outsideMounts(configuration),
 ];
 
-function pastDrbd(configuration: Configuration): AuditFinding[] {
+function bypassesDrbd(configuration: Configuration): AuditFinding[] {
   return resourcesOf(configuration, 'filesystem', 'lun').flatMap((user) => {
     const device = deviceOf(user) ?? 'none';
     const owner = configuration.drbd?.resources.find(({ hosts }) =>
@@ -78,8 +86,7 @@ function pastDrbd(configuration: Configuration): AuditFinding[] {
 function oneReplica(configuration: Configuration): AuditFinding[] {
   return resourcesOf(configuration, 'drbd').flatMap((disk) => {
     const most = metaOf(configuration, disk, 'clone-max');
-    const { hosts = [] } =
-      configuration.drbd?.resources.find(({ name }) => name === valueOf(disk.params, 'drbd_resource')) ?? {};
+    const { hosts = [] } = drbdResourceOf(configuration, disk) ?? {};
     // One instance is right if its peer is at another site.
     if (most?.value !== '1' || hosts.length < 2 || !areNodes(configuration, hosts)) return [];
     return finding('not-replicated', 'serious', most.at, {
@@ -98,24 +105,21 @@ function outsideMounts(configuration: Configuration): AuditFinding[] {
   );
   if (mounts.length === 0 || all.some(isUnknownStorage) || configuration.cib?.isPartial === true) return [];
   const moving = [...mounts, ...all.flatMap(({ params }) => valueOf(params, 'link') ?? [])];
-  return (
-    [
-      ...writableExports(configuration).map(({ directory, at }) => ({ value: directory, at })),
-      ...resourcesOf(configuration, 'mariadb', 'postgresql')
-        .filter((each) => !isCloned(each) && !isPromotable(each))
-        .flatMap(({ params }) => optionOf(params, 'datadir', 'pgdata') ?? []),
-    ]
-      // The root of NFSv4 may be above the mounts.
-      .filter(
-        ({ value }) =>
-          value.startsWith('/') && !moving.some((each) => isBelow(value, each) || isBelow(each, value)),
-      )
-      .map(({ value, at }) =>
-        finding('not-replicated', 'warning', at, {
-          message: `${value} is on none of the file systems that the cluster mounts.`,
-          consequence: 'Unless it is a link to one, its data stays behind at a failover.',
-          remedy: `Move it below ${mounts[0] ?? ''}.`,
-        }),
-      )
-  );
+  const folders = [
+    ...writableExports(configuration).map(({ directory, at }) => ({ value: directory, at })),
+    ...resourcesOf(configuration, 'mariadb', 'postgresql')
+      .filter((each) => !isCloned(each) && !isPromotable(each))
+      .flatMap(({ params }) => optionOf(params, 'datadir', 'pgdata') ?? []),
+  ];
+  // The root of NFSv4 may be above the mounts.
+  const moves = (path: string): boolean => moving.some((each) => isBelow(path, each) || isBelow(each, path));
+  return folders
+    .filter(({ value }) => value.startsWith('/') && !moves(value))
+    .map(({ value, at }) =>
+      finding('not-replicated', 'warning', at, {
+        message: `${value} is on none of the file systems that the cluster mounts.`,
+        consequence: 'Unless it is a link to one, its data stays behind at a failover.',
+        remedy: `Move it below ${mounts[0] ?? ''}.`,
+      }),
+    );
 }

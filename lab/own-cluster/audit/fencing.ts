@@ -5,12 +5,13 @@ import {
   isMakeshift,
   quorumDeviceOf,
   sbdOf,
+  usualWatchdogSeconds,
   watchdogWaitOf,
 } from '../fencing.ts';
 import { propertyOf } from '../formats/cib-pairs.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { isMadeUp } from '../input/placeholders.ts';
-import { membersNamed } from '../nodes.ts';
+import { membersNamed, nodeLists } from '../nodes.ts';
 import { kindOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Place } from '../source.ts';
 import { isOlderThan, versionsOf } from '../versions.ts';
@@ -53,9 +54,8 @@ export function unfenceable(configuration: Configuration): string[] {
 export const noFencing: Rule = (configuration, { rehearsals }) => {
   const { cib, haCf } = configuration;
   const { severity, consequence } = splitBrainOf(configuration);
-  const split = (at: Place, message: string, remedy: string, more?: { set: string[] }): AuditFinding[] => [
-    finding('no-fencing', severity, at, { message, consequence, remedy, ...more }),
-  ];
+  const split = (at: Place, message: string, remedy: string, more?: { set: string[] }): AuditFinding =>
+    finding('no-fencing', severity, at, { message, consequence, remedy, ...more });
   const [data] = resourcesOf(configuration).filter((each) => kindOf(each) === 'drbd' || deviceOf(each));
   const replaceIt = 'Use Pacemaker with a fence device, or accept the risk in lab.yaml.';
   if (managerOf(configuration) === 'keepalived')
@@ -81,10 +81,9 @@ export const noFencing: Rule = (configuration, { rehearsals }) => {
       set: [`property.${enabled.name}=true`],
     });
   const [device] = resourcesOf(configuration, 'fence');
-  const stuck = (words: Parameters<typeof finding>[3]): AuditFinding[] => [
-    finding('no-fencing', seriousIf(!cib.isPartial), device?.at ?? at, words),
-  ];
-  // 'pcs resource config' never shows them.
+  const stuck = (words: Parameters<typeof finding>[3]): AuditFinding =>
+    finding('no-fencing', seriousIf(!cib.isPartial), device?.at ?? at, words);
+  // 'pcs resource config' never shows fence devices.
   if (device === undefined && cib.source.kind === 'pcs-config' && cib.isPartial) return [];
   if (device === undefined && watchdogWaitOf(configuration) === undefined)
     return stuck({
@@ -102,12 +101,12 @@ export const noFencing: Rule = (configuration, { rehearsals }) => {
   return split(at, message, 'Look for a rule that switches fencing off.');
 };
 
-const fences = (configuration: Configuration): boolean =>
+const usesFencing = (configuration: Configuration): boolean =>
   configuration.cib !== undefined && !isFencingOff(configuration);
 
 /** A management controller switches only its own server. Only a warning, because people replace addresses before they share files. */
 export const sameController: Rule = (configuration) => {
-  const nodes = fences(configuration) ? membersNamed(configuration).map(({ name }) => name) : [];
+  const nodes = usesFencing(configuration) ? membersNamed(configuration).map(({ name }) => name) : [];
   const owners = new Map<string, string>();
   return nodes.flatMap((node) =>
     devicesAgainst(configuration, node, nodes)
@@ -140,7 +139,7 @@ export const skipsFencing: Rule = (configuration) =>
       .flatMap((each) => metaOf(configuration, each, 'requires') ?? [])
       .filter(({ value }) => value === 'quorum' || value === 'nothing'),
   ]
-    .filter(() => fences(configuration))
+    .filter(() => usesFencing(configuration))
     .map(({ name, value, at }) =>
       finding('no-fencing', 'warning', at, {
         message: `With ${name}=${value}, Pacemaker can use the data before a missing server is fenced.`,
@@ -152,7 +151,7 @@ export const skipsFencing: Rule = (configuration) =>
 export const fenceRace: Rule = (configuration) => {
   const [devices, { cib }] = [resourcesOf(configuration, 'fence'), configuration];
   const real = devices.filter(({ type }) => !isMakeshift(type));
-  // One device may serve both. A reservation of a disk has only one winner.
+  // One device may fence both servers. Fencing by disk reservation cannot race, because only one server wins.
   const [shared] =
     unfenceable(configuration).length > 0 ? [] : real.filter(({ type }) => !/scsi|mpath/.test(type));
   const second = real[1] ?? shared;
@@ -161,22 +160,20 @@ export const fenceRace: Rule = (configuration) => {
     ({ name, value }) =>
       /^(?:delay|pcmk_delay_\w+|priority-fencing-delay)$/.test(name) && /[1-9]/.test(value),
   );
-  if (second === undefined || !bothAct || hasDelay || !fences(configuration) || quorumDeviceOf(configuration))
-    return [];
+  if (second === undefined || !bothAct || hasDelay) return [];
+  if (!usesFencing(configuration) || quorumDeviceOf(configuration)) return [];
   const delay = real.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
-  return [
-    finding('fence-race', 'warning', second.at, {
-      message: 'Each server fences the other without a delay.',
-      consequence: 'When they lose each other, both can be switched off at once.',
-      remedy: `Set ${delay} on one device, or priority-fencing-delay.`,
-      set: [`${second.id}.${delay}=5s`],
-    }),
-  ];
+  return finding('fence-race', 'warning', second.at, {
+    message: 'Each server fences the other without a delay.',
+    consequence: 'When they lose each other, both can be switched off at once.',
+    remedy: `Set ${delay} on one device, or priority-fencing-delay.`,
+    set: [`${second.id}.${delay}=5s`],
+  });
 };
 
 export const fenceDelayEatsTimeout: Rule = (configuration) => {
   const properties = configuration.cib?.properties ?? [];
-  if (!fences(configuration)) return [];
+  if (!usesFencing(configuration)) return [];
   const isKnown = valueOf(versionsOf(configuration), 'Pacemaker') !== undefined;
   const isFixed = (release: string): boolean => isKnown && !isOlderThan(configuration, 'Pacemaker', release);
   const nodes = membersNamed(configuration).map(({ name }) => name);
@@ -210,4 +207,54 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
         : [],
     );
   });
+};
+
+export const watchdogWithoutSbd: Rule = (configuration) => {
+  const wait = watchdogWaitOf(configuration);
+  const own = optionOf(configuration.sbd, 'SBD_WATCHDOG_TIMEOUT');
+  const hasSbd = sbdOf(configuration) !== undefined;
+  if (wait === undefined || (hasSbd && !(secondsOf(wait.value) < secondsOf(own?.value ?? '0')))) return [];
+  return finding('watchdog-without-sbd', 'serious', wait.at, {
+    message: hasSbd
+      ? `${wait.name}=${wait.value} is shorter than SBD_WATCHDOG_TIMEOUT=${own?.value ?? ''}.`
+      : `${wait.name} is set, but Pacemaker has found no SBD (have-watchdog is false).`,
+    consequence: `Pacemaker shuts down on each server ${hasSbd ? 'with this timeout' : 'without SBD'}.`,
+    remedy: hasSbd
+      ? 'Make it twice as long as the timeout of SBD.'
+      : `Enable sbd.service on all servers, or remove ${wait.name}.`,
+  });
+};
+
+export const sbdWithoutMajority: Rule = (configuration) => {
+  const sbd = sbdOf(configuration);
+  const nodes = Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
+  if (sbd?.disks.length !== 0 || nodes !== 2) return [];
+  if (configuration.corosync === undefined || quorumDeviceOf(configuration) !== undefined) return [];
+  return finding('sbd-without-majority', 'serious', sbd.at, {
+    message: 'SBD has neither a disk nor a third vote.',
+    consequence: 'When one of the two servers fails, the survivor resets itself too.',
+    remedy: `Add a quorum device or a shared disk${resourcesOf(configuration, 'fence').length > 0 ? ', or do without SBD' : ''}.`,
+  });
+};
+
+export const watchdogBeforeVote: Rule = (configuration) => {
+  const [sbd, device] = [sbdOf(configuration), quorumDeviceOf(configuration)];
+  const seconds = Number(sbd?.watchdog?.value ?? usualWatchdogSeconds);
+  if (sbd === undefined || device === undefined || 1000 * seconds >= device.syncMs) return [];
+  const isKnown = sbd.disks.length > 0 ? sbd.watchdog !== undefined : configuration.sbd.length > 0;
+  const at = sbd.watchdog?.at ?? device.at;
+  const message = `The quorum device may take ${device.syncMs / 1000} s to vote (sync_timeout), but the watchdog of SBD waits only ${seconds} s${isKnown ? '' : ' by default'}.`;
+  return sbd.disks.length > 0
+    ? finding('sbd-needs-disk', 'warning', at, {
+        message,
+        consequence: 'SBD then distrusts the quorum, so every server resets itself if it loses the disk.',
+        remedy: 'Make sync_timeout shorter than the watchdog timeout on the disk.',
+      })
+    : finding('watchdog-before-vote', seriousIf(isKnown), at, {
+        message,
+        consequence:
+          'When one server fails, the survivor can reset itself before it gets the vote. Newer releases of SBD refuse to start instead.',
+        remedy:
+          'Make SBD_WATCHDOG_TIMEOUT longer than sync_timeout, and stonith-watchdog-timeout twice as long as that.',
+      });
 };

@@ -18,7 +18,7 @@ export interface AuditFinding extends Place {
   message: string;
   consequence: string;
   remedy: string;
-  /** Shows the consequence in the twin. */
+  /** The command that shows the consequence in the twin. */
   command?: string;
   /** The twin leaves out the cause, so it would pass. This is not printed. */
   isLostInTwin?: boolean;
@@ -30,7 +30,7 @@ export interface AuditFinding extends Place {
   accepted?: string;
 }
 
-export type Rule = (configuration: Configuration, answers: Answers) => AuditFinding[];
+export type Rule = (configuration: Configuration, answers: Answers) => AuditFinding | AuditFinding[];
 
 export function finding(
   id: FindingId,
@@ -42,13 +42,13 @@ export function finding(
   return { id, severity, file, line, ...words, message, remedy };
 }
 
-/** Tells whether the cluster does not start at all with it. */
+/** Returns true if this finding keeps the cluster from starting at all. */
 export function keepsFromStarting({ id, severity, consequence }: AuditFinding): boolean {
   const fatal = ['unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
   return severity === 'serious' && (fatal.includes(id) || consequence === 'It does not start.');
 }
 
-/** Tells whether it says that something could not be checked. */
+/** Returns true if this finding says that something could not be checked. */
 export function isGap({ id }: AuditFinding): boolean {
   return id === 'not-checked' || id === 'placeholder';
 }

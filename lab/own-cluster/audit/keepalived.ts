@@ -35,12 +35,10 @@ export const stopKeepsDisk: Rule = (configuration) => {
   if (disk === undefined || keepalived?.lines.some(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text)))
     return [];
   const { at } = optionOf(keepalived?.instances[0]?.options, 'notify_stop') ?? disk;
-  return [
-    finding('stop-keeps-disk', 'warning', at, {
-      message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,
-      consequence:
-        'Unless its unit has KillMode=process, systemd kills a notify script. The other server then gets the address, but not the disk.',
-      remedy: 'Demote it in a shutdown_script of global_defs.',
-    }),
-  ];
+  return finding('stop-keeps-disk', 'warning', at, {
+    message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,
+    consequence:
+      'Unless its unit has KillMode=process, systemd kills a notify script. The other server then gets the address, but not the disk.',
+    remedy: 'Demote it in a shutdown_script of global_defs.',
+  });
 };

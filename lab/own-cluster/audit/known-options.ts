@@ -20,7 +20,7 @@ export const fenceParameters = [
   ),
 ];
 
-/** Beside those that the daemons of Pacemaker 2.1 list. */
+/** Properties in addition to those that the daemons of Pacemaker 2.1 list. */
 export const otherProperties = words(`
   last-lrm-refresh expected-quorum-votes default-resource-stickiness default-action-timeout is-managed-default node-pending-timeout
   crmd-integration-timeout crmd-finalization-timeout crmd-transition-delay fencing-enabled fencing-action fencing-timeout

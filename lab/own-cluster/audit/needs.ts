@@ -10,11 +10,12 @@ import {
   type ResourceKind,
 } from '../resources.ts';
 import { valueOf } from '../source.ts';
+import { groupBy } from '../../util/group-by.ts';
 
 /** A resource only works where one of these runs. */
 export interface Need {
   anyOf: Resource[];
-  /** Its parameters show that; otherwise it is only likely. */
+  /** True if the parameters of the resource show this need; otherwise it is only likely. */
   isSure: boolean;
 }
 
@@ -26,7 +27,7 @@ const usualFolders: Partial<Record<ResourceKind, string[]>> = {
   apache: ['/var/www/html'],
 };
 
-/** Tells whether it provides a disk or a file system whose path its parameters do not show. */
+/** Returns true if a resource provides a disk or a file system whose path its parameters do not show. */
 export function isUnknownStorage({ type }: Resource): boolean {
   return /^(?:zfs|Raid1|mdraid|crypt|iscsi|rbd|.*\.mount)$/i.test(type);
 }
@@ -35,7 +36,7 @@ export function isUnknownStorage({ type }: Resource): boolean {
 export const withoutData =
   /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
 
-/** Tells whether it may take writes. A web server only does so on a file system, which is a resource of its own. */
+/** Returns true if a resource may store data. A web server only does so on a file system, which is a resource of its own. */
 export function mayKeepData(resource: Resource): boolean {
   return (
     !['address', 'ping', 'fence', 'apache', 'nginx'].includes(kindOf(resource)) &&
@@ -63,7 +64,7 @@ export function deviceOf(resource: Resource): string | undefined {
     : undefined;
 }
 
-/** Returns the name of the resource of DRBD that has this device, as far as the files tell. */
+/** Returns the name of the resource of DRBD that has this device, as far as the files show. */
 export function replicatedName(configuration: Configuration, device = ''): string | undefined {
   const minor = minorOf(configuration, device);
   const owner = configuration.drbd?.resources.find(({ hosts }) =>
@@ -101,13 +102,8 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
   const spare = disks.filter((each) => !used.has(each));
   const needs = (resource: Resource): Need[] => {
     const [kind, device] = [kindOf(resource), deviceOf(resource)];
-    if (
-      kind === 'drbd' ||
-      kind === 'fence' ||
-      isPromotable(resource) ||
-      (isCloned(resource) && device === undefined)
-    )
-      return [];
+    if (kind === 'drbd' || kind === 'fence' || isPromotable(resource)) return [];
+    if (isCloned(resource) && device === undefined) return [];
     const paths = [
       ...resource.params.flatMap(({ value }) => (value.startsWith('/') ? value : [])),
       ...(resource.params.length > 0 ? [] : (usualFolders[kind] ?? [])),
@@ -123,19 +119,13 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
       disksUnder(device),
       groupsUnder(device),
       kind === 'volumes' && used.has(resource) ? spare : [],
-      ...[...new Set(above.map(directory))].map((folder) =>
-        above.filter((each) => directory(each) === folder),
-      ),
+      ...groupBy(above, directory).values(),
     ].filter(({ length }) => length > 0);
     if (sure.length > 0) return sure.map((anyOf) => ({ anyOf, isSure: true }));
-    const likely =
-      device === undefined
-        ? serviceKinds.includes(kind) && kind !== 'export' && kind !== 'target'
-          ? mounts.filter((each) => !isCloned(each))
-          : []
-        : /^(?:\/dev\/|-[LU]|LABEL|UUID)/.test(device)
-          ? spare
-          : [];
+    const usesMounts = serviceKinds.includes(kind) && kind !== 'export' && kind !== 'target';
+    const ofService = usesMounts ? mounts.filter((each) => !isCloned(each)) : [];
+    const ofDevice = /^(?:\/dev\/|-[LU]|LABEL|UUID)/.test(device ?? '') ? spare : [];
+    const likely = device === undefined ? ofService : ofDevice;
     return likely.length === 0 ? [] : [{ anyOf: likely, isSure: false }];
   };
   return new Map(all.map((each) => [each, needs(each)]));

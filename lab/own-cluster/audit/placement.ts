@@ -1,5 +1,5 @@
 import type { Configuration, Resource } from '../cluster.ts';
-import { isCloned, isPromotable, kindOf, movingWith, serviceKinds } from '../resources.ts';
+import { isCloned, isPromotable, kindOf, movingWith, outermostOf, serviceKinds } from '../resources.ts';
 import { valueOf } from '../source.ts';
 import { listed } from '../../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
@@ -14,12 +14,10 @@ export function startsOf(configuration: Configuration, { rehearsals }: Answers):
     : [...(rehearsals?.each ?? []).map(({ start }) => start), ...(rehearsals?.mixed ?? [])];
 }
 
-/** What follows from the absence of a constraint is only certain if all of them were read and simulated. */
+/** Returns the severity for a missing constraint. It is only serious if all constraints were read and simulated. */
 export function certainly({ cib }: Configuration, { rehearsals }: Answers): AuditFinding['severity'] {
   return cib?.isPartial === true || rehearsals?.doubt !== undefined ? 'warning' : 'serious';
 }
-
-export const wholeOf = ({ id, parents }: Resource): string => parents.at(-1)?.id ?? id;
 
 export const notTiedToData: Rule = (configuration, answers) => {
   const needs = needsOf(configuration);
@@ -40,21 +38,16 @@ export const notTiedToData: Rule = (configuration, answers) => {
     faults
       .toReversed()
       .sort((a, b) => Number(a.isSure) - Number(b.isSure) || Number(a.isApart) - Number(b.isApart))
-      .map((each) => [wholeOf(each.resource), each]),
+      .map((each) => [outermostOf(each.resource).id, each]),
   );
   return [...worst.values()].flatMap(({ resource, node, anyOf, isSure, isApart }) => {
     const [data] = anyOf;
-    // The finding never-promoted says why.
-    if (
-      data === undefined ||
-      (kindOf(data) === 'drbd' && data.agent.startsWith('ocf:') && !isPromotable(data))
-    )
-      return [];
-    const [names, state] = [
-      listed(anyOf.map(({ id }) => id)),
-      kindOf(data) === 'drbd' ? 'promoted' : 'started',
-    ];
-    const leader = isPromotable(data) ? `the promoted role of ${wholeOf(data)}` : data.id;
+    if (data === undefined) return [];
+    // The finding never-promoted reports this case.
+    if (kindOf(data) === 'drbd' && data.agent.startsWith('ocf:') && !isPromotable(data)) return [];
+    const names = listed(anyOf.map(({ id }) => id));
+    const state = kindOf(data) === 'drbd' ? 'promoted' : 'started';
+    const leader = isPromotable(data) ? `the promoted role of ${outermostOf(data).id}` : data.id;
     return finding('not-tied-to-data', isSure ? certainly(configuration, answers) : 'warning', resource.at, {
       message: isApart
         ? `${resource.id} can start on ${node} while ${names} is not ${state} there.`
@@ -69,7 +62,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
   });
 };
 
-/** If nothing shows which data a resource needs, it has to wait for some. Otherwise only its owner can tell. */
+/** Reports resources that wait for no storage, if lab does not know where they keep their data. */
 export const unknownNeeds: Rule = (configuration, answers) => {
   const needs = needsOf(configuration);
   const all = [...needs.keys()];
@@ -87,7 +80,7 @@ export const unknownNeeds: Rule = (configuration, answers) => {
     !isPromotable(each) &&
     !withoutData.test(each.type) &&
     ['other', ...serviceKinds].includes(kindOf(each)) &&
-    // The finding not-replicated has such exports.
+    // The finding not-replicated reports such exports.
     (kindOf(each) !== 'export' || mounts.length === 0);
   const loose = startsOf(configuration, answers).flatMap((start) =>
     start.flatMap(({ resource, node, waitsFor }) => {
@@ -98,7 +91,7 @@ export const unknownNeeds: Rule = (configuration, answers) => {
       return isTied || started.length === 0 ? [] : { resource, data };
     }),
   );
-  return [...new Map(loose.toReversed().map((each) => [wholeOf(each.resource), each])).values()].map(
+  return [...new Map(loose.toReversed().map((each) => [outermostOf(each.resource).id, each])).values()].map(
     ({ resource, data }) =>
       finding('not-checked', 'warning', resource.at, {
         message: `${resource.id} can start without ${listed(data.map(({ id }) => id))}, and lab does not know where ${resource.type} keeps its data.`,

@@ -6,7 +6,7 @@ import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
-/** Undefined without the quorum section of Corosync 2 or 3. */
+/** Counts the votes; undefined without the quorum section of Corosync 2 or 3. */
 export function votesOf(configuration: Configuration) {
   const { corosync } = configuration;
   const [quorum] = sectionsOf(corosync, 'quorum');
@@ -25,15 +25,8 @@ export function votesOf(configuration: Configuration) {
   const heavy = listed.find(
     ({ options }) => 2 * Number(valueOf(options, 'quorum_votes') ?? 1) >= total && total > 2,
   );
-  return {
-    quorum,
-    total,
-    expected,
-    ofDevice,
-    heavy,
-    twoNode: on('two_node'),
-    tieBreaker: on('auto_tie_breaker'),
-  };
+  const [twoNode, tieBreaker] = [on('two_node'), on('auto_tie_breaker')];
+  return { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker };
 }
 
 export const votes: Rule = (configuration) => {
@@ -86,31 +79,26 @@ export const votes: Rule = (configuration) => {
   return found;
 };
 
-/** Two nodes with heartbeat or Corosync 1 have no other way, and with two_node off the finding votes says it. */
+/** Two nodes with heartbeat or Corosync 1 have to ignore quorum. If two_node is off, the finding `votes` reports it. */
 export const ignoresQuorum: Rule = (configuration) => {
   const policy = optionOf(configuration.cib?.properties, 'no-quorum-policy');
   const counted = votesOf(configuration);
   const total = counted?.total ?? Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
   if (policy?.value !== 'ignore' || (total <= 2 && counted?.twoNode === undefined)) return [];
-  return [
-    finding('ignores-quorum', 'warning', policy.at, {
-      message: `Pacemaker ignores quorum, although ${total > 2 ? `there are ${total} votes` : 'two_node lets one server keep it'}.`,
-      consequence: 'A server that is cut off, or boots alone, fences the others and starts the service.',
-      remedy: 'Remove no-quorum-policy=ignore.',
-      set: ['property.no-quorum-policy=stop'],
-    }),
-  ];
+  return finding('ignores-quorum', 'warning', policy.at, {
+    message: `Pacemaker ignores quorum, although ${total > 2 ? `there are ${total} votes` : 'two_node lets one server keep it'}.`,
+    consequence: 'A server that is cut off, or boots alone, fences the others and starts the service.',
+    remedy: 'Remove no-quorum-policy=ignore.',
+    set: ['property.no-quorum-policy=stop'],
+  });
 };
 
-/** Returns how many ways the heartbeats take; undefined if the files do not say. */
+/** Returns the number of links that carry heartbeats; undefined if the files do not say. */
 export function linksOf({ haCf, corosync }: Configuration): number | undefined {
-  const paths = (haCf ?? []).flatMap(({ name, value }) =>
-    /^(?:bcast|serial|udp)$/.test(name)
-      ? value.split(' ')
-      : /^[mu]cast6?$/.test(name)
-        ? value.split(' ').slice(0, 1)
-        : [],
-  );
+  const paths = (haCf ?? []).flatMap(({ name, value }) => {
+    if (/^(?:bcast|serial|udp)$/.test(name)) return value.split(' ');
+    return /^[mu]cast6?$/.test(name) ? value.split(' ').slice(0, 1) : [];
+  });
   const rings = (corosync?.options ?? [])
     .filter(({ name }) => /\.ring\d_addr$/.test(name))
     .map(({ name }) => name);
@@ -122,27 +110,19 @@ export function linksOf({ haCf, corosync }: Configuration): number | undefined {
 
 export const oneLink: Rule = (configuration) => {
   const { haCf, corosync } = configuration;
-  const link = optionOf(
-    [...(haCf ?? []), ...(corosync?.options ?? [])].toReversed(),
-    'bcast',
-    'ucast',
-    'mcast',
-    'serial',
-    'nodelist.node.ring0_addr',
-    'totem.interface.bindnetaddr',
-  );
+  const options = [...(haCf ?? []), ...(corosync?.options ?? [])].toReversed();
+  const ofCorosync = ['nodelist.node.ring0_addr', 'totem.interface.bindnetaddr'];
+  const link = optionOf(options, 'bcast', 'ucast', 'mcast', 'serial', ...ofCorosync);
   if (link === undefined || linksOf(configuration) !== 1 || /^(?:bond|team)/.test(link.value)) return [];
   const isFenced =
     managerOf(configuration) === 'heartbeat'
       ? optionOf(haCf, 'stonith', 'stonith_host') !== undefined
       : !isFencingOff(configuration);
-  return [
-    finding('one-link', isFenced ? 'note' : 'warning', link.at, {
-      message: 'The servers hear each other over one link only.',
-      consequence: `Unless it is a bond, one cable or switch that fails ${isFenced ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
-      remedy: `Add ${corosync === undefined ? 'a second ucast or bcast' : 'ring1_addr'} on another network.`,
-    }),
-  ];
+  return finding('one-link', isFenced ? 'note' : 'warning', link.at, {
+    message: 'The servers hear each other over one link only.',
+    consequence: `Unless it is a bond, one cable or switch that fails ${isFenced ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
+    remedy: `Add ${corosync === undefined ? 'a second ucast or bcast' : 'ring1_addr'} on another network.`,
+  });
 };
 
 /** Only a note, because the files seldom show whether that link is a bond. */
@@ -152,12 +132,10 @@ export const clientsUnwatched: Rule = (configuration) => {
     optionOf(configuration.haCf, 'ping', 'ping_group') !== undefined ||
     resourcesOf(configuration).some((each) => kindOf(each) === 'ping' || each.type === 'ethmonitor');
   if (address === undefined || isWatched || (linksOf(configuration) ?? 0) < 2) return [];
-  return [
-    finding('clients-unwatched', 'note', address.at, {
-      message: 'Nothing checks that the active server can reach its clients.',
-      consequence:
-        'Unless it is a bond, that link can fail while the servers still hear each other, and nothing takes over.',
-      remedy: `Use a bond, or ${configuration.cib === undefined ? 'ping and ipfail in ha.cf' : 'ocf:pacemaker:ping with a location rule'}.`,
-    }),
-  ];
+  return finding('clients-unwatched', 'note', address.at, {
+    message: 'Nothing checks that the active server can reach its clients.',
+    consequence:
+      'Unless it is a bond, that link can fail while the servers still hear each other, and nothing takes over.',
+    remedy: `Use a bond, or ${configuration.cib === undefined ? 'ping and ipfail in ha.cf' : 'ocf:pacemaker:ping with a location rule'}.`,
+  });
 };

@@ -1,12 +1,12 @@
 import { sectionsOf } from '../formats/corosync.ts';
 import { isMadeUp } from '../input/placeholders.ts';
-import { membersOf, metaOf } from '../resources.ts';
+import { membersOf, metaOf, outermostOf } from '../resources.ts';
 import { linesOf, placeText, valueOf, type Place } from '../source.ts';
 import { isOlderThan, versionsOf } from '../versions.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { neverPromoted, runsTwice } from './storage.ts';
 
-/** Other releases accept other things, so then an error only leaves the question open. */
+/** crm_verify is from Pacemaker 2.1. If the user has another major release, its errors only count as not checked. */
 export const rejectedByPacemaker: Rule = (configuration) => {
   const { cib } = configuration;
   const own = valueOf(versionsOf(configuration), 'Pacemaker');
@@ -18,7 +18,7 @@ export const rejectedByPacemaker: Rule = (configuration) => {
   return (cib?.errors ?? [])
     .filter(({ text }) => !(hasPolicy && text.includes('no-quorum-policy')))
     .map(({ text, at }) =>
-      finding(isSure ? 'rejected' : 'not-checked', isSure ? 'serious' : 'warning', at, {
+      finding(isSure ? 'rejected' : 'not-checked', seriousIf(isSure), at, {
         message: `crm_verify reports: ${text.replace(/\.$/, '')}.`,
         consequence: `Pacemaker 2.1 ignores this part, or refuses the configuration${isSure ? '' : '; on your servers it may be valid'}.`,
         remedy: "Correct it; 'crm_verify --live-check -V' shows what your version says.",
@@ -30,12 +30,11 @@ export const rejectedByAgent: Rule = (configuration, answers) => {
   const { cib } = configuration;
   const versions = versionsOf(configuration);
   const own = valueOf(versions, 'resource-agents');
-  // These rules say it better.
-  const told = [runsTwice, neverPromoted].flatMap((rule) => rule(configuration, answers).map(placeText));
+  // These rules have clearer messages for the same mistakes.
+  const reported = [...runsTwice(configuration, answers), ...neverPromoted(configuration)].map(placeText);
   return (cib?.refusals ?? []).flatMap(({ id, said, since }) => {
     const [resource] = membersOf(configuration, id);
-    if (resource === undefined || told.includes(placeText((resource.parents.at(-1) ?? resource).at)))
-      return [];
+    if (resource === undefined || reported.includes(placeText(outermostOf(resource).at))) return [];
     const { type, params, at } = resource;
     const isOld = isOlderThan(configuration, 'resource-agents', since ?? '4');
     if (params.some(({ value }) => isMadeUp(value)) || (since !== undefined && own !== undefined && !isOld))
@@ -61,7 +60,7 @@ export const rejectedByAgent: Rule = (configuration, answers) => {
   });
 };
 
-/** The sandbox has neither the key nor the addresses of the servers. */
+/** Errors that only occur because the sandbox has neither the key nor the addresses of the servers. */
 const ofServer = /authkey|local host|No valid (?:name|address)|local node|bindnet|No interfaces/i;
 
 export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) => {
@@ -69,12 +68,7 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
   const source = sources.find(({ kind }) => kind === 'corosync');
   const [quorum] = sectionsOf(corosync, 'quorum');
   const [, ofQuorum] = /for reason 'configuration error: (.*?)!?'/.exec(corosyncSaid) ?? [];
-  const refusal = (
-    severity: 'serious' | 'note',
-    at: Place,
-    reason: string,
-    remedy: string,
-  ): AuditFinding[] => [
+  const refusal = (severity: 'serious' | 'note', at: Place, reason: string, remedy: string): AuditFinding =>
     finding('rejected', severity, at, {
       message: `Corosync reports: ${reason.replace(/\.?\s*$/, '')}.`,
       consequence:
@@ -82,8 +76,7 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
           ? 'It does not start.'
           : 'Corosync 3 does not start with this file; older releases may.',
       remedy,
-    }),
-  ];
+    });
   // Corosync 2 refuses the same quorum options.
   if (quorum !== undefined && ofQuorum !== undefined) {
     const { at } = quorum.options.find(({ name }) => ofQuorum.includes(name)) ?? quorum;
@@ -91,7 +84,7 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
   }
   const [, line, reason] =
     /parser? error(?: in config)?: (?:\/tmp\/corosync\.conf:(\d+): )?(.*)/.exec(corosyncSaid) ?? [];
-  // The finding unknown-option has the lines without a colon.
+  // The finding unknown-option reports the lines without a colon.
   if (
     source === undefined ||
     reason === undefined ||

@@ -14,7 +14,7 @@ export function quorumOf(options: readonly Option[]): Option | undefined {
   return [optionOf(options, 'quorum')].find((each) => each?.value !== 'off');
 }
 
-/** What keeps a standby with old data from taking over: a fencing policy with its handler, or quorum. */
+/** Checks that a standby with old data cannot take over. That needs a fencing policy with its handler, or quorum. */
 export const protection: Rule = (configuration) =>
   optionSets(configuration).flatMap((options, n): AuditFinding | [] => {
     const resource = configuration.drbd?.resources[n];
@@ -23,14 +23,15 @@ export const protection: Rule = (configuration) =>
     const consequence = 'A standby with old data can take over, and acknowledged writes are lost.';
     const addPolicy =
       "'fencing resource-and-stonith;', or resource-only without a fence device: in disk for DRBD 8.4, in net for DRBD 9";
+    const manager = managerOf(configuration);
     const script =
-      managerOf(configuration) === 'heartbeat'
+      manager === 'heartbeat'
         ? 'drbd-peer-outdater, with dopd in ha.cf'
         : 'crm-fence-peer.sh, or crm-fence-peer.9.sh for DRBD 9';
     const settable = (setting: string): string[] =>
       configuration.cib === undefined ? [] : [`drbd.${setting}`];
     const set = settable('fencing=resource-only');
-    // A file that was not given may have what these lack.
+    // An included file that was not given may have the missing option.
     const isWhole = configuration.drbd?.missing.length === 0;
     if (quorum !== undefined && quorum.value !== '1' && resource?.hosts.length === 2)
       return finding('quorum-of-two', 'serious', quorum.at, {
@@ -57,36 +58,24 @@ export const protection: Rule = (configuration) =>
         set,
       });
     // keepalived has no handler, and no-fencing says so.
-    if (
-      resource === undefined ||
-      (policy ?? quorum) !== undefined ||
-      managerOf(configuration) === 'keepalived'
-    )
-      return [];
-    return finding(
-      'stale-takeover',
-      seriousIf(isWhole && managerOf(configuration) !== undefined),
-      resource.at,
-      {
-        message: `${resource.name} has neither a fencing policy nor quorum.`,
-        consequence: `If replication fails first, ${consequence.toLowerCase()}`,
-        remedy: `Add ${addPolicy}. Use the handler ${script}.`,
-        set,
-      },
-    );
+    if (resource === undefined || (policy ?? quorum) !== undefined || manager === 'keepalived') return [];
+    return finding('stale-takeover', seriousIf(isWhole && manager !== undefined), resource.at, {
+      message: `${resource.name} has neither a fencing policy nor quorum.`,
+      consequence: `If replication fails first, ${consequence.toLowerCase()}`,
+      remedy: `Add ${addPolicy}. Use the handler ${script}.`,
+      set,
+    });
   });
 
 const discarding = /^(?:discard-(?!zero)|violently|call-pri-lost)/;
 
 export const riskyOptions: Rule = (configuration) =>
   optionSets(configuration).flatMap((options) => {
-    const [discards, unfence, wait] = [
-      ['0', '1', '2']
-        .map((n) => optionOf(options, `after-sb-${n}pri`))
-        .find((each) => discarding.test(each?.value ?? '')),
-      optionOf(options, 'after-resync-target'),
-      optionOf(options, 'wfc-timeout'),
-    ];
+    const discards = ['0', '1', '2']
+      .map((n) => optionOf(options, `after-sb-${n}pri`))
+      .find((each) => discarding.test(each?.value ?? ''));
+    const unfence = optionOf(options, 'after-resync-target');
+    const wait = optionOf(options, 'wfc-timeout');
     const isGuarded = (valueOf(options, 'fencing') ?? 'dont-care') !== 'dont-care';
     return [
       discards &&
@@ -141,14 +130,12 @@ export const needsDrbd9: Rule = (configuration) => {
   const refusal = configuration.drbd?.onlyIn9;
   const installed = valueOf(versionsOf(configuration), 'DRBD');
   if (refusal === undefined || installed?.startsWith('9') === true) return [];
-  return [
-    finding('needs-drbd-9', installed === undefined ? 'note' : 'serious', refusal.at, {
-      message: 'Only DRBD 9 understands this line.',
-      consequence:
-        'With the DRBD 8.4 of the Linux kernel, drbdadm reports a parse error, even if drbd-utils has version 9.',
-      remedy: "Check the version in /proc/drbd, and install LINBIT's module if it is 8.4.",
-    }),
-  ];
+  return finding('needs-drbd-9', installed === undefined ? 'note' : 'serious', refusal.at, {
+    message: 'Only DRBD 9 understands this line.',
+    consequence:
+      'With the DRBD 8.4 of the Linux kernel, drbdadm reports a parse error, even if drbd-utils has version 9.',
+    remedy: "Check the version in /proc/drbd, and install LINBIT's module if it is 8.4.",
+  });
 };
 
 export const hangingHandler: Rule = (configuration) =>

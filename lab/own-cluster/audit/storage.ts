@@ -1,11 +1,22 @@
-import { isCloned, isPromotable, kindOf, managerOf, metaOf, minorOf, resourcesOf } from '../resources.ts';
+import {
+  drbdResourceOf,
+  isCloned,
+  isPromotable,
+  kindOf,
+  managerOf,
+  metaOf,
+  minorOf,
+  outermostOf,
+  resourcesOf,
+} from '../resources.ts';
 import { isOn, optionOf, placeText, valueOf } from '../source.ts';
 import { drbdVersionsOf } from '../versions.ts';
 import type { Activation } from './ask/transition.ts';
-import { finding, seriousIf, type Rule } from './finding.ts';
+import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isDrbdDevice, needsOf, replicatedName } from './needs.ts';
 import { optionSets } from './replication.ts';
-import type { Resource } from '../cluster.ts';
+import type { Configuration, Resource } from '../cluster.ts';
+import type { Answers } from './ask/answers.ts';
 
 export const clusterFileSystems = ['gfs', 'gfs2', 'ocfs2'];
 
@@ -16,16 +27,13 @@ export const twoPrimaries: Rule = (configuration) =>
     const name = configuration.drbd?.resources[n]?.name;
     const needs = needsOf(configuration);
     const under = (each: Resource): Resource[] => (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
-    const mounts = resourcesOf(configuration, 'filesystem').filter((each) =>
-      minorOf(configuration, deviceOf(each)) === undefined
-        ? [
-            ...under(each),
-            ...under(each)
-              .filter((one) => kindOf(one) === 'volumes')
-              .flatMap(under),
-          ].some(({ params }) => valueOf(params, 'drbd_resource') === name)
-        : name === undefined || replicatedName(configuration, deviceOf(each)) === name,
-    );
+    const isOnIt = (mount: Resource): boolean => {
+      if (minorOf(configuration, deviceOf(mount)) !== undefined)
+        return name === undefined || replicatedName(configuration, deviceOf(mount)) === name;
+      const below = under(mount).flatMap((one) => (kindOf(one) === 'volumes' ? [one, ...under(one)] : one));
+      return below.some(({ params }) => valueOf(params, 'drbd_resource') === name);
+    };
+    const mounts = resourcesOf(configuration, 'filesystem').filter(isOnIt);
     const single = mounts.find(({ params }) => !clusterFileSystems.includes(valueOf(params, 'fstype') ?? ''));
     if (single === undefined && mounts.length > 0) return [];
     return finding('two-primaries', single === undefined ? 'warning' : 'serious', allowed.at, {
@@ -39,7 +47,7 @@ export const twoPrimaries: Rule = (configuration) =>
     });
   });
 
-export const neverPromoted: Rule = (configuration) => {
+export function neverPromoted(configuration: Configuration): AuditFinding[] {
   const disks = resourcesOf(configuration, 'drbd');
   const needs = needsOf(configuration);
   const versions = drbdVersionsOf(configuration);
@@ -54,7 +62,7 @@ export const neverPromoted: Rule = (configuration) => {
     ...disks
       .filter((each) => each.agent.startsWith('ocf:') && !isPromotable(each))
       .map((resource) =>
-        finding('never-promoted', seriousIf(isWhole), (resource.parents.at(-1) ?? resource).at, {
+        finding('never-promoted', seriousIf(isWhole), outermostOf(resource).at, {
           message: `${resource.id} is ${isCloned(resource) ? 'a plain clone' : 'not a promotable clone'}.`,
           consequence: 'Pacemaker never makes DRBD primary, so nothing that waits for it starts.',
           remedy:
@@ -70,7 +78,7 @@ export const neverPromoted: Rule = (configuration) => {
       }),
     ),
   ];
-};
+}
 
 export const withoutNotify: Rule = (configuration) =>
   resourcesOf(configuration, 'drbd')
@@ -81,7 +89,7 @@ export const withoutNotify: Rule = (configuration) =>
         !isOn(valueOf(each.params, 'ignore_missing_notifications')),
     )
     .map((each) =>
-      finding('without-notify', seriousIf(!configuration.cib?.isPartial), (each.parents.at(-1) ?? each).at, {
+      finding('without-notify', seriousIf(!configuration.cib?.isPartial), outermostOf(each).at, {
         message: `The clone of ${each.id} does not have notify=true.`,
         consequence: 'The agent of DRBD refuses to start.',
         remedy: 'Add the meta attribute notify=true to the clone.',
@@ -91,9 +99,7 @@ export const withoutNotify: Rule = (configuration) =>
 export const promotedTwice: Rule = (configuration) =>
   resourcesOf(configuration, 'drbd').flatMap((disk) => {
     const most = metaOf(configuration, disk, 'promoted-max') ?? metaOf(configuration, disk, 'master-max');
-    const own = configuration.drbd?.resources.find(
-      ({ name }) => name === valueOf(disk.params, 'drbd_resource'),
-    );
+    const own = drbdResourceOf(configuration, disk);
     if (most?.value !== '2' || own === undefined || isOn(valueOf(own.options, 'allow-two-primaries')))
       return [];
     return finding('two-primaries', 'warning', most.at, {
@@ -106,7 +112,7 @@ export const promotedTwice: Rule = (configuration) =>
 const timesIn = (start: readonly Activation[], one: Resource): number =>
   start.filter(({ resource }) => resource === one).length;
 
-export const runsTwice: Rule = (configuration, { rehearsals }) =>
+export const runsTwice = (configuration: Configuration, { rehearsals }: Answers): AuditFinding[] =>
   resourcesOf(configuration, 'address', 'filesystem')
     .filter((each) => isCloned(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')
     // A constraint can tie a clone to one node.
@@ -121,7 +127,7 @@ export const runsTwice: Rule = (configuration, { rehearsals }) =>
           valueOf(each.params, 'nic') !== 'lo',
     )
     .map((each) =>
-      finding('runs-twice', 'serious', (each.parents.at(-1) ?? each).at, {
+      finding('runs-twice', 'serious', outermostOf(each).at, {
         message: `${each.id} is cloned, so it runs on every server.`,
         consequence:
           kindOf(each) === 'address'

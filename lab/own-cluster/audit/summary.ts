@@ -108,7 +108,7 @@ function replicationTexts(configuration: Configuration): string[] {
   return texts.length > 0 ? atMost(texts) : [mentions ? 'DRBD, without its files' : 'none in these files'];
 }
 
-/** Each line has what moves together, in the order of its start. */
+/** Each line has the resources that move together, in the order in which they start. */
 function serviceTexts(configuration: Configuration, start: readonly Activation[]): string[] {
   const rank = new Map(start.map(({ resource }, n) => [resource, n]));
   const clones = resourcesOf(configuration).filter((each) => isCloned(each) && kindOf(each) !== 'fence');
@@ -163,16 +163,10 @@ export function consequences(
       ];
       return [each.node, parts.join('; ')];
     }),
-    ...(rehearsals?.failures ?? [])
-      .slice(0, 8)
-      .map(({ resource, from, to }): Row => [
-        resource.id,
-        to === undefined
-          ? 'it stays down'
-          : to === from
-            ? 'it is restarted on the same node'
-            : 'it moves to another node',
-      ]),
+    ...(rehearsals?.failures ?? []).slice(0, 8).map(({ resource, from, to }): Row => {
+      if (to === undefined) return [resource.id, 'it stays down'];
+      return [resource.id, to === from ? 'it is restarted on the same node' : 'it moves to another node'];
+    }),
   ].map(printed);
   return rows.length === 0 || uncertain.length === 0
     ? rows

@@ -4,10 +4,12 @@ import {
   isCloned,
   isPromotable,
   kindOf,
+  locationsOf,
   managerOf,
   membersOf,
   metaOf,
   monitorsOf,
+  outermostOf,
   resourcesOf,
   serviceKinds,
 } from '../resources.ts';
@@ -17,10 +19,10 @@ import { listed } from '../../util/counted.ts';
 import { servicesOf, type Rehearsal } from './ask/scheduler.ts';
 import type { Activation } from './ask/transition.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
-import { certainly, wholeOf } from './placement.ts';
+import { certainly } from './placement.ts';
 import { neverPromoted } from './storage.ts';
 
-/** What is promoted on both servers does not move either. */
+/** Clones, fence devices, and resources that are promoted on both servers do not move. */
 const moves = (resource: Resource): boolean =>
   !isCloned(resource) &&
   kindOf(resource) !== 'fence' &&
@@ -50,16 +52,13 @@ export function outcomeOf({ node, start, loss, comeback }: Rehearsal): {
 
 export const noTakeover: Rule = (configuration, answers) => {
   const { each: rehearsals = [] } = answers.rehearsals ?? {};
-  if (
-    rehearsals.length === 0 ||
-    neverPromoted(configuration, answers).some(({ severity }) => severity === 'serious')
-  )
-    return [];
+  if (rehearsals.length === 0) return [];
+  if (neverPromoted(configuration).some(({ severity }) => severity === 'serious')) return [];
   const all = resourcesOf(configuration).filter(moves);
   const started = new Set(rehearsals.flatMap(({ start, loss }) => resourcesIn([...start, ...loss])));
   const lacking = ({ start }: Rehearsal): Resource[] =>
     [...started].filter((one) => !start.some(({ resource }) => resource === one));
-  // A node that runs all of it once the others are gone is only kept from it by where they have put a part.
+  // If a node runs everything once the others are gone, it only lacked a resource because another node had it.
   const copesAlone = (holder: Rehearsal): boolean =>
     lacking(holder).every((one) =>
       rehearsals.some(({ loss }) =>
@@ -81,12 +80,12 @@ export const noTakeover: Rule = (configuration, answers) => {
         isMild: copesAlone(each),
       })),
   ];
-  const told = new Set<Resource>();
-  return troubles.flatMap(({ down: every, when, isMild, failed }): AuditFinding[] => {
-    const down = every.filter((each) => !told.has(each));
+  const reported = new Set<Resource>();
+  return troubles.flatMap(({ down: every, when, isMild, failed }) => {
+    const down = every.filter((each) => !reported.has(each));
     const [first] = down;
     if (first === undefined) return [];
-    for (const each of down) told.add(each);
+    for (const each of down) reported.add(each);
     const reversed = reversedColocation(configuration, certainly(configuration, answers));
     if (reversed.length > 0) return reversed;
     const cause = causeOf(configuration, down);
@@ -94,12 +93,13 @@ export const noTakeover: Rule = (configuration, answers) => {
       cause?.isMeant !== true &&
       isMild !== true &&
       down.some((each) => kindOf(each) !== 'other' || down.length === all.length);
-    return [
-      finding('no-takeover', matters ? certainly(configuration, answers) : 'warning', cause?.at ?? first.at, {
-        message: `${when} ${listed(
-          down.map((each) => (isPromotable(each) ? `${each.id} as promoted` : each.id)),
-          5,
-        )}.`,
+    const names = down.map((each) => (isPromotable(each) ? `${each.id} as promoted` : each.id));
+    return finding(
+      'no-takeover',
+      matters ? certainly(configuration, answers) : 'warning',
+      cause?.at ?? first.at,
+      {
+        message: `${when} ${listed(names, 5)}.`,
         consequence: `${matters ? 'It' : 'Unless that is intended, it'} stays down until somebody steps in.`,
         remedy:
           cause === undefined
@@ -107,12 +107,12 @@ export const noTakeover: Rule = (configuration, answers) => {
             : `The likely cause is ${cause.text}.`,
         about: matters && failed !== undefined ? [failed] : [],
         isLostInTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
-      }),
-    ];
+      },
+    );
   });
 };
 
-/** The scheduler does not say why. */
+/** Returns the likely reason why resources do not start, because the scheduler gives none. */
 function causeOf(
   configuration: Configuration,
   down: readonly Resource[],
@@ -137,14 +137,14 @@ function causeOf(
       )?.at ?? down[0]?.at;
     return at && { text, at };
   };
-  const resting = descendantsOf(cib?.configuration, 'node').find((node) =>
+  const onStandby = descendantsOf(cib?.configuration, 'node').find((node) =>
     descendantsOf(node, 'nvpair').some(
       ({ attributes: { name = '', value } }) => /^(?:standby|maintenance)$/.test(name) && isOn(value),
     ),
   );
-  if (resting !== undefined)
-    return lineWith(`that ${attribute(resting, 'uname')} is in standby or maintenance`, 'standby');
-  const ban = descendantsOf(cib?.configuration, 'rsc_location').find(
+  if (onStandby !== undefined)
+    return lineWith(`that ${attribute(onStandby, 'uname')} is in standby or maintenance`, 'standby');
+  const ban = locationsOf(configuration).find(
     (each) =>
       [each, ...each.children].some((part) => attribute(part, 'score') === '-INFINITY') &&
       membersOf(configuration, attribute(each, 'rsc')).some((one) => down.includes(one)),
@@ -183,34 +183,30 @@ export const failsBack: Rule = (configuration, { rehearsals }) => {
   const at = (option ?? wordsOf(haCf, 'node')[0])?.at;
   const stays = (option?.name === 'nice_failback' ? isOn : isOff)(option?.value);
   if (managerOf(configuration) === 'heartbeat' && at !== undefined && !stays)
-    return [
-      finding('fails-back', 'warning', at, {
-        message: `The service moves back when ${haresources?.[0]?.node ?? ''} returns.`,
-        consequence,
-        remedy: 'Set auto_failback off.',
-        set: ['autoFailback=off'],
-      }),
-    ];
+    return finding('fails-back', 'warning', at, {
+      message: `The service moves back when ${haresources?.[0]?.node ?? ''} returns.`,
+      consequence,
+      remedy: 'Set auto_failback off.',
+      set: ['autoFailback=off'],
+    });
   const outcomes = (rehearsals?.each ?? [])
     .map((each) => ({ node: each.node, ...outcomeOf(each) }))
     .filter(({ down }) => down.length === 0);
   const [resource] = outcomes.flatMap(({ back }) => back);
   if (resource === undefined) return [];
   const nodes = outcomes.flatMap(({ node, back }) => (back.includes(resource) ? node : []));
-  return [
-    finding('fails-back', 'warning', resource.at, {
-      message: `${wholeOf(resource)} moves back when ${nodes.join(' or ')} returns.`,
-      consequence,
-      remedy:
-        'Set a resource-stickiness above the scores of its preferences, and clear those that a manual move has left.',
-      set: stickier(configuration, resource),
-    }),
-  ];
+  return finding('fails-back', 'warning', resource.at, {
+    message: `${outermostOf(resource).id} moves back when ${nodes.join(' or ')} returns.`,
+    consequence,
+    remedy:
+      'Set a resource-stickiness above the scores of its preferences, and clear those that a manual move has left.',
+    set: stickier(configuration, resource),
+  });
 };
 
 /** Returns the setting that makes a resource stickier than all preferences together. */
-function stickier({ cib }: Configuration, resource: Resource): string[] {
-  const score = descendantsOf(cib?.configuration, 'rsc_location')
+function stickier(configuration: Configuration, resource: Resource): string[] {
+  const score = locationsOf(configuration)
     .flatMap((each) => [each, ...each.children])
     .reduce(
       (sum, each) => sum + (Math.abs(Number(attribute(each, 'score').replace(/^\+?INFINITY/, '1e6'))) || 0),

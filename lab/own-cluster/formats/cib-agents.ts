@@ -16,7 +16,7 @@ const Answer = z.object({
   refusals: z.array(z.string().nullable()),
 });
 
-/** These refuse wrong parameters, and never something that only a real server has. */
+/** These agents can validate their parameters without a real server. */
 const needsNoServer = /^ocf:(?:linbit:drbd|heartbeat:(?:IPaddr2|Filesystem|exportfs|portblock|iSCSI\w+))$/;
 
 /** Debian 13 does not need this parameter, so the agent is asked with it and without it. */

@@ -25,7 +25,7 @@ import { readPcsConfig } from './pcs-config.ts';
 export interface Cib extends AgentAnswers {
   /** The first of its files. */
   source: Source;
-  /** A part of it was not read, or is not certain. Then nothing follows from what it lacks. */
+  /** A part was not read or is uncertain, so a missing entry proves nothing. */
   isPartial: boolean;
   configuration: Element;
   nodes: { name: string; addresses: string[]; at: Place }[];
@@ -52,7 +52,7 @@ export interface Constraint {
   kind: 'colocation' | 'order';
   leader: string;
   follower: string;
-  /** It is only for one role of the follower. */
+  /** True if the constraint applies to only one role of the follower. */
   hasRole?: boolean;
   at: Place;
 }
@@ -104,13 +104,10 @@ export async function readCib(
       "correct it, or use the output of 'cibadmin --query'",
     );
   };
-  if ('error' in answer)
-    throw refusal(
-      answer.error,
-      answer.line === undefined || output !== undefined
-        ? undefined
-        : { file: source.file, line: answer.line },
-    );
+  if ('error' in answer) {
+    const line = output === undefined ? answer.line : undefined;
+    throw refusal(answer.error, line === undefined ? undefined : { file: source.file, line });
+  }
   const refused = answer.refused.map(({ error, number }) => refusal(error, commands[number]?.at));
   if (refused[0] !== undefined && refused.length === commands.length) throw refused[0];
   const skipped = [
@@ -126,12 +123,8 @@ export async function readCib(
   const nodes = childrenOf(section('nodes'), 'node')
     .filter((node) => !['ping', 'remote'].includes(attribute(node, 'type')))
     .map(({ attributes: { uname = '' } }) => ({ name: uname, addresses: [], at: places.ofId(uname) }));
-  const resources = resourcesIn(
-    section('resources'),
-    [],
-    childrenOf(section('resources'), 'template'),
-    places,
-  );
+  const templates = childrenOf(section('resources'), 'template');
+  const resources = resourcesIn(section('resources'), [], templates, places);
   return {
     source,
     isPartial: refused.length + skipped.length > 0,
@@ -145,7 +138,7 @@ export async function readCib(
       constraintsOf(each, childrenOf(section('tags'), 'tag'), places),
     ),
     errors: [...new Set([...answer.verified.matchAll(/\berror ?: +(.*)/g)].map(([, cause = '']) => cause))]
-      // The finding no-fencing says that.
+      // The finding no-fencing reports these.
       .filter((cause) => !cause.includes('STONITH'))
       // The first violation of the schema causes the others.
       .slice(0, answer.verified.includes('schema validation') ? 1 : undefined)
@@ -209,18 +202,13 @@ function constraintsOf(constraint: Element, tags: readonly Element[], places: Ci
     const tag = tags.find((each) => attribute(each, 'id') === id);
     return tag === undefined ? [id] : tag.children.map((each) => attribute(each, 'id'));
   };
-  return chain.flatMap((leaders, n) =>
-    leaders.flatMap(untagged).flatMap((leader) =>
-      (chain[n + 1] ?? []).flatMap(untagged).map(
-        (follower) =>
-          ({
-            kind,
-            leader,
-            follower,
-            hasRole: sets.length > 0 || attribute(constraint, 'rsc-role') !== '',
-            at,
-          }) as const,
-      ),
-    ),
-  );
+  const hasRole = sets.length > 0 || attribute(constraint, 'rsc-role') !== '';
+  return chain.flatMap((leaders, n) => {
+    const followers = (chain[n + 1] ?? []).flatMap(untagged);
+    return leaders
+      .flatMap(untagged)
+      .flatMap((leader) =>
+        followers.map((follower): Constraint => ({ kind, leader, follower, hasRole, at })),
+      );
+  });
 }

@@ -1,6 +1,5 @@
-import { prompt } from '../input/terminal-session.ts';
 import { statementsOf, type Line, type Place, type Source } from '../source.ts';
-import { expandInCommand, expandInText } from './shell-variables.ts';
+import { expandInCommand, expandInText, prompt } from '../input/shell-scripts.ts';
 
 const program = String.raw`(?:sudo )?crm(?: -[\w-]+)*`;
 /** What comes before a statement: a shell command, a command of crm -f, or the prompt of crmsh. */
@@ -60,7 +59,7 @@ export function crmshCommands(sources: readonly Source[]): { words: string[]; at
 
 const operation = /(\sop\s+\w+)((?:\s+[\w-]+=(?:"[^"]*"|\S+))+)/g;
 
-/** Older releases took the options of an operation in any order. Today its own must come before those for the agent, such as depth. */
+/** Older releases took the options of an operation in any order. Now the options for the agent, such as depth, must come last. */
 function withOwnFirst(_: string, head: string, options: string): string {
   const isForAgent = (option: string): number => Number(/^(?:depth|OCF_\w+)=/.test(option));
   const all = options.match(/[\w-]+=(?:"[^"]*"|\S+)/g) ?? [];

@@ -55,7 +55,7 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
   return { lines, files, missing };
 }
 
-/** People copy the files into one folder, so a file elsewhere counts if the folder of the pattern is not there. */
+/** People copy the files into one folder, so a file elsewhere matches if the pattern's own folder has no match. */
 function matching(pattern: string, sources: readonly Source[]): Source[] {
   const name = basename(pattern).replace(/[^\w-]/g, (each) =>
     each === '*' ? '.*' : each === '?' ? '.' : `\\${each}`,

@@ -16,9 +16,9 @@ import { joinDrbdFiles, type DrbdFiles } from './drbd-includes.ts';
 export interface Drbd extends DrbdFiles {
   /** The versions that accept the files. */
   versions: ('8.4' | '9')[];
-  /** Where version 8.4 stops, if it does. */
+  /** The first line that version 8.4 refuses, if any. */
   onlyIn9?: Line;
-  /** Where it stops even in its own spelling: the first option whose effect it does not have. */
+  /** The first line that 8.4 refuses even after translation to its syntax, because it lacks that feature. */
   needs9?: Line;
   common: Option[];
   resources: DrbdResource[];
@@ -46,7 +46,7 @@ const Answer = z.object({ '8.4': Dump, '9': Dump });
 
 /** drbdadm reads nothing without a resource. */
 const filler = 'lab-filler';
-/** drbdadm prints today's names. */
+/** drbdadm prints the current names of options, but the files may use these older ones. */
 const olderNames = new Map([
   ['fence-peer', 'outdate-peer'],
   ['resync-rate', 'rate'],
@@ -73,13 +73,10 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     );
   }
   const translated = is84 ? answer['8.4'] : (await askDrbdadm(spelledFor84(lines), tools))['8.4'];
-  const from = (pattern: string, among: Line[]): Line[] =>
-    among.slice(
-      Math.max(
-        0,
-        among.findIndex(({ text }) => new RegExp(pattern).test(text)),
-      ),
-    );
+  const from = (pattern: string, among: Line[]): Line[] => {
+    const index = among.findIndex(({ text }) => new RegExp(pattern).test(text));
+    return among.slice(Math.max(0, index));
+  };
   const placeOf = (name: string, among: Line[]): Place =>
     from(`${wordPattern(name)}|${wordPattern(olderNames.get(name) ?? `no-${name}`)}`, among)[0]?.at ?? start;
   const optionsOf = (parent: Element | undefined, among: Line[]): Option[] =>
@@ -93,11 +90,10 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     const name = attribute(resource, 'name');
     const own = from(`resource\\s*"?${wordPattern(name)}`, lines);
     const ends = childrenOf(resource, 'connection').flatMap((each) => descendantsOf(each, 'host'));
-    const addressOf = (host: Element): Element | undefined =>
-      childrenOf(
-        ends.find((each) => attribute(each, 'name') === attribute(host, 'name')) ?? host,
-        'address',
-      )[0];
+    const addressOf = (host: Element): Element | undefined => {
+      const end = ends.find((each) => attribute(each, 'name') === attribute(host, 'name'));
+      return childrenOf(end ?? host, 'address')[0];
+    };
     const hosts = childrenOf(resource, 'host').map((host) => ({
       name: attribute(host, 'name'),
       address: addressOf(host)?.text ?? '',
@@ -139,7 +135,7 @@ async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<
   return { '8.4': readingOf(answer['8.4']), '9': readingOf(answer['9']) };
 }
 
-/** drbdadm has to take itself for one of the servers, without looking for its address. No line moves. */
+/** Makes drbdadm act as one of the servers without checking its address. All lines keep their numbers. */
 function requestFor(lines: readonly Line[]): { text: string; host: string } {
   const own = lines.map(({ text }) => text).join('\n');
   const host =

@@ -18,20 +18,15 @@ export function readHaCf(source: Source): Option[] {
     const option = { name: first.toLowerCase(), value: words.join(' '), at };
     if (!/^[\w-]+$/.test(first))
       throw unreadable(at, `'${first}' is no directive of ha.cf`, 'write a name, a space and a value');
-    if (
-      /^(?:keepalive|deadtime|warntime|initdead)$/.test(option.name) &&
-      Number.isNaN(secondsOf(option.value))
-    )
-      throw unreadable(
-        at,
-        `'${option.value}' is no time`,
-        'write seconds, such as 10, or milliseconds, such as 500ms',
-      );
+    const isTime = /^(?:keepalive|deadtime|warntime|initdead)$/.test(option.name);
+    const hint = 'write seconds, such as 10, or milliseconds, such as 500ms';
+    if (isTime && Number.isNaN(secondsOf(option.value)))
+      throw unreadable(at, `'${option.value}' is no time`, hint);
     return option;
   });
 }
 
-/** Returns each word of each such directive. */
+/** Returns the values of these directives, word by word. */
 export function wordsOf(haCf: readonly Option[] | undefined, ...names: string[]): Option[] {
   return (haCf ?? [])
     .filter(({ name }) => names.includes(name))

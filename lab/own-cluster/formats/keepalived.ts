@@ -8,15 +8,16 @@ import {
   valueOf,
   type Line,
   type Option,
+  type Place,
   type Source,
 } from '../source.ts';
 import type { ResourceLine } from './heartbeat.ts';
 import { joinKeepalived } from './keepalived-includes.ts';
-import { expandInCommand } from './shell-variables.ts';
+import { expandInCommand } from '../input/shell-scripts.ts';
 
 export interface Keepalived {
   source: Source;
-  /** With those of the included files. */
+  /** Its lines, with those of the included files. */
   lines: Line[];
   instances: Instance[];
   /** Each vrrp_script. */
@@ -126,24 +127,12 @@ function optionsOf(blocks: readonly Block[]): Option[] {
   );
 }
 
-function resource(
-  type: string,
-  named: Readonly<Record<string, string | undefined>>,
-  at: Line['at'],
-): Resource {
+function resource(type: string, named: Readonly<Record<string, string | undefined>>, at: Place): Resource {
   const params = Object.entries(named).flatMap(([name, value]) =>
     value === undefined ? [] : [{ name, value, at }],
   );
-  return {
-    id: params[0]?.value ?? type,
-    agent: `script:${type}`,
-    type,
-    params,
-    meta: [],
-    operations: [],
-    parents: [],
-    at,
-  };
+  const id = params[0]?.value ?? type;
+  return { id, agent: `script:${type}`, type, params, meta: [], operations: [], parents: [], at };
 }
 
 function addressOf({ value, at }: Option, options: readonly Option[]): Resource[] {

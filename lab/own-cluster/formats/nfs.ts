@@ -31,12 +31,8 @@ export function readExports(source: Source): Export[] {
       .map((word) => {
         const [, clients, options] = /^([^()]*)(?:\(([^()]*)\))?$/.exec(word) ?? [];
         if (clients === undefined) throw unreadable(at, `'${word}' has unbalanced brackets`, hint);
-        return {
-          directory,
-          clients: clients || '*',
-          options: [...defaults, ...(options?.split(',') ?? [])],
-          at,
-        };
+        const own = options?.split(',') ?? [];
+        return { directory, clients: clients || '*', options: [...defaults, ...own], at };
       });
   });
 }

@@ -54,14 +54,8 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
         );
         return 'interval' in own ? made('op', { name: /[\w-]+/.exec(each)?.[0], ...own }, ...depth) : [];
       });
-    return [
-      made(
-        'primitive',
-        { id, ...pairsIn([{ text: agent }]) },
-        ...sets,
-        element('operations', {}, ...operations),
-      ),
-    ];
+    const attributes = { id, ...pairsIn([{ text: agent }]) };
+    return [made('primitive', attributes, ...sets, element('operations', {}, ...operations))];
   };
   const levels = section(/^Fencing Levels:/).flatMap(({ text, below }) => {
     const [, kind, target = ''] = /^\w+(?: \((\w+)\))?: (.*)/.exec(text) ?? [];

@@ -138,16 +138,8 @@ function withSets(tag: string, entry: Entry, { made, skip }: Reading): Element[]
     return entry.below.map(({ text }) => {
       const [sets = '', options = ''] = text.split(' setoptions');
       const [, ...each] = sets.split(/(?:^| )set /);
-      return made(
-        tag,
-        optionsIn(options),
-        ...each.map((one) =>
-          set(
-            one.split(' ').filter((word) => !/[=:]/.test(word)),
-            one,
-          ),
-        ),
-      );
+      const idsIn = (one: string): string[] => one.split(' ').filter((word) => !/[=:]/.test(word));
+      return made(tag, optionsIn(options), ...each.map((one) => set(idsIn(one), one)));
     });
   const sets = entry.below
     .filter(({ text }) => text.startsWith('Resource Set:'))

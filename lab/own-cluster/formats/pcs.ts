@@ -1,6 +1,6 @@
 import { statementsOf, unreadable, type Line, type Place, type Source } from '../source.ts';
-import { expandInCommand } from './shell-variables.ts';
 import { madeUpValue } from '../input/placeholders.ts';
+import { expandInCommand } from '../input/shell-scripts.ts';
 
 /** A shell script with commands of pcs. It is never run; only the arguments of pcs are taken from it. */
 export interface PcsScript {
@@ -52,13 +52,13 @@ export function readPcsScript(source: Source): PcsScript {
       else if (!isForPcs) script.foreign.push({ text: statement.trim(), at });
       else if (changesNothing.test(command)) continue;
       else if (command.startsWith('cluster setup')) readSetup(words.slice(2), at, script);
-      else if (changesCib.test(command)) script.commands.push({ words: forToday(words), at });
+      else if (changesCib.test(command)) script.commands.push({ words: inCurrentSyntax(words), at });
       else script.skipped.push({ text: `pcs ${words.slice(0, 2).join(' ')}`, at });
     }
   return script;
 }
 
-function forToday(words: string[]): string[] {
+function inCurrentSyntax(words: string[]): string[] {
   const [noun = '', verb = '', clone = '', resource = '', ...rest] = words;
   if (verb === 'master')
     return /^[\w.-]+$/.test(resource)
@@ -67,16 +67,12 @@ function forToday(words: string[]): string[] {
   // pcs 0.9 needed no 'with'.
   if (verb === 'colocation' && clone === 'add' && !words.includes('with'))
     return [noun, verb, clone, resource, 'with', ...rest];
-  const renamed = words.flatMap((word) =>
-    // Older releases took an empty value.
-    verb === 'create' && /^\w+=$/.test(word)
-      ? []
-      : word === '--master'
-        ? ['promotable', `${clone}-master`]
-        : word === '--clone'
-          ? ['clone']
-          : [word],
-  );
+  const renamed = words.flatMap((word) => {
+    // Older releases accepted an empty value.
+    if (verb === 'create' && /^\w+=$/.test(word)) return [];
+    if (word === '--master') return ['promotable', `${clone}-master`];
+    return word === '--clone' ? 'clone' : word;
+  });
   // Unknown agents and options are for the audit to report.
   return ['create', 'update', 'set'].includes(verb) ? [...renamed, '--force'] : renamed;
 }

@@ -15,10 +15,9 @@ import {
   ofReport,
   otherContent,
 } from './file-kinds.ts';
-import { typedIn } from './terminal-session.ts';
 import { withoutSecrets } from '../../util/secrets.ts';
 import { filledIn, isTaskFile, scriptOfTasks, variablesOf, type Variables } from './ansible.ts';
-import { partsOf, type Part } from './here-documents.ts';
+import { partsOf, typedIn, type Part } from './shell-scripts.ts';
 
 export interface Collected {
   sources: Source[];
@@ -69,12 +68,10 @@ export async function collect(path: string): Promise<Collected> {
     const at = { file, line: 1 };
     const named = kindByPath(file);
     const isText = text !== undefined && !text.includes('\0');
-    if (named !== undefined && ofCluster.includes(named) && (isText ? text.trim() === '' : true)) {
-      const what = isText
-        ? 'empty'
-        : link === undefined
-          ? 'not a text file'
-          : `a link to ${link}, which is not among the files`;
+    if (named !== undefined && ofCluster.includes(named) && (!isText || text.trim() === '')) {
+      const notText =
+        link === undefined ? 'not a text file' : `a link to ${link}, which is not among the files`;
+      const what = isText ? 'empty' : notText;
       if (!isReport)
         collected.unread.push(
           unreadable(at, `${posix.basename(file)} is ${what}`, 'copy the file itself from the server'),
@@ -86,11 +83,7 @@ export async function collect(path: string): Promise<Collected> {
     const content = otherContent(file, text);
     if (link !== undefined && ofNfsState.test(file))
       collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
-    else if (content === ofReactor)
-      collected.unchecked.push({
-        text: reactorManages,
-        at,
-      });
+    else if (content === ofReactor) collected.unchecked.push({ text: reactorManages, at });
     else if (sources.length === 0) collected.others.push({ file, content });
     else collected.sources.push(...sources);
     if (isText && sources.length > 0 && isTaskFile(file, text))
@@ -115,7 +108,7 @@ export async function collect(path: string): Promise<Collected> {
   );
 }
 
-/** Returns what a file is, or what it writes. @param called the names of the files that keepalived calls or includes */
+/** Returns a file as a source, or the files that it writes if it is a script. @param called the names of the files that keepalived calls or includes */
 function sourcesIn(
   file: string,
   written: string,

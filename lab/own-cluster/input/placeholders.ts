@@ -17,15 +17,10 @@ export function withoutMadeUp(text: string): string {
   return text.replace(/unknown-\d+|198\.18\.255\.\d+/g, '?');
 }
 
-/** Returns a value that fits where a placeholder stands, so that the rest of its file can be read. Equal ones get equal values. */
+/** Returns a value that fits where a placeholder stands, so that the rest of its file can be read. Equal placeholders get equal values. */
 export function madeUpValue(placeholder: string, before: string): string {
-  const n =
-    1 +
-    (Array.from(placeholder.replace(/\s/g, '')).reduce(
-      (sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 65_521,
-      0,
-    ) %
-      250);
+  const letters = Array.from(placeholder.replace(/\s/g, ''));
+  const n = 1 + (letters.reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 65_521, 0) % 250);
   if (/^(?:\{%|<%(?!=))/.test(placeholder)) return '';
   if (/\d:$|\b(?:port\w*|token|consensus)\W+$/.test(before)) return String(7000 + n);
   if (
@@ -46,7 +41,7 @@ export function madeUpValue(placeholder: string, before: string): string {
   return /\b(?:disk|directory)\W+$/.test(before) ? `/dev/unknown-${n}` : `unknown-${n}`;
 }
 
-/** Replaces what a template or a guide left for its user to fill in, and returns that too. */
+/** Replaces the placeholders that a template or a guide left for its user to fill in, and lists them. */
 export function withoutPlaceholders(source: Source): { source: Source; placeholders: Line[] } {
   const { kind } = source;
   const placeholders: Line[] = [];
@@ -63,7 +58,7 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
   const lines = linesOf(source).map(({ text: written, at }) => {
     // In a script, only the commands of pcs count.
     if (kind === 'pcs' && !/\bpcs\b|^\s*\w+=|^\s/.test(written)) return written;
-    // crmsh shows as XML what it has no words for.
+    // crmsh prints XML for anything that its own syntax cannot express.
     if (kind === 'crmsh' && /^\s*(?:xml\s+)?<\/?[a-z][\w-]*(?:>|\s+[\w-]+=")/.test(written)) return written;
     let text = written;
     for (let found = find(text), n = 0; found !== undefined && n < mostInLine; found = find(text), n++) {

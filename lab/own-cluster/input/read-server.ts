@@ -8,7 +8,7 @@ import { withoutSecrets } from '../../util/secrets.ts';
 export interface ServerFile {
   path: string;
   text: string;
-  /** The numbers of the lines that had one. */
+  /** The numbers of the lines that had a secret. */
   replaced: number[];
 }
 
@@ -19,7 +19,7 @@ export interface Access {
   signal: AbortSignal;
 }
 
-/** Enough to type a password. */
+/** This leaves time to type a password. */
 const timeoutMs = 120_000;
 
 /** Returns the name of a server's folder. @throws UsageError if ssh could take the destination for something else */

@@ -62,20 +62,14 @@ export async function rehearse(configuration: Configuration, cib: Cib, tools: To
   const isHolder = (node: string): boolean =>
     disks.length === 0 || holders.some((each) => each.includes(node));
   const first = nodes.findIndex(isHolder);
-  const question = (node: string, currentOn: (disk: number) => string | undefined) => ({
-    node,
-    configuration: stagedCib(
-      configuration,
-      cib,
-      nodes,
-      node,
-      new Map(disks.map((disk, n) => [disk, currentOn(n)])),
-    ),
-    failures: node === nodes[first] ? watched.map(({ id, intervalMs }) => ({ id, intervalMs })) : [],
-  });
+  const question = (node: string, currentOn: (disk: number) => string | undefined) => {
+    const current = new Map(disks.map((disk, n) => [disk, currentOn(n)]));
+    const failures = node === nodes[first] ? watched.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
+    return { node, configuration: stagedCib(configuration, cib, nodes, node, current), failures };
+  };
   const questions = [
     ...nodes.map((node) => question(node, (n) => (holders[n]?.includes(node) === true ? node : undefined))),
-    // Any two numbers differ in one of their bits.
+    // One start for each bit of a disk's index, so that any two disks are current on different nodes at least once.
     ...Array.from({ length: Math.ceil(Math.log2(Math.max(1, disks.length))) }, (_, bit) =>
       question('', (n) => holders[n]?.[(n >> bit) & 1]),
     ),

@@ -2,11 +2,20 @@ import type { Configuration, Resource } from '../../cluster.ts';
 import { olderNames } from '../../formats/cib-pairs.ts';
 import type { Cib } from '../../formats/cib.ts';
 import { isAmong, membersNamed, nodeLists, ringAddresses } from '../../nodes.ts';
-import { isCloned, isPromotable, kindOf, membersOf, resourcesOf } from '../../resources.ts';
+import {
+  drbdResourceOf,
+  isCloned,
+  isPromotable,
+  kindOf,
+  locationsOf,
+  membersOf,
+  outermostOf,
+  resourcesOf,
+} from '../../resources.ts';
 import { isOn, valueOf } from '../../source.ts';
 import { attribute, childrenOf, descendantsOf, element, xmlOf, type Element } from '../../tools/element.ts';
 
-/** Without a list of the nodes, those of DRBD or of the constraints have to do. */
+/** If the cluster manager lists no nodes, they are taken from DRBD or from the constraints. */
 export function nodesToSimulate(configuration: Configuration): string[] {
   const members = membersNamed(configuration).map(({ name }) => name);
   const mentioned = descendantsOf(configuration.cib?.configuration, 'rsc_location', 'expression').flatMap(
@@ -23,9 +32,7 @@ export function nodesToSimulate(configuration: Configuration): string[] {
 
 /** Returns the nodes with a replica of this resource of DRBD. If its files do not show them, those without a ban. */
 export function holdersOf(configuration: Configuration, disk: Resource, nodes: readonly string[]): string[] {
-  const hosts =
-    configuration.drbd?.resources.find(({ name }) => name === valueOf(disk.params, 'drbd_resource'))?.hosts ??
-    [];
+  const hosts = drbdResourceOf(configuration, disk)?.hosts ?? [];
   const members = membersNamed(configuration);
   const withDisk = hosts.filter(({ volumes }) => volumes.some((each) => each.disk !== 'none'));
   const own = nodes.filter((name) => {
@@ -33,7 +40,7 @@ export function holdersOf(configuration: Configuration, disk: Resource, nodes: r
     return withDisk.some((host) => isAmong([node], host));
   });
   if (own.length > 1) return own;
-  const banned = descendantsOf(configuration.cib?.configuration, 'rsc_location')
+  const banned = locationsOf(configuration)
     .filter(
       (each) =>
         attribute(each, 'score') === '-INFINITY' &&
@@ -53,26 +60,18 @@ function attributesOfAgents(configuration: Configuration): Record<string, string
       if (resource.type === 'ethmonitor')
         return [[param('name') ?? `ethmonitor-${param('interface') ?? ''}`, '1']];
       if (kindOf(resource) !== 'ping') return [];
-      return [
-        [
-          param('name') ?? 'pingd',
-          String(Number(param('multiplier') ?? 1) * (param('host_list')?.match(/\S+/g)?.length ?? 1)),
-        ],
-      ];
+      const hosts = param('host_list')?.match(/\S+/g)?.length ?? 1;
+      return [[param('name') ?? 'pingd', String(Number(param('multiplier') ?? 1) * hosts)]];
     }),
   );
 }
 
 export function doubtAbout(configuration: Configuration, cib: Cib): string | undefined {
-  const set = [
-    ...Object.keys(attributesOfAgents(configuration)),
-    ...descendantsOf(childrenOf(cib.configuration, 'nodes')[0], 'nvpair').map((each) =>
-      attribute(each, 'name'),
-    ),
-  ];
-  const unset = descendantsOf(childrenOf(cib.configuration, 'constraints')[0], 'expression')
-    .map((each) => attribute(each, 'attribute'))
-    .find((name) => !name.startsWith('#') && !set.includes(name));
+  const namesIn = (section: string, tag: string, name: string): string[] =>
+    descendantsOf(childrenOf(cib.configuration, section)[0], tag).map((each) => attribute(each, name));
+  const set = [...Object.keys(attributesOfAgents(configuration)), ...namesIn('nodes', 'nvpair', 'name')];
+  const used = namesIn('constraints', 'expression', 'attribute');
+  const unset = used.find((name) => !name.startsWith('#') && !set.includes(name));
   if (unset !== undefined) return `a rule depends on the attribute ${unset}, and these files do not set it`;
   if (
     descendantsOf(cib.configuration, 'bundle', 'rsc_ticket').length > 0 ||
@@ -96,8 +95,8 @@ function isStacked(configuration: Configuration, cib: Cib, disk: Resource): bool
 }
 
 /**
- * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with what the agents would add. For the start, all that is not
- * tied to the data is drawn to other nodes, so that luck does not hide a missing constraint.
+ * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with what the agents would add. At the start, resources that are
+ * not tied to the data prefer other nodes, so that a missing constraint cannot go unnoticed by chance.
  * @param currentOn for each resource of DRBD, the only node with current data; undefined if all have it
  */
 export function stagedCib(
@@ -118,15 +117,9 @@ export function stagedCib(
         element('nvpair', { id: `lab-pair-${++ids}`, name, value }),
       ),
     );
-  const locate = (prefix: string, { id, parents }: Resource, where: string, score: string): void => {
-    section('constraints').children.push(
-      element('rsc_location', {
-        id: `${prefix}-${++ids}`,
-        rsc: parents.at(-1)?.id ?? id,
-        node: where,
-        score,
-      }),
-    );
+  const locate = (prefix: string, resource: Resource, where: string, score: string): void => {
+    const attributes = { id: `${prefix}-${++ids}`, rsc: outermostOf(resource).id, node: where, score };
+    section('constraints').children.push(element('rsc_location', attributes));
   };
   section('nodes').children = nodes.map((uname, n) => {
     const stale = [...currentOn].filter(
@@ -148,7 +141,7 @@ export function stagedCib(
   const single = cib.resources.filter(
     (each) => !isCloned(each) && !isPromotable(each) && kindOf(each) !== 'fence',
   );
-  const topOf = (each: Resource | undefined): string | undefined => each?.parents.at(-1)?.id ?? each?.id;
+  const topOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
   const ofKind = (...kinds: string[]): Resource | undefined =>
     single.find((each) => kinds.includes(kindOf(each)));
   const anchor =
@@ -171,7 +164,7 @@ export function stagedCib(
   // No agent runs, and the scheduler refuses the classes that it no longer has.
   for (const { attributes } of descendantsOf(staged, 'primitive', 'template'))
     if (attributes['class'] === 'heartbeat') attributes['class'] = 'lsb';
-  // Without a device the scheduler would start nothing. Whether fencing works is a rule of its own.
+  // Without a device the scheduler would start nothing. Another rule checks whether fencing works.
   if (resourcesOf(configuration, 'fence').length === 0)
     section('resources').children.push(
       element('primitive', { id: 'lab-fence', class: 'stonith', type: 'fence_lab' }),

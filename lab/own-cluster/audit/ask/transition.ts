@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Configuration, Resource } from '../../cluster.ts';
 import { isPromotable, resourceLinesOf, resourcesOf } from '../../resources.ts';
 
-/** What a cluster manager does in one go. Each action waits for those in `after`. */
+/** The actions that a cluster manager plans together. Each action waits for those in `after`. */
 export const Transition = z.array(
   z.object({
     id: z.string(),
@@ -18,11 +18,11 @@ export type Transition = z.infer<typeof Transition>;
 export interface Activation {
   resource: Resource;
   node: string;
-  /** All that it waits for, also indirectly. */
+  /** The resources that it waits for, directly or indirectly. */
   waitsFor: ReadonlySet<Resource>;
 }
 
-/** Returns them in an order in which they can happen. */
+/** Returns the activations in an order in which they can happen. */
 export function activationsIn(configuration: Configuration, transition: Transition): Activation[] {
   const resources = new Map(resourcesOf(configuration).map((each) => [each.id, each]));
   const actions = new Map(transition.map((each) => [each.id, each]));

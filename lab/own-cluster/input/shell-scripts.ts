@@ -1,6 +1,22 @@
-import { expandInText } from '../formats/shell-variables.ts';
+/** The variables that a script has set so far. Others stay in the text, and count as placeholders. */
+type Variables = ReadonlyMap<string, string>;
 
-/** A text with the lines of the file that it is in. */
+/** Expands variables as the shell does in a here-document, where only a backslash prevents it. */
+export function expandInText(text: string, variables: Variables): string {
+  return text.replace(
+    /\\.|\$\{(\w+)\}|\$(\w+)/g,
+    (whole, braced?: string, plain?: string) => variables.get(braced ?? plain ?? '') ?? whole,
+  );
+}
+
+/** Expands variables as the shell does in a command, where single quotes prevent it too. */
+export function expandInCommand(command: string, variables: Variables): string {
+  return command.replace(/"[^"]*"|'[^']*'|[^"']+/g, (part) =>
+    part.startsWith("'") ? part : expandInText(part, variables),
+  );
+}
+
+/** A part of a script. Its lines keep the numbers that they have in the script. */
 export interface Part {
   /** Where the script writes it; absent for the script itself. */
   path?: string;
@@ -34,4 +50,19 @@ export function partsOf(script: string): Part[] {
     return '';
   });
   return [{ text: rest.join('\n') }, ...[...files].map(([path, own]) => ({ path, text: own.join('\n') }))];
+}
+
+/** Matches the prompt of a shell, such as `[root@oak ~]# ` or `root@oak:~# `. */
+export const prompt = String.raw`^[ \t]*(?:\[[\w.-]+@[^\]\n]*\][#$]|[\w.-]+(?:@[\w.-]+)?:[~/]\S* ?[#$]|\$)(?: +|$)`;
+
+/** Returns only what was typed in a copy of a terminal. Every line keeps its number. */
+export function typedIn(session: string): string {
+  const start = new RegExp(prompt);
+  let continues = false;
+  const lines = session.split('\n').map((line) => {
+    const typed = continues ? line.replace(/^> /, '') : start.test(line) ? line.replace(start, '') : '';
+    continues = typed.trimEnd().endsWith('\\');
+    return typed;
+  });
+  return lines.join('\n');
 }
