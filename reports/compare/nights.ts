@@ -15,7 +15,7 @@ import {
 import { phaseChanges, phaseMedians, type PhaseChange } from '../night/phases.ts';
 import { distributionOf, sumByName } from '../../lab/util/statistics.ts';
 import { countVerdicts } from '../run/verdict.ts';
-import { sum } from '../shared/figures.ts';
+import { sum } from '../../lab/results/figures.ts';
 
 export interface ComparedNight {
   night: Night;

@@ -8,7 +8,8 @@ import { noticeSection, regressionSection, runList } from './page/findings.ts';
 import { nightStyle } from './page/style.ts';
 import { cellsInRow, cellWords, nightView, nightWords, type CellView, type NightView } from './view.ts';
 import { badge, chartHeight, renderPage, table, unbroken, wallTime } from '../shared/page.ts';
-import { assignments, shortSeconds, signedPercent, sum } from '../shared/figures.ts';
+import { sum } from '../../lab/results/figures.ts';
+import { assignments, shortSeconds, signedPercent } from '../shared/figures.ts';
 import { isVirtual } from '../../lab/results/host-class.ts';
 
 /** Renders a night as a self-contained page that links to the pages of its runs. */

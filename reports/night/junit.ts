@@ -1,6 +1,7 @@
 import type { NightReport } from '../../lab/results/night-report.ts';
 import { counted } from '../../lab/util/counted.ts';
-import { shortSeconds, sum } from '../shared/figures.ts';
+import { sum } from '../../lab/results/figures.ts';
+import { shortSeconds } from '../shared/figures.ts';
 import { errorList } from '../run/verdict.ts';
 import {
   cellWords,

@@ -12,7 +12,8 @@ import {
   type Tuning,
 } from '../../lab/results/tuning.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
-import { shortSeconds, sum } from '../shared/figures.ts';
+import { sum } from '../../lab/results/figures.ts';
+import { shortSeconds } from '../shared/figures.ts';
 import { savedByDetection } from './estimated-stall.ts';
 import { isUndivided } from './explain/parts.ts';
 import { stillOpen } from './verdict.ts';

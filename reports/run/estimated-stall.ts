@@ -1,7 +1,7 @@
 import { isClientTimer, retryKinds } from '../../lab/results/client-timers.ts';
 import type { Phase, RunRecord, Window } from '../../lab/results/record.ts';
 import type { Detection } from '../../lab/results/tuning.ts';
-import { sum } from '../shared/figures.ts';
+import { sum } from '../../lab/results/figures.ts';
 
 /** Returns when a client tried to reach the service, in seconds since its stall began. */
 export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']): number[] {

@@ -2,7 +2,8 @@ import { phaseColour } from '../../lab/results/phases.ts';
 import { worstOf, type ClientResult, type RunRecord } from '../../lab/results/record.ts';
 import { count } from '../../lab/util/counted.ts';
 import { printable } from '../../lab/util/printable.ts';
-import { aboutSeconds, listed, shortSeconds, sum } from '../shared/figures.ts';
+import { sum } from '../../lab/results/figures.ts';
+import { aboutSeconds, listed, shortSeconds } from '../shared/figures.ts';
 import {
   aligned,
   hanging,

@@ -13,7 +13,8 @@ import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/
 import { isTrouble } from '../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
-import { capitalised, listed, shortSeconds, sum } from '../shared/figures.ts';
+import { sum } from '../../lab/results/figures.ts';
+import { capitalised, listed, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
 import { confirmedFindings } from './findings.ts';

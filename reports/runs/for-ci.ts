@@ -6,7 +6,8 @@ import { groupBy } from '../../lab/util/group-by.ts';
 import { renderJunit, withoutAttachments, type Problem, type TestCase } from '../shared/junit.ts';
 import { shownVerdict, verdictSentence } from '../run/verdict.ts';
 import { plain, tableLine } from '../shared/markdown.ts';
-import { assignments, sum, verdictSigns } from '../shared/figures.ts';
+import { sum } from '../../lab/results/figures.ts';
+import { assignments, verdictSigns } from '../shared/figures.ts';
 
 /** Columns with their values, named as in the CSV of a night. */
 const columns: readonly (readonly [string, (summary: RunSummary) => Value])[] = [

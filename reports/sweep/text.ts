@@ -1,5 +1,6 @@
 import { printable } from '../../lab/util/printable.ts';
-import { assignments, shortSeconds, sum } from '../shared/figures.ts';
+import { sum } from '../../lab/results/figures.ts';
+import { assignments, shortSeconds } from '../shared/figures.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
 import { sweepTitle, type Sweep, type SweptWindow } from './sweep.ts';
 import { aligned, paragraphs, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';

@@ -21,8 +21,9 @@ export const answersOf = (name: string) => new URL(`../golden/tool-answers/${nam
 export async function exampleCluster(
   name: (typeof examples)[number],
   edit = (text: string) => text,
+  editAnswers = (text: string) => text,
 ): Promise<OwnCluster> {
-  const answers = JSON.parse(readFileSync(answersOf(name), 'utf8')) as Record<string, unknown>;
+  const answers = JSON.parse(editAnswers(readFileSync(answersOf(name), 'utf8'))) as Record<string, unknown>;
   const collected = await collect(folderOf(name));
   const sources = collected.sources.map((source) => ({ ...source, text: edit(source.text) }));
   return await readCluster({ ...collected, sources }, (program) => Promise.resolve(answers[program]));

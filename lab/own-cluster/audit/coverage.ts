@@ -113,7 +113,16 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
   const ownData = selfReplicating(configuration).map(({ id, at: place }) =>
     gap({ text: `lab does not check how ${id} replicates its data`, at: place }, checkByHand),
   );
-  return [...lines.flatMap((each) => (each === false ? [] : gap(each))), ...ownData];
+  const unanswered = (cib?.unanswered ?? []).map(({ id, at: place }) =>
+    gap(
+      {
+        text: `The agent of ${id} did not answer within 20 s, so its parameters were not checked`,
+        at: place,
+      },
+      'If this host was busy, run the audit again.',
+    ),
+  );
+  return [...lines.flatMap((each) => (each === false ? [] : gap(each))), ...ownData, ...unanswered];
 }
 
 export function notRead(cluster: OwnCluster): AuditFinding[] {

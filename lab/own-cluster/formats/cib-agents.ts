@@ -9,11 +9,14 @@ export interface AgentAnswers {
   knownParams: Record<string, string[] | null>;
   /** `since` is the release of resource-agents that accepts the parameters, if a later one does. */
   refusals: { id: string; said: string; since?: string }[];
+  /** The resources whose agent did not answer in time. */
+  unanswered: Resource[];
 }
 
 const Answer = z.object({
   parameters: z.record(z.string(), z.array(z.string()).nullable()),
-  refusals: z.array(z.string().nullable()),
+  /** Each is null if the agent accepts the parameters, and false if it did not answer in time. */
+  refusals: z.array(z.union([z.string(), z.null(), z.literal(false)])),
 });
 
 /** These agents can validate their parameters without a real server. */
@@ -39,6 +42,9 @@ export async function askAgents(
   const { parameters, refusals } = Answer.parse(await tools('ask-agents.py', questions));
   return {
     knownParams: parameters,
+    unanswered: resources.filter(({ id }) =>
+      questions.some((each, n) => each.id === id && refusals[n] === false),
+    ),
     refusals: resources.flatMap(({ id }) => {
       const [always, asItIs] = refusals.filter((_, n) => questions[n]?.id === id);
       if (typeof always === 'string') return { id, said: always };

@@ -12,8 +12,11 @@ os.environ.update(PATH=f"/tmp/bin:{os.environ['PATH']}", OCF_RESOURCE_INSTANCE='
 
 def call(agent, action, values):
     _, provider, name = agent.split(':')
-    return run('timeout', '--signal=KILL', '20', f'/usr/lib/ocf/resource.d/{provider}/{name}', action, OCF_RESOURCE_TYPE=name,
-               **{f'OCF_RESKEY_{key}': value for key, value in values.items()})
+    end = run('timeout', '--signal=KILL', '20', f'/usr/lib/ocf/resource.d/{provider}/{name}', action, OCF_RESOURCE_TYPE=name,
+              **{f'OCF_RESKEY_{key}': value for key, value in values.items()})
+    if end.returncode in (-9, 137):
+        raise TimeoutError(f'{agent} did not finish {action} within 20 s')
+    return end
 
 
 def parameters(agent):
@@ -45,7 +48,14 @@ def judge(resource):
     return refusal(agent, 'start', values)
 
 
+def judge_in_time(resource):
+    try:
+        return judge(resource)
+    except TimeoutError:
+        return False
+
+
 with ThreadPoolExecutor(4) as pool:
     agents = sorted({each['agent'] for each in request})
     known = dict(zip(agents, pool.map(parameters, agents)))
-    answer({'parameters': {agent: names and list(names) for agent, names in known.items()}, 'refusals': list(pool.map(judge, request))})
+    answer({'parameters': {agent: names and list(names) for agent, names in known.items()}, 'refusals': list(pool.map(judge_in_time, request))})

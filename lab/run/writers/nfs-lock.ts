@@ -112,7 +112,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
     return { outcome: 'lost', reason: `${holder} could not give it back: ${released.error}` };
   if (tryAfterRelease?.result !== 'granted')
     return unknown(
-      `given back, it still was not to be had (${tryAfterRelease?.result ?? 'no answer'}), so refusals prove nothing`,
+      `the second client did not get it even after the first one had released it (${tryAfterRelease?.result ?? 'no answer'})`,
     );
   const refused = tries.filter((each) => each.result === 'refused').length;
   return {

@@ -1,4 +1,5 @@
-import { exactSeconds, shortSeconds, signedPercent, signedSeconds, sum } from '../../shared/figures.ts';
+import { sum } from '../../../lab/results/figures.ts';
+import { exactSeconds, shortSeconds, signedPercent, signedSeconds } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/counted.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { cellWords, findingWords, runName, type CellView, type NightView, type RunView } from '../view.ts';

@@ -1,6 +1,7 @@
 import { phaseLabel } from '../../../lab/results/phases.ts';
 import type { Window } from '../../../lab/results/record.ts';
-import { listed, percent, roundSeconds, shortSeconds, sum } from '../../shared/figures.ts';
+import { sum } from '../../../lab/results/figures.ts';
+import { listed, percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
 
 /** Compares the stall with its budget, and each group of phases with its terms of the budget. */
 export function budgetSentences(window: Window): string[] {

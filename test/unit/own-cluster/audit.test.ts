@@ -20,6 +20,16 @@ describe('the audit, with recorded answers of the tools', () => {
     ]);
   });
 
+  it('says that a resource was not checked if its agent did not answer', async () => {
+    const hung = (text: string) => text.replace('"refusals":[null', '"refusals":[false');
+    const gaps = audit(await exampleCluster('pacemaker-postgres', undefined, hung)).filter(
+      ({ id }) => id === 'not-checked',
+    );
+    expect(gaps.map(({ message }) => message)).to.deep.equal([
+      'The agent of drbd did not answer within 20 s, so its parameters were not checked.',
+    ]);
+  });
+
   const edits: [Parameters<typeof exampleCluster>[0], RegExp, string, string[]][] = [
     ['heartbeat-mariadb', /^stonith_host.*\n/gm, '', ['no-fencing in ha.cf']],
     [

@@ -75,7 +75,7 @@ describe('a lock', () => {
     [
       'nobody got it afterwards',
       { tryAfterRelease: null },
-      'given back, it still was not to be had (no answer), so refusals prove nothing',
+      'the second client did not get it even after the first one had released it (no answer)',
     ],
   ] as [string, Partial<LockFacts>, string][])
     it(`is unknown when ${what}`, () => {
