@@ -96,11 +96,11 @@ export interface Stage {
   readonly writerReturns: (client: string) => Promise<void>;
   /** Waits while the clients write. */
   readonly observe: (ms: number) => Promise<void>;
-  /** @deprecated Use `timeouts`. */
+  /** The earlier name of `timeouts`. */
   readonly patience: Timeouts;
-  /** @deprecated Use `faultTargets`. */
+  /** The earlier name of `faultTargets`. */
   readonly anatomy: Stage['faultTargets'];
-  /** @deprecated Use `runCommand`. */
+  /** The earlier name of `runCommand`. */
   readonly order: Stage['runCommand'];
 }
 

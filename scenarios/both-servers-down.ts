@@ -16,7 +16,7 @@ export const bothServersDown: Scenario = {
     const first = await stage.active();
     await stage.baseline(3000);
     const second = stage.peerOf(first);
-    const [plug, otherPlug] = [powerOff(), powerOff()];
+    const [powerCut, otherPowerCut] = [powerOff(), powerOff()];
 
     await stage.window(
       {
@@ -28,8 +28,8 @@ export const bothServersDown: Scenario = {
         outageEnds: 'service-started',
       },
       async () => {
-        await Promise.all([stage.inject(plug, first), stage.inject(otherPlug, second)]);
-        await Promise.all([stage.heal(otherPlug, second), stage.heal(plug, first)]);
+        await Promise.all([stage.inject(powerCut, first), stage.inject(otherPowerCut, second)]);
+        await Promise.all([stage.heal(otherPowerCut, second), stage.heal(powerCut, first)]);
         await stage.settled();
         await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + downMs });
         await stage.caughtUp();

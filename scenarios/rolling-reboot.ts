@@ -6,8 +6,8 @@ import { rebootScenario } from './reboot.ts';
 
 export const rollingReboot: Scenario = {
   name: 'rolling-reboot',
-  title: 'The standby is rebooted, and as soon as it is up to date, the active server',
-  question: 'Can a server take over that has just booted, as after an update of both?',
+  title: 'Both servers are rebooted in turn, the standby first',
+  question: 'Can a freshly booted server take over, as after an update of both?',
   needs: ['power'],
 
   async run(stage) {

@@ -4,21 +4,21 @@ import { withoutTargets } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-const plug = powerOff();
+const powerCut = powerOff();
 
 export const standbyLoss: Scenario = {
   name: 'standby-loss',
   title: 'The standby loses power, then gets it back',
   question: 'Do clients notice when the standby fails?',
-  needs: plug.needs,
+  needs: powerCut.needs,
   unsuited: withoutTargets,
 
   async run(stage) {
     const server = await stage.active();
     await stage.baseline(3000);
     const standby = stage.peerOf(server);
-    await loseReplica(stage, plug, standby, { name: 'loss', title: `${standby} has no power` });
-    await resyncReplica(stage, plug, standby, { name: 'rejoin', title: `${standby} has power again` });
+    await loseReplica(stage, powerCut, standby, { name: 'loss', title: `${standby} has no power` });
+    await resyncReplica(stage, powerCut, standby, { name: 'rejoin', title: `${standby} has power again` });
     await stage.serviceOn(server);
   },
 

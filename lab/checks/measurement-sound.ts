@@ -67,7 +67,7 @@ function judgeLoad({ load, windows }: RunRecord, disturbedMs: number): Judgement
   const message =
     watched.length === 0
       ? 'CPU time was not monitored'
-      : `${watched.join(', ')} got CPU time within ${worst.toFixed(0)} ms`;
+      : `${watched.join(', ')} waited for CPU time for at most ${worst.toFixed(0)} ms`;
   return [{ verdict: 'pass', message }];
 }
 
@@ -112,7 +112,8 @@ function busyHost({ steal, others }: Load, { when, fromMs, toMs }: Stretch): str
   const messages: string[] = [];
   if (withheld > stealInStallLimit)
     messages.push(`the hypervisor withheld ${inWords(withheld)} (limit: ${stealInStallLimit * 100} %)`);
-  if (used > othersInStallLimit) messages.push(`other programs used ${inWords(used)}, and no CPU was idle`);
+  if (used > othersInStallLimit)
+    messages.push(`other programs used ${inWords(used)}, and the CPUs were hardly ever idle`);
   return messages;
 }
 
@@ -150,7 +151,7 @@ function judgeSchedule({ name, samples }: ClientResult, fromMs: number, toMs: nu
     };
   const share = lateness.filter((late) => late > intervalMs).length / lateness.length;
   const worst = lateness.reduce((a, b) => Math.max(a, b));
-  const found = `${(share * 100).toFixed(1)} % of its writes more than ${intervalMs} ms late, the latest by ${worst.toFixed(0)} ms`;
+  const found = `${(share * 100).toFixed(1)} % of its writes more than ${intervalMs} ms late, the worst by ${worst.toFixed(0)} ms`;
   return share > lateShareLimit || worst > latenessLimitMs
     ? {
         verdict: 'unknown',

@@ -4,7 +4,7 @@ import { startsPacemaker, type ResourceLine } from './formats/heartbeat.ts';
 import type { Export } from './formats/nfs.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from './source.ts';
 import type { Parent } from './formats/cib.ts';
-import { descendantsOf, Element } from './tools/element.ts';
+import { descendantsOf, type Element } from './tools/element.ts';
 import type { DrbdResource } from './formats/drbd.ts';
 
 /** What a resource does, by the name of its agent, script or unit. */

@@ -35,7 +35,7 @@ export function auditText(
     .join(', ');
   return [
     ...block('Understood', table(understood)),
-    ...block("If this fails, says Pacemaker's scheduler", table(consequences)),
+    ...block('What Pacemaker does if each of these fails', table(consequences)),
     ...problems.flatMap(({ id, severity, file, line, message, consequence, remedy, command }) => [
       `${file}:${line}: ${severity}: ${id}`,
       ...hanging('  ', `${message} ${consequence}`, width),

@@ -36,7 +36,9 @@ describe('a table of docs/results.md', () => {
   });
 
   it('shows which verdicts changed, whatever the stalls', () => {
-    const shown = new Map(Object.entries({ same: 'pass 1.0 †', worse: 'pass 1.0', broken: '**not measured**' }));
+    const shown = new Map(
+      Object.entries({ same: 'pass 1.0 †', worse: 'pass 1.0', broken: '**not measured**' }),
+    );
     const measured = new Map(Object.entries({ same: 'pass 2.0', worse: '**fail** 1.0', added: 'pass 3.0' }));
     expect(changedVerdicts(shown, measured, ['same', 'worse', 'broken', 'added'])).to.deep.equal([
       { key: 'worse', was: 'pass 1.0', is: '**fail** 1.0' },

@@ -20,7 +20,7 @@ export const virtualbox: Dialect = {
       ...sharedSize(topology, 'vb', chosen),
       ...(chosen === undefined ? [] : [`vb.gui = ${chosen.hasScreen}`]),
       `vb.default_nic_type = ${rubyString(nicTypes[platform.nicModel ?? 'virtio'])}`,
-      '# That does not reach the first adapter. With two drivers, eth0 would be whichever loads first.',
+      '# default_nic_type does not apply to the first adapter. With two types, eth0 would be the one whose driver loads first.',
       customize('--nictype1', rubyString(nicTypes[platform.nicModel ?? 'virtio'])),
       '# Guest additions are only needed for shared folders.',
       'vb.check_guest_additions = false',

@@ -133,7 +133,7 @@ function retransmission(awaySeconds: number, { options, state }: NfsMount): Budg
   );
   if (silentSeconds - awaySeconds > backoffSeconds)
     return {
-      name: 'patience of the clients',
+      name: 'timeout of the clients',
       seconds: silentSeconds - awaySeconds,
       from:
         state === undefined
@@ -144,7 +144,7 @@ function retransmission(awaySeconds: number, { options, state }: NfsMount): Budg
     name: 'back-off of the clients',
     seconds: backoffSeconds,
     from:
-      'TCP doubles the time between retries, so the next one comes after at most another outage, and at most 120 s (TCP_RTO_MAX)' +
+      'TCP doubles the time between retries, so the next one can take as long as the outage so far, but at most 120 s (TCP_RTO_MAX)' +
       (reconnects
         ? `; the client opens a new connection after timeo × (retrans + 1) = ${timeoSeconds} s × ${retrans + 1}`
         : ''),

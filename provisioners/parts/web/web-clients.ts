@@ -65,7 +65,7 @@ export function impatientClients(
   const from = `${governedBy}: a client waits this long for a request that it sent to the failed server`;
   return {
     phases: () => [phase('reconnect', { governedBy, shorten: [advice] })],
-    terms: () => [{ name: 'patience of the clients', seconds, from, phases: ['reconnect'] }],
+    terms: () => [{ name: 'timeout of the clients', seconds, from, phases: ['reconnect'] }],
     timing: () => ({ grows: false, from: `as in earlier runs, at most ${governedBy}` }),
   };
 }

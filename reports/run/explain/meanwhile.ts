@@ -108,7 +108,7 @@ export function hostSentences(window: Window, { load }: RunRecord): string[] {
   const others = most((load.others ?? []).filter(({ idle }) => idle < notableShare));
   if (others > notableShare)
     sentences.push(
-      `Other programs used up to ${percent(others)} of this host's CPU time for some seconds, and no CPU was idle.`,
+      `Other programs used up to ${percent(others)} of this host's CPU time for some seconds, and the CPUs were hardly ever idle.`,
     );
   return sentences;
 }

@@ -31,7 +31,7 @@ Vagrant.configure("2") do |config|
     vb.cpus = cluster[:cpus].to_i
     vb.gui = cluster[:console] == "on"
     vb.default_nic_type = "virtio"
-    # That does not reach the first adapter. With two drivers, eth0 would be whichever loads first.
+    # default_nic_type does not apply to the first adapter. With two types, eth0 would be the one whose driver loads first.
     vb.customize ["modifyvm", :id, "--nictype1", "virtio"]
     # Guest additions are only needed for shared folders.
     vb.check_guest_additions = false

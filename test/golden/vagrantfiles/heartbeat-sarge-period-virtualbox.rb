@@ -42,7 +42,7 @@ Vagrant.configure("2") do |config|
     vb.memory = 512
     vb.cpus = 1
     vb.default_nic_type = "82540EM"
-    # That does not reach the first adapter. With two drivers, eth0 would be whichever loads first.
+    # default_nic_type does not apply to the first adapter. With two types, eth0 would be the one whose driver loads first.
     vb.customize ["modifyvm", :id, "--nictype1", "82540EM"]
     # Guest additions are only needed for shared folders.
     vb.check_guest_additions = false

@@ -26,7 +26,7 @@ describe('the audit, with recorded answers of the tools', () => {
       ({ id }) => id === 'not-checked',
     );
     expect(gaps.map(({ message }) => message)).to.deep.equal([
-      'The agent of drbd did not answer within 20 s, so its parameters were not checked.',
+      'The agent of disk did not answer within 20 s, so its parameters were not checked.',
     ]);
   });
 

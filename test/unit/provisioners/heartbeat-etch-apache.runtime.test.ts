@@ -173,7 +173,7 @@ const lost: Takeover = { cause: 'node-lost', from: 'nfs01', to: 'nfs02', emulate
 const planned: Takeover = { cause: 'planned', from: 'nfs02', to: 'nfs01', emulated: true };
 
 describe('the budget of heartbeat-etch-apache', () => {
-  it('has deadtime and the patience of the clients in it', () => {
+  it('has deadtime and the timeout of the clients in it', () => {
     const seconds = (overrides: Record<string, string> = {}, takeover = lost): number =>
       budget(takeover, settings(overrides)).seconds;
     expect(seconds()).to.be.within(70, 110);

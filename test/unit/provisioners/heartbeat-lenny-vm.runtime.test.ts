@@ -198,7 +198,7 @@ describe('the budget of heartbeat-lenny-vm', () => {
   const seconds = (overrides: Record<string, string> = {}, takeover = lost): number =>
     budget(takeover, settings(overrides)).seconds;
 
-  it('has deadtime, the boot and the patience of the clients in it', () => {
+  it('has deadtime, the boot and the timeout of the clients in it', () => {
     expect(seconds() - seconds({ deadtime: '20' })).to.equal(10);
     expect(seconds({ 'http.timeoutSeconds': '15' }) - seconds()).to.equal(10);
     expect(budget(lost, settings()).terms.map(({ name }) => name)).to.include('boot of the virtual machine');

@@ -31,7 +31,7 @@ export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules
   if (forbidden.length > 0 && !wasAllowed) return [lossFinding(forbidden, 'regression', '')];
   if (losing.length === 0 || history.some((run) => lossOf(run) > 0)) return [];
   return history.length < rules.leastHistory
-    ? [lossFinding(losing, 'notice', ', which this scenario allows')]
+    ? [lossFinding(losing, 'notice', ', which this scenario may cause')]
     : [lossFinding(losing, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
 }
 

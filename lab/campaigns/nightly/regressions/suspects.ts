@@ -46,7 +46,7 @@ export function onlyChangeOfLab(suspects: readonly Suspect[]): string | undefine
   if (changed.length === 0 || changed.some(({ of }) => of === undefined)) return undefined;
   return changed.includes(newWriter)
     ? 'the new NFS writer of lab'
-    : 'a new version of lab, which moves the moment of the fault';
+    : 'a new version of lab, which injects the fault at a slightly different time';
 }
 
 /** Runs whose records `suspectsOf` needs, because versions differ from the newest accepted run. */

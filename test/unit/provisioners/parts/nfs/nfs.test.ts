@@ -87,11 +87,11 @@ describe('what NFS clients add to a stall', () => {
     );
 
   it('is the rest of timeo, or the time until TCP tries again: after 0.2 s and then twice as long each time', () => {
-    expect(terms(42)).to.deep.equal(['patience of the clients 18', 'refused connections 3']);
+    expect(terms(42)).to.deep.equal(['timeout of the clients 18', 'refused connections 3']);
     expect(terms(42, 'hard,timeo=200')[0]).to.equal('back-off of the clients 17.9');
     expect(terms(52, 'hard,timeo=200')[0]).to.equal('back-off of the clients 52');
-    expect(terms(20)).to.deep.equal(['patience of the clients 40', 'refused connections 3']);
-    expect(terms(20, 'hard,timeo=1000')[0]).to.equal('patience of the clients 80');
+    expect(terms(20)).to.deep.equal(['timeout of the clients 40', 'refused connections 3']);
+    expect(terms(20, 'hard,timeo=1000')[0]).to.equal('timeout of the clients 80');
     expect(terms(210, 'hard,timeo=1000')[0]).to.equal('back-off of the clients 120');
   });
 
@@ -103,7 +103,7 @@ describe('what NFS clients add to a stall', () => {
 
   it('has for NFSv4 the renewal of the lease, the grace period and another try', () => {
     expect(terms(10, 'hard,timeo=1000', state)).to.deep.equal([
-      'patience of the clients 50',
+      'timeout of the clients 50',
       'refused connections 3',
       'grace 37',
       'another try 15',
