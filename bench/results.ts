@@ -110,7 +110,7 @@ async function writeSection(results: Results): Promise<void> {
 
 \`npm run bench -- results\` generates this section with \`lab nightly --seed ${seed}\`. Each cell has the verdict, the stall in
 seconds for each event, such as the failure and the return of a server, and any lost or damaged writes. \`–\` means that the scenario
-does not apply, and \`?\` that no stall could be measured.${hasOutdated ? `${outdated} marks results of an earlier version.` : ''}
+does not apply, \`?\` that no stall could be measured, and "over" that it had not ended.${hasOutdated ? `${outdated} marks results of an earlier version.` : ''}
 
 ${resultsTable(results, builtIn, names)}
 
