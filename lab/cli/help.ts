@@ -123,7 +123,7 @@ function flagsOf(options: readonly Option[]): string {
   return options.map(({ long, flags }) => `${long ?? ''}${/ <.*>$/.exec(flags)?.[0] ?? ''}`).join('  ');
 }
 
-/** `lab report merge` */
+/** Returns the full name of a command, e.g. `lab report merge`. */
 function pathOf(command: CommandUnknownOpts): string {
   return command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
 }

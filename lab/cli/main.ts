@@ -20,7 +20,7 @@ export async function main(argv: readonly string[]): Promise<never> {
     stderr: process.stderr,
     signal: interruption.signal,
   });
-  // Writes to a pipe are asynchronous (Node.js, process I/O): a process that exits at once cuts its output off.
+  // Writes to a pipe are asynchronous in Node.js, so wait for them; exiting at once would truncate the output.
   const flushed = [process.stdout, process.stderr].map(
     (stream) => new Promise((done) => stream.write('', done)),
   );
@@ -47,7 +47,7 @@ export async function runCommandLine(
     },
   };
   const wanted = commandNameOf(argv);
-  // Commands inherit how the program reports errors when they are added.
+  // Configure error handling first, because a command inherits it at the moment it is added.
   const program = createProgram()
     .exitOverride()
     .configureOutput({
@@ -105,7 +105,7 @@ function stackOf(error: unknown): string {
   return error.cause === undefined ? own : `${own}\ncaused by: ${stackOf(error.cause)}`;
 }
 
-/** The first Ctrl-C asks the engine to heal and clean up; the second leaves at once. */
+/** The first Ctrl-C makes lab heal its faults and clean up; the second exits at once. */
 function listenForInterrupts(): AbortController {
   const controller = new AbortController();
   const onSignal = (): void => {

@@ -3,14 +3,14 @@ import { randomInt } from 'node:crypto';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import { didYouMean } from '../util/did-you-mean.ts';
 
-/** Options that several commands share. Each has one text here, and the function that reads its value. */
+/** Options that several commands share, each with its help text and the function that parses its value. */
 
 export const stackOption = new Option(
   '--stack <name>',
   'cluster to test: a stack, its file, or your own folder or archive (default: lab.yaml, then the running one)',
 ).env('LAB_STACK');
 
-/** For commands whose first word is the stack. */
+/** For commands whose first argument is the stack. */
 export const stackArgument = new Argument(
   '[stack]',
   'name of the stack (see: lab list stacks; default: LAB_STACK, then lab.yaml)',
@@ -19,8 +19,8 @@ export const stackArgument = new Argument(
 export const sameStackOption = new Option('--stack <name>', 'same as the argument');
 
 /**
- * The stack that a command line names with a word or with --stack.
- * @throws UsageError if it names two
+ * Returns the stack that was given as an argument (`word`) or with --stack (`option`).
+ * @throws UsageError if both are given and differ
  */
 export function oneStack(word: string | undefined, option: string | undefined): string | undefined {
   if (word !== undefined && option !== undefined && word !== option)
@@ -71,7 +71,7 @@ export const maxStallOption = new Option(
   'longest stall that passes (default: calculated from the settings)',
 );
 
-/** Seconds of --max-stall. */
+/** Parses the value of --max-stall, in seconds. */
 export function maxStallOf(text: string | undefined): number | undefined {
   return text === undefined ? undefined : secondsOf('--max-stall', text) / 1000;
 }
@@ -83,7 +83,7 @@ export const keepFailedOption = new Option(
 
 export const defaultOut = 'lab-results';
 
-/** Without a default, for commands that look into their configuration file first. */
+/** A variant of --out without a default value, for commands that can also take the folder from their configuration file. */
 export const configuredOutOption = new Option(
   '--out <dir>',
   `results directory (default: ${defaultOut})`,
@@ -103,7 +103,11 @@ export function collect(value: string, before: string[] | undefined): string[] {
   return [...(before ?? []), value];
 }
 
-/** Reads one of several names. @param problem begins the message @throws UsageError with the nearest names */
+/**
+ * Returns `text` if it is one of `names`.
+ * @param problem the start of the error message, e.g. `unknown format`
+ * @throws UsageError that suggests similar names
+ */
 export function choiceOf<Name extends string>(names: readonly Name[], text: string, problem: string): Name {
   const name = names.find((each) => each === text);
   if (name !== undefined) return name;
@@ -113,12 +117,15 @@ export function choiceOf<Name extends string>(names: readonly Name[], text: stri
 const wrongSet = (text: string): UsageError =>
   new UsageError(`--set needs name=value, not ${inQuotes(text)}`, 'e.g. --set deadtime=6');
 
-/** Reads `name=value` texts; a later one wins. @param refusal the error for a text of another form */
-export function assignments(texts: readonly string[], refusal = wrongSet): Record<string, string> {
+/**
+ * Parses `name=value` texts. If a name occurs twice, the last value wins.
+ * @param errorFor creates the error for a malformed text
+ */
+export function assignments(texts: readonly string[], errorFor = wrongSet): Record<string, string> {
   return Object.fromEntries(
     texts.map((text) => {
       const at = text.indexOf('=');
-      if (at < 1) throw refusal(text);
+      if (at < 1) throw errorFor(text);
       return [text.slice(0, at), text.slice(at + 1)];
     }),
   );
@@ -148,7 +155,7 @@ export function repeatOf(text = '1'): number {
   return countOf('--repeat', text, 1, 1000);
 }
 
-/** The seed of the faults' timing. A single run has none unless it is asked for: its faults come at once. */
+/** Returns the seed for the random delay of the first fault. Without --seed, repeats get a random seed and a single run gets no delay. */
 export function seedOf(text: string | undefined, repeat: number): number | undefined {
   if (text === undefined) return repeat === 1 ? undefined : randomInt(2 ** 32);
   return countOf('--seed', text, 0);

@@ -10,7 +10,7 @@ export function print(context: CliContext, text: string): void {
   context.stdout.write(ended(printableLines(text)));
 }
 
-/** Prints what a report or `painter` has coloured. Both filter outside text, so that all colours are their own. */
+/** Like `print`, but keeps colour codes. Use it only for text from a report or `painter`, with untrusted parts already sanitised. */
 export function printColoured(context: CliContext, text: string): void {
   const safe = text
     .split(/(\u001b\[[\d;]*m)/)
@@ -63,8 +63,8 @@ export function isLively(
   return options.colour && stream.isTTY === true && !env['NO_COLOR'] && !env['CI'] && env['TERM'] !== 'dumb';
 }
 
-export function painter(lively: boolean): Paint {
-  return (style, text) => (lively ? styleText(style, text) : text);
+export function painter(hasColour: boolean): Paint {
+  return (style, text) => (hasColour ? styleText(style, text) : text);
 }
 
 /** Left-aligned columns, the last one unpadded. The first row is the heading. */

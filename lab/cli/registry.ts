@@ -164,17 +164,17 @@ export function platforms(): Platform[] {
   return all.filter((platform, i) => all.findIndex((each) => each.name === platform.name) === i);
 }
 
-/** @throws UsageError with the nearest names */
+/** @throws UsageError for an unknown name, suggesting similar names */
 export function stackNamed(name: string): Stack {
   return named('stack', name, stacks);
 }
 
-/** @throws UsageError with the nearest names */
+/** @throws UsageError for an unknown name, suggesting similar names */
 export function scenarioNamed(name: string): Scenario {
   return named('scenario', name, scenarios);
 }
 
-/** @throws UsageError if there is no such provider, with the nearest names, or if it has no virtual time */
+/** @throws UsageError if the provider is unknown, or if virtual time is requested and the provider does not support it */
 export async function openProvider(name: string, options: ProviderOptions): Promise<Provider> {
   const provider = named('provider', name, providers);
   if (options.time === 'virtual' && provider.name !== 'qemu')

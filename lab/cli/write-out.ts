@@ -13,7 +13,7 @@ export interface OutFile {
 interface OutOptions {
   force: boolean;
   mode?: number;
-  /** Whether an earlier run of the command wrote this text, which may then be replaced. */
+  /** Returns true if lab wrote a file with this content, so that the file may be replaced without --force. */
   isOwn?: (text: string) => boolean;
 }
 
@@ -45,7 +45,7 @@ export async function writeOut(
   }
 }
 
-/** The error for a file that the user may still need. */
+/** Returns the error for an existing file that is not overwritten without --force. */
 export function refusal(path: string): UsageError {
   return new UsageError(
     `${path} already exists with different content`,

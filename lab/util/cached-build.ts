@@ -12,9 +12,9 @@ export interface CachedBuild<T> {
   id: string;
   /** Name of the folder that the finished build gets; an older one of this name is replaced. */
   target: string;
-  /** `building` becomes `building-<id>-<random>`, the folder in which it is built. */
+  /** Prefix of the temporary build folder, e.g. `building-<id>-<random>`. */
   activity: 'building' | 'booting' | 'packing';
-  /** What is built, as `the Debian 12 image`; shown to those who wait for it. */
+  /** What is being built, e.g. `the Debian 12 image`. Other processes show this while they wait for the build. */
   what: string;
   /** Title of the step; shown only when something has to be built. */
   title: string;
@@ -26,7 +26,7 @@ export interface CachedBuild<T> {
   build(folders: { work: string; out: string }, progress: Progress): Promise<void>;
 }
 
-/** Returns what the cache has, or builds it. Only a finished build gets its name, and two builders wait for each other. */
+/** Returns the cached build, or builds it while holding a lock. Its folder is renamed to `target` only when it is complete. */
 export async function cachedBuild<T>(
   wanted: CachedBuild<T>,
   progress: Progress,
@@ -63,7 +63,7 @@ export async function cachedBuild<T>(
   });
 }
 
-/** Removes builds that were killed. One whose lock a living process holds is still under way and stays. */
+/** Removes the folders of killed builds. A build is kept if a running process still holds its lock. */
 export async function removeKilledBuilds(folder: string): Promise<void> {
   for (const entry of await readdir(folder).catch(() => []))
     if ((await stateOfBuild(folder, entry)) === 'killed')

@@ -5,14 +5,14 @@ const settleMs = 10_000;
 
 /** Runs tasks concurrently. The first failure aborts the others, and is thrown once all of them have ended. */
 export async function together<T>(
-  works: readonly ((signal: AbortSignal) => Promise<T>)[],
+  tasks: readonly ((signal: AbortSignal) => Promise<T>)[],
   signal?: AbortSignal,
 ): Promise<T[]> {
   const over = new AbortController();
   const either = signal === undefined ? over.signal : AbortSignal.any([over.signal, signal]);
   const failures: unknown[] = [];
   const results = await Promise.allSettled(
-    works.map(async (work) => {
+    tasks.map(async (work) => {
       try {
         return await work(either);
       } catch (error) {

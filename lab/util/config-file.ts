@@ -36,7 +36,7 @@ function decoded(bytes: Buffer, name: string): string {
   throw new UsageError(`${name}, line ${line}: not encoded as ${encoding.toUpperCase()}`, 'save it as UTF-8');
 }
 
-/** From the byte-order mark, which PowerShell and Windows editors write. */
+/** Detects the encoding from the byte-order mark, which PowerShell and Windows editors write. */
 export function encodingOf(bytes: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';

@@ -26,13 +26,13 @@ export function named<T extends { name: string }>(kind: string, name: string, al
   );
 }
 
-const mostNames = 10;
+const maxNames = 10;
 
 /** The hint for an unknown name: similar names, or the first ten of all names when none is similar. */
 export function didYouMean(given: string, allowed: readonly string[]): string {
   if (allowed.length === 0) return 'none exist yet';
   const near = nearest(given, allowed);
   if (near.length > 0) return `did you mean ${near.join(' or ')}?`;
-  const more = allowed.length > mostNames ? `, and ${allowed.length - mostNames} more` : '';
-  return `choose from: ${allowed.slice(0, mostNames).join(', ')}${more}`;
+  const more = allowed.length > maxNames ? `, and ${allowed.length - maxNames} more` : '';
+  return `choose from: ${allowed.slice(0, maxNames).join(', ')}${more}`;
 }

@@ -5,7 +5,7 @@ import { makeFolderSync } from './make-folder.ts';
 import { validJson } from './strict-schema.ts';
 import { readOrEmpty } from './files.ts';
 
-/** How long each step took the last time, in milliseconds, by its path of titles. */
+/** How long each progress step took the last time, in milliseconds. `path` is the step's title, preceded by those of its parent steps. */
 export interface Durations {
   expectedMs(path: string): number | undefined;
   remember(path: string, ms: number): void;

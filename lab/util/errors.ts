@@ -116,7 +116,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Turns a failed system call into a HostError whose message begins with `failure`. Other errors pass. */
+/** Turns a failed system call into a HostError whose message begins with `failure`. Other errors are rethrown unchanged. */
 export function explainSystemError<T>(failure: string, work: Promise<T>): Promise<T> {
   return work.catch((error: unknown) => {
     if (!(error instanceof Error && 'syscall' in error)) throw error;

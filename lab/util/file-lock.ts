@@ -14,7 +14,7 @@ export interface Lock {
 }
 
 interface Holder {
-  /** `process 12`, with its place if that is another one. */
+  /** Describes the process for messages, e.g. `process 12` or `process 12 in another container`. */
   process: string;
   purpose: string;
   hint: string;
@@ -25,19 +25,19 @@ interface Claim {
   file: string;
   pid: number;
   startTime: string;
-  /** undefined in claims of earlier releases, which only knew processes of their own place. */
+  /** The host, boot and PID namespace of the process. Undefined on systems without PID namespaces, and in claims of earlier releases. */
   place: ProcessPlace | undefined;
-  /** Socket that shows other containers, and Windows, whether the process is alive. */
+  /** The socket on which the process listens while it is alive. Checked instead of the pid across containers and on Windows. */
   socket: string;
 }
 
 /**
- * Takes a lock. Each process that wants it creates a claim file beside `file`, named after its pid, start time and place, and
- * holds the lock if no other claim belongs to a running process; otherwise it removes its claim. So at most one of two
- * concurrent processes gets the lock, and neither a killed process nor a reused pid blocks it. Names of claims are unique, so
- * anyone can delete one whose process has ended.
- * @param purpose what the holder is doing; other processes show it, and `what`, in their error message
- * @throws HostError naming the holder, after waitMs (default 400)
+ * Takes a lock. Each process that wants the lock creates a claim file next to `file`, named after its pid, start time and place (host, boot
+ * and PID namespace). It holds the lock if no other claim belongs to a running process; otherwise it removes its claim. So at most one
+ * process gets the lock, and neither a killed process nor a reused pid blocks it. Claim names are unique, so any process can safely delete
+ * the claim of a process that has ended.
+ * @param purpose what the holder is doing; shown in the error message of other processes
+ * @throws HostError naming the holder, if the lock is still taken after waitMs (default 400)
  */
 export async function holdLock(
   file: string,
@@ -91,7 +91,7 @@ async function tryToHold(
   try {
     const holder = await livingHolder(file, mine, here);
     if (holder !== undefined) return holder;
-    // The socket comes first, because other containers treat a claim without one as alive.
+    // Create the socket before the claim: other containers cannot tell whether the owner of a claim without a socket has ended.
     if (here !== undefined || process.platform === 'win32') life = await showLife(mine.socket);
     await writeClaim(mine.file, purpose);
     const rival = await livingHolder(file, mine, here);
@@ -105,7 +105,7 @@ async function tryToHold(
   }
 }
 
-/** Only the name of a claim matters. On a full disk the file stays empty, so commands that free space still work. */
+/** Creates the claim file. Write errors are ignored, because locking needs only the file name; so `lab prune` works on a full disk. */
 async function writeClaim(file: string, purpose: string): Promise<void> {
   const claim = await open(file, 'wx', 0o600);
   try {
@@ -115,7 +115,7 @@ async function writeClaim(file: string, purpose: string): Promise<void> {
   }
 }
 
-/** Returns the first running process with a claim other than `mine`, and deletes what ended processes left. */
+/** Returns the first running process with a claim other than `mine`. Deletes the stale claims and sockets of ended processes. */
 async function livingHolder(
   file: string,
   mine: Claim | undefined,
@@ -168,12 +168,12 @@ async function stateOf(
   { pid, startTime, place, socket }: Claim,
   here: ProcessPlace | undefined,
 ): Promise<'alive' | 'ended' | 'unknown'> {
-  // Windows soon reuses an id, and takes seconds to report when a process started.
+  // Use the socket on Windows, which reuses pids quickly and takes seconds to report when a process started.
   if (process.platform === 'win32' && place === undefined) return await seeLife(socket);
   if (place === undefined || here === undefined || samePlace(place, here))
     return (await isAlive(pid, startTime)) ? 'alive' : 'ended';
   if (place.boot === here.boot) return await seeLife(socket);
-  // This host was restarted since.
+  // The boot id differs. On the same host that means a reboot, so the process has ended. Another host cannot be checked.
   return place.host === here.host ? 'ended' : 'unknown';
 }
 

@@ -36,13 +36,13 @@ export async function replaceFile(
   text: string,
   { flush = true, mode = 0o666 }: { flush?: boolean; mode?: number } = {},
 ): Promise<void> {
-  // An old temporary file may be a link, which writing would follow.
+  // Delete any old temporary file first: it could be a symbolic link, and the write would follow it.
   await unlink(`${file}.new`).catch(() => undefined);
   await writeFile(`${file}.new`, text, { flush, mode });
   await renameWhenFree(`${file}.new`, file);
 }
 
-/** Windows refuses to rename while a reader or a virus scanner has one of the files open, so this tries for 5 s there. */
+/** Renames a file. On Windows this retries for 5 s, because a rename fails while a reader or a virus scanner has either file open. */
 export async function renameWhenFree(from: string, to: string, triesLeft = 50): Promise<void> {
   try {
     await rename(from, to);
@@ -55,8 +55,8 @@ export async function renameWhenFree(from: string, to: string, triesLeft = 50): 
 }
 
 /**
- * Replaces a file that lab wrote earlier, in a folder that may also hold files of the user. A link is replaced, its target stays.
- * @throws Error for another file
+ * Replaces a file that lab wrote earlier, in a folder that may also hold the user's files. A symbolic link is replaced, not followed.
+ * @throws Error if `isOwn` does not recognise the existing content
  */
 export async function replaceOwnFile(
   file: string,

@@ -5,15 +5,15 @@ import { shellQuote } from './shell-quote.ts';
 const texts = new Map<string, string>();
 
 /**
- * Returns the text of a program that runs in the guests. Its file lies beside the module that uses it.
- * @param file as `new URL('fence-agent.pl', import.meta.url)`
- * @param values replace the placeholders: `__tap__` becomes the value of `tap`
+ * Returns the text of a program that runs in the guests. The program's file is next to the module that uses it.
+ * @param file e.g. `new URL('fence-agent.pl', import.meta.url)`
+ * @param values the values of the placeholders; e.g. `__tap__` is replaced with `values.tap`
  * @throws HostError when the file cannot be read
  */
 export function guestProgram(file: URL, values: Readonly<Record<string, string | number>> = {}): string {
   const text = texts.get(file.href) ?? read(file);
   texts.set(file.href, text);
-  // Names in lower case: `__DATA__` and its like are Perl's own.
+  // Placeholders start with a lower-case letter, so that Perl's own tokens, such as `__DATA__`, are left alone.
   return text.replaceAll(/__([a-z][A-Za-z]*)__/g, (_, name: string) => {
     const value = values[name];
     if (value === undefined) throw new TypeError(`${file.pathname} needs a value for ${name}`);

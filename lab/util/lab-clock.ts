@@ -3,24 +3,24 @@ export interface LabClock {
   /** Monotonic, in milliseconds. */
   nowMs(): number;
   /** Calls back once, after this time. @returns a function that cancels it */
-  after(ms: number, act: () => void): () => void;
+  after(ms: number, callback: () => void): () => void;
 }
 
-/** If a timer is later than this, the host was not just busy: this process was stopped, e.g. with Ctrl-Z, or the host slept. */
+/** If a timer fires more than this late, the host was not just busy: this process was stopped, e.g. with Ctrl-Z, or the host slept. */
 const longestDelayMs = 2000;
 
 /**
- * Makes a clock that restarts a timer once, for at most `longestDelayMs`, if it fires that late. Otherwise a time limit would expire
- * before this process reads an answer that arrived while it was stopped.
+ * Wraps a clock so that a timer that fires more than `longestDelayMs` late is restarted once, for at most `longestDelayMs`. Otherwise a
+ * timeout would expire before this process could read a reply that arrived while it was stopped.
  */
 export function patientClock(clock: LabClock): LabClock {
   return {
     nowMs: () => clock.nowMs(),
-    after: (ms, act) => {
+    after: (ms, callback) => {
       const dueMs = clock.nowMs() + ms;
       let cancel = clock.after(ms, () => {
-        if (clock.nowMs() - dueMs <= longestDelayMs) act();
-        else cancel = clock.after(Math.min(ms, longestDelayMs), act);
+        if (clock.nowMs() - dueMs <= longestDelayMs) callback();
+        else cancel = clock.after(Math.min(ms, longestDelayMs), callback);
       });
       return () => {
         cancel();
@@ -32,8 +32,8 @@ export function patientClock(clock: LabClock): LabClock {
 /** The host's monotonic clock, which is the same for every process of this host (CLOCK_MONOTONIC). It stops while the host sleeps. */
 export const hostClock: LabClock = patientClock({
   nowMs: () => Number(process.hrtime.bigint() / 1000n) / 1000,
-  after: (ms, act) => {
-    const timer = setTimeout(act, Math.ceil(ms));
+  after: (ms, callback) => {
+    const timer = setTimeout(callback, Math.ceil(ms));
     return () => {
       clearTimeout(timer);
     };
@@ -45,7 +45,7 @@ let current = hostClock;
 /** The lab's clock, for everything that happens in a lab or waits for it. */
 export const labClock: LabClock = {
   nowMs: () => current.nowMs(),
-  after: (ms, act) => current.after(ms, act),
+  after: (ms, callback) => current.after(ms, callback),
 };
 
 /** Sets the lab's clock for the whole process. @returns a function that restores the host's clock, unless another was set since */
@@ -56,14 +56,14 @@ export function setLabClock(clock: LabClock): () => void {
   };
 }
 
-/** In virtual time, no clock or random number of the host may reach a guest, so that runs repeat exactly. */
+/** Returns true in virtual time. Then the host's time and random numbers must not reach a guest, or runs would not repeat exactly. */
 export function hasVirtualTime(): boolean {
   return current !== hostClock;
 }
 
 let works = 0;
 
-/** Pauses the lab's clock until this is done. Use it for work of the host, e.g. a command to a machine's monitor. */
+/** Pauses virtual time until `work` is done. Use it for work on the host, e.g. a command to the QEMU monitor. */
 export async function hostWork<T>(work: Promise<T>): Promise<T> {
   works++;
   try {
@@ -79,7 +79,7 @@ export function hasHostWork(): boolean {
 
 let visits = 0;
 
-/** Until this is done, the lab's time runs at the pace of the host's. Use it for what people or other programs do in a lab. */
+/** Makes virtual time advance at real speed until `work` is done. Use it while a person or an external program interacts with the lab. */
 export async function atHostPace<T>(work: Promise<T>): Promise<T> {
   visits++;
   try {

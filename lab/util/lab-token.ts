@@ -2,8 +2,8 @@ import { createHash, randomBytes } from 'node:crypto';
 import { hasVirtualTime, labClock } from './lab-clock.ts';
 
 /**
- * Returns unique hexadecimal digits for names and keys inside a lab. In virtual time they follow from the purpose and
- * the millisecond, because a run has to come out the same if it is repeated.
+ * Returns a unique hexadecimal token for names and keys inside a lab. In virtual time it is not random, but derived from `purpose` and the
+ * lab's clock, so that a replay gets the same token.
  */
 export function labToken(purpose: string, bytes: number): string {
   if (!hasVirtualTime()) return randomBytes(bytes).toString('hex');

@@ -2,8 +2,8 @@ import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
- * Creates a folder and its parents, unless it exists. Node's own `recursive` never returns where a file system refuses new
- * folders with ENOENT, as /proc does.
+ * Creates a folder and its parents, unless it exists. Node's `recursive` option is not used, because it hangs on file systems that reject
+ * mkdir with ENOENT, such as /proc.
  */
 export async function makeFolder(path: string, { mode = 0o777 }: { mode?: number } = {}): Promise<void> {
   await Promise.resolve().then(() => {

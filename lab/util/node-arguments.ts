@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-/** Returns the arguments with which Node runs a source file of lab in the form that this file has: compiled, or through tsx. */
+/** Returns the Node arguments that run a source file of lab: its compiled .js file if lab is running compiled, otherwise through tsx. */
 export function nodeArguments(source: URL): string[] {
   const program = fileURLToPath(source);
   return import.meta.url.endsWith('.js')

@@ -10,14 +10,14 @@ export interface ProcessPlace {
 }
 
 /** PROC_PID_INIT_INO of Linux: the namespace of the host itself. */
-const namespaceOfHost = 0xeffffffc;
+const hostPidNamespace = 0xeffffffc;
 
 /** The place of this process; undefined on systems without PID namespaces. */
 export async function thisPlace(): Promise<ProcessPlace | undefined> {
   try {
     const pids = /\d+/.exec(await readlink('/proc/self/ns/pid'))?.[0];
     const boot = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
-    // Images of containers often share a machine-id, and hosts a name; rarely both.
+    // Identify the host by name and machine-id together: containers often share a machine-id, and hosts a name, but rarely both.
     const machine = await readFile('/etc/machine-id', 'utf8').catch(() => '');
     if (pids === undefined) return undefined;
     return { host: shortHash(`${hostname()}\n${machine}`), boot: shortHash(boot), pids };
@@ -26,15 +26,15 @@ export async function thisPlace(): Promise<ProcessPlace | undefined> {
   }
 }
 
-/** Whether a process id means the same process in both. */
+/** Returns true if a pid refers to the same process in both places. */
 export function samePlace(a: ProcessPlace, b: ProcessPlace): boolean {
   return a.boot === b.boot && a.pids === b.pids;
 }
 
-/** Completes "process 12 ...". */
+/** Describes where another process runs, relative to this one, e.g. `in another container`. */
 export function placeInWords(place: ProcessPlace, mine: ProcessPlace): string {
   if (place.boot !== mine.boot) return 'on another host';
-  return Number(place.pids) === namespaceOfHost ? 'outside this container' : 'in another container';
+  return Number(place.pids) === hostPidNamespace ? 'outside this container' : 'in another container';
 }
 
 function shortHash(text: string): string {

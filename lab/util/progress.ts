@@ -1,4 +1,4 @@
-/** Identifies the steps whose time is not that of a run. */
+/** Marks the steps that build or wait for a cluster, so that time estimates can tell them apart from the run itself. */
 export type StepId = 'provision' | 'wait-for-lab';
 
 /** Where the engine reports its progress. It prints nothing itself. */

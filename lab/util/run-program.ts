@@ -11,9 +11,9 @@ export interface ProgramOptions {
   /** Its standard input; empty by default. */
   input?: string;
   signal?: AbortSignal | undefined;
-  /** How it is asked to end when it is interrupted or out of time, and also when this process dies, even by kill -9. */
+  /** The signal that stops the program on an interrupt or a timeout. On Linux it is also sent if this process dies, even by kill -9. */
   endWith?: 'INT' | 'TERM';
-  /** How long it then has before it is killed; 5 s by default. */
+  /** The time between that signal and SIGKILL; 5 s by default. */
   graceMs?: number;
   /** True for a program that goes into the background and outlives this process. */
   detaches?: boolean;
@@ -27,7 +27,7 @@ export interface ProgramEnd {
   /** Undefined when a signal ended it. */
   status: number | undefined;
   timedOut: boolean;
-  /** For messages, as `ended with status 1` or `did not end within 60 s`. */
+  /** A description for messages, e.g. `ended with status 1` or `did not end within 60 s`. */
   how: string;
   stdout: string;
   stderr: string;
@@ -36,7 +36,7 @@ export interface ProgramEnd {
 }
 
 /**
- * Runs a program of this host to its end, whatever its status is.
+ * Runs a program on this host and waits until it exits. A non-zero exit status is returned, not thrown.
  * @throws HostError when it cannot be started; InterruptedError when the signal fires
  */
 export async function runProgram(
@@ -60,7 +60,7 @@ export async function runProgram(
   let closeStreams: NodeJS.Timeout | undefined;
   const stop = (): void => {
     if (closeStreams !== undefined) return;
-    // A process that it started may survive, and keep its output open.
+    // Close the output streams after the grace period, because a surviving child of the program could keep them open.
     closeStreams = setTimeout(() => {
       for (const stream of [running.stdout, running.stderr]) stream.destroy();
     }, graceMs + 1000);
@@ -83,7 +83,7 @@ export async function runProgram(
   if (isAborted(signal)) throw new InterruptedError();
   const { exitCode: status, stdout, stderr, all: output } = result;
   const timedOut = closeStreams !== undefined;
-  // With setpriv(1) before it, a program that is missing ends with 127 and a line of setpriv.
+  // If the program is started through setpriv(1), a missing program shows as status 127 and an error from setpriv, not as ENOENT.
   const isMissing = result.code === 'ENOENT' && (cwd === undefined || existsSync(cwd));
   if (isMissing || (endWith !== undefined && status === 127 && /^setpriv: /.test(output)))
     throw new HostError(`${program} is not installed`, 'lab doctor shows how to install it');
@@ -100,7 +100,7 @@ export async function runProgram(
   return { succeeded: status === 0 && !timedOut, status, timedOut, how, stdout, stderr, output };
 }
 
-/** On Windows and macOS, `vagrant` is a launcher whose Ruby would run on without it. */
+/** Stops the children of a process. On Windows and macOS, `vagrant` is only a launcher, and its Ruby child would keep running. */
 function endChildren(pid: string, signal = 'TERM'): void {
   const options = { reject: false, timeout: 10_000 };
   if (process.platform === 'win32') execaSync('taskkill', ['/T', '/F', '/PID', pid], options);
@@ -117,7 +117,7 @@ export function lastLines(text: string, count: number): string {
   return text.trim().split('\n').slice(-count).join('\n');
 }
 
-/** Words before a command that end it when this process dies, even by kill -9 (prctl(2), PR_SET_PDEATHSIG). */
+/** Returns a command prefix that makes Linux signal the command when this process dies, even by kill -9 (prctl(2), PR_SET_PDEATHSIG). */
 export function diesWithParent(signal: 'TERM' | 'KILL' | 'INT'): string[] {
   return process.platform === 'linux' ? ['setpriv', '--pdeathsig', signal] : [];
 }

@@ -1,13 +1,13 @@
-/** Replaces every secret, in findings and in the twin. */
+/** The placeholder that replaces every secret, in findings and in the twin. */
 export const secretStandIn = 'replaced-by-lab';
 
-/** The parameters with secrets in the metadata of the agents of Debian 12 and 13, and names like them. */
+/** Matches the names of secret parameters: those in the metadata of Debian 12's and 13's resource and fence agents, and similar names. */
 const name = String.raw`[\w.-]{0,60}?(?:(?:passw(?:or)?d|passphrase|secret|community|api[_-]?key|access_?key|[_-]token)[\w-]{0,20}|token(?!=\d+(?!\S))|(?<!operation_|transition-)key|key_value|hexadecimal_kg|(?<!by)pass|pwd?|cookie|webhook)`;
 
 const quoted = String.raw`\{\{[^}\n]*\}\}|<[^>\n]*>|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|\\".*?\\"|&quot;.*?&quot;|&apos;.*?&apos;`;
-/** A character of a value without quotes. The end of a shell command or of a string does not match. */
+/** Matches one character of an unquoted value, but not a character that ends a shell command or a string. */
 const plain = String.raw`(?:(?![;&|)}]+(?!\S)|\\"|&quot;)(?:\\ |[^\s"']|'(?=\w)))`;
-/** An empty value, a variable or a command of the shell is no secret, and a script needs it. */
+/** Excludes empty values, shell variables and command substitutions. They are not secrets, and scripts would break without them. */
 const isLiteral = String.raw`(?!(?:""|'')(?!\w)|"?(?:\$\(|\x60|\$\{?\w+\}?(?![^\s"',;&)}])))`;
 const value = `${isLiteral}(?:${quoted}|${plain}+)`;
 /** In a list of options, a connection string or a query, a value ends where the next option begins. */
@@ -15,12 +15,12 @@ const listedValue = String.raw`${isLiteral}(?:${quoted}|(?:(?!(?:[,;]|&(?:amp;)?
 const restOfLine = String.raw`(?:\\\n|.)*`;
 const restOfCommand = String.raw`(?:\\\n|(?!;\s|\s[|&]).)*`;
 
-/** What comes before a secret, and the secret. */
-const anywhere: readonly (readonly [string, string])[] = [
+/** Pairs of patterns that apply anywhere in a text: the prefix of a secret, and the secret itself. */
+const generalPatterns: readonly (readonly [string, string])[] = [
   [String.raw`(?<!\S)${name}(?:=| += +)`, value],
   [String.raw`(?<=[^\s\w.-])${name}=`, listedValue],
   [String.raw`(?<!\S)--${name} +(?!-)`, value],
-  // YAML, JSON, files with sections, and the headers of HTTP. Corosync has a token and a key.
+  // YAML, JSON, INI files and HTTP headers. `token` and `key` at the start of a line are skipped, because corosync.conf uses these names.
   [String.raw`(?:^[ \t]*(?!token\b|key\b)|["';])${name}(?:\\?"|'|&quot;)?(?: *: *| += +)`, value],
   [String.raw`\bAuthorization: *(?:\w+ +)?|\bauth_pass[ \t]+|\bidentified by +`, value],
   [String.raw`\buser(?:name)?=[^\s,%"']+%`, listedValue],
@@ -29,8 +29,8 @@ const anywhere: readonly (readonly [string, string])[] = [
   [String.raw`\becho +(?:-\w+ +)?`, String.raw`${value}(?= *\| *(?:sudo +)?(?:ch|smb)?passwd\b)`],
 ];
 
-/** Commands and statements, and what comes before a secret in them. */
-const within: readonly (readonly [string, string])[] = [
+/** Pairs of patterns: a command or statement, and the prefix of a secret within it. */
+const commandPatterns: readonly (readonly [string, string])[] = [
   [String.raw`\b(?:ipmitool|sshpass|fence_\w+) ${restOfCommand}`, ' -[Ppky] *'],
   [String.raw`\bpcs .{0,200}\bauth\b${restOfCommand}`, ' -p *'],
   [String.raw`\b(?:mysql|mariadb)[\w-]* ${restOfCommand}`, ' -p'],
@@ -43,7 +43,7 @@ const within: readonly (readonly [string, string])[] = [
   [String.raw`(?:^[ \t]*|configure )alert ${restOfLine}`, String.raw`\sto[\s\\{]+(?:value=)?`],
 ];
 
-/** Replaces passwords, tokens and shared secrets in a configuration file, a script or a log. Every line stays where it is. */
+/** Replaces passwords, tokens and shared secrets in a configuration file, a script or a log. Line numbers do not change. */
 export function withoutSecrets(text: string): string {
   let clean = text
     .replace(/(shared-secret\s*)(?:"(?:[^"\\\n]|\\.)*"|[^\s;]+)(?=\s*;)/g, `$1"${secretStandIn}"`)
@@ -55,12 +55,12 @@ export function withoutSecrets(text: string): string {
     )
     .replace(/^[ \t]*key[ \t]*:.*/gm, `# key: ${secretStandIn}`)
     .replace(/^([ \t#]*(?:incoming|outgoing)user[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
-    // The arguments of heartbeat's fence devices have no names.
+    // The arguments of heartbeat's fence devices are positional, so any of them could be a password. Replace them all.
     .replace(/^([ \t#]*stonith_host[ \t]+\S+[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`);
-  for (const [before, secret] of anywhere) clean = replaced(clean, before, secret);
-  for (const [part, before] of within)
+  for (const [before, secret] of generalPatterns) clean = replaced(clean, before, secret);
+  for (const [part, before] of commandPatterns)
     clean = clean.replace(new RegExp(part, 'gim'), (found) => replaced(found, before, value, 'g'));
-  return clean.replace(/^.*\bhttps?:\/\/.*/gm, withoutHooks);
+  return clean.replace(/^.*\bhttps?:\/\/.*/gm, withoutWebhookSecrets);
 }
 
 const isSecretPair = new RegExp(String.raw`\bname\s*=\s*["']${name}["']`, 'i');
@@ -73,8 +73,11 @@ function replaced(text: string, before: string, secret: string, flags = 'gim'): 
   });
 }
 
-/** The path of a web hook is its password. Links in comments and local URLs of health checks stay, unless they have a token. */
-function withoutHooks(line: string): string {
+/**
+ * Replaces the paths of remote HTTPS URLs, because a webhook's path is its secret. Other URLs, such as links in comments and local health
+ * checks, are changed only if the path contains something like a token.
+ */
+function withoutWebhookSecrets(line: string): string {
   return line.replace(
     /(\bhttps?:\/\/[^\s/?"'<>]+[/?])([^\s"'<>\\]*[^\s"'<>\\;)])/g,
     (url, start: string, path: string) => {

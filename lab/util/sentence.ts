@@ -1,4 +1,4 @@
-/** Gives a message its full stop, and its capital unless it begins with a name such as ha.cf or drbdadm. */
+/** Adds a full stop to a message and capitalises its first word, unless that word is a name such as ha.cf or drbdadm. */
 export function asSentence(text: string): string {
   return text
     .replace(

@@ -2,14 +2,15 @@ import { open, rm } from 'node:fs/promises';
 import { createConnection, createServer } from 'node:net';
 import { basename, dirname } from 'node:path';
 
+/** A listening socket that shows other processes that this process is alive. */
 export interface SignOfLife {
   end(): Promise<void>;
 }
 
 /**
- * Listens on a Unix socket until this process ends, however it ends. Unlike a process id, the socket can be checked from any
- * container of this host that has the folder. On Windows it is a named pipe.
- * @returns undefined where the file system has no sockets
+ * Listens on a Unix socket (on Windows, a named pipe) for as long as this process lives. Unlike a pid, the socket can be checked from any
+ * container on this host that mounts the folder.
+ * @returns undefined if the file system does not support sockets
  */
 export async function showLife(path: string): Promise<SignOfLife | undefined> {
   const server = createServer((connection) => connection.destroy());
@@ -36,7 +37,7 @@ export async function showLife(path: string): Promise<SignOfLife | undefined> {
   };
 }
 
-/** Whether the process that made the socket is alive. Only a process of the same boot can tell. */
+/** Checks whether the process that created the socket is alive. The result is valid only on the same host, and in the same boot. */
 export async function seeLife(path: string): Promise<'alive' | 'ended' | 'unknown'> {
   try {
     return await withAddress(
@@ -60,7 +61,7 @@ export async function seeLife(path: string): Promise<'alive' | 'ended' | 'unknow
   }
 }
 
-/** Paths of sockets hold at most 107 bytes (unix(7)), so a folder of any depth is named by its descriptor. */
+/** Calls `work` with a short path to the socket, through /proc/self/fd, because socket paths are limited to 107 bytes (unix(7)). */
 async function withAddress<T>(path: string, work: (short: string) => Promise<T>): Promise<T> {
   if (process.platform === 'win32') return await work(`\\\\.\\pipe\\lab-${basename(path)}`);
   const folder = await open(dirname(path), 'r');

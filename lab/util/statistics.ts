@@ -1,4 +1,4 @@
-/** The middle value, or the mean of the two in the middle; 0 without a value. */
+/** The middle value, or the mean of the two middle values; 0 for an empty list. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = (sorted.length - 1) / 2;
@@ -21,13 +21,13 @@ export interface Distribution {
   quartiles: [number, number];
   median: number;
   worst: number;
-  /** Distance of the quartiles: half of the measurements lie within it. */
+  /** The interquartile range: the upper quartile minus the lower quartile. */
   spread: number;
 }
 
 /**
  * Median, quartiles and extremes; quantiles between two values are interpolated (Hyndman and Fan 1996, definition 7).
- * @returns null without a value
+ * @returns null for an empty list
  */
 export function distributionOf(values: readonly number[]): Distribution | null {
   const sorted = [...values].sort((a, b) => a - b);

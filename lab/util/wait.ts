@@ -8,10 +8,10 @@ export interface WaitOptions {
   timeoutMs: number;
   /** Shortest pause between two checks. */
   everyMs?: number;
-  /** Instead of that pause: returns when the next check is worth it, or throws to end the wait. */
+  /** Replaces the pause between checks. Resolves when the next check should run, or throws to end the wait. */
   between?: (state: string) => Promise<void>;
   signal?: AbortSignal | undefined;
-  /** Default: the lab's. Give the host's to wait for something on this host. */
+  /** Defaults to `labClock`. Pass `hostClock` to wait for something on this host. */
   clock?: LabClock;
 }
 
@@ -24,16 +24,16 @@ export interface WaitOptions {
  */
 export async function waitFor<T>(
   awaited: string,
-  look: () => Promise<Seen<T>>,
+  check: () => Promise<Seen<T>>,
   options: WaitOptions,
 ): Promise<T> {
-  const waiting = lookUntilDone(awaited, look, options);
+  const waiting = lookUntilDone(awaited, check, options);
   return await (options.clock === hostClock ? hostWork(waiting) : waiting);
 }
 
 async function lookUntilDone<T>(
   awaited: string,
-  look: () => Promise<Seen<T>>,
+  check: () => Promise<Seen<T>>,
   { timeoutMs, everyMs = 250, between, signal, clock = labClock }: WaitOptions,
 ): Promise<T> {
   const deadline = clock.nowMs() + timeoutMs;
@@ -42,7 +42,7 @@ async function lookUntilDone<T>(
     if (signal?.aborted === true) throw new InterruptedError();
     const beganMs = clock.nowMs();
     const remainingMs = deadline - beganMs;
-    const seen = await lookOnce(look, Math.max(remainingMs, lastLookMs), signal, clock);
+    const seen = await lookOnce(check, Math.max(remainingMs, lastLookMs), signal, clock);
     if (seen === 'no answer') {
       const before = state === '' ? '' : `; before that: ${state}`;
       throw new TimeoutError(awaited, timeoutMs, `a look that did not answer${before}`);
@@ -56,7 +56,7 @@ async function lookUntilDone<T>(
   }
 }
 
-/** A check uses CPU time of the machine that it waits for. So the pause is this many times as long as the check, up to a limit. */
+/** A check takes CPU time from the machine being waited for. So the pause lasts this many times as long as the check, up to a limit. */
 const politeness = 20;
 const longestPoliteMs = 2000;
 
@@ -64,7 +64,7 @@ const longestPoliteMs = 2000;
 const lastLookMs = 100;
 
 async function lookOnce<T>(
-  look: () => Promise<Seen<T>>,
+  check: () => Promise<Seen<T>>,
   boundMs: number,
   signal: AbortSignal | undefined,
   clock: LabClock,
@@ -73,7 +73,7 @@ async function lookOnce<T>(
   const either = signal === undefined ? over.signal : AbortSignal.any([over.signal, signal]);
   const bound = pause(boundMs, either, clock).then(() => 'no answer' as const);
   try {
-    return await Promise.race([look(), bound]);
+    return await Promise.race([check(), bound]);
   } catch (error) {
     if (error instanceof InterruptedError || error instanceof UsageError) throw error;
     return { done: false, state: messageOf(error) };

@@ -37,7 +37,7 @@ export function readYaml(text: string, file: string): ReadYaml {
   return { value: valueOf(document, file), lineOf };
 }
 
-/** @throws UsageError for spaces from web pages and word processors, which look like others but are part of a word in YAML */
+/** @throws UsageError for Unicode spaces, often pasted from web pages, which look like normal spaces but are not whitespace in YAML */
 function refuseOddSpaces(text: string, file: string): void {
   for (const [i, line] of text.split('\n').entries()) {
     const odd = /[\u00a0\u00ad\u2000-\u200b\u202f\u2060\u3000\ufeff]/.exec(
@@ -84,7 +84,7 @@ export function yamlComplaint(
   );
 }
 
-/** If a value may have one of several types, returns the problem for the type that it was meant to have. */
+/** For a union type, returns the problem of the alternative that matches the value's type. Other problems are returned unchanged. */
 function innermost(
   issue: z.core.$ZodIssue | undefined,
   before: YamlPath,

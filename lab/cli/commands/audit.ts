@@ -104,11 +104,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         };
         print(context, auditText(report, Math.min(context.stdout.columns ?? 110, 110)));
       }
-      const open = findings.filter((each) => each.accepted === undefined);
+      const unaccepted = findings.filter((each) => each.accepted === undefined);
       context.exitWith(
-        open.some(({ severity }) => severity === 'serious')
+        unaccepted.some(({ severity }) => severity === 'serious')
           ? exitCode.fail
-          : open.some(isGap)
+          : unaccepted.some(isGap)
             ? exitCode.unknown
             : exitCode.pass,
       );
@@ -125,7 +125,10 @@ function locator(path: string, cwd: string): Locate {
   };
 }
 
-/** Returns the twin with its stand-ins, or why there is none. */
+/**
+ * Builds the twin. Returns it as `subject`, and in `ofTwin` a note for each stand-in (a substitute for something that the twin cannot
+ * copy). If no twin can be built, `ofTwin` has one note with the reason.
+ */
 async function aboutTwin(
   opened: OpenedCluster,
   path: string,

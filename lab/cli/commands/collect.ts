@@ -60,7 +60,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** The folder appears complete or not at all. */
+/** Writes the files to a temporary folder and renames it, so that a failure leaves no incomplete folder. */
 async function write(folder: string, servers: ReadonlyMap<string, readonly ServerFile[]>): Promise<void> {
   await makeFolder(dirname(folder));
   const fresh = await mkdtemp(`${folder}.new-`);

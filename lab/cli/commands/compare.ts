@@ -36,13 +36,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const [a, b] = first === undefined ? await newestRuns(results) : [first, second];
       if (b === undefined)
         throw new UsageError('one run to compare is missing', "e.g. 'lab compare <run> <run>'");
-      const comparison = await compared(context, results, a, b);
+      const comparison = await compareByName(context, results, a, b);
       if (options.json === true) printJson(context, comparison);
       else printColoured(context, renderComparison(comparison, layoutOf(context, options)));
     });
 }
 
-/** Returns the previous run of the same scenario and stack as the latest run, and the latest run. @throws UsageError if there is none */
+/** Returns the two newest runs with the latest run's scenario and stack, the older first. @throws UsageError if there are fewer */
 async function newestRuns(results: string): Promise<[string, string]> {
   const runs = await openStore(results).summaries();
   const latest = runs.at(-1);
@@ -61,7 +61,7 @@ async function newestRuns(results: string): Promise<[string, string]> {
   );
 }
 
-async function compared(
+async function compareByName(
   context: CliContext,
   results: string,
   first: string,
@@ -103,11 +103,12 @@ async function comparedNights(
   const { runs, notes } = await store.read();
   for (const note of notes) tell(context, `note: ${note}`);
   const of = (night: Night): ComparedNight => {
-    const own = new Set(night.attempts.map(({ run }) => run));
-    return { night, runs: runs.filter(({ id }) => own.has(id)) };
+    const runIds = new Set(night.attempts.map(({ run }) => run));
+    return { night, runs: runs.filter(({ id }) => runIds.has(id)) };
   };
   const [first, second] = [of(a), of(b)];
-  // One record for each digest gives its versions. If all runs have the same digest, no record is needed.
+  // Runs with the same digest have the same software versions, so one record is read per digest. If all runs have the same digest, the
+  // versions do not differ and no record is read.
   const runOfDigest = new Map([...first.runs, ...second.runs].map((run) => [run.versionsDigest, run.id]));
   const read = await versionsOf(store, runOfDigest.size > 1 ? runOfDigest.values() : []);
   const versions = new Map([...runOfDigest].map(([digest, run]) => [digest, read.get(run)]));

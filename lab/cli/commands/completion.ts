@@ -77,7 +77,7 @@ function words(list: readonly string[]): Values {
   return { kind: 'words', words: [...new Set(list)] };
 }
 
-/** By the name of an operand or option, which means the same in every command. */
+/** The completions for each operand or option, by its name. A name gets the same completions in every command. */
 const valuesByName: Readonly<Record<string, Values>> = {
   stack: words(stacks.map((stack) => stack.name)),
   fault: words(namedFaults.map((fault) => fault.name)),

@@ -44,7 +44,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
             folder: cacheFolder(context.env),
             progress,
             signal: context.signal,
-            // Whoever calls this with sudo, e.g. in CI, runs clusters as an ordinary user afterwards.
+            // Install the packages for all users: after `sudo lab doctor --fix`, e.g. in CI, clusters are run by an ordinary user.
             wanted: [...requirements, ...compiler].map((each) => ({ ...each, who: 'everyone' })),
           });
         return await progress.step('check this host', (inner) => look(context, inner));
@@ -77,7 +77,7 @@ function look(context: CliContext, progress: Progress): Promise<Findings> {
   });
 }
 
-/** Boots the kernel of a system image, if there is one yet. */
+/** Tests the accelerator by booting the kernel of a system image, if an image has been built already. */
 async function proveByBoot(cache: string, progress: Progress): Promise<Findings['accelerator']> {
   const kernel = finishedKernel(cache);
   if (kernel === undefined) return { name: null, why: "can be tested after the first 'lab up'" };
@@ -90,8 +90,8 @@ async function proveByBoot(cache: string, progress: Progress): Promise<Findings[
   );
 }
 
-function drawn({ host }: Findings, diagnosis: Diagnosis, lively: boolean): string {
-  const paint = painter(lively);
+function drawn({ host }: Findings, diagnosis: Diagnosis, hasColour: boolean): string {
+  const paint = painter(hasColour);
   const colours = { ok: 'green', missing: 'red', note: 'yellow' } as const;
   const [heading = '', ...lines] = table([
     ['requirement', 'found', 'status', 'note'],

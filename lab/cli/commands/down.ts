@@ -47,7 +47,7 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<string[
   const { forgetLab, rememberedLabs } = await import('../../providers/vagrant/all-labs.ts');
   const ended = await endEverything();
   const failures: unknown[] = [];
-  // The labs of this folder may have been started with another XDG_RUNTIME_DIR.
+  // Also check the labs of this folder one by one: `endEverything` misses labs that were started with another XDG_RUNTIME_DIR.
   const home = labsHome(context.cwd);
   const here = (await readdir(home).catch(() => [])).map((name) => ({
     directory: join(home, name),
@@ -66,12 +66,12 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<string[
     }
   }
   if (purge) await purgeHere(context);
-  // The other labs are stopped even if one cannot be.
+  // Throw only now, so that one failure does not keep the other labs from being stopped.
   if (failures.length > 0) throw failures[0];
   return ended;
 }
 
-/** Removes only the labs of this folder: those of other folders may still be needed. */
+/** Deletes the labs of the working folder. Labs in other folders are kept, because they may still be needed. */
 async function purgeHere(context: CliContext): Promise<void> {
   const { rememberedLabs } = await import('../../providers/vagrant/all-labs.ts');
   const home = labsHome(context.cwd);
@@ -86,7 +86,7 @@ async function purgeHere(context: CliContext): Promise<void> {
 /** Stops one lab. If it is given by name, it may be half-built and have no description yet. */
 async function takeOneDown(context: CliContext, options: GlobalOptions, purge: boolean): Promise<string[]> {
   const home = labsHome(context.cwd);
-  // The path of a twin or of a user's own stack also names its lab.
+  // A lab can also be specified by the path of its twin or of the user's own stack file.
   const isStack = (await listLabs(home)).some(
     ({ description }) => description.ownStack?.file === resolve(context.cwd, options.name ?? ''),
   );

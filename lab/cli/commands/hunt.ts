@@ -42,8 +42,8 @@ import { findingsOn } from '../load/built-in-files.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
-/** With up to this many jobs, a seed gives the same hunt. */
-const usualLag = 4;
+/** The minimum for `Hunt.lag`, the number of tries that may run at once. A seed gives the same hunt with up to this many jobs. */
+const minimumLag = 4;
 
 export const examples: Examples = [
   ['lab hunt ./my-cluster --for 4h', 'search your own cluster'],
@@ -127,7 +127,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         schema: 1,
         seed: randomInt(2 ** 32),
         actions: chosenActions(spec, undefined),
-        lag: Math.max(usualLag, jobs),
+        lag: Math.max(minimumLag, jobs),
         shard: { index: 1, of: 1 },
         limit: { seconds: 3600 },
         seconds: 0,
@@ -178,13 +178,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const place = { home: spec.home, inWorkers: true };
       try {
         await withRunner(context, { ...place, keepsClusters: true }, (runner) =>
-          withRunner(context, { ...place, keepsClusters: false }, (spare) =>
+          withRunner(context, { ...place, keepsClusters: false }, (remedyRunner) =>
             runHunt(hunt, {
               folder,
               jobs,
               shrinks: options.shrink,
               cluster: { spec: { ...spec, isTemporary }, runner },
-              advise: (violations) => advise(violations, spare),
+              advise: (violations) => advise(violations, remedyRunner),
               progress: view,
               signal: context.signal,
             }).finally(() => {

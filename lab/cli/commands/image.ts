@@ -115,13 +115,13 @@ async function ensureReplaceable(file: string, force: boolean): Promise<void> {
 
 /** Copies to a temporary name first, so that an interrupted copy is not mistaken for a box. */
 async function copyTo(box: string, file: string): Promise<void> {
-  const aside = `${file}.new`;
+  const temporary = `${file}.new`;
   try {
     await makeFolder(dirname(file));
-    await copyFile(box, aside, constants.COPYFILE_FICLONE);
-    await rename(aside, file);
+    await copyFile(box, temporary, constants.COPYFILE_FICLONE);
+    await rename(temporary, file);
   } catch (error) {
-    await rm(aside, { force: true }).catch(() => undefined);
+    await rm(temporary, { force: true }).catch(() => undefined);
     throw new HostError(`cannot write ${file}: ${messageOf(error)}`, 'choose another --out', error);
   }
 }

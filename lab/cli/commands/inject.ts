@@ -10,7 +10,7 @@ import { withProgress } from '../terminal/progress.ts';
 import { checkedNode, existingLab, specOf } from '../labs/request.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
 
-/** Faults that end without lab heal last at least this long. */
+/** Some faults expire even without `lab heal`. This is their minimum lifetime. */
 const leastTtlMs = 900_000;
 
 export const examples: Examples = [

@@ -20,7 +20,7 @@ import type { RunSummary } from '../../results/run-summary.ts';
 /** A line of a table, by column. */
 type Row = Readonly<Record<string, unknown>>;
 
-/** The same list for --json and as a table. */
+/** One list in two forms: `data` for --json, and `rows` for the table. */
 interface Listing {
   data: readonly object[];
   rows: readonly Row[];
@@ -80,7 +80,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const lists: [Topic, Listing][] = [];
       for (const each of wanted) lists.push([each, await listingOf(each, context, asked)]);
       const all = Object.fromEntries(lists.map(([name, { data }]) => [name, data]));
-      const text = lists.map(([name, { rows }]) => drawn(name, rows, lists.length > 1)).join('\n\n');
+      const text = lists.map(([name, { rows }]) => renderTable(name, rows, lists.length > 1)).join('\n\n');
       printResult(context, options, topic === undefined ? all : all[topic], text);
     });
 }
@@ -153,9 +153,9 @@ async function stackListing(context: CliContext, { results }: Asked): Promise<Li
 }
 
 /**
- * --json prints everything that the index has about each run. A run that cannot be read comes last, with the reason; no filter hides
- * it, since its stack, scenario and night are unknown.
- * @throws UsageError for a name that neither this release nor any run has
+ * Lists the runs. With --json, each run has all its fields from the index. Unreadable runs come last, with the reason. Filters do not apply
+ * to them, because their stack, scenario and night are unknown.
+ * @throws UsageError if a filter has a name that is not built in and occurs in no run
  */
 async function runListing(
   context: CliContext,
@@ -191,7 +191,7 @@ function ensureKnown(what: string, name: string | undefined, known: readonly str
   );
 }
 
-/** The stall is the longest of the run, in whichever window it was. */
+/** Returns the table row of a run, with the longest stall of all its windows. */
 function runRow(run: RunSummary): Row {
   const seconds = worstOf([run, ...run.windows])?.stallSeconds ?? null;
   return {
@@ -217,7 +217,7 @@ async function stackOf(context: CliContext, asked: string | undefined): Promise<
   );
 }
 
-function drawn(topic: Topic, rows: readonly Row[], titled: boolean): string {
+function renderTable(topic: Topic, rows: readonly Row[], titled: boolean): string {
   if (rows.length === 0) return `no ${topic}`;
   const hidden = [topic === 'scenarios' ? 'title' : '', titled ? 'article' : ''];
   const columns = [...new Set(rows.flatMap((row) => Object.keys(row)))].filter(
@@ -227,7 +227,7 @@ function drawn(topic: Topic, rows: readonly Row[], titled: boolean): string {
   return titled ? `${topic.toUpperCase()}\n${body}` : body;
 }
 
-/** The article comes last, since its characters may be twice as wide. */
+/** Returns one row per edition. The article is the last column, because double-width characters in its title would break the alignment. */
 function editionRows({ name, article, editions }: StackRuns): Row[] {
   return editions.map((each) => ({
     name,

@@ -84,7 +84,7 @@ function nightlyCommand(subcommand: Subcommand) {
 export function define(subcommand: Subcommand, context: CliContext): void {
   nightlyCommand(subcommand).action(async (_options, command) => {
     const options: NightOptions = command.optsWithGlobals();
-    if (options.resume !== undefined || options.failed === true) refuseOthers(options);
+    if (options.resume !== undefined || options.failed === true) refuseConflictingOptions(options);
     const { request, ...parts } = await withOwnParts(
       await nightRequest(context, options),
       context,
@@ -137,7 +137,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
   });
 }
 
-/** Plans a new night, the rest of the one to resume, or what failed in the newest one, if anything did. */
+/**
+ * Plans a new night, the rest of an interrupted night (--resume), or the failed runs of the newest night (--failed). `why` explains the
+ * choice of provider. If --failed finds nothing to repeat, `prepared` is undefined and `why` says so.
+ */
 async function prepareNight(
   context: CliContext,
   options: NightOptions,
@@ -162,7 +165,7 @@ async function prepareNight(
 }
 
 /** @throws UsageError for an option that would change what a resumed or repeated night runs */
-function refuseOthers(options: NightOptions): void {
+function refuseConflictingOptions(options: NightOptions): void {
   const settled = [
     'stacks',
     'scenarios',

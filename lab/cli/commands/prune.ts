@@ -63,8 +63,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         print(context, await overview(options.out, folder, found));
         return;
       }
-      if (space.frozen) print(context, describedSpace('frozen cluster', found.frozen, clusterLines, remove));
-      if (space.images) print(context, describedSpace('image', found.images, imageLines, remove));
+      if (space.frozen) print(context, describeSpace('frozen cluster', found.frozen, clusterLines, remove));
+      if (space.images) print(context, describeSpace('image', found.images, imageLines, remove));
       const others = deletable({
         frozen: space.frozen ? [] : found.frozen,
         images: space.images ? [] : found.images,
@@ -76,7 +76,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 
 const noRuns: Pruning = { remove: [], protected: [], nights: [], leftovers: [] };
 
-/** Everything that lab keeps on the disk. */
+/** Lists everything that lab keeps on the disk. */
 async function overview(out: string, folder: string, { frozen, images }: Space): Promise<string> {
   const runs = existsSync(folder) ? (await openStore(folder).summaries()).length : 0;
   const sections = [
@@ -92,7 +92,7 @@ async function overview(out: string, folder: string, { frozen, images }: Space):
   return `${sections.join('\n\n')}\n\nList what can be deleted; with --yes, delete it:\n${commands}`;
 }
 
-function describedSpace<T extends { bytes: number; remove: boolean }>(
+function describeSpace<T extends { bytes: number; remove: boolean }>(
   what: string,
   all: readonly T[],
   lines: (some: readonly T[]) => string,
@@ -137,7 +137,7 @@ function daysOf(text: string): number {
   );
 }
 
-/** `2 frozen clusters, 3.1 GiB (--frozen)`, for each kind of which something could be deleted. */
+/** Summarises the unused clusters and the unused images, e.g. `2 frozen clusters, 3.1 GiB (--frozen)`. */
 function deletable({ frozen, images }: Space): string[] {
   const unused = (all: readonly (SavedCluster | CachedImage)[]): typeof all =>
     all.filter(({ inUse }) => inUse === null);
@@ -147,8 +147,8 @@ function deletable({ frozen, images }: Space): string[] {
   ];
 }
 
-function total(all: readonly { bytes: number }[], one: string): string {
-  return `${counted(all.length, one)}, ${sizeInWords(all.reduce((sum, { bytes }) => sum + bytes, 0))}`;
+function total(all: readonly { bytes: number }[], noun: string): string {
+  return `${counted(all.length, noun)}, ${sizeInWords(all.reduce((sum, { bytes }) => sum + bytes, 0))}`;
 }
 
 /** One line for each cluster: folder, size, and last use or what uses it. */

@@ -75,7 +75,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 
 interface Replay extends RequestedLab {
   scenario: Scenario;
-  /** Undefined: the fault comes at once. */
+  /** Determines the random delay of the first fault; undefined if there is no delay. */
   repeat: Repeat | undefined;
   /** False if the original cluster is gone. Its replacement may use another build of the image. */
   isSameLab: boolean;
@@ -83,7 +83,7 @@ interface Replay extends RequestedLab {
 
 /**
  * Plans to repeat a run on its cluster.
- * @param file of the user's own scenario
+ * @param file path of the scenario file, if the scenario is not built in
  * @throws UsageError or HostError if the run cannot be repeated here
  */
 async function replayOf(
@@ -92,17 +92,18 @@ async function replayOf(
   record: RunRecord,
   file: string | undefined,
 ): Promise<Replay> {
+  // `blow` is the random delay before the first fault, with its seed.
   const { id, stack, edition, settings, blow, accelerator, twin } = record;
   const builtIn = scenarios.find(({ name }) => name === record.scenario);
   const path = shellQuote(file ?? twin?.scenarioFile ?? builtIn?.name ?? './my-scenario.ts');
-  const again = `lab scenario ${path} --stack ${shellQuote(twin?.path ?? stack)} --time virtual --seed ${blow?.seed ?? 1}`;
+  const recordCommand = `lab scenario ${path} --stack ${shellQuote(twin?.path ?? stack)} --time virtual --seed ${blow?.seed ?? 1}`;
   if (accelerator !== 'virtual')
     throw new UsageError(
       `${id} was not recorded in virtual time, so it cannot be repeated exactly`,
-      `record a run that can: ${again}`,
+      `record a run that can: ${recordCommand}`,
     );
   const found = file === undefined ? builtIn : await scenarioFrom(file, context.cwd);
-  // Older runs of a scenario.yaml have the name of the file, and the moment of the first fault follows from the name.
+  // Earlier releases named a scenario.yaml just "scenario". Keep that name, because the delay of the first fault is derived from it.
   const isOlder = record.scenario === 'scenario' && /\bscenario\.ya?ml$/i.test(file ?? '');
   const scenario = found && isOlder ? { ...found, name: record.scenario } : found;
   if (scenario?.name !== record.scenario)
@@ -136,7 +137,7 @@ async function replayOf(
   ensureSuited(scenario, spec);
   const isSameLab =
     known !== undefined &&
-    // Older records do not name their cluster.
+    // Older records do not identify their cluster. Assume that it is the same cluster if it was created before the run.
     (record.lab === null ? known.createdAt < record.startedAt : known.createdAt === record.lab.createdAt);
   const today = {
     qemu: (await spec.provider.expectedHost?.())?.host['qemu'],
@@ -150,14 +151,14 @@ async function replayOf(
     if (then !== undefined && now !== undefined && then !== now)
       throw new HostError(
         `${id} was recorded with ${title} ${then}, and this host has ${now}`,
-        `record a new run: ${again}`,
+        `record a new run: ${recordCommand}`,
       );
   }
   const provider = { ...request.provider, why: `as in ${id}` };
   return { spec, provider, scenario, repeat: timingOf(blow), isSameLab };
 }
 
-/** The modelled hardware. Records of earlier releases do not name it. */
+/** Returns the emulated hardware of a run. Records of earlier releases lack these values, and get the defaults of those releases. */
 function hardwareOf({ host: { mips, flushMs } }: RunRecord): VirtualHardware {
   return VirtualHardware.parse(
     mips === undefined ? keptHardware({}) : { mips: Number(mips), flushMs: Number(flushMs) },

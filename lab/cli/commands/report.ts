@@ -81,7 +81,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** Draws runs again from their records, judged again. @returns the exit code */
+/** Judges recorded runs again and regenerates their reports. @returns the exit code */
 async function reportRuns(
   context: CliContext,
   options: GlobalOptions & { out: string; reports?: string; summary?: true },
@@ -112,7 +112,7 @@ function exitCodeWithout(leftOut: readonly string[], records: readonly RunRecord
   return exitCodeOf([...records, ...leftOut.map(() => ({ verdict: 'unknown' as const }))]);
 }
 
-/** Draws a sweep again, from the records in its folder, judged again. @returns the exit code */
+/** Judges the runs in a sweep's folder again and regenerates the report of the sweep. @returns the exit code */
 async function reportSweep(
   context: CliContext,
   options: GlobalOptions,

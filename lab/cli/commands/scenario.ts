@@ -88,7 +88,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         names.length === 0
           ? { named: [...scenarios], matched: [], stack: undefined }
           : await askedScenarios(names, context.cwd);
-      // LAB_STACK is only a default.
+      // LAB_STACK is only a default, so unlike --stack it does not conflict with a stack among the arguments.
       const flag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
       const stack = oneStack(asked.stack, flag) ?? options.stack;
       const wanted = { scenarios: [...asked.named, ...asked.matched], onlyThese: names.length > 0 };
@@ -121,7 +121,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         if (records.some(({ verdict }) => verdict !== 'pass'))
           print(context, `Repeat:  ${repeatCommand(names, options)}`);
       }
-      // A failed run that was not repeated may still fail.
+      // If a failed run could not be repeated, it might still fail, so it counts as unknown.
       context.exitWith(exitCodeOf(isIncomplete ? [...records, { verdict: 'unknown' }] : records));
     });
 }

@@ -39,7 +39,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** If a lab does not respond, that is its only condition. */
+/** Runs the health checks of a lab. If the lab does not respond, returns a single failed check that says so. */
 async function healthOf(lab: KnownLab & { home: string }, context: CliContext): Promise<Condition[]> {
   const { signal } = context;
   try {
@@ -47,7 +47,7 @@ async function healthOf(lab: KnownLab & { home: string }, context: CliContext): 
     const attached = await attach(spec, signal);
     try {
       const health = await spec.stack.health(attached, spec.settings, { thorough: false, signal });
-      // A cluster that has worked around a fault meets all of its own conditions.
+      // A cluster that has worked around a fault passes all health checks, so unhealed faults are checked separately.
       const faults = await standingFaults(attached, signal);
       return [...health, ...faults.map((found) => unmet('no fault is left', 'not healed', found))];
     } finally {

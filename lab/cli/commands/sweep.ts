@@ -74,7 +74,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (name, stackWord, _options, command) => {
       const options = command.optsWithGlobals();
       const scenario = await scenarioFrom(name, context.cwd);
-      // LAB_STACK is only a default.
+      // LAB_STACK is only a default, so unlike --stack it does not conflict with a stack given as an argument.
       const flag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
       const stack = oneStack(stackWord, flag) ?? options.stack;
       const repeat = repeatOf(options.repeat);
@@ -100,7 +100,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       note(cost);
 
       const folder = join(results, newSweepFolder(spec.stack.name, scenario.name));
-      // In the order of the combinations, whichever run ends first.
+      // Records are stored in the order of the combinations, not in the order in which the runs end.
       const finished = new Array<RunRecord | undefined>(runs);
       const records = (): RunRecord[] => finished.filter((record) => record !== undefined);
       let drawing = Promise.resolve();
@@ -142,7 +142,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** Returns how long all runs take one after the other, and what this is estimated from. */
+/** Estimates the total time of all runs if they run one at a time. `basis` names the source of the estimate. */
 function estimated(
   { env }: CliContext,
   { stack, edition }: LabSpec,

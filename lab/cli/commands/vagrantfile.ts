@@ -108,7 +108,7 @@ function standaloneOf(flags: StandaloneFlags): Standalone | undefined {
   );
 }
 
-/** The Vagrantfile, and what it needs beside it. */
+/** Returns the Vagrantfile and the files that it needs. */
 function filesOf(
   { stack, edition, settings }: PlanRequest,
   request: VagrantfileRequest,
@@ -140,7 +140,7 @@ function checkedProvider(given: string | undefined): VagrantProvider {
   );
 }
 
-/** The mirrors of lab.yaml. People share a Vagrantfile, so it gets neither their logins nor their proxy. */
+/** Returns the package mirrors of lab.yaml without credentials and without the proxy, because a Vagrantfile is often shared. */
 function sharedSources(source: PackageSource, cwd: string): Record<string, string> {
   return Object.fromEntries(
     Object.entries(sourceVariables({ ...source, proxy: undefined }, cwd)).map(([name, address]) => [
@@ -153,7 +153,7 @@ function sharedSources(source: PackageSource, cwd: string): Record<string, strin
 /** @throws UsageError if no box is given and the platform has none */
 function chosenBox(options: BoxFlags, platform: Platform, provider: string, configured?: Box): Box {
   const { box: name, boxVersion: version, boxUrl: url } = options;
-  // The base box has neither versions nor an address.
+  // The default box may be one that lab builds locally, without a version or URL. So --box-version and --box-url use the public box.
   const usual = version === undefined && url === undefined ? defaultBox : publicBox;
   const known = name === undefined ? (configured ?? usual(platform, provider)) : { name };
   if (known === undefined)
@@ -164,7 +164,7 @@ function chosenBox(options: BoxFlags, platform: Platform, provider: string, conf
   if (version === undefined && url === undefined) return parseBox(known, '--box');
   // The checksum does not apply to another version or address.
   const { checksum: _checksum, ...rest } = known;
-  // Vagrant refuses a version for a plain file.
+  // Drop the URL of the public box, because Vagrant rejects a version together with the URL of a .box file.
   if (known === publicBox(platform, provider)) delete rest.url;
   return parseBox(
     { ...rest, ...(version === undefined ? {} : { version }), ...(url === undefined ? {} : { url }) },

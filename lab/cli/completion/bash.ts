@@ -7,7 +7,11 @@ import {
   type Values,
 } from './model.ts';
 
-/** Programmable completion, bash(1); also for the bash 3.2 of macOS. */
+/**
+ * Returns the completion script for bash (see Programmable Completion in bash(1)). It also works with bash 3.2, which macOS ships. Folder
+ * names are untrusted, so the script never passes them to `compgen -W`, which would expand `$(...)` in them. It also skips names with
+ * special characters, because the shell would evaluate them when the user presses Enter.
+ */
 export function renderBash(model: CompletionModel): string {
   const withValue = optionsWithValue(model);
   return `# Completion of lab for bash:  source <(lab completion bash)

@@ -1,6 +1,6 @@
 import type { CompletionModel, OptionModel, Values } from './model.ts';
 
-/** Completions of fish, complete(1). */
+/** Returns the completion script for fish; see complete(1). */
 export function renderFish(model: CompletionModel): string {
   return [
     '# Completion of lab for fish:  lab completion fish | source',
@@ -39,7 +39,7 @@ function valueWords(values: Values): string {
   }
 }
 
-/** Single quotes of fish: a backslash and a quote are escaped. */
+/** Puts text in single quotes for fish, escaping backslashes and quotes. */
 function quoted(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
 }

@@ -7,7 +7,7 @@ export type Values =
   | { kind: 'anything' };
 
 export interface OptionModel {
-  /** `--long`, and `-s` where there is one. */
+  /** The long flag, and the short flag if the option has one. */
   flags: readonly string[];
   description: string;
   /** null for a switch. */
@@ -26,7 +26,7 @@ export interface CompletionModel {
   globals: readonly OptionModel[];
 }
 
-/** Every option that takes a value; one flag means the same for every command. */
+/** Returns every option that takes a value. Each flag is listed once, because it has the same completions in every command. */
 export function optionsWithValue(model: CompletionModel): OptionModel[] {
   const seen = new Map<string, OptionModel>();
   for (const option of [...model.globals, ...model.commands.flatMap((command) => command.options)])

@@ -7,7 +7,7 @@ import {
   type Values,
 } from './model.ts';
 
-/** The completion system of zsh, zshcompsys(1) and zshcompwid(1). */
+/** Returns the completion script for zsh; see zshcompsys(1) and zshcompwid(1). */
 export function renderZsh(model: CompletionModel): string {
   return `#compdef lab
 # Completion of lab for zsh:  source <(lab completion zsh)
@@ -65,7 +65,7 @@ function offer(values: Values | null): string {
   }
 }
 
-/** Words that end in "=" want a value right after them. */
+/** Returns the `compadd` command for these words. If a word ends in "=", no space is appended, because a value follows. */
 function add(words: readonly string[]): string {
   const suffix = words.some((word) => word.endsWith('=')) ? "-S '' " : '';
   return `compadd ${suffix}-- ${words.map((word) => quotedWords([word])).join(' ')}`;

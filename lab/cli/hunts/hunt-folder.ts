@@ -70,7 +70,7 @@ export function clusterHash({ stack, ownStack, edition, settings, maxStallSecond
     .slice(0, 12);
 }
 
-/** The tries of two hunts count together only if these are equal. Older hunts lack the hash. */
+/** The tries of two hunts can be combined only if all these values are equal. A missing cluster hash (older hunts) is ignored. */
 const traits: Readonly<Record<string, (hunt: Hunt) => string | undefined>> = {
   'the name': ({ name }) => name,
   '--set': ({ set }) => set.toSorted().join(' ') || 'none',
@@ -102,7 +102,7 @@ export function expectSameHunt(stored: Hunt, asked: Hunt): void {
     );
 }
 
-/** @throws UsageError unless they are all shards of one hunt */
+/** Merges the shards of a hunt. @throws UsageError if they belong to different hunts, or a shard is given twice */
 export function merged(shards: readonly Hunt[]): Hunt {
   const [first] = shards;
   const difference = differenceOf(shards);

@@ -28,18 +28,19 @@ interface HuntedCluster {
   runner: Runner;
 }
 
+/** Everything that a hunt needs to run: its folder, its cluster and its options. */
 export interface HuntRig {
   folder: string;
   jobs: number;
   shrinks: boolean;
   cluster: HuntedCluster;
-  /** Returns the same cluster with settings that should prevent these harms, if any are known. */
+  /** Returns the same cluster with settings that should prevent these violations; undefined if no such settings are known. */
   advise: (violations: Violation[]) => Promise<(HuntedCluster & { setting: string }) | undefined>;
   progress: Progress;
   signal: AbortSignal;
 }
 
-/** Searches, and then shrinks and confirms each finding. `hunt` has all that is known so far, also if this throws. */
+/** Searches, then shrinks and confirms each finding. Updates `hunt` in place, so the results so far are kept even if this throws. */
 export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   const slots = slotsFor(rig.jobs);
   const run = stepsRunner(hunt, rig, slots);
@@ -65,7 +66,7 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
       tries,
     );
   } finally {
-    // A lower limit or another release may not choose the earlier tries again. Their findings still count.
+    // Keep the earlier tries and their findings: with a lower limit or another release, a resumed hunt may not repeat them all.
     const both = [...hunt.tries, ...tries.filter((each) => each !== undefined)];
     hunt.tries = [...new Map(both.map((each) => [keyOf('', each.steps), each])).values()];
     hunt.findings = findingsIn(hunt.tries);
@@ -82,7 +83,7 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
     hunt.findings.flatMap((finding, n) => [
       run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(async (replay) => {
         const first = hunt.runs[keyOf('', finding.steps)];
-        // A run of another release has another digest, so it is repeated.
+        // Digests of different record schemas cannot be compared. If the first run has another schema, run the steps once more.
         const other =
           first?.recordSchema === replay.recordSchema
             ? first
@@ -105,7 +106,7 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   hunt.isComplete = true;
 }
 
-/** Throws only once all have ended, so that their results are kept. */
+/** Like Promise.all, but waits for all promises to settle before it throws, so that no result is lost. */
 async function all<T>(work: readonly (Promise<T> | undefined)[]): Promise<T[]> {
   const begun = work.filter((each) => each !== undefined);
   await Promise.allSettled(begun);
@@ -120,7 +121,10 @@ const keyOf = (variant: string, steps: readonly Step[]): string =>
     .digest('hex')
     .slice(0, 12);
 
-/** Returns a function that runs steps, unless that was done before. The variant names other settings, or a finding. */
+/**
+ * Returns a function that runs a sequence of steps, or returns the stored outcome if the sequence has run before. `variant` distinguishes
+ * runs of the same steps, e.g. the replay of a finding or a run with other settings.
+ */
 function stepsRunner(
   hunt: Hunt,
   { folder, cluster, progress, signal }: HuntRig,
@@ -136,7 +140,7 @@ function stepsRunner(
   ): Promise<Outcome> => {
     signal.throwIfAborted();
     const own = join(folder, 'runs', keyOf(variant, steps));
-    // The run of a finding goes to the results, where lab replay and lab explain look for it.
+    // The run of a finding is stored in the results folder, where `lab replay` and `lab explain` look for it.
     const isFinding = variant.startsWith('finding');
     const file = isFinding ? join(folder, `${variant}.yaml`) : join(own, `${tryName}.yaml`);
     if (!isFinding) {

@@ -30,7 +30,8 @@ export async function vagrantCandidates(env: NodeJS.ProcessEnv, wanted?: string)
   const { findRivals, warningOf } = await import('../../providers/virtualbox/rivals.ts');
   const rivals = await findRivals();
   const startedUnder = await kernelOfLastStart('virtualbox', env);
-  // Some releases of VirtualBox get along with the KVM of some kernels.
+  // Some VirtualBox releases work while the KVM module is loaded. Do not warn about KVM if VirtualBox has already started a machine under
+  // this kernel, or if VirtualBox is unusable anyway.
   if (!virtualbox.usable || startedUnder === release()) delete rivals.kvmModule;
   const warning = warningOf(rivals);
   return [

@@ -32,7 +32,7 @@ const Config = z.strictObject({
     .max(86_400)
     .optional()
     .describe('Longest stall in seconds that passes. Default: calculated from the settings'),
-  /** By platform: the box that takes the place of the default one. */
+  /** Vagrant boxes that replace the default boxes, by platform name. */
   boxes: z.record(z.string(), z.unknown()).optional(),
   image: PackageSource.optional().describe("Where Debian's packages and cloud images come from"),
   twin: TwinOptions.optional().describe('For the twin of your own cluster, see docs/own-clusters.md'),
@@ -45,7 +45,7 @@ const Config = z.strictObject({
   virtualTime: VirtualHardware.optional().describe('Hardware of machines in virtual time'),
 });
 
-/** What lab.yaml of the working folder says; `lineOf` finds the line of a key, for messages. */
+/** The contents of lab.yaml in the working folder. `lineOf` finds the line of a key, for messages. */
 export interface LabConfig extends Omit<z.infer<typeof Config>, 'boxes'> {
   boxes?: Readonly<Record<string, Box>>;
   lineOf: LineOf;
@@ -54,19 +54,19 @@ export interface LabConfig extends Omit<z.infer<typeof Config>, 'boxes'> {
 const empty: LabConfig = { lineOf: () => configFile };
 
 /**
- * Reads `<cwd>/lab.yaml`; an absent file is an empty one.
- * @throws UsageError with the line of what is wrong
+ * Reads `<cwd>/lab.yaml`. A missing file gives an empty configuration.
+ * @throws UsageError with the line number of the problem
  */
 export async function readConfig(cwd: string): Promise<LabConfig> {
   const text = await readConfigFile(join(cwd, configFile), configFile);
   if (text === undefined) return empty;
   const config = parseConfig(text);
   const { stack } = config;
-  // The path of a file with the user's own stack.
+  // If `stack` is the path of the user's own stack, make it absolute.
   return stack !== undefined && isPath(stack) ? { ...config, stack: resolve(cwd, stack) } : config;
 }
 
-/** @throws UsageError with the line of what is wrong */
+/** @throws UsageError with the line number of the problem */
 export function parseConfig(text: string): LabConfig {
   const { value, lineOf } = readYaml(text, configFile);
   const parsed = Config.safeParse(value);

@@ -9,7 +9,10 @@ export function isWorthKeeping(record: Pick<RunRecord, 'verdict' | 'broken' | 'a
   return record.verdict !== 'pass' && cameUp(record);
 }
 
-/** Says how to look at a cluster that was kept, and how to remove it. @param broken nodes that may not answer */
+/**
+ * Returns instructions for inspecting and deleting a cluster that was left running.
+ * @param broken nodes that may not respond, and so are not suggested for `lab ssh`
+ */
 export function aboutKept(
   { name, stack, edition }: Pick<LabSpec, 'name' | 'stack' | 'edition'>,
   state = 'is still running, as the last run left it',

@@ -36,7 +36,7 @@ export async function isRunning(
   }
 }
 
-/** The provider whose machines a lab's folder holds, half-made ones included; undefined when it holds none. */
+/** Returns the provider of a lab's machines, even if the lab is only half built; undefined if its folder has no machines. */
 export async function providerOfLab(home: string, name: string): Promise<ProviderName | undefined> {
   const directory = labDirectory(home, name);
   const description = await readDescription(directory);
@@ -49,12 +49,12 @@ export async function providerOfLab(home: string, name: string): Promise<Provide
   );
 }
 
-/** One file for each working folder in which a lab was started. */
+/** Returns the folder of the index, which has one file for each working folder in which a lab was started. */
 function indexFolder(env: NodeJS.ProcessEnv): string {
   return join(stateFolder(env), 'folders');
 }
 
-/** Remembers a folder of labs for `lab prune`, which finds them from everywhere. */
+/** Adds a home (a `.lab` folder, which holds labs) to the index, so that `lab prune` finds it from any working folder. */
 export async function rememberHome({ env }: Pick<CliContext, 'env'>, home: string): Promise<void> {
   const name = createHash('sha256').update(home).digest('hex').slice(0, 16);
   const file = join(indexFolder(env), name);
@@ -67,7 +67,7 @@ export async function rememberHome({ env }: Pick<CliContext, 'env'>, home: strin
   }
 }
 
-/** Returns all folders of labs that still exist: that of the working folder, and the remembered ones. Forgets the others. */
+/** Returns all existing homes: the one in the working folder and those in the index. Removes deleted homes from the index. */
 export async function knownHomes({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>): Promise<string[]> {
   const index = indexFolder(env);
   const homes = new Set([labsHome(cwd)]);

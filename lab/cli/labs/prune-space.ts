@@ -35,35 +35,35 @@ export interface CachedImage extends Stored {
 interface SpaceRequest {
   frozen: boolean;
   images: boolean;
-  /** Only what was not used for so many days. */
+  /** Selects only clusters and images that have not been used for this many days. */
   olderThanDays: number | undefined;
-  /** Deletes what is asked for; without it, everything stays. */
+  /** If false, the selected clusters and images are only listed, not deleted. */
   remove: boolean;
 }
 
 type Asked<T> = T & {
-  /** True if the request covers it and nothing uses it: it is deleted, or would be. */
+  /** True if the item is selected and unused. It is then deleted, unless this is a dry run. */
   remove: boolean;
 };
 
-/** What clusters and images take on the disk, and which of them are deleted. */
+/** The clusters and images on the disk, with their sizes and whether they are deleted. */
 export interface Space {
   frozen: Asked<SavedCluster>[];
   images: Asked<CachedImage>[];
 }
 
-/** Lists frozen clusters of all folders and cached images, and deletes what is asked for. Whatever a cluster uses stays. */
+/** Lists the frozen clusters of all folders and the cached images, and deletes the selected ones. Anything in use is kept. */
 export async function pruneSpace(context: CliContext, request: SpaceRequest): Promise<Space> {
   const now = Date.now();
-  const isGoing = (isAsked: boolean, { inUse, usedAt }: Stored): boolean =>
-    isAsked && inUse === null && now - usedAt.getTime() >= (request.olderThanDays ?? 0) * 86_400_000;
+  const isGoing = (isRequested: boolean, { inUse, usedAt }: Stored): boolean =>
+    isRequested && inUse === null && now - usedAt.getTime() >= (request.olderThanDays ?? 0) * 86_400_000;
   const clusters = await savedClusters(await knownHomes(context));
   const frozen = clusters.map((each) => ({ ...each, remove: isGoing(request.frozen, each) }));
   for (const each of frozen)
     if (request.remove && each.remove)
       each.remove = await explainSystemError(`cannot delete ${each.path}`, deleteCluster(each));
-  const staying = frozen.filter((each) => !each.remove);
-  const found = await cachedImages(cacheFolder(context.env), staying);
+  const keptClusters = frozen.filter((each) => !each.remove);
+  const found = await cachedImages(cacheFolder(context.env), keptClusters);
   const images = found.map((each) => ({ ...each, remove: isGoing(request.images, each) }));
   for (const each of images)
     if (request.remove && each.remove)
@@ -71,7 +71,7 @@ export async function pruneSpace(context: CliContext, request: SpaceRequest): Pr
   return { frozen, images };
 }
 
-/** Lists the clusters of all these folders. Those of Vagrant are missing, because their disks belong to the hypervisor. */
+/** Lists the QEMU clusters in these folders. Vagrant clusters are skipped, because the hypervisor manages their disks. */
 async function savedClusters(homes: readonly string[]): Promise<SavedCluster[]> {
   const open = await openFiles();
   const clusters: SavedCluster[] = [];
@@ -116,9 +116,9 @@ const kinds = { images: 'system image', bases: 'base machine', boxes: 'Vagrant b
 const leavingPrefix = '.removing-';
 
 /**
- * Lists the images in the cache. One is in use if a cluster is built on it, frozen ones included, or a process has it open. While a
- * command uses a cluster or builds an image, all are in use.
- * @param clusters those that stay
+ * Lists the images in the cache. An image is in use if a running or frozen cluster is based on it, or if a process has it open. While a
+ * command uses a cluster or builds an image, all images count as in use.
+ * @param clusters the clusters that are not being deleted
  */
 async function cachedImages(cache: string, clusters: readonly SavedCluster[]): Promise<CachedImage[]> {
   const open = await openFiles();

@@ -25,7 +25,7 @@ import { standInText } from '../../results/twin-facts.ts';
 
 /**
  * Checks that this host has the programs, memory and disk space for the lab, and installs missing programs if possible.
- * @throws HostError with what the provider cannot do, or else with all that is still missing
+ * @throws HostError if the provider cannot run this lab, or with a list of everything that is still missing
  */
 export async function readyHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
   ensurePossible(spec);
@@ -74,7 +74,7 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
     memoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
     imageIsBuilt: imageIsBuilt(cache),
   };
-  // An existing lab has worked with the installed versions.
+  // Versions are checked only for a new lab, because an existing lab has already worked with the installed programs.
   const outdated = known === undefined ? await outdatedRequirements(host) : [];
   const unusable = [...missing, ...outdated.map(({ requirement }) => requirement)].map(({ name }) => name);
   const obstacles = [
@@ -94,7 +94,8 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
 /** @param unusable names of programs that are missing or too old */
 async function refusedNamespaces(host: HostKind, unusable: readonly string[]): Promise<Warning[]> {
   const refusal = unusable.includes('unshare') ? undefined : await namespaceRefusal(host);
-  // Without newuidmap the attempt fails anyway. Then only a setting of the host, which sudo changes, is a known cause.
+  // If newuidmap is unusable, the namespace test always fails, and newuidmap is reported separately. So report the failure only if it has a
+  // second cause: a host setting, which is recognised by a remedy that starts with `sudo`.
   if (refusal === undefined || (unusable.includes('newuidmap') && !refusal.remedy.startsWith('sudo ')))
     return [];
   return [{ why: `the system image cannot be built: ${refusal.why}`, hint: refusal.remedy }];

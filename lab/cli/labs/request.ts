@@ -19,7 +19,7 @@ import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
 
 /** Options that choose the stack and its settings. */
 export interface Asked extends ApplicationOptions {
-  /** Values of a run that is repeated. Those that the stack has overrule lab.yaml and `recommended=on`. */
+  /** Settings of a run that is being repeated. They override lab.yaml and `recommended=on`; unknown settings are ignored. */
   recorded?: LabDescription['settings'];
   stack?: string | undefined;
   edition?: string | undefined;
@@ -39,8 +39,8 @@ export interface RequestedLab {
 const editions: readonly Edition[] = ['period', 'current'];
 
 /**
- * Stack, edition and settings from the command line, the environment and lab.yaml, in this order.
- * @throws UsageError naming the rule or the nearest names
+ * Returns stack, edition and settings from the command line, the environment and lab.yaml, in this order of precedence.
+ * @throws UsageError for an invalid value or an unknown name
  */
 export async function planRequest(context: CliContext, asked: Asked): Promise<PlanRequest> {
   const config = await readConfig(context.cwd);
@@ -72,25 +72,25 @@ export async function labRequest(
   const { stack } = chosen;
   const name = checkedName(options.name ?? inherited?.description.name ?? stack.name);
   const resolved = resolve(chosen, asked, config);
-  const choice = await choiceFor(context, options, config, home, name);
+  const choice = await chooseProvider(context, options, config, home, name);
   const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
   const existing = running.find((lab) => lab.description.name === name);
   const keepsSettings =
     existing !== undefined &&
     existing.description.stack === stack.name &&
     existing.description.ownStack?.plan === chosen.ownStack?.plan &&
-    asksNothing(asked, config, chosen);
+    requestsNoChange(asked, config, chosen);
   const { edition, settings: kept } = keepsSettings ? existing.description : resolved;
-  const ofRun = Object.entries(resolved.settings).filter(([setting]) => isOfRun(setting));
-  const settings = { ...kept, ...Object.fromEntries(ofRun) };
+  const perRunSettings = Object.entries(resolved.settings).filter(([setting]) => isOfRun(setting));
+  const settings = { ...kept, ...Object.fromEntries(perRunSettings) };
   return { spec: { home, name, provider, maxStallSeconds, ...chosen, edition, settings }, provider: choice };
 }
 
 /**
- * The provider of a lab: its own if it exists already. @throws UsageError if another one is given, since the machines of the
- * existing lab could then no longer be reached
+ * Chooses the provider of a lab. An existing lab keeps its provider.
+ * @throws UsageError if the user asks for another provider, which could not reach the machines of the existing lab
  */
-async function choiceFor(
+async function chooseProvider(
   context: CliContext,
   options: GlobalOptions,
   config: LabConfig,
@@ -147,7 +147,7 @@ export function checkedNode(spec: Pick<LabSpec, 'name' | 'stack' | 'edition'>, n
   choiceOf(nodes, node, `${spec.name} has no node`);
 }
 
-/** The stack of the command line, the environment or lab.yaml. */
+/** Returns the stack that is named on the command line, in the environment or in lab.yaml. */
 async function chosenStack(
   context: CliContext,
   asked: Asked,
@@ -165,14 +165,14 @@ async function stackOfLab({ description, directory }: KnownLab, context: CliCont
   return { stack: await stackAt(ownStack.file, context), ownStack };
 }
 
-function asksNothing(asked: Asked, config: LabConfig, chosen: ChosenStack): boolean {
+function requestsNoChange(asked: Asked, config: LabConfig, chosen: ChosenStack): boolean {
   const configured = appliesTo(config, chosen) && (config.settings ?? config.edition) !== undefined;
   return (
     asked.edition === undefined && Object.keys(assignments(asked.set ?? [])).every(isOfRun) && !configured
   );
 }
 
-/** Settings and edition of lab.yaml belong to its stack; without one, to every stack. */
+/** The settings and edition in lab.yaml apply only to the stack that it names. If it names no stack, they apply to every stack. */
 function appliesTo(config: LabConfig, { stack, ownStack }: ChosenStack): boolean {
   return config.stack === undefined || config.stack === stack.name || config.stack === ownStack?.file;
 }
@@ -208,7 +208,7 @@ function checkedEdition(stack: Stack, text: string): Edition {
   return edition;
 }
 
-/** A lab's name becomes the name of a folder. */
+/** Validates the name of a lab, which is also used as a folder name. */
 export function checkedName(name: string): string {
   if (/^[a-z0-9][a-z0-9-]{0,30}$/.test(name)) return name;
   throw new UsageError(

@@ -9,7 +9,7 @@ import type { PlanRequest } from '../labs/request.ts';
 import { tell } from '../output.ts';
 import { openCluster } from './open-cluster.ts';
 
-/** Returns what the audit finds in the files of any stack; nothing, with a note, if it cannot read them. */
+/** Audits the configuration files of a stack. If they cannot be read, prints a note and returns no findings. */
 export async function findingsOn(request: PlanRequest, context: CliContext): Promise<{ id: string }[]> {
   const { stack, settings } = request;
   await stack.audit?.();
@@ -36,7 +36,7 @@ export function filesOfStack({ stack, edition, settings }: PlanRequest): Collect
       if (link !== undefined) return [{ file: 'var/lib/nfs', kind: 'nfs-state', text: link }];
       if (step.kind !== 'file') return [];
       const kind = kindOf(step.path.slice(1), step.content);
-      // Provisioning removes this constraint once the service runs.
+      // Blank out the `first-place` constraint, because provisioning removes it once the service runs.
       const text = step.content.replace(/<rsc_location id="first-place"[^]*?<\/rsc_location>/, (found) =>
         found.replace(/.+/g, ''),
       );

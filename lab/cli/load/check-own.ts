@@ -11,9 +11,9 @@ import { printResult } from '../output.ts';
 
 /**
  * Checks scenarios and stacks without starting anything, and prints the result.
- * @param words names or files
- * @param stack a name or a file; the scenarios have to apply to it
- * @throws UsageError with what is wrong
+ * @param words names of scenarios, or paths of scenario or stack files
+ * @param stack name or path of a stack; if given, the scenarios must apply to it
+ * @throws UsageError that describes the problem
  */
 export async function checkOwn(
   context: CliContext,

@@ -14,14 +14,14 @@ import { withProgress } from '../terminal/progress.ts';
 
 export interface OpenedCluster {
   cluster: OwnCluster;
-  /** The lab.yaml among its files. */
+  /** The lab.yaml among the cluster's files, if there is one. */
   own: LabConfig | undefined;
   /** The lab.yaml of the working folder. */
   config: LabConfig;
   tools: Tools;
 }
 
-/** Reads a user's cluster. The tools are fetched only if a file needs them. */
+/** Parses the files of a user's cluster. The tools (drbdadm, Corosync and Pacemaker's) are downloaded only if a file needs them. */
 export async function openCluster(collected: Collected, context: CliContext): Promise<OpenedCluster> {
   const config = await readConfig(context.cwd);
   const text = collected.sources.find(({ kind }) => kind === 'lab.yaml')?.text;
@@ -31,7 +31,7 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
     const machine = vagrantMachine(context, config, why);
     const cluster = await withMachineTools(context, machine, async (tools) => {
       const read = await readCluster(collected, tools);
-      // The audit asks these questions later, when the machine is gone, and finds the answers in the cache.
+      // Run the audit's queries now to cache their results, because the machine is already deleted when the audit needs them.
       await Promise.all(read.configurations.map((each) => answersOn(each, tools)));
       return read;
     });
@@ -39,7 +39,7 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
     return { cluster, own, config, tools };
   }
   let ready: Promise<Tools> | undefined;
-  // Both servers mostly have the same files.
+  // Cache the results, because the two servers usually have identical files.
   const answers = new Map<string, Promise<unknown>>();
   const tools: Tools = (...request) => {
     const key = JSON.stringify(request);

@@ -12,7 +12,7 @@ export function isPath(text: string): boolean {
   return /[/\\]/.test(text) || /^\.\.?$|\.(?:[cm]?[jt]s|tar(?:\.\w+)?|t[gbx]z2?|ya?ml)$/i.test(text);
 }
 
-/** What a user's file exports, by name. @throws UsageError if there is no such file, or it cannot be loaded */
+/** Returns the exports of a user's file. @throws UsageError if there is no such file, or it cannot be loaded */
 export async function ownExports(file: string): Promise<Record<string, unknown>> {
   if (!existsSync(file))
     throw new UsageError(`there is no file ${file}`, "'lab list' shows the built-in stacks and scenarios");
@@ -27,14 +27,14 @@ export async function ownExports(file: string): Promise<Record<string, unknown>>
     if (!(error instanceof UsageError)) throw error;
     throw new UsageError(`cannot load ${error.message}`, error.hint ?? exampleHint);
   }
-  // The exports of a CommonJS file.
+  // A CommonJS file has its exports under `default`, so merge them in.
   const { default: common } = module;
   return typeof common === 'object' && common !== null ? { ...common, ...module } : module;
 }
 
 /**
- * Checks one export of a user's file, whose types have not been checked.
- * @throws UsageError with all that is wrong
+ * Validates one export of a user's file at run time, because the file was not type-checked.
+ * @throws UsageError that lists all problems
  */
 export function checkedExport(
   file: string,

@@ -9,16 +9,16 @@ import { project, runningFile, isOfLab } from '../scenarios/running-file.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type * as Compiler from 'esbuild';
 
-/** `failover-lab`, `failover-lab/lab/scenario.ts`; the package was called `lab` before. */
+/** Matches imports such as `failover-lab` and `failover-lab/lab/scenario.ts`, and the same with `lab`, the package's former name. */
 const packagePath = /^(?:failover-)?lab(?:\/(.+))?$/;
 
 /**
- * Imports a JavaScript or TypeScript file that a user wrote, from any folder. What it imports of lab, by path or by the name of the
- * package, is the running code itself and not a second copy.
- * @throws UsageError with file and line, for a syntax error, a missing import or what the file itself throws
+ * Imports a user's JavaScript or TypeScript file from any folder. Its imports of lab, by path or by package name, resolve to the modules
+ * that are already running, not to a second copy.
+ * @throws UsageError with file and line, for a syntax error, a missing import or an error that the file throws
  */
 export async function importOwnModule(file: string): Promise<Record<string, unknown>> {
-  // Other commands start faster without the compiler.
+  // Load esbuild only here, so that other commands start faster.
   const compiler = await import('esbuild');
   const { outputFiles } = await compiler
     .build({
@@ -31,7 +31,7 @@ export async function importOwnModule(file: string): Promise<Record<string, unkn
       outfile: `${file}.js`,
       sourcemap: 'external',
       logLevel: 'silent',
-      // For CommonJS modules.
+      // Define `require`, which bundled CommonJS modules need.
       banner: {
         js: `import { createRequire as requireOfLab } from 'node:module';
 const require = requireOfLab(${JSON.stringify(pathToFileURL(file).href)});`,
@@ -41,7 +41,7 @@ const require = requireOfLab(${JSON.stringify(pathToFileURL(file).href)});`,
     .catch((error: unknown) => {
       throw new UsageError(problemOf(error as BuildFailure, file));
     });
-  // Node shows the user's own lines in stack traces, but only of modules that are files.
+  // Source maps make stack traces show the user's own lines. Node applies them only to files, so the bundle is written to disk.
   process.setSourceMapsEnabled(true);
   const folder = await mkdtemp(join(tmpdir(), 'lab-own-'));
   try {
@@ -55,7 +55,7 @@ const require = requireOfLab(${JSON.stringify(pathToFileURL(file).href)});`,
   }
 }
 
-/** The code, followed by a source map with absolute addresses. */
+/** Returns the bundled code with an inline source map, whose sources are absolute URLs. */
 function withSourceMap(outputs: readonly OutputFile[], file: string): string {
   const text = (ending: string): string => outputs.find(({ path }) => path.endsWith(ending))?.text ?? '';
   const map = JSON.parse(text('.map')) as { sources: string[] };
@@ -107,12 +107,12 @@ const ownModules = ({ transform }: Pick<typeof Compiler, 'transform'>): Plugin =
 /** Marks a request that comes from this plugin itself. */
 const asked = Symbol('asked');
 
-/** Returns the running file that an import by the name of the package means, if there is one. */
+/** Resolves an import by package name to the file of lab that is being executed; undefined for any other import. */
 function exportedFile(request: string): string | undefined {
   const match = packagePath.exec(request);
   if (match === null) return undefined;
   const path = match[1] ?? 'index.ts';
-  // `lab/scenario.ts` is a file in the folder lab, too.
+  // Also look in the folder `lab`: in `lab/scenario.ts`, "lab" may mean that folder rather than the package.
   return runningFile(join(project, path)) ?? runningFile(join(project, 'lab', path));
 }
 

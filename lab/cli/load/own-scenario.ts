@@ -51,9 +51,9 @@ function scenariosLike(pattern: string): Scenario[] {
 }
 
 export interface AskedScenarios {
-  /** Named one by one: each has to apply to the cluster. */
+  /** Scenarios given by name or file. Each must apply to the cluster. */
   named: Scenario[];
-  /** Matched by a pattern: those that do not apply are skipped. */
+  /** Scenarios matched by a pattern. They are skipped if they do not apply to the cluster. */
   matched: Scenario[];
   /** A stack that was given among the scenarios. */
   stack: string | undefined;
@@ -76,8 +76,8 @@ export async function askedScenarios(words: readonly string[], cwd: string): Pro
 }
 
 /**
- * The `scenario` that a file exports.
- * @throws UsageError when there is no such file, it cannot be loaded, or what it exports lacks something
+ * Loads the `scenario` that a file exports.
+ * @throws UsageError if there is no such file, it cannot be loaded, or the scenario is invalid
  */
 export async function loadScenario(
   file: string,
@@ -102,7 +102,7 @@ export function sourceOf(scenario: Scenario): ScenarioSource {
 
 type Cluster = Pick<LabSpec, 'stack' | 'edition' | 'settings'>;
 
-/** @throws UsageError if the scenario does not apply to the cluster; the hint names stacks to which it does */
+/** @throws UsageError if the scenario does not apply to the cluster; the hint lists suitable stacks */
 export function ensureSuited(scenario: Scenario, { stack, edition, settings }: Cluster): void {
   const noLoad = whyNoLoad(stack, settings);
   if (noLoad !== undefined)

@@ -27,9 +27,9 @@ const method = z.custom((value) => typeof value === 'function', 'expected a func
 const value = z.union([z.string(), z.number(), z.boolean()]);
 const edition = oneOf(['current', 'period']);
 
-/** A stack from a user's file, whose types have not been checked. Unknown keys are typing errors. */
+/** Validates a stack from a user's file, which was not type-checked. Unknown keys are rejected as typos. */
 const StackShape = strictShape({
-  // A lab has the name of its stack.
+  // The rule for lab names applies, because a lab is named after its stack by default.
   name: z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/, 'up to 31 lower-case letters, digits and hyphens'),
   title: words,
   article: strictShape({ title: words, author: words, date: words, language: words }).optional(),
@@ -55,6 +55,7 @@ const StackShape = strictShape({
   plan: method,
   errata: z.array(z.looseObject({})),
   secretNames: z.array(words),
+  // Returns the networks, daemons and disks that faults can act on.
   anatomy: method,
   service: method,
   preferredActive: method,
@@ -70,6 +71,7 @@ const StackShape = strictShape({
   phases: method,
   budget: method,
   timing: method,
+  // Returns the time limits for a takeover, a resync and a failback.
   patience: method,
   waits: method.optional(),
   readBack: method,
@@ -81,9 +83,9 @@ const StackShape = strictShape({
 } satisfies Record<keyof Stack, z.ZodType>);
 
 /**
- * Returns a stack.
- * @param text name of a built-in stack, or path of a file that exports one, or of the files of a cluster
- * @param namedIn the configuration file that contains `text`; undefined if it comes from the command line
+ * Looks up or loads a stack.
+ * @param text the name of a built-in stack, the path of a stack file, or the path of a folder or archive with a cluster's files
+ * @param namedIn the configuration file that contains `text`; undefined if `text` comes from the command line
  */
 export async function stackFrom(text: string, context: CliContext, namedIn?: string): Promise<ChosenStack> {
   const { cwd } = context;
@@ -103,7 +105,7 @@ export async function stackAt(path: string, context: CliContext): Promise<Stack>
 }
 
 /**
- * The `stack` that a file exports. Its plan is made once for each edition, with the default settings.
+ * Loads the `stack` that a file exports, and tests it by generating the plan of each edition with the default settings.
  * @throws UsageError if there is no such file, it cannot be loaded, or the stack is incomplete or contradicts itself
  */
 export async function loadStack(file: string, exported?: Readonly<Record<string, unknown>>): Promise<Stack> {
@@ -161,11 +163,11 @@ function defaultsOf({ settings }: Stack, edition: Edition): Record<string, unkno
 
 function defaultPlan(stack: Stack, edition: Edition): Plan {
   const secrets = Object.fromEntries(stack.secretNames.map((name) => [name, `<${name}>`]));
-  // The defaults of a twin are the user's values. If they contradict each other, --set can still correct them.
+  // Skip validation: a twin's defaults come from the user's files and may conflict, and the user can still correct them with --set.
   return stack.plan(edition, resolveSettings({ ...stack, validate: () => [] }, edition, {}), secrets);
 }
 
-/** Changes when the file would build other clusters. */
+/** Returns a hash that changes whenever the stack would build a different cluster. */
 function planHash(stack: Stack): string {
   const text = JSON.stringify(
     stack.editions.map((edition) => [

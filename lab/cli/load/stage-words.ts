@@ -2,7 +2,7 @@ import type { Scenario, Stage } from '../../scenario.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { inQuotes } from '../../util/errors.ts';
 
-/** All members of a stage. */
+/** The names of all members of a `Stage`, the object through which a scenario acts on the cluster. */
 const known = Object.keys({
   settings: true,
   timeouts: true,
@@ -26,12 +26,14 @@ const known = Object.keys({
   settled: true,
   bothActive: true,
   runCommand: true,
+  // Waits until the output of a command matches.
   see: true,
   until: true,
   state: true,
   rest: true,
   observe: true,
   writerReturns: true,
+  // The last three are deprecated names of `timeouts`, `faultTargets` and `runCommand`.
   patience: true,
   anatomy: true,
   order: true,

@@ -20,7 +20,7 @@ import { openProvider } from '../registry.ts';
 import { withProgress } from '../terminal/progress.ts';
 
 const name = 'lab-audit';
-const keptMs = 30 * 86_400_000;
+const cacheLifetimeMs = 30 * 86_400_000;
 
 const topology: Topology = {
   domain: 'lab.example',
@@ -31,11 +31,14 @@ const topology: Topology = {
   serviceAddresses: [],
 };
 
-/** The sandbox of the machine is its whole system. As on a host, crmsh needs hacluster to be root there. */
+/**
+ * In the virtual machine, the sandbox uses the machine's own root file system, bind-mounted at /mnt. hacluster gets uid 0, as in the
+ * sandbox on a host, because crmsh changes the owner of its log to hacluster.
+ */
 const machineSetup = String.raw`mount --bind / /mnt &&
   sed -i -E 's/^hacluster:x:[0-9]+:[0-9]+/hacluster:x:0:0/; s/^haclient:x:[0-9]+/haclient:x:0/' /etc/passwd /etc/group`;
 
-/** Returns why the tools of the audit run in a machine; undefined if they run on this host. */
+/** Returns the reason why the audit's tools must run in a virtual machine; undefined if they can run on this host. */
 export function whyInMachine(
   { platform, arch }: Pick<NodeJS.Process, 'platform' | 'arch'>,
   env: CliContext['env'],
@@ -48,8 +51,8 @@ export function whyInMachine(
 export type WithMachine = (work: (machine: Machine) => Promise<void>) => Promise<void>;
 
 /**
- * Gives the work tools that answer from the cache. The first question without an answer there starts a machine, which stays until
- * the work is done. Most commands read the files of a twin again, and must not wait for a boot.
+ * Calls `work` with tools whose results are cached. The first cache miss starts a virtual machine, which runs until `work` is done. The
+ * cache is needed because most commands read a twin's files again, and should not have to wait for a boot.
  */
 export async function withMachineTools<T>(
   { env, signal }: Pick<CliContext, 'env' | 'signal'>,
@@ -100,15 +103,15 @@ export async function withMachineTools<T>(
   }
 }
 
-/** Debian's packages change, and so may an answer. */
+/** Deletes old cache entries, because updated Debian packages may give different results. */
 async function forgetOldAnswers(folder: string): Promise<void> {
   for (const entry of await readdir(folder).catch(() => [])) {
     const { mtimeMs = 0 } = await stat(join(folder, entry)).catch(() => ({ mtimeMs: undefined }));
-    if (Date.now() - mtimeMs > keptMs) await rm(join(folder, entry), { force: true });
+    if (Date.now() - mtimeMs > cacheLifetimeMs) await rm(join(folder, entry), { force: true });
   }
 }
 
-/** A machine of Vagrant with the system of twins, which has all the tools. */
+/** Returns a function that starts a temporary Vagrant machine. It runs the same system image as twins, which has all the tools. */
 export function vagrantMachine(context: CliContext, config: LabConfig, why: string): WithMachine {
   const { env, signal } = context;
   const home = join(cacheFolder(env), 'audit');

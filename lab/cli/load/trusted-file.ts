@@ -3,12 +3,12 @@ import { leavesOf } from '../../stack/settings.ts';
 import { UsageError } from '../../util/errors.ts';
 
 /**
- * Checks that a configuration file that names code to load belongs to the user or to root. On a shared host, anybody could have
- * written it, e.g. in /tmp.
- * @throws UsageError with its owner
+ * Checks that the configuration file `namedIn`, which refers to the code at `path`, belongs to the user or to root and is not
+ * world-writable. Otherwise another user of a shared host could have written it, e.g. in /tmp.
+ * @throws UsageError if the file is not trusted
  */
 export function ensureTrusted(namedIn: string, path: string, hint: string): void {
-  // Windows has access lists, which Node cannot read: it reports user 0 and mode 0666 for every writable file.
+  // Skip the check on Windows: Node cannot read its ACLs, and reports user 0 and mode 0666 for every writable file.
   if (process.platform === 'win32') return;
   const { uid, mode } = statSync(namedIn);
   const isWritable = (mode & 0o002) !== 0;
@@ -17,7 +17,10 @@ export function ensureTrusted(namedIn: string, path: string, hint: string): void
   throw new UsageError(`${path} is not loaded, because ${namedIn}, which names it, ${why}`, hint);
 }
 
-/** Makes the same check if a configuration file sets `client.files`, which a run would read and might quote. @param settings as a YAML file has them */
+/**
+ * Calls `ensureTrusted` if a configuration file sets `client.files`, because a run reads those files and may quote their contents.
+ * @param settings the raw `settings` value of the YAML file
+ */
 export function ensureFilesTrusted(namedIn: string, settings: unknown): void {
   if (leavesOf(settings).some(({ path }) => path.join('.') === 'client.files'))
     ensureTrusted(namedIn, 'client.files', 'if you trust it, make the file your own');

@@ -82,7 +82,7 @@ function textOf(data: Listed): string {
   const { runs, cells, leftOut, without, labsAtOnce, host, shard } = data;
   const part = shard === null ? '' : `, part ${shard.index} of ${shard.of}`;
   const labs = `${counted(Math.max(1, labsAtOnce), 'cluster')} at a time`;
-  const room = `${host.cores} cores${host.emulated ? ' without hardware virtualisation' : ''}, ${host.memoryMib} MiB free`;
+  const resources = `${host.cores} cores${host.emulated ? ' without hardware virtualisation' : ''}, ${host.memoryMib} MiB free`;
   const repeatsOf = new Map(cells.map(({ key, repeats }) => [key, repeats]));
   const rows = runs.map((run, i) => [
     String(i + 1),
@@ -94,7 +94,7 @@ function textOf(data: Listed): string {
   ]);
   return paragraphs([
     [
-      `${counted(runs.length, 'run')}${part}: about ${spoken(data.seconds)} on ${data.provider}, ${labs} (${room})`,
+      `${counted(runs.length, 'run')}${part}: about ${spoken(data.seconds)} on ${data.provider}, ${labs} (${resources})`,
     ],
     rows.length === 0
       ? ['nothing to run']
@@ -105,8 +105,8 @@ function textOf(data: Listed): string {
 }
 
 /**
- * How another checkout of this folder calls lab: by its path if it is in the folder, else as a program in PATH.
- * @param script what Node runs, or a link to it
+ * Returns the command with which a CI job starts lab: a relative path if lab is inside `cwd`, otherwise `lab` from PATH.
+ * @param script path of the script that Node is running; may be a symbolic link
  */
 export function commandInJobs(cwd: string, script: string | undefined): string {
   const paths = script === undefined ? [] : [script, realpathSync(script)].map((each) => relative(cwd, each));
@@ -114,7 +114,7 @@ export function commandInJobs(cwd: string, script: string | undefined): string {
   return inside === undefined ? 'lab' : shellQuote(`./${inside}`);
 }
 
-/** Returns the number of CI jobs: that of --shards, or one for each lab. */
+/** Returns the number of CI jobs: the value of --shards, or by default one job per lab. */
 function shardsOf(options: NightOptions, labs: number, cells: number): number {
   if (options.shard !== undefined)
     throw new UsageError(

@@ -28,7 +28,7 @@ export interface NightRequest extends NewNight {
   notifyUrl: string | undefined;
 }
 
-/** @throws UsageError with the option, or the line of the file */
+/** @throws UsageError that names the invalid option, or the invalid line of nightly.yaml */
 export async function nightRequest(
   context: Pick<CliContext, 'cwd'>,
   options: NightOptions,
@@ -68,7 +68,7 @@ function listOf(text: string | undefined, flag: string): string[] | undefined {
   return [...new Set(names)];
 }
 
-/** Opens the provider of `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, else the best one of this host. */
+/** Opens the provider named by `--provider`, LAB_PROVIDER, nightly.yaml or lab.yaml, or else the best provider on this host. */
 export async function nightProvider(
   context: CliContext,
   options: GlobalOptions,
@@ -80,7 +80,7 @@ export async function nightProvider(
     (named === undefined ? undefined : { name: named, why: `from ${nightlyFile}` }) ??
     askedProvider(options, context.env, labConfig) ??
     bestProvider(await vagrantCandidates(context.env));
-  // All clusters of a night have the same kind of time, including those that already exist.
+  // Choose virtual or real time once, so that all clusters of the night use the same, including clusters that already exist.
   const time =
     options.time ??
     (choice.name === 'qemu'
@@ -95,14 +95,14 @@ export async function nightProvider(
 }
 
 interface OwnParts extends Pick<NightHost, 'stacks' | 'scenarios' | 'ownStacks'> {
-  /** With the name of each stack and scenario instead of its file. */
+  /** The request, with the paths of stack and scenario files replaced by their names. */
   request: NightRequest;
 }
 
 /**
- * Loads the stacks and scenarios that nightly.yaml and the command line name by their files.
- * @param file path of nightly.yaml, if it is not the usual one
- * @throws UsageError if one cannot be loaded
+ * Loads the user's own stack and scenario files that nightly.yaml or the command line refer to.
+ * @param file path of the night's configuration file
+ * @throws UsageError if a file cannot be loaded
  */
 export async function withOwnParts(
   request: NightRequest,
@@ -160,7 +160,7 @@ export async function withOwnParts(
   };
 }
 
-/** Like Promise.all, but one after the other: two loads of one file would be two stacks. */
+/** Maps a list sequentially. In parallel, a file that is listed twice would be loaded twice and give two separate stacks. */
 async function inOrder<T, Result>(
   list: readonly T[],
   change: (each: T) => Promise<Result>,

@@ -26,7 +26,7 @@ const signs: Record<RepeatState, string> = {
   'left-out': '–',
 };
 
-/** Up to this many repeats have a sign each; more are counted. */
+/** A cell shows one symbol per repeat up to this many repeats. With more, it shows a count such as `3/10`. */
 const mostSigns = 4;
 
 interface NightViewOptions {
@@ -140,7 +140,7 @@ function statesOf({ cells, attempts }: Pick<Night, 'cells' | 'attempts'>): Map<s
   const states = new Map(
     cells.map(({ key, repeats }) => [key, new Array<RepeatState>(repeats).fill('pending')]),
   );
-  // Attempts of a resumed night have no verdicts: those are in the records.
+  // Earlier attempts of a resumed night are shown by their outcome, because their verdicts are stored only in the run records.
   for (const { cell, repeat, outcome } of attempts) {
     const row = states.get(cell);
     if (row !== undefined) row[repeat - 1] = outcome;
@@ -164,8 +164,8 @@ function wordsOf({ outcome, verdict, stallSeconds, why }: AttemptResult): string
 }
 
 /**
- * Draws a table of stacks and scenarios with a sign for each repeat. Columns are numbered because names of scenarios are long.
- * @param statesOf the repeats of a cell, in order
+ * Draws a table of stacks and scenarios with a symbol for each repeat. Columns are numbered because scenario names are long.
+ * @param statesOf returns the state of each repeat of a cell, in order
  */
 export function matrixLines(
   cells: readonly NightCell[],

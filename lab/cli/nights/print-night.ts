@@ -88,7 +88,7 @@ function printNight(
   if (existsSync(page)) print(context, `Report: ${shown(context, page)}`);
 }
 
-/** A night as data; only its judgement if report.json cannot be made. */
+/** Returns the content of report.json, for --json. If that report cannot be generated, returns only the night's judgement. */
 function dataOf(context: CliContext, report: NightReport, { writers } = nightParts): unknown {
   try {
     const writer = writers.find(({ file }) => file === dataFile);
@@ -101,8 +101,8 @@ function dataOf(context: CliContext, report: NightReport, { writers } = nightPar
 }
 
 /**
- * `lab report --night`: judges a night again from its records, with the rules of nightly.yaml or else those it was judged with, and
- * draws its reports.
+ * Implements `lab report --night`: judges a night again from its records and regenerates its reports. The rules come from nightly.yaml or,
+ * without that file, from the night's earlier judgement.
  * @returns the exit code
  * @throws UsageError if there is no such night
  */
@@ -133,7 +133,7 @@ export async function drawNight(
   return finished.exitCode;
 }
 
-/** `lab report merge`. @returns the exit code: that of the worst night @throws UsageError if the folders do not fit together */
+/** Implements `lab report merge`. @returns the exit code of the worst night @throws UsageError if the folders cannot be merged */
 export async function mergeAndPrint(
   context: CliContext,
   options: GlobalOptions,

@@ -20,7 +20,7 @@ import type { RunRecord } from '../../results/record.ts';
 export interface Batch extends RequestedLab {
   runs: {
     scenario: Scenario;
-    /** One for each time that it runs; undefined: the fault comes at once. */
+    /** One entry per run, which determines the random delay of its first fault; undefined means no delay. */
     repeats: readonly (Repeat | undefined)[];
   }[];
 }
@@ -30,7 +30,7 @@ interface Wanted {
   /** Only runs on this stack. */
   stack: string | undefined;
   scenarios: readonly Scenario[];
-  /** True if only these scenarios are wanted. */
+  /** True if only runs of `scenarios` are selected; false if runs of any scenario are. */
   onlyThese: boolean;
   /** How often each failed run is repeated. */
   repeat: number;
@@ -39,8 +39,9 @@ interface Wanted {
 type Series = Pick<RunSummary, 'stack' | 'edition' | 'scenario' | 'settings' | 'seed'>;
 
 /**
- * Returns the newest runs of each scenario on each stack: one, or all that were repeated with the same seed and settings.
- * @param runs in the order of the history
+ * Returns the newest series of each scenario on each stack. A series is a single run, or consecutive repeats with the same seed and
+ * settings.
+ * @param runs oldest first
  */
 export function newestSeries<Run extends Series>(runs: readonly Run[]): Run[][] {
   const newest = new Map<string, Run[]>();
@@ -111,7 +112,7 @@ export async function failedBatches(
   return { batches: planned.map(({ batch }) => batch), isIncomplete };
 }
 
-/** The timing of each run that did not pass, also when it was repeated. Undefined: the fault came at once. */
+/** Returns each fault timing of a series whose newest run did not pass. Undefined means that the fault was not delayed. */
 async function failedTimings(
   store: Store,
   series: readonly Pick<RunSummary, 'id' | 'seed' | 'verdict'>[],
@@ -124,7 +125,7 @@ async function failedTimings(
   return [...newest.values()].filter(({ passed }) => !passed).map(({ timing }) => timing);
 }
 
-/** Returns the values with which a new run has the same fault timing as a recorded one. */
+/** Returns the values that give a new run the same fault delay as a recorded run. `blow` is the record's field for that delay. */
 export function timingOf(blow: RunRecord['blow']): Repeat | undefined {
   return blow === null ? undefined : { seed: blow.seed, run: blow.run, of: blow.of };
 }
@@ -137,7 +138,7 @@ function sameLab(one: Pick<Series, 'stack' | 'edition' | 'settings'>, other: typ
   );
 }
 
-/** The cluster of a recorded run. @param stack without it, that of lab.yaml or of the existing lab */
+/** Returns the lab for repeating a recorded run. If `stack` is undefined, the stack comes from lab.yaml or from the existing lab. */
 export async function labOf(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },

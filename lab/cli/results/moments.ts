@@ -11,16 +11,17 @@ const sinceEvent = new RegExp(
 );
 
 /**
- * Reads a moment of a recorded run: an event since the first fault (`promoted`, `promoted:2`) or a time as reports print it
- * (`1:02.500`), both with an offset if wanted (`promoted-50ms`), or the seconds since the first fault (`12.5`).
+ * Parses a point in time of a recorded run. It can be an event after the first fault (`promoted`, or `promoted:2` for its second
+ * occurrence), a time as reports print it (`1:02.500`), or the seconds since the first fault (`12.5`). Events and times may have an offset
+ * (`promoted-50ms`).
  * @returns milliseconds on the clock of the run
- * @throws UsageError with all moments if the run does not have it
+ * @throws UsageError if the run has no such moment; the hint lists its events
  */
 export function momentOf(record: RunRecord, text: string): number {
   const { events, durationMs } = record;
   const faultMs = firstFaultMs(record);
   const parts = (sinceFault.exec(text) ?? sinceEvent.exec(text))?.groups;
-  if (parts === undefined) throw noMoment(record, `${inQuotes(text)} is not a moment`);
+  if (parts === undefined) throw invalidMomentError(record, `${inQuotes(text)} is not a moment`);
   const { kind, nth = '1', minutes, seconds } = parts;
   let atMs = faultMs;
   if (minutes !== undefined) atMs = Number(minutes) * 60_000 + Number(seconds) * 1000;
@@ -28,7 +29,7 @@ export function momentOf(record: RunRecord, text: string): number {
     const found = events.filter((event) => event.kind === kind && event.atMs >= faultMs);
     const event = found[Number(nth) - 1];
     if (event === undefined)
-      throw noMoment(
+      throw invalidMomentError(
         record,
         found.length === 0
           ? `nothing in ${record.id} is called ${inQuotes(kind)}`
@@ -38,7 +39,10 @@ export function momentOf(record: RunRecord, text: string): number {
   }
   atMs += Number(parts['amount'] ?? 0) * (parts['unit'] === 'ms' ? 1 : 1000);
   if (atMs > 0 && atMs < durationMs) return atMs;
-  throw noMoment(record, `${inQuotes(text)} is at ${moment(atMs)}, but the run lasted ${moment(durationMs)}`);
+  throw invalidMomentError(
+    record,
+    `${inQuotes(text)} is at ${moment(atMs)}, but the run lasted ${moment(durationMs)}`,
+  );
 }
 
 /** When the first fault was injected, or the first window opened. */
@@ -48,8 +52,8 @@ function firstFaultMs({ faults, windows }: RunRecord): number {
   return known.length === 0 ? 0 : Math.min(...known);
 }
 
-/** Lists each kind of event with its first moment. */
-function noMoment(record: RunRecord, message: string): UsageError {
+/** Returns an error whose hint lists each kind of event with the time of its first occurrence. */
+function invalidMomentError(record: RunRecord, message: string): UsageError {
   const faultMs = firstFaultMs(record);
   const events = record.events.filter(({ atMs, kind }) => atMs >= faultMs && !['log', 'step'].includes(kind));
   const rows = [...groupBy(events, ({ kind }) => kind)].map(([kind, all]) => {

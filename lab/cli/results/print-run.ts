@@ -22,9 +22,9 @@ export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[]): numb
 }
 
 /**
- * Draws a record on the terminal and as a page beside record.json. A report that cannot be drawn or written is reported and
- * fails nothing: the record is there.
- * @param options `isOnly` is true if no other run follows, so that `latest` still means this one when the result is read
+ * Prints the report of a run, and writes it as HTML next to record.json. If the HTML report cannot be written, only a note is printed,
+ * because the record is already saved.
+ * @param options `isOnly` is true if no other run follows, so that the printed paths can use the `latest` link
  */
 export async function present(
   context: CliContext,
@@ -70,7 +70,7 @@ async function leadsTo(link: string, directory: string): Promise<boolean> {
   return one !== undefined && one === other;
 }
 
-/** Writes the page of a run beside its record. @returns its path */
+/** Writes the HTML report of a run next to its record. @returns the path of the report */
 export async function writePage(record: RunRecord, directory: string): Promise<string> {
   const page = join(directory, 'report.html');
   // The footer of every page has these words.
@@ -79,7 +79,10 @@ export async function writePage(record: RunRecord, directory: string): Promise<s
   return page;
 }
 
-/** Prints repeated runs as a distribution, with --json beside the records. Other runs were presented one by one. */
+/**
+ * Prints the statistics of repeated runs. Without `asRepeats` no text is printed, because `present` has already shown each run. With
+ * --json, prints the records and any statistics.
+ */
 export function printRuns(
   context: CliContext,
   options: GlobalOptions,
@@ -92,7 +95,7 @@ export function printRuns(
     printColoured(context, renderRepeats(summaries, layoutOf(context, options)));
 }
 
-/** A path as the user would type it. */
+/** Shortens a path for display: relative if it is inside the working folder, otherwise unchanged. */
 export function shown(context: CliContext, path: string): string {
   const short = relative(context.cwd, path);
   return short.startsWith('..') ? path : short;

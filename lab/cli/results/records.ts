@@ -27,7 +27,7 @@ export async function runsIn(results: string): Promise<string[]> {
 /**
  * Reads the record of a run.
  * @param run its id in the results folder, its folder, or the path of its record.json
- * @throws UsageError with the nearest runs; InfrastructureError when it is not a valid record
+ * @throws UsageError for an unknown run, suggesting similar ids; InfrastructureError if the record is invalid
  */
 export async function readRun(cwd: string, results: string, run: string): Promise<KeptRecord> {
   const candidates = [resolve(results, run), resolve(cwd, run)].flatMap((path) =>
@@ -47,7 +47,7 @@ export async function readRun(cwd: string, results: string, run: string): Promis
   );
 }
 
-/** Older records have no lines of the logs. They come from the files beside them, as far as those are still there. */
+/** Older records contain no log lines. Adds them from the log files next to the record, if those files still exist. */
 async function withLogs(record: RunRecord, directory: string): Promise<RunRecord> {
   if (record.logs !== undefined) return record;
   const read = async (file: string): Promise<[string, string]> => [
@@ -92,7 +92,7 @@ export async function readRuns(
   return { kept, leftOut };
 }
 
-/** Returns true for the other entries of a results folder, which the pattern `lab-results/*` also matches. */
+/** Returns true for entries of a results folder that are not runs. The shell pattern `lab-results/*` matches these too. */
 export function isNoRun(path: string): boolean {
   return ['index.jsonl', 'baseline.json', 'nights', latestLink, 'runs.html'].includes(basename(path));
 }

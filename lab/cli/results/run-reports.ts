@@ -14,7 +14,7 @@ import { renderSweepHtml } from '../../../reports/sweep/html.ts';
 import { renderSweep } from '../../../reports/sweep/text.ts';
 import { sweepOf } from '../../../reports/sweep/sweep.ts';
 
-/** The page of several runs, in the results folder. */
+/** File name of the HTML overview of several runs, in the results folder. */
 const runsPage = 'runs.html';
 
 const writers: readonly { file: string; render: (runs: readonly ListedRun[]) => string }[] = [
@@ -25,8 +25,8 @@ const writers: readonly { file: string; render: (runs: readonly ListedRun[]) => 
 ];
 
 /**
- * Writes a page about several runs into the results folder, and all formats to the folder of --reports. A report that cannot be written
- * is reported and fails nothing.
+ * Writes an HTML overview to the results folder if there are several runs, and all formats to the folder given with --reports. If a report
+ * cannot be written, a note is printed and the command does not fail.
  */
 export async function writeReports(
   context: CliContext,
@@ -34,14 +34,14 @@ export async function writeReports(
   runs: readonly KeptRecord[],
 ): Promise<void> {
   if (runs.length === 0) return;
-  const write = async (folder: string, which: typeof writers): Promise<boolean> => {
+  const write = async (folder: string, formats: typeof writers): Promise<boolean> => {
     const listed = runs.map(({ record, directory }) => ({
       record,
       page: relative(folder, join(directory, 'report.html')).split(sep).join('/'),
     }));
     try {
       await makeFolder(folder);
-      for (const { file, render } of which)
+      for (const { file, render } of formats)
         await replaceOwnFile(join(folder, file), render(listed), isReport);
       return true;
     } catch (error) {

@@ -11,7 +11,7 @@ export type StackRuns = ReturnType<typeof stackRuns>;
 
 /**
  * Returns the latest results of each edition. Runs with the verdict `unknown` do not count.
- * @param runs in the order of the history
+ * @param runs oldest first
  */
 export function stackRuns(stack: Stack, runs: readonly RunOfStack[]) {
   const { name, title, article = null } = stack;

@@ -27,9 +27,9 @@ type BatchOptions = GlobalOptions & {
 };
 
 /**
- * Runs scenarios on one cluster, and stops it if it was not running before.
- * @param records gets the finished runs in the order in which they were asked for, also if this throws
- * @returns true if a run did not pass and its cluster is kept, so that no other run may follow
+ * Runs scenarios on one cluster, and stops the cluster afterwards if it was not running before.
+ * @param records output list; the finished runs are appended in the requested order, even if this function throws
+ * @returns true if --keep-failed kept the cluster of a run that did not pass; the caller must then start no more runs
  */
 export async function runBatch(
   context: CliContext,

@@ -26,12 +26,12 @@ function currentPath(path: string): string {
   return typeof moved === 'string' ? moved.replace('./dist/', '').replace('*', rest) : path;
 }
 
-/** Whether a path is one of lab itself, in its sources or compiled. */
+/** Returns true if a path is a source file or a compiled file of lab itself. */
 export function isOfLab(path: string): boolean {
   return (isCompiled && path.startsWith(running)) || runningFile(path) !== undefined;
 }
 
-/** The checkout, if the program was compiled into a folder of the user, which then has a link to it. */
+/** Returns the folder with lab's sources. If lab was compiled into a per-user folder, the link `sources` there points to the checkout. */
 function sourcesOf(folder: string): string {
   const link = join(folder, 'sources');
   return existsSync(link) ? realpathSync(link) : folder;

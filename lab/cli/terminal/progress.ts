@@ -7,9 +7,9 @@ import { openScreen, type ScreenOptions } from './screen.ts';
 import { isLively, painter } from '../output.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 
-/** Progress that is being drawn; `end` leaves the terminal tidy and keeps the durations. */
+/** A progress display on the terminal. `end` clears it and saves the durations of the steps. */
 export interface DrawnProgress extends Progress {
-  /** Runs work that prints a result while steps are shown. */
+  /** Hides the running steps while `work` prints a result. */
   aside<T>(work: () => Promise<T>): Promise<T>;
   end(): void;
 }
@@ -42,12 +42,15 @@ export function styleOf({ stderr, env }: CliContext, options: GlobalOptions): Sc
   return isLively(stderr, env, options) ? 'live' : 'plain';
 }
 
-/** Steps that are nested more deeply leave no line in a terminal, unless they have steps of their own or fail. */
+/**
+ * A section is a step that leaves a permanent line when it ends. Steps up to this depth are sections, and so are steps with substeps. Other
+ * steps leave a line only if they fail.
+ */
 const sectionDepth = 1;
 
 /**
- * Draws steps: `live` is one line per running step that counts the seconds, and a line that stays for each section that ended;
- * `plain` is a line with the time since the start at each begin and end.
+ * Displays steps. The `live` style shows one line with a timer per running step, and a permanent line for each finished section. The
+ * `plain` style prints a timestamped line whenever a step begins or ends.
  */
 export function drawProgress({
   stream,
@@ -60,15 +63,15 @@ export function drawProgress({
   const screen = openScreen({ stream, style, nowMs });
   const { line } = screen;
 
-  /** @param onStep called when a step begins in this one, which makes it a section */
+  /** @param onStep called when a substep begins, which turns the parent step into a section */
   const inside = (path: readonly string[], onStep: () => void): Progress => ({
     note: (text) => {
       line(`${'  '.repeat(path.length)}${paint('dim', printableLines(text))}`);
     },
-    step: async (outside, work) => {
+    step: async (rawTitle, work) => {
       onStep();
       let isSection = path.length < sectionDepth;
-      const title = printable(outside);
+      const title = printable(rawTitle);
       const key = [...path, title].join(' > ');
       const expectedMs = durations.expectedMs(key);
       const margin = '  '.repeat(path.length);
@@ -112,14 +115,14 @@ export function drawProgress({
 }
 
 /** Returns progress that fits in one line: it reports the path of each step when the step begins. */
-export function flatSteps(begins: (step: string) => void, note: (text: string) => void): Progress {
+export function flatSteps(onBegin: (step: string) => void, note: (text: string) => void): Progress {
   const inside = (path: readonly string[]): Progress => ({
     note: (text) => {
       note(printableLines(text));
     },
-    step: async (outside, work) => {
-      const title = printable(outside);
-      begins([...path, title].join(' › '));
+    step: async (rawTitle, work) => {
+      const title = printable(rawTitle);
+      onBegin([...path, title].join(' › '));
       try {
         return await work(inside([...path, title]));
       } catch (error) {

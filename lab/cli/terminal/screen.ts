@@ -22,7 +22,7 @@ export interface Screen {
   /** Shows a row until it is removed. */
   add: (row: Row) => void;
   remove: (row: Row) => void;
-  /** Hides the rows while the work prints, also to another stream of the same terminal. */
+  /** Hides the rows while `work` runs, so that it can print to the same terminal, on stdout or stderr. */
   aside: <T>(work: () => Promise<T>) => Promise<T>;
   end: () => void;
 }
@@ -31,9 +31,9 @@ const frames = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '
 const redrawEveryMs = 100;
 
 /**
- * A `live` screen has rows at its bottom that change, one per running step; everything above them stays. A `plain` one shows no rows,
- * and begins each line with the time since the start.
- * @param head lines above the rows that are redrawn with them; left out where the terminal is too low for all
+ * A `live` screen redraws one row per running step at the bottom of the terminal; the lines above them are permanent. A `plain` screen
+ * shows no rows, and begins each line with the time since the start.
+ * @param head returns header lines, which are redrawn above the rows; they are omitted if the terminal has too few lines
  */
 export function openScreen(
   { stream, style, nowMs }: Required<ScreenOptions>,
@@ -41,30 +41,30 @@ export function openScreen(
 ): Screen {
   const zeroMs = nowMs();
   const rows = new Set<Row>();
-  let drawn = 0;
+  let drawnLines = 0;
   let frame = 0;
   let asides = 0;
   let timer: NodeJS.Timeout | undefined;
 
-  /** A line that wrapped would take two rows, and the next redraw would leave one behind. */
-  const cut = (line: string): string =>
+  /** Truncates a line to the terminal's width. A wrapped line would take two rows, and the next redraw would erase only one. */
+  const truncate = (line: string): string =>
     printable(stripVTControlCharacters(line)).slice(0, Math.max(10, (stream.columns ?? 80) - 1));
   const lineOf = ({ text, startedMs, expectedMs }: Row): string => {
     const margin = /^ */.exec(text)?.[0] ?? '';
     const elapsed = `${((nowMs() - startedMs) / 1000).toFixed(0)} s`;
     const expected = expectedMs === undefined ? '' : ` of about ${(expectedMs / 1000).toFixed(0)} s`;
     const spinner = frames[frame % frames.length] ?? '';
-    return cut(`${margin}${spinner} ${text.slice(margin.length)} ${elapsed}${expected}`);
+    return truncate(`${margin}${spinner} ${text.slice(margin.length)} ${elapsed}${expected}`);
   };
   /** ECMA-48: CUU moves up, ED 0 clears to the end of the screen. */
   const redraw = (above = ''): void => {
-    if (style === 'plain' || (drawn === 0 && rows.size === 0 && above === '')) return;
-    const back = drawn === 0 ? '' : `\u001b[${drawn}A\r\u001b[0J`;
+    if (style === 'plain' || (drawnLines === 0 && rows.size === 0 && above === '')) return;
+    const back = drawnLines === 0 ? '' : `\u001b[${drawnLines}A\r\u001b[0J`;
     const shown = asides > 0 ? [] : [...rows].map(lineOf);
-    const top = shown.length === 0 ? [] : head().map(cut);
-    // What has scrolled out of the terminal cannot be drawn over.
+    const top = shown.length === 0 ? [] : head().map(truncate);
+    // Omit the header if it does not fit, because lines that have scrolled off the screen cannot be erased.
     const lines = top.length + shown.length < (stream.rows ?? 24) ? [...top, ...shown] : shown;
-    drawn = lines.length;
+    drawnLines = lines.length;
     stream.write(back + above + lines.map((line) => `${line}\n`).join(''));
   };
   const animate = (): void => {

@@ -12,7 +12,7 @@ import { readyHost } from '../labs/ready-host.ts';
 import { writePage } from '../results/print-run.ts';
 import type { DrawnProgress } from '../terminal/progress.ts';
 
-/** Makes the runs of repeats, sweeps, nights and hunts. Which run comes next, and how many at a time, is up to each of them. */
+/** Executes single runs for repeats, sweeps, nights and hunts. The caller decides their order and how many run in parallel. */
 export interface Runner extends RunHost {
   run: typeof runOnce;
   /** Deletes a cluster that no further run needs. */
@@ -26,7 +26,7 @@ interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
   view?: DrawnProgress;
 }
 
-/** Calls the work with a runner. However the work ends, the machines and files of the workers are removed afterwards. */
+/** Calls `work` with a runner. Afterwards, even after an error, the machines and files of the workers are removed. */
 export async function withRunner<T>(
   context: CliContext,
   { inWorkers, view, ...place }: RunnerOptions,
@@ -57,7 +57,7 @@ interface Asked {
   keepFailed?: boolean | undefined;
 }
 
-/** Returns how many runs are made at a time. Prints a note if that is fewer than the user asked for. */
+/** Returns the number of parallel runs. Prints a note if that is fewer than the user asked for. */
 export async function jobsOf(
   context: CliContext,
   asked: Asked,

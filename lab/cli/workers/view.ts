@@ -7,12 +7,12 @@ import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts'
 import { flatSteps, styleOf, type DrawnProgress } from '../terminal/progress.ts';
 
 interface Size {
-  /** Infinity if their number is not known. */
+  /** The total number of runs; Infinity if it is unknown. */
   runs: number;
   jobs: number;
 }
 
-/** Returns the progress display for several runs. @param usual is used with --quiet, or if there is one run at a time */
+/** Returns the progress display for several runs. With --quiet, or with one run at a time, `usual` is used. */
 export function progressOfRuns(
   context: CliContext,
   options: GlobalOptions,
@@ -27,8 +27,8 @@ export function progressOfRuns(
 }
 
 /**
- * Shows runs side by side; each outermost step is a run. `live`: one line for each worker, below the runs done and the time left.
- * `plain`: a line for each step, with the name of its run.
+ * Shows parallel runs; each top-level step is a run. The `live` style shows the number of finished runs and the time left, then one line
+ * per worker. The `plain` style prints a line for each step, with the name of its run.
  */
 export function workersView({
   stream,
@@ -57,8 +57,8 @@ export function workersView({
     note: (text) => {
       line(paint('dim', printableLines(text)));
     },
-    step: async (outside, work) => {
-      const title = printable(outside);
+    step: async (rawTitle, work) => {
+      const title = printable(rawTitle);
       const row: Row = {
         text: title,
         startedMs: nowMs(),
@@ -67,13 +67,13 @@ export function workersView({
       screen.add(row);
       rows.add(row);
       let failed = true;
-      const begins = (step: string): void => {
+      const onBegin = (step: string): void => {
         row.text = `${title}: ${step}`;
         if (style === 'plain') line(row.text);
       };
       try {
         const value = await work(
-          flatSteps(begins, (text) => {
+          flatSteps(onBegin, (text) => {
             line(paint('dim', `${title}: ${text}`));
           }),
         );
