@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { Samples } from './stall.ts';
 
-/** A call that did not succeed. */
+/** A failed call. A call is one execution of the user's client command, or one operation of a built-in load. */
 const FailedCall = z.strictObject({
   /** Its number, from 0. */
   call: z.int().nonnegative(),
@@ -14,23 +14,23 @@ const FailedCall = z.strictObject({
 });
 export type FailedCall = z.infer<typeof FailedCall>;
 
-/** The calls of the user's own client, or of a load, on one client. */
+/** The calls that one application made on one client: the user's own command (`own`) or a built-in load (`files`, `stream`). */
 export const Application = z.strictObject({
   kind: z.enum(['own', 'files', 'stream']),
   client: z.string(),
-  /** What one call of a load writes. */
+  /** The bytes that one call of a built-in load writes. */
   bytes: z.int().positive().optional(),
   samples: Samples,
   /** The first call with each error and output, up to ten. */
   failures: z.array(FailedCall),
-  /** The call that was cut off at the end. */
+  /** The call that was still running when the application was stopped. */
   unfinished: FailedCall.optional(),
-  /** When it started again after a boot of the client. */
+  /** When the application restarted after a boot of the client. */
   restartsMs: z.array(z.number()).optional(),
-  /** Whether it succeeded again after the scenario. Absent if the run broke, or the client was down. */
+  /** Whether a call succeeded again after the scenario. Absent if the run broke, or the client was down. */
   isBack: z.boolean().optional(),
   stoppedMs: z.number(),
-  /** The result of `client.verify`: true, false if it did not start, or its failure. */
+  /** The result of `client.verify`: true if it passed, false if it did not start, or else the failed call. */
   verified: z.union([z.boolean(), FailedCall]).optional(),
 });
 export type Application = z.infer<typeof Application>;
@@ -47,7 +47,7 @@ export function callInWords({ error, output }: FailedCall): string {
   return words === '' ? how : `${how}: "${words.length > 160 ? `…${words.slice(-160)}` : words}"`;
 }
 
-/** Returns the longest time without a success, from the first one. A reboot of the client itself does not count. */
+/** Returns the longest time without a successful call, after the first success. Gaps in which the client rebooted are ignored. */
 export function longestGapMs({ samples, restartsMs = [], isBack, stoppedMs }: Application): number {
   const ends = [
     ...samples.endMs.filter((_, n) => samples.error[n] === null),
@@ -60,8 +60,8 @@ export function longestGapMs({ samples, restartsMs = [], isBack, stoppedMs }: Ap
 }
 
 /**
- * Returns the bytes per second of a load in a period. Calls that it made early, to be in a write at a fault, are left out.
- * @param isSteady measures from its first call in the period to its last one, which is more exact for a few calls
+ * Returns the bytes per second of a load in a period. Ignores calls that were started early so that a fault would hit them mid-write.
+ * @param isSteady if true, measure from the first to the last call in the period, which is more exact when there are few calls
  */
 export function throughputOf(
   { samples: { dueMs, startMs, endMs, error }, bytes = 0 }: Application,

@@ -6,7 +6,7 @@ export const AcceptedRuns = z.strictObject({
   runs: z.array(z.string()),
   /** Slow drift is measured against these: the runs that a person accepted last, or else the first ones. */
   anchor: z.array(z.string()),
-  /** Night that was accepted last, and how: by hand, or because nothing was worse. */
+  /** The night that was accepted last, and how: by hand, or automatically because it had no regression. */
   last: z.strictObject({ night: z.string(), by: z.enum(['hand', 'unchanged']) }),
 });
 export type AcceptedRuns = z.infer<typeof AcceptedRuns>;

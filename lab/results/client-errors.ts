@@ -1,6 +1,6 @@
 import type { ClientResult, NfsLock } from './record.ts';
 
-/** What a client of a web server or a database gets while the server is away: it belongs to the outage. */
+/** Errors that a web or database client normally gets while the server is down. They count as part of the outage, not as harmful. */
 const ofRequests = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE|EBADMSG)$/;
 
 interface Circumstances {

@@ -10,10 +10,10 @@ export const clientTimers = {
   gaveUp: (timeo: string) => `timeo=${timeo} and retrans: the client opened a new connection`,
 } as const;
 
-/** What governs that phase with portblock. */
+/** What ends the phase `reconnect` when portblock is used. */
 export const resetByServer = 'the new server, which resets the TCP connections of the clients';
 
-/** Whether the client came back at a time of its own, and not as soon as the service did. */
+/** Returns true if the phase was ended by one of the client's own timers, rather than by the return of the service. */
 export const isClientTimer = ({ timer }: Partial<Phase> = {}): boolean =>
   timer === 'retry' || timer === 'timeo';
 

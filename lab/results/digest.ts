@@ -19,7 +19,7 @@ export function digestOf(record: RunRecord): string {
   return createHash('sha256').update(JSON.stringify(happened)).digest('hex').slice(0, 16);
 }
 
-/** Returns the events without those that only explain others. */
+/** Returns the events without `client-tries`, which is derived from other events. */
 export function observedIn({ events }: RunRecord): TimelineEvent[] {
   return events.filter(({ kind }) => kind !== 'client-tries');
 }

@@ -5,7 +5,10 @@ export type Details = Omit<
   'atMs' | 'uncertaintyMs' | 'source' | 'node' | 'kind' | 'subject' | 'text'
 >;
 
-/** What a line of the cluster or the kernel shows beyond the kind of its event. Any line may be quoted without being listed here. */
+/**
+ * Patterns for notable cluster and kernel log lines. The key of the first match is stored in the event's `shows` field, and the named
+ * groups become fields too. Reports can also quote lines that match none of these patterns.
+ */
 const signs = {
   'monitor-failed':
     /Unexpected result \(.*\) was recorded for monitor of (?<resource>[^\s:]+)\S* on (?<server>\S+)/,
@@ -13,7 +16,7 @@ const signs = {
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
   decided:
     /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[\w.-]+)(?:.* due to required (?<value>[\w.-]+))?/,
-  // Not the attributes that Pacemaker keeps for itself, nor one that a server gets after its boot.
+  // Excludes Pacemaker's internal attributes, and an attribute's first value after a boot (unless it is red, yellow or negative).
   'attribute-changed':
     /Setting (?!master-|fail-count|last-failure|shutdown|terminate|#(?!health))(?<resource>[^\s[]+)\[(?<server>[^\]]+)\].*: (?!\(unset\) -> (?!red|yellow|-))\S+ -> (?<value>\S+)/,
   unmanaged: /Unmanaged (?:instance|resource) (?<resource>[^\s:]+)/,
@@ -30,7 +33,7 @@ const signs = {
   'request-timed-out': /Remote failed to finish a request|sock_sendmsg time expired, ko = 0/,
   'split-brain-solved': /Split-Brain detected, \d primaries, automatically solved\. Sync from peer/,
   'split-brain': /Split-Brain detected but unresolved/,
-  // From the stack of a blocked thread.
+  // This line is part of the kernel's stack trace of a blocked thread.
   'handler-hung': /^drbd_khelper\+/,
   'handler-called': /helper command: \S+ (?<resource>\S+) \S+$/,
   'handler-ended': /helper command: \S+ (?<resource>\S+) \S+ exit code/,
@@ -42,13 +45,14 @@ const signs = {
     /^(?:EXT4-fs|XFS) (?:error )?\((?:device )?(?<resource>[\w-]+)\)(?:(?<=error \(.*)|.*(?:with errors|[Cc]orrupt))/,
 } as const;
 
-/** What an event of `lab` itself shows beyond its kind. */
+/** The values of `shows` for events that `lab` itself creates. */
 type OwnSign = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow';
+/** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
 export type Sign = keyof typeof signs | OwnSign;
 
 const msOf: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
-/** Adds the facts in a line of the cluster, the kernel or DRBD as fields, so that nothing else has to read such a line. */
+/** Parses a cluster, kernel or DRBD log line into fields of its event, so that no other code has to parse the text. */
 export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 'text'>>(
   event: E,
 ): E & Details {
@@ -65,7 +69,7 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
   if (shows === undefined && kind === 'log') return event;
   const action = (/Actions: (\w+)/.exec(text) ??
     /\b(start|stop|promote|demote)(?: operation|$)/.exec(text))?.[1]?.toLowerCase();
-  // Such as 1m30s or 9000 ms: the limit of an operation, or the silence of a peer.
+  // A duration such as 1m30s or 9000 ms: the timeout of an operation, or how long a peer has been silent.
   const time = /\b(?:within|after|interval|received in) ((?:[\d.]+ ?(?:ms|[hms]))+)\b/.exec(text)?.[1];
   const parts = [...(time ?? '').matchAll(/([\d.]+) ?(ms|[hms])/g)];
   return {

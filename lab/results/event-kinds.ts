@@ -1,6 +1,6 @@
 /**
  * What can happen in a run. Monitors, faults and the lab itself write these words; phases, checks and reports look for them.
- * Records of other releases and users' own stacks may hold further ones.
+ * Records of other releases and users' own stacks may contain additional kinds.
  */
 export type EventKind =
   // a line that is only shown in the timeline
@@ -24,7 +24,7 @@ export type EventKind =
   | 'fault-delayed'
   | 'fault-injected'
   | 'fault-proven'
-  | 'fault-struck' // a repeating fault struck again
+  | 'fault-struck' // a repeating fault was injected again
   | 'fault-lifted' // the fault has ended; node and cluster may still have to recover
   | 'fault-healed'
   | 'node-lost'
@@ -40,18 +40,18 @@ export type EventKind =
   | 'lock-released'
   // frames on the network
   | 'sightings-missed'
-  | 'address-holder' // another node than before uses the address
-  | 'address-announcer' // another one announces it
+  | 'address-holder' // a different node now uses the address
+  | 'address-announcer' // a different node now announces the address
   | 'address-announced'
   | 'address-asked'
-  | 'service-holder' // another one serves
+  | 'service-holder' // a different node now serves the clients
   | 'connection-attempt'
   | 'connection-accepted'
   | 'connection-refused'
   | 'connection-reset'
   | 'connection-closed'
   | 'retransmission'
-  | 'request-unanswered' // for over a second
+  | 'request-unanswered' // a request has had no reply for over a second
   | 'first-reply'
   // fencing
   | 'fence-asked'
@@ -95,7 +95,7 @@ export type EventKind =
   | 'resync-finished'
   | 'verify-finished'
   // kernels of the nodes
-  | 'kernel-crashed' // an oops or a panic; one that only the console shows is dated by the node's last frame
+  | 'kernel-crashed' // an oops or a panic; if only the console shows it, it gets the time of the node's last frame
   | 'halted-itself'
   | 'reset-itself'
   | 'mounted'

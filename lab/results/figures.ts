@@ -2,7 +2,7 @@ export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-/** Returns the item with the highest score. Of several, it returns the first. */
+/** Returns the item with the highest score. In a tie, the first item wins. */
 export function highest<T>(items: readonly T[], scoreOf: (item: T) => number): T | undefined {
   return items.length === 0 ? undefined : items.reduce((a, b) => (scoreOf(b) > scoreOf(a) ? b : a));
 }

@@ -2,7 +2,7 @@ import type { FinalState } from './record.ts';
 
 type Health = FinalState['health'];
 
-/** Returns what is wrong. Older records and users' own stacks have only the condition that should hold. */
+/** Describes a failed health check. Older records and users' own stacks lack `problem`, so the expected condition is quoted instead. */
 export function problemOf({ what, found, problem }: Health[number]): string {
   return problem ?? `the check "${what}" failed: ${found}`;
 }

@@ -26,7 +26,7 @@ export const Servers = z.object({
   /** A short description, which also serves as the key of the state. */
   words: z.string(),
   situations: z.array(Situation),
-  /** Those whose disk DRBD has detached. */
+  /** The servers whose disk DRBD has detached. */
   diskless: z.array(z.enum(roles)),
 });
 export type Servers = z.infer<typeof Servers>;
@@ -41,7 +41,7 @@ const inOldWords: Record<Situation, RegExp> = {
   'both-down': /down.*down/,
 };
 
-/** Migrates a try or a moment of an older hunt, which has the state only in words. */
+/** Migrates a try or a moment of an older hunt, which stored the state only as text. */
 export function withServers<T extends { state: string; servers?: Servers | undefined }>(
   stored: T,
 ): T & { servers: Servers } {
@@ -51,7 +51,7 @@ export function withServers<T extends { state: string; servers?: Servers | undef
   return { ...stored, servers: stored.servers ?? { words, situations, diskless } };
 }
 
-/** Migrates a harm of an older hunt, which has the cause only in words. */
+/** Migrates a violation from an older hunt, which stored the cause only as text. */
 export function withCauseId<T extends { cause: string; causeId?: CauseId | undefined }>(stored: T): T {
   const causeId = stored.causeId ?? causeIds.find((id) => causes[id] === stored.cause);
   return causeId === undefined ? stored : { ...stored, causeId };

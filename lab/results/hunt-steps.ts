@@ -5,19 +5,19 @@ import { oneOf, strictShape } from '../util/strict-schema.ts';
 export const roles = ['active', 'standby'] as const;
 export type Role = (typeof roles)[number];
 
-/** One step of a try: a moment, an action and a target. */
+/** One step of a try: when to act, what to do, and on which server. */
 export const Step = strictShape({
-  /** An event that comes after the previous step began. */
+  /** The kind of event to wait for. Only events after the start of the previous step count. */
   after: z
     .string()
     .regex(/^[a-z-]+$/, 'expected the kind of an event, such as promoted')
     .optional(),
-  /** Seconds from that event, or else from the end of the previous step. */
+  /** Seconds to wait after the `after` event or, without one, after the end of the previous step. */
   wait: z.number().min(0).max(3600).optional(),
   /** A fault, or `slow-start`, `heal`, `move` or `reattach`. */
   do: z.string(),
   on: oneOf([...roles, 'both']),
-  /** Options of the fault. A role stands for its server. */
+  /** Options of the fault. A role (`active`, `standby`) used as a value is replaced by that server's name. */
   with: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
 });
 export type Step = z.infer<typeof Step>;
@@ -26,9 +26,9 @@ export type Step = z.infer<typeof Step>;
 export const OwnStep = strictShape({
   ...Step.shape,
   on: z.string(),
-  /** For `run`: text for the shell of the machine. */
+  /** For `run`: the shell command to run on the machine. */
   command: z.string().trim().min(1).max(10_000).optional(),
-  /** The run goes on if the command fails. */
+  /** The run continues if the command fails. */
   mayFail: z.boolean().optional(),
 });
 export type OwnStep = z.infer<typeof OwnStep>;

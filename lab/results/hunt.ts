@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { Servers, causeIds, withCauseId, withServers } from './hunt-ids.ts';
 import { Step, roles } from './hunt-steps.ts';
 
-/** The worst comes first. */
+/** The kinds of harm that a hunt can find, most severe first. */
 export const violationKinds = [
   'lost-writes',
   'two-active',
@@ -19,7 +19,7 @@ const StoredViolation = z.object({
   kind: z.enum(violationKinds),
   /** The first thing that went wrong, in words. */
   cause: z.string(),
-  /** Absent if the cause is not known. The words then name the actions. */
+  /** Absent if the cause is not known. `cause` then lists the actions. */
   causeId: z.enum(causeIds).optional(),
   /** What the check says. */
   message: z.string(),
@@ -30,10 +30,10 @@ export type Violation = z.infer<typeof Violation>;
 /** A moment after the last step of a try, at which another step could follow. */
 const StoredMoment = z.object({
   when: Step.pick({ after: true, wait: true }),
-  /** Of both servers, in a few words, and what comes next if that is imminent. */
+  /** A short description of both servers' state, plus the next event if it is imminent. */
   state: z.string(),
   servers: Servers.optional(),
-  /** The cluster does nothing more. */
+  /** The cluster has settled and takes no further action. */
   isAtRest: z.boolean(),
   /** The servers that are down. */
   down: z.array(z.enum(roles)),
@@ -54,7 +54,7 @@ export const Outcome = z.object({
   doubt: z.string().optional(),
   /** Harm to clients that was unavoidable, because no server could serve for a time. It does not count as a finding. */
   excused: z.string().optional(),
-  /** The moment of a step never came, or its server went down first. */
+  /** A step was not executed: the event that it waited for never came, or its server went down first. */
   isMissed: z.boolean(),
   moments: z.array(Moment),
   /** The changes of state. */
@@ -62,7 +62,7 @@ export const Outcome = z.object({
 });
 export type Outcome = z.infer<typeof Outcome>;
 
-/** One sequence of steps and its outcome. `state` is the state of the cluster at which its last step was aimed. */
+/** One sequence of steps and its outcome. `state` is the cluster state in which the last step was meant to run. */
 const Try = z
   .object({ steps: z.array(Step), state: z.string(), servers: Servers.optional(), outcome: Outcome })
   .transform(withServers);
@@ -71,16 +71,16 @@ export type Try = z.infer<typeof Try>;
 const HuntFinding = z.object({
   harm: Violation,
   steps: z.array(Step),
-  /** How many tries of the search had it. */
+  /** How many tries of the search had this finding. */
   seen: z.number(),
-  /** The number of the first of them, from 1. */
+  /** The number of the first such try, from 1. */
   firstTry: z.number(),
   timeline: Outcome.shape.timeline,
-  /** For each step with a moment: how many seconds later it still had the harm, and how many later it did not. */
+  /** For each timed step: the extra delay in seconds at which the harm still occurred (`holds`) and no longer occurred (`fails`). */
   windows: z.array(z.object({ step: z.number(), holds: z.number(), fails: z.number().nullable() })),
-  /** A further run of these steps. Absent if the hunt was interrupted before. */
+  /** A repeat run of these steps. Absent if the hunt was interrupted first. */
   replay: z.object({ run: z.string(), isIdentical: z.boolean() }).optional(),
-  /** The same steps with the settings that should prevent it. `harm` is null if they do. */
+  /** The same steps, run with the settings that should prevent the harm. `harm` is null if the settings worked. */
   remedy: z
     .object({ setting: z.string(), harm: Violation.nullable(), doubt: z.string().optional() })
     .optional(),
@@ -90,15 +90,15 @@ export type HuntFinding = z.infer<typeof HuntFinding>;
 /** hunt.json. */
 export const Hunt = z.object({
   schema: z.literal(1),
-  /** Its name, or the path of your own. */
+  /** The name of the stack, or the path of the user's own stack. */
   stack: z.string(),
   name: z.string(),
   set: z.array(z.string()),
-  /** A hash of its files and settings. The tries are only valid for a cluster with the same hash. */
+  /** A hash of the stack's files and settings. The tries are only valid for a cluster with the same hash. */
   cluster: z.string().optional(),
   maxStall: z.string().optional(),
   seed: z.number(),
-  /** The actions that it may use. */
+  /** The actions that the hunt may use. */
   actions: z.array(z.string()),
   /** Each try is chosen without the results of the previous `lag - 1` tries, because those may still be running. */
   lag: z.number(),
@@ -108,7 +108,7 @@ export const Hunt = z.object({
   isRandom: z.boolean().optional(),
   shard: z.object({ index: z.number(), of: z.number() }),
   limit: z.object({ tries: z.number().optional(), seconds: z.number().optional() }),
-  /** How long it has searched. */
+  /** How long the hunt has searched. */
   seconds: z.number(),
   isComplete: z.boolean(),
   tries: z.array(Try),

@@ -11,8 +11,8 @@ export const impliedSettings: Settings = {
 };
 
 /**
- * The same for settings that other stacks have always had. The key is a setting that only this stack has, so that its variants are
- * recognised, too.
+ * Implied settings for one stack only, because other stacks have always stored these settings. Each key is a setting that is unique to the
+ * stack, which identifies the stack and its variants.
  */
 const impliedBeside: Readonly<Record<string, Settings>> = {
   nfsserver: {
@@ -37,7 +37,7 @@ export function withImplied(settings: Settings): Settings {
   return { ...impliedFor(settings), ...settings };
 }
 
-/** Removes the implied settings. One that overrides a recommended value stays, or a repeated run would use the recommendation. */
+/** Removes the implied settings. A setting that overrides a recommended value is kept; otherwise a rerun would use the recommendation. */
 export function withoutImplied(settings: Settings, advised: Settings = {}): Settings {
   const implied = impliedFor(settings);
   return Object.fromEntries(

@@ -4,7 +4,7 @@ import { z } from 'zod';
 export const Rules = z.strictObject({
   /** The smallest change of a stall that matters, as a share of the median. */
   shiftShare: z.number().positive().default(0.1),
-  /** The same in seconds; both must be reached. */
+  /** The smallest change that matters, in seconds. A change must reach both thresholds. */
   shiftSeconds: z.number().positive().default(0.5),
   /** Normal variation between nights, which does not count as evidence. */
   nightShare: z.number().nonnegative().default(0.02),
@@ -12,11 +12,11 @@ export const Rules = z.strictObject({
   falseAlarmsPerNight: z.number().positive().max(1).default(0.01),
   /** A cell is compared once it has this many accepted runs. */
   leastHistory: z.int().positive().default(2),
-  /** At most this many of the newest ones count. */
+  /** Only this many of the newest accepted runs are used. */
   mostHistory: z.int().positive().default(50),
-  /** A cell is run again if its stalls are this unlikely to be chance, but not yet certain. */
+  /** A cell gets additional runs if its p-value is below this value, but not yet low enough to report a regression. */
   suspicion: z.number().positive().max(1).default(0.05),
-  /** The limit of such additional runs. */
+  /** The maximum number of these additional runs. */
   confirmRepeats: z.int().nonnegative().default(15),
   /** Errors of clients that are not reported. */
   ignoredErrors: z.array(z.string()).default([]),
@@ -37,7 +37,7 @@ export const NightFinding = z.strictObject({
     'infrastructure',
     'not-run',
   ]),
-  /** `regression` decides the night; `notice` is only reported. */
+  /** `regression` fails the night; `notice` is only reported. */
   weight: z.enum(['regression', 'notice', 'improvement']),
   /** One sentence with its figures. */
   message: z.string(),
@@ -53,7 +53,7 @@ export const CellJudgement = z.strictObject({
   /** Stalls in seconds, tonight and in the accepted history (oldest first). */
   now: z.array(z.number()),
   before: z.array(z.number()),
-  /** null where one of them is empty. In virtual time, where nothing differs by chance, `pValue` is null. */
+  /** null if `now` or `before` is empty. In virtual time, where nothing differs by chance, `pValue` is null. */
   shift: z.strictObject({ seconds: z.number(), share: z.number(), pValue: z.number().nullable() }).nullable(),
   /** The phase whose median grew (or shrank) most; null without a shift that matters. */
   phase: z
@@ -71,7 +71,7 @@ export type CellJudgement = z.infer<typeof CellJudgement>;
 
 export const Judgement = z.strictObject({
   night: z.string(),
-  /** `regressed` wins over `incomplete` over `unchanged`; `first-night` where no cell has a history. */
+  /** Precedence: `regressed`, then `incomplete`, then `unchanged`. `first-night` if no cell has a history. */
   verdict: z.enum(['regressed', 'unchanged', 'first-night', 'incomplete']),
   /** The verdict in one sentence, with its figures. */
   sentence: z.string(),

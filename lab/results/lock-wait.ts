@@ -19,15 +19,15 @@ export interface LockWait {
 const promptMs = 2000;
 /** Clients ask again after 5 s (NFSv3) to 15 s (NFSv4). */
 const nextAttemptMs = 15_000;
-/** What nfsd uses if nfs.conf does not set it. */
+/** nfsd's grace period if nfs.conf does not set one. */
 const defaultGraceSeconds = 90;
 
-/** A time in which the service was away, as the stalls of the writers show. */
+/** A time in which the service was down, as the stalls of the writers show. */
 interface Absence {
   fromMs: number;
   toMs: number;
   governedBy: string | undefined;
-  /** A server that starts gives no new locks for some time, so that clients can reclaim theirs. */
+  /** The NFS server was restarted, so it grants no new locks during its grace period. */
   restarted: boolean;
 }
 
@@ -63,7 +63,7 @@ function unanswered({ locks, windows }: Pick<RunRecord, 'locks' | 'windows'>): S
   return stretches;
 }
 
-/** A client asks every 5 s. If its own or another client's writes stalled before that, the service was away since then. */
+/** Returns when a lock wait began. Locks are only requested every 5 s, so the start of an ongoing write stall is used if earlier. */
 function beginning(askedMs: number, answeredMs: number, windows: readonly Window[]): number {
   const stalled = windows
     .flatMap(({ stalls }) => stalls)

@@ -1,6 +1,6 @@
 import { withoutSecrets } from '../util/secrets.ts';
 
-/** A line of a log. Its text begins with the name of the program, unless that is the kernel. */
+/** A line of a log. Its text begins with the name of the program, except for kernel lines. */
 export interface LogLine {
   atMs: number;
   node?: string | undefined;
@@ -39,7 +39,7 @@ export function parseLog(node: string, log: string): LogLine[] {
   });
 }
 
-/** The words with which any program reports trouble. */
+/** Words that indicate a problem in any program's log. */
 const trouble = anyOf(
   /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|fail(?:s|ed|ure|ing)?|fault|abort\w*|kill(?:ed|ing))\b/,
   /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad)\b/,
@@ -52,12 +52,12 @@ const noise = anyOf(
   // Programs that have nothing to do with the cluster, and what every boot logs.
   /^(?:chronyd|rsyslogd|sshd|cron|dbus-daemon|systemd-\w+|\(udev-worker\)|lab-\w+)\b/,
   /^(?:Kernel )?command line:|^(?:acpi|pci|tsc|x86|audit|clocksource|Modules linked)|module verification/,
-  // What healthy clusters log too.
+  // Messages that healthy clusters log too.
   /no active links|Watchdog not enabled|missing a recovery key|Blind faith|empty value in mapping|No pkts missing/,
   /Logging daemon is disabled|Core dumps could be lost|Consider setting|No STONITH device|disks are not protected/,
   /Failed to read \/var\/lib\/nfs\/state: Success|cld_pipe_read_msg|systemd-ssh-generator/,
   /is not a TTY|pam_unix|cldcb: |shutdown host module|loop_device_mapping|nfs-idmapd is not running|INFO: Running (?:start|stop) for/,
-  // What only repeats an event or another line.
+  // Messages that only repeat an event or another line.
   /\btransition \d|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node|Actions:(?!.*blocked)/,
   /Result of \w+ operation (?:[^(]*$|.*(?:Timed Out|inactive))|Unexpected result \(|is implicit|is unclean$/,
   /unexpectedly down|Stonith\/shutdown of|Failed to receive the leave|hung_task_timeout/,
@@ -69,30 +69,31 @@ function anyOf(...patterns: RegExp[]): RegExp {
   return new RegExp(patterns.map(({ source }) => source).join('|'), 'i');
 }
 
-/** The lines of these programs begin like this, with or without their name. */
+/** Matches a cluster manager's line, which begins with the program's name or with a severity. */
 const ofManager = /^(?:pacemaker|corosync|heartbeat|ResourceManager|Keepalived|notice|warning|error)/;
 
 export function reportsTrouble({ text }: Pick<LogLine, 'text'>): boolean {
   return trouble.test(text) && !noise.test(text);
 }
 
-/** Tells whether a line is from an agent or a service, whose progress may explain a wait. */
+/** Returns true if a line is from an agent or a service, whose progress may explain a wait. */
 export function reportsProgress({ source, text }: LogLine): boolean {
   return source !== 'kernel' && !ofManager.test(text) && !text.startsWith('systemd: ') && !noise.test(text);
 }
 
+/** A log line as reports quote it, to explain a failure or a wait. */
 export interface Reason {
   node: string;
   /** Empty for the kernel. */
   program: string;
   text: string;
-  /** Otherwise it reports progress. */
+  /** True if the line reports a problem, false if it reports progress. */
   isTrouble: boolean;
-  /** How often it was logged, with whatever numbers. */
+  /** How often the line was logged, ignoring differences in numbers. */
   times: number;
 }
 
-/** Lines that differ only in their numbers say the same. A name such as db1 is no number. */
+/** Replaces every number with 0, so that lines that differ only in numbers compare equal. Digits in names such as db1 are kept. */
 export const shapeOf = (text: string): string => text.replace(/(?<![a-z\d])\d[\dxa-f]*/g, '0');
 
 /** Returns a line as reports quote it, without its severity and without secrets. */
@@ -104,7 +105,7 @@ export function reasonOf(line: LogLine): Reason {
     words
       .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
       .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; ')
-      // The scheduler pads the server of an action, which would push its reason off the screen.
+      // Drop the padded server column of a scheduler action, which would push the reason off the screen.
       .replace(/^(Actions: \w+ +\S+) +\(.*?\)/, '$1')
       .replace(/ {2,}/g, ' '),
   );
@@ -115,7 +116,7 @@ export function reasonOf(line: LogLine): Reason {
 /**
  * Returns the distinct lines that best explain a failure. A cluster manager mostly passes on what an agent, a unit or the kernel has
  * reported, so its lines come last.
- * @param resource the lines of its agent come first; without any about trouble, its last ones count
+ * @param resource if set, the lines of this resource's agent come first; if none reports trouble, its last lines are used
  */
 export function reasonsIn(lines: readonly LogLine[], most: number, resource?: string): Reason[] {
   const found = new Map<string, Reason & { rank: number }>();
@@ -138,13 +139,13 @@ export function reasonsIn(lines: readonly LogLine[], most: number, resource?: st
   return all.filter(({ isTrouble }) => isTrouble || (all[0]?.rank ?? 0) > 1).slice(0, most);
 }
 
-/** Tells whether the agent of a resource wrote a line, or Pacemaker passed on its output. */
+/** Returns true if the agent of a resource wrote a line, or Pacemaker passed on its output. */
 export function isOf(resource: string, program: string, text: string): boolean {
   const isOutput = text.startsWith(`${resource}_`) && text.includes(' output [');
   return isOutput || program.split(/[()]/).includes(resource);
 }
 
-/** Returns true for the line with which Linux reports an oops or a panic. A crash that somebody asked for does not count. */
+/** Returns true for the line with which Linux reports an oops or a panic. A crash triggered through sysrq does not count. */
 export function isKernelCrash(line: string): boolean {
   return /^(?:BUG: |Oops: |kernel BUG at |general protection fault|Kernel panic - (?!not syncing: sysrq ))/.test(
     line,

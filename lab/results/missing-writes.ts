@@ -1,6 +1,6 @@
 import type { ClientResult, ReadBack, RunRecord } from './record.ts';
 
-/** Returns ascending numbers as the first and the last one of each series. */
+/** Compresses ascending numbers into ranges of consecutive numbers, each as `[first, last]`. */
 export function seriesOf(numbers: readonly number[]): [number, number][] {
   const series: [number, number][] = [];
   for (const number of numbers) {
@@ -21,7 +21,7 @@ export function missingNumbers({ missing, examples, lost, damaged }: ReadBack, m
 /** Returns the id under which a client reads records back. */
 export const clientReader = (name: string): string => `client ${name}`;
 
-/** Returns the read-backs that count: not that of the writer's own client, nor that of an outdated replica. */
+/** Returns the read-backs that count: all except those by the writer's own client or from an outdated replica. */
 export function independentReads({ name, readBacks }: ClientResult): ReadBack[] {
   return readBacks.filter(({ reader, cutOff }) => reader !== clientReader(name) && cutOff !== true);
 }

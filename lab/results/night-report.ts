@@ -7,10 +7,10 @@ import type { SetAside } from './store.ts';
 export interface NightPoint {
   night: string;
   startedAt: string;
-  /** Of the measured runs with a stall; null where there is none. */
+  /** The median stall of the measured runs; null if no run has a stall. */
   medianSeconds: number | null;
   measuredRuns: number;
-  /** The worst of its runs; `not-run` without any. */
+  /** The worst verdict of the cell's runs; `not-run` if there were none. */
   verdict: 'pass' | 'fail' | 'unknown' | 'not-run';
   judged: CellJudgement['verdict'] | null;
 }
@@ -19,14 +19,14 @@ export interface NightPoint {
 export interface NightReport {
   night: Night;
   judgement: Judgement;
-  /** Runs of this night, in the order of the store, those of infrastructure failures included. */
+  /** Runs of this night, in the order of the store, including infrastructure failures. */
   runs: readonly RunSummary[];
   /** Accepted runs that each cell was compared with, oldest first, by key. */
   history: ReadonlyMap<string, readonly RunSummary[]>;
-  /** The newest nights, up to 30, oldest first, this one last, by key of the cell. */
+  /** For each cell key, the results of up to 30 recent nights, oldest first and ending with this night. */
   trend: ReadonlyMap<string, readonly NightPoint[]>;
   /** The path of each run's page, relative to the night's page. */
   pages: ReadonlyMap<string, string>;
-  /** Broken records of the store, set aside. */
+  /** Runs that were skipped because their records cannot be read. */
   setAside: readonly SetAside[];
 }

@@ -2,7 +2,7 @@ import { UsageError } from '../util/errors.ts';
 import { inOrderOfPlan, type Night } from './night.ts';
 import { groupBy } from '../util/group-by.ts';
 
-/** The id that the shards of a night have in common: `night-20261122T010000Z` of `night-20261122T010000Z-1of3`. */
+/** The id that the shards of a night have in common: `night-20261122T010000Z` for `night-20261122T010000Z-1of3`. */
 export function wholeNightId({ id, shard }: Pick<Night, 'id' | 'shard'>): string {
   const suffix = shard === null ? '' : `-${shard.index}of${shard.of}`;
   return id.endsWith(suffix) ? id.slice(0, id.length - suffix.length) : id;
@@ -15,7 +15,7 @@ export function wholeNightId({ id, shard }: Pick<Night, 'id' | 'shard'>): string
 export function nightsOfShards(shards: readonly Night[]): Night[][] {
   const bySeed = groupBy(shards, (night) => Object.values(commonFacts(night)).join(' '));
   const groups = [...bySeed.values()].flatMap((group) =>
-    // A seed that is set in nightly.yaml is the same for every night.
+    // A seed that is set in nightly.yaml is the same for every night, so split such a group by id.
     isUnambiguous(group) ? [group] : [...groupBy(group, wholeNightId).values()],
   );
   for (const [i, group] of groups.entries())

@@ -1,33 +1,33 @@
 import { z } from 'zod';
 import type { RunSummary } from './run-summary.ts';
 
-/** Most parts that a night can be split into. */
+/** The maximum number of shards of a night. */
 export const mostShards = 100;
 
 /** Ids of runs and nights become folder names. Results may come from other machines, so paths and hidden names are rejected. */
 const FolderName = z.string().regex(/^[a-z0-9][\w.-]*$/i, 'not the name of a folder');
 
 /**
- * What a night runs repeatedly: one stack in one edition, with complete settings, broken in one way. Its key says which runs
- * are compared with each other from night to night; settings are not part of it, so that a changed one is noticed.
+ * One scenario on one stack, edition and set of settings, which a night runs repeatedly. Runs with the same key are compared from night to
+ * night. The key excludes the settings, so that the effect of a changed setting is noticed.
  */
 export const NightCell = z.strictObject({
   /** For example `heartbeat-sarge/hard-halt`. */
   key: z.string(),
   stack: z.string(),
   edition: z.enum(['period', 'current']),
-  /** Tells several variants of one stack in one night apart; null where there is one. */
+  /** Distinguishes variants of the same stack in a night; null if there is only one variant. */
   label: z.string().nullable(),
   scenario: z.string(),
   /** Settings that were asked for; the rest are defaults. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   repeats: z.int().positive(),
-  /** Estimated seconds of one run, and of provisioning its lab; from history where there is some. */
+  /** Estimated seconds of one run, and of provisioning its lab; based on earlier runs if there are any. */
   estimate: z.strictObject({ runSeconds: z.number(), provisionSeconds: z.number(), from: z.string() }),
 });
 export type NightCell = z.infer<typeof NightCell>;
 
-/** One try to run a cell once. */
+/** One attempt to run a cell once. */
 export const Attempt = z.strictObject({
   cell: z.string(),
   /** Which repeat, from 1. */

@@ -2,8 +2,8 @@ import { withDetails, type Sign } from './event-details.ts';
 import type { Phase, RunRecord } from './record.ts';
 import type { TimelineEvent } from './timeline.ts';
 
-/** The sentences by which releases before version 10 of the record recognised their own events. */
-const ownSigns: readonly [kind: string, text: RegExp, shows: Sign][] = [
+/** Before record version 10, lab's own events had no `shows` field. These patterns derive it from the event's text. */
+const legacyLabels: readonly [kind: string, text: RegExp, shows: Sign][] = [
   ['step', /^wait for the cluster to come to rest$/, 'rest'],
   ['step', /^wait for a sign that the server went down during the step$/, 'step-skipped'],
   ['not-recovered', /the event /, 'event-missed'],
@@ -20,7 +20,7 @@ const reworded: readonly [RegExp, string][] = [
   [/^any of them may .*/, 'the operator lifts the ban'],
 ];
 
-/** Adds the fields that a record before version 10 had only in its sentences. The sentences stay. */
+/** Adds the fields that a record before version 10 had only as part of its texts. The texts are not changed. */
 export function withNewerDetails(record: RunRecord): RunRecord {
   const windows = record.windows.map((window) => ({ ...window, phases: window.phases.map(olderPhase) }));
   const checks = record.checks.map((each) =>
@@ -72,12 +72,12 @@ export function olderEvents({ events, faults }: Pick<RunRecord, 'events' | 'faul
       const words = reworded.reduce((each, [pattern, better]) => each.replace(pattern, better), title);
       return { ...event, title: words, command: command.join(': ') };
     }
-    const shows = ownSigns.find(([of, pattern]) => of === kind && pattern.test(text))?.[2];
+    const shows = legacyLabels.find(([of, pattern]) => of === kind && pattern.test(text))?.[2];
     return { ...withFaultName(event, faults), ...(shows && { shows }) };
   });
 }
 
-/** The oldest events of a fault do not name it. */
+/** In the oldest records, fault events lack the fault's name. Adds the name of the closest fault in time on the same node. */
 function withFaultName(event: TimelineEvent, faults: RunRecord['faults']): TimelineEvent {
   const { kind, node, atMs, subject } = event;
   if (subject !== undefined || !['fault-injected', 'fault-lifted', 'fault-healed'].includes(kind))

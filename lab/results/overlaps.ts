@@ -1,16 +1,16 @@
 import { holderOf, type HoldingPeriod } from './record.ts';
 
-/** In real time, shorter overlaps prove nothing: a busy host delays frames, and the programs that stamp the events. */
+/** In real time, shorter overlaps prove nothing: a busy host delays both frames and the programs that timestamp events. */
 export const overlapToleranceMs = 250;
-/** In virtual time, only the guest's own scheduler delays the program that stamps an event. */
+/** In virtual time, only the guest's own scheduler delays the program that timestamps an event. */
 const stampDelayMs = 10;
 
-/** A time in which two servers held the same thing. */
+/** A time in which two servers held the same address, service or primary role. */
 export interface Overlap {
   of: HoldingPeriod['of'];
-  /** Which one, where there are several. */
+  /** The address or DRBD resource, if there are several. */
   subject: string | undefined;
-  /** The one that held it first comes first. */
+  /** The two holders, the earlier one first. */
   holders: readonly [string, string];
   fromMs: number;
   toMs: number;
@@ -29,7 +29,7 @@ export function overlapsOf(periods: readonly HoldingPeriod[]): Overlap[] {
   );
 }
 
-/** An overlap lasts from the beginning of one holding period to the end of the same or another one. */
+/** Returns the measurement tolerance of an overlap, from the holding period that starts it and the period that ends it. */
 function toleranceMs(
   { uncertaintyMs: begins }: HoldingPeriod,
   { uncertaintyMs: ends }: HoldingPeriod,

@@ -1,25 +1,25 @@
 import type { EventKind } from './event-kinds.ts';
 
-/** An event that ends a phase, and what it is about where that matters. */
+/** An event that ends a phase, optionally restricted to one subject. */
 export type Ending = readonly [kind: EventKind, subject?: string];
 
 /** Describes a phase of a stall, for all stacks. To add a phase, add an entry to the table below. */
 export interface PhaseFacts {
   /** Its name in reports. */
   label: string;
-  /** What is true as soon as it is over, as part of a sentence. */
+  /** The condition that ends the phase, as part of a sentence. */
   endsWhen: string;
-  /** The same with names: `{node}` is where it happened, `{subject}` what the event is about. */
+  /** Like `endsWhen`, but with placeholders: `{node}` is where it happened, `{subject}` what the event is about. */
   happens?: string;
-  /** Why clients wait in it, as a clause that can follow "because". */
+  /** Why clients wait during the phase, as a clause that can follow "because". */
   because?: string;
   /** Number of its colour, 1 to 8. Phases that follow each other have different ones. */
   colour: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
-  /** The first of these events ends it. Absent where it lasts until the client writes again. */
+  /** The first of these events ends the phase. Absent if the phase lasts until the client writes again. */
   ends?: readonly Ending[];
-  /** The setting that governs it: the first of these that the stack has. */
+  /** The setting that governs the phase: the first of these that the stack has. */
   settings?: readonly string[];
-  /** The service is back, and the client is not yet. */
+  /** Set for a phase in which the service is back, but the client is not writing yet. */
   ofClient?: true;
 }
 
@@ -252,7 +252,7 @@ const table = {
   },
   unexplained: { label: 'unexplained time', endsWhen: 'something is observed again', colour: 8, ends: [] },
 
-  // the client finds its way back
+  // the client reconnects
   arp: {
     label: 'stale ARP entry',
     because: 'the clients keep the MAC address of the old server',
@@ -303,7 +303,7 @@ export type PhaseName = keyof typeof table;
 /** Every phase that the built-in stacks have. Users' own stacks may name others. */
 export const phases: Readonly<Record<PhaseName, PhaseFacts>> = table;
 
-/** What the table has about a phase; undefined for one of a user's own stack. */
+/** Returns the table's entry for a phase; undefined for a phase that a user's own stack defines. */
 export function phaseFacts(name: string): PhaseFacts | undefined {
   return Object.hasOwn(phases, name) ? phases[name as PhaseName] : undefined;
 }
@@ -316,7 +316,7 @@ export function phaseLabel(name: string): string {
   return phaseFacts(name)?.label ?? name;
 }
 
-/** A phase can occur twice in a stall. For comparisons, this adds the later times to the first. */
+/** A phase can occur twice in a stall. For comparisons, this merges phases of the same name and sums their times. */
 export function summedByName<P extends { name: string; seconds: number | null }>(all: readonly P[]): P[] {
   const byName = new Map<string, P>();
   for (const phase of all) {
@@ -327,7 +327,7 @@ export function summedByName<P extends { name: string; seconds: number | null }>
   return [...byName.values()];
 }
 
-/** Number of its colour, 1 to 8. A phase that is not in the table gets one by its name. */
+/** Returns the colour number of a phase, 1 to 8. For a phase that is not in the table, it is derived from the name. */
 export function phaseColour(name: string): number {
   const sum = Array.from(name).reduce((total, letter) => total + letter.charCodeAt(0), 0);
   return phaseFacts(name)?.colour ?? 1 + (sum % 8);

@@ -15,19 +15,19 @@ const Version7 = z.looseObject({
 const hiddenByCache = 31;
 
 /**
- * The JSON of a record of an older schema in the shape of this one. What the older one did not hold is null, which means
- * that it was not observed. Anything else comes back as it is.
+ * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are set to null, which means "not
+ * observed". Any other input is returned unchanged.
  *
  * 1 to 2: `blow`, `load` and the `prediction` of each window are new; `shorten` of phases and `phases` of budget terms are
  * optional.
- * 2 to 3: `locks` is new; `mac` of events and `tenures` is optional, and `tenures` have two more senses.
+ * 2 to 3: `locks` is new; `mac` of events and `tenures` is optional, and `of` in `tenures` has two more values.
  * 3 to 4: `load.others` is new.
  * 4 to 5: `cutOff` of what was read back is optional.
  * 5 to 6: `lab` is new.
  * 6 to 7: `twin` is optional.
  * 7 to 8: `unseenLoss` marks the earlier NFS writer; `missing`, `problem` and `uncertaintyMs` of `tenures` are optional.
  * 8 to 9: `service` of clients, `budget` of stalls and `twin.sharedDisk` are optional.
- * 9 to 10: `logs` and `twin.findings` are optional; events get their further fields in older-details.ts.
+ * 9 to 10: `logs` and `twin.findings` are optional; events get their additional fields in older-details.ts.
  * 10 to 11: `twin.statements` and `value` of events are optional.
  * 11 to 12: `applications` and `twin.noDisk` are optional.
  */
@@ -57,7 +57,7 @@ export function withNewerFields(json: unknown): unknown {
 
 type Migration = (json: unknown) => unknown;
 
-/** Returns the migration to a version. It leaves a record unchanged that does not match `previous`. */
+/** Returns the migration to a version. A record that does not match `previous` is left unchanged. */
 function migration<T extends object>(
   schema: number,
   previous: z.ZodType<T>,
@@ -69,7 +69,7 @@ function migration<T extends object>(
   };
 }
 
-/** Returns the migration to a version that at most adds fields to the record itself. */
+/** Returns the migration to a version that only changes the version number and adds the top-level fields in `added`. */
 function raise(schema: number, added = {}): Migration {
   return migration(schema, z.looseObject({ schema: z.literal(schema - 1) }), () => added);
 }

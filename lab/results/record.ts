@@ -40,7 +40,7 @@ export const Phase = z.strictObject({
   endMs: z.number().nullable(),
   /** Earlier phases that were not observed. Their time is included. */
   includes: z.array(z.string()),
-  /** What ended it, and who saw that. */
+  /** The event that ended the phase, and its source. */
   evidence: z.string(),
   /** Accuracy of its length. */
   uncertaintyMs: z.number().nonnegative(),
@@ -48,7 +48,7 @@ export const Phase = z.strictObject({
   governedBy: z.string().optional(),
   /** The name of that setting. */
   setting: z.string().optional(),
-  /** What brings the client back: its own `retry`, that or the `timeo` of its NFS mount, or a `reset` by the server. */
+  /** What makes the client reconnect: its own `retry`; `timeo` (a retry or the NFS mount's timeo); or a `reset` by the server. */
   timer: z.enum(['retry', 'timeo', 'reset']).optional(),
   /** Ways to shorten the phase; absent if none is known. */
   shorten: z.array(Advice).optional(),
@@ -65,7 +65,7 @@ export const Prediction = z.strictObject({
   band: z
     .strictObject({ fromSeconds: z.number().nonnegative(), toSeconds: z.number().nonnegative() })
     .nullable(),
-  /** What the expected stall consists of, or else the shortest one. */
+  /** What the expected stall consists of, or the shortest stall if there are no earlier runs. */
   terms: z.array(z.strictObject({ name: z.string(), seconds: z.number(), from: z.string() })),
   /** How many earlier runs were used. */
   records: z.int().nonnegative(),
@@ -77,13 +77,13 @@ export type Prediction = z.infer<typeof Prediction>;
 /** The longest stall that passes. */
 const Budget = z.strictObject({
   seconds: z.number().positive(),
-  /** What it consists of, and where each part comes from. */
+  /** The terms that add up to the budget, and where each term comes from. */
   terms: z.array(
     z.strictObject({
       name: z.string(),
       seconds: z.number().nonnegative(),
       from: z.string(),
-      /** The phases that it is meant for. */
+      /** The phases that this term covers. */
       phases: z.array(z.string()).optional(),
     }),
   ),
@@ -97,9 +97,9 @@ const StallOfClient = z.strictObject({
   startMs: z.number(),
   /** The next acknowledgement, or the end of the window. */
   endMs: z.number(),
-  /** It lasted until the end of the window, so its length is a minimum. */
+  /** The stall lasted until the end of the window, so its length is a lower bound. */
   open: z.boolean(),
-  /** For a client of a further service: it replaces the budget of the window. */
+  /** Set for a client of an additional service; overrides the window's budget. */
   budget: Budget.optional(),
 });
 
@@ -137,9 +137,9 @@ export const ReadBack = z.strictObject({
   damaged: z.int().nonnegative(),
   /** First few sequence numbers that are lost or damaged. */
   examples: z.array(z.int()),
-  /** All of them, as first and last number of each series. Absent in older records. */
+  /** All lost or damaged sequence numbers, as `[first, last]` ranges. Absent in older records. */
   missing: z.array(z.tuple([z.int(), z.int()])).optional(),
-  /** An outdated replica. What it lacks may still arrive, and does not count as lost. */
+  /** True if the reader is an outdated replica. The writes that it lacks may still arrive, so they do not count as lost. */
   cutOff: z.boolean().optional(),
 });
 export type ReadBack = z.infer<typeof ReadBack>;
@@ -158,9 +158,9 @@ export const ClientResult = z.strictObject({
   acknowledged: z.int().nonnegative(),
   /** The number of failed writes for each error, e.g. `EIO` or `HTTP503`. */
   errors: z.record(z.string(), z.int().positive()),
-  /** Acknowledged writes that any reader misses, outdated replicas aside; null if they could not be read back. */
+  /** Acknowledged writes that at least one reader did not find, ignoring outdated replicas; null if they could not be read back. */
   lost: z.int().nonnegative().nullable(),
-  /** The same for altered writes. */
+  /** Like `lost`, but for writes that were found altered. */
   damaged: z.int().nonnegative().nullable(),
   /** Periods in which writes failed instead of waiting. */
   failing: z.array(
@@ -209,7 +209,7 @@ export const HoldingPeriod = z.strictObject({
   subject: z.string().optional(),
   fromMs: z.number(),
   toMs: z.number(),
-  /** How well both times are known; only in virtual time. */
+  /** The uncertainty of both times; set only in virtual time. */
   uncertaintyMs: z.strictObject({ from: z.number().nonnegative(), to: z.number().nonnegative() }).optional(),
 });
 export type HoldingPeriod = z.infer<typeof HoldingPeriod>;
@@ -246,7 +246,7 @@ export const FaultDelay = z.strictObject({
   seed: z.int().nonnegative(),
   /** The number of this run, from 1. */
   run: z.int().positive(),
-  /** The number of all runs. */
+  /** The total number of runs. */
   of: z.int().positive(),
   heartbeatIntervalMs: z.number().nonnegative(),
   /** From 0 to the interval. */
@@ -270,7 +270,7 @@ export const Load = z.strictObject({
   late: z.array(z.strictObject({ of: z.string(), atMs: z.number(), lateMs: z.number().nonnegative() })),
   /** The share of CPU time that the hypervisor took from this host. */
   steal: z.array(z.strictObject({ fromMs: z.number(), toMs: z.number(), share: z.number().nonnegative() })),
-  /** The shares that other programs took, and that was idle; null if unknown. */
+  /** The share of CPU time that other programs used, and the share that was idle; null if unknown. */
   others: z
     .array(
       z.strictObject({
@@ -292,10 +292,10 @@ export const NfsLock = z.strictObject({
   contender: z.string().nullable(),
   /** `local`: the mount keeps locks on the client. `none`: the clients mount no NFS. */
   outcome: z.enum(['kept', 'lost', 'local', 'none', 'unknown']),
-  /** What the outcome follows from, in one sentence. */
+  /** The reason for the outcome, in one sentence. */
   reason: z.string(),
   takenMs: z.number().nullable(),
-  /** When the contender first got it although the holder had it. */
+  /** When the contender first got the lock while the holder still held it. */
   lostMs: z.number().nullable(),
   releasedMs: z.number().nullable(),
   /** What the contender got: `refused`, `granted`, `disputed` (F_GETLK and F_SETLK disagree), or an errno name. */
@@ -308,7 +308,7 @@ export const CheckResult = z.strictObject({
   name: z.string(),
   verdict: Verdict,
   message: z.string(),
-  /** The service whose checks it sums up. */
+  /** Set if this result summarises the checks of one service. */
   service: z.string().optional(),
 });
 export type CheckResult = z.infer<typeof CheckResult>;
@@ -322,7 +322,7 @@ export const RunRecord = z.strictObject({
   stack: z.string(),
   edition: z.enum(['period', 'current']),
   provider: z.string(),
-  /** E.g. `kvm`, `tcg` or `virtual`. Do not compare runs with different ones. */
+  /** E.g. `kvm`, `tcg` or `virtual`. Do not compare runs with different accelerators. */
   accelerator: z.string(),
   /** The cluster, and when it was provisioned; null if it did not come up. */
   lab: z.strictObject({ name: z.string(), createdAt: z.string() }).nullable(),
@@ -335,7 +335,7 @@ export const RunRecord = z.strictObject({
   verdict: Verdict,
   /** Why the run could not be judged. The first line is the reason. */
   broken: z.string().nullable(),
-  /** Present if the process that ran it died. That says nothing about the cluster. */
+  /** Present if the worker process of the run died. That says nothing about the cluster. */
   workerDied: z.literal(true).optional(),
   /** When the clock of the run was 0. */
   startedAt: z.string(),
@@ -349,7 +349,7 @@ export const RunRecord = z.strictObject({
   clients: z.array(ClientResult),
   /** The user's own client and the load, if there was one. */
   applications: z.array(Application).optional(),
-  /** Added to records of NFS before version 8, whose writer could hide the loss of this many writes of each client. */
+  /** Set for NFS records before version 8: their writer could hide the loss of up to this many writes per client. */
   unseenLoss: z.int().positive().optional(),
   /** In the order of their injection. */
   faults: z.array(FaultResult),
@@ -357,13 +357,14 @@ export const RunRecord = z.strictObject({
   phases: z.array(Phase),
   /** In order of time. */
   windows: z.array(Window),
+  /** The periods in which each node held the address, the service or the primary role. */
   tenures: z.array(HoldingPeriod),
   final: FinalState.nullable(),
   checks: z.array(CheckResult),
   events: z.array(TimelineEvent),
-  /** Further lines of the logs that a report may quote. Older records get them from the files beside them. */
+  /** Additional log lines that a report may quote. For older records, they are read from the log files in the run's folder. */
   logs: z.array(TimelineEvent).optional(),
-  /** How well the clock of each node is known. */
+  /** The uncertainty of each node's clock offset. */
   clocks: z.array(z.strictObject({ node: z.string(), readings: z.int(), uncertaintyMs: z.number() })),
   /** For each node, the versions of its system, kernel, modules and packages. */
   versions: z.record(z.string(), z.record(z.string(), z.string())),
@@ -374,9 +375,9 @@ export const RunRecord = z.strictObject({
    * the modelled hardware, and `observer` is the version of the commands that run in the guests.
    */
   host: z.record(z.string(), z.string()),
-  /** null if it was not watched, as in virtual time. */
+  /** null if the host's load was not monitored, as in virtual time. */
   load: Load.nullable(),
-  /** null when it was not checked. */
+  /** null if locks were not checked. */
   locks: NfsLock.nullable(),
   /** Files beside the record: logs, consoles, captures. */
   files: z.array(z.string()),

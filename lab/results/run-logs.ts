@@ -5,16 +5,16 @@ import type { RunRecord } from './record.ts';
 import type { TimelineEvent } from './timeline.ts';
 import { highest } from './figures.ts';
 
-/** A record keeps this many lines of the same shape, and this many in all. */
+/** A record keeps at most this many lines that differ only in numbers, and this many lines in total. */
 const [mostOfShape, mostLines] = [200, 5000];
 
-/** Tells whether a file of a run is a log in the format of syslog. */
+/** Returns true if a file of a run is a log in the format of syslog. */
 export const isLog = (file: string): boolean =>
   /^nodes\/\w[\w.-]*\/(?!console|pacemaker)[\w.-]*log$/.test(file);
 
 /**
- * Returns the lines of a run that a report may need, beside those that are events already.
- * @param logs texts by their paths, `nodes/<node>/…`; those of a node may overlap
+ * Returns the lines of a run that a report may need, apart from lines that are already events.
+ * @param logs texts by their paths, `nodes/<node>/…`; the logs of one node may overlap
  */
 export function runLogsOf(
   { events, durationMs }: Pick<RunRecord, 'events' | 'durationMs'>,
@@ -47,13 +47,13 @@ export function runLogsOf(
     .map((line) => ({ ...line, text: withoutSecrets(line.text.slice(0, 400)) }));
 }
 
-/** Events have a line with or without the name of its program. */
+/** Identifies a line by node and text. The program's name is stripped, because events do not always include it. */
 const keyOf = ({ node = '', text }: Omit<LogLine, 'atMs'>): string =>
   `${node} ${text.replace(/^(?:[^\s:]+: +)+/, '')}`;
 
 /**
- * Returns what to add to the time of a line to get the time of the run; NaN if that is not known. Lines that are also events show it.
- * A boot or a pause changes the offset, so the nearest such line of the same node counts.
+ * Returns a function that gives the offset from a line's timestamp to run time; NaN if unknown. Offsets come from lines that are also
+ * events. A boot or a pause changes the offset, so the nearest such line of the same node is used.
  */
 function clockOffsets(
   lines: readonly LogLine[],

@@ -9,7 +9,7 @@ const PhaseSummary = z.strictObject({
 });
 export type PhaseSummary = z.infer<typeof PhaseSummary>;
 
-/** A line of the index, as `lab list runs --json` prints it. It can be made again from the record. */
+/** A line of the index, as `lab list runs --json` prints it. It can be rebuilt from the record. */
 export const RunSummary = z.strictObject({
   /** Id of the run, also the name of its folder. */
   id: z.string(),
@@ -54,7 +54,7 @@ export const RunSummary = z.strictObject({
   unseenLoss: z.int().nonnegative(),
   /** The longest time with two active servers. */
   overlapMs: z.number().nonnegative(),
-  /** 250 if shorter overlaps were ignored. */
+  /** Overlaps up to this length were ignored: 250, or 0 if the record has exact uncertainties. */
   unseenOverlapMs: z.number().nonnegative(),
   /** True if the scenario loses writes on purpose, e.g. by a split brain. */
   lossExpected: z.boolean(),

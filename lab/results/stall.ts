@@ -35,7 +35,7 @@ export interface Stall {
   /** The acknowledgement that ended it, or the end of the window. */
   endMs: number;
   /**
-   * True when it was still open at the end of the window. An operation that is then less than one interval late is in
+   * True if the stall was still open at the end of the window. An operation that is then less than one interval late is in
    * flight, not stalled.
    */
   open: boolean;
@@ -72,7 +72,7 @@ export function longestStall(
 
 type FailingStretch = ClientResult['failing'][number];
 
-/** Runs of consecutive failed operations with the same errno, in order of time. */
+/** Returns the series of consecutive failed operations with the same errno, in order of time. */
 export function failingStretches(samples: readonly Sample[]): FailingStretch[] {
   const stretches: FailingStretch[] = [];
   let current: FailingStretch | undefined;

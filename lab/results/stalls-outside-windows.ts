@@ -12,8 +12,8 @@ export interface OutsideStall extends Stall {
 export const unnoticedSeconds = 5;
 
 /**
- * Stalls of more than `unnoticedSeconds` that ended in no window: after the first one had begun, and up to the last operation of
- * the client. One that ends inside a window is a stall of that window.
+ * Returns the stalls longer than `unnoticedSeconds` that end outside every window, between the start of the first window and the client's
+ * last operation. A stall that ends inside a window belongs to that window.
  * @returns the longest first
  */
 export function stallsOutside({ clients, windows }: Pick<RunRecord, 'clients' | 'windows'>): OutsideStall[] {
@@ -35,8 +35,8 @@ export function stallsOutside({ clients, windows }: Pick<RunRecord, 'clients' | 
 }
 
 /**
- * Returns the times of a second or more between the acknowledgements of a client, if they end after `fromMs`.
- * @param untilMs an open gap ends with the last operation, but not before this time
+ * Returns the gaps of a second or more between the acknowledgements of a client, if they end after `fromMs`.
+ * @param untilMs the earliest end of an open gap, which otherwise ends with the client's last operation
  */
 export function gapsOf({ samples }: ClientResult, fromMs = Infinity, untilMs = 0): Stall[] {
   const { intervalMs, endMs: ends, error } = samples;

@@ -15,7 +15,7 @@ export interface StoreContents {
   notes: string[];
 }
 
-/** What belongs to a run beside its record. */
+/** Data that is stored with a run in addition to its record. */
 export interface RunExtras {
   /** Id of the night that it was run for; null for a run by hand. */
   night: string | null;
@@ -29,7 +29,7 @@ export interface Retention {
   olderThanDays?: number;
   /** This many of the newest runs are always kept. */
   keep?: number;
-  /** Runs of this many newest nights stay. */
+  /** The runs of this many of the newest nights are always kept. */
   keepNights: number;
 }
 
@@ -37,7 +37,7 @@ export interface Pruning {
   remove: { run: string; why: string; bytes: number }[];
   /** Runs that meet the conditions, with the reason why they are kept. */
   protected: { run: string; why: string }[];
-  /** Nights of which no run is left. */
+  /** Nights that have no runs left. */
   nights: string[];
   /** Folders that killed commands left behind while writing or deleting a run. */
   leftovers: string[];
@@ -48,20 +48,23 @@ export interface Store {
   readonly folder: string;
   read(): Promise<StoreContents>;
   summaries(): Promise<RunSummary[]>;
-  /** @throws InfrastructureError where its record is not valid, HostError where there is none */
+  /** @throws InfrastructureError if the record is invalid; HostError if it is missing */
   readRecord(run: string): Promise<RunRecord>;
-  /** Makes the folder. @throws HostError where it cannot be written, or too little space is left for a run */
+  /** Creates the folder. @throws HostError if it cannot be written, or too little space is left for a run */
   makeReady(): Promise<void>;
   /**
-   * Writes a run; it appears as a whole, or not at all.
+   * Saves a run atomically.
    * @returns its folder, and a note if the index could not be updated; the next reader then corrects it
-   * @throws HostError when it cannot be written, as on a full disk; nothing of it is left then
+   * @throws HostError when it cannot be written, as on a full disk; no partial run is left behind
    */
   keep(record: RunRecord, extras?: Partial<RunExtras>): Promise<{ directory: string; note?: string }>;
   /** Adds a run to the index; its folder must already exist. @throws HostError if the index cannot be written */
   add(record: RunRecord, night?: string | null): Promise<void>;
-  /** Makes the index again from the folders of the runs. */
+  /** Rebuilds the index from the folders of the runs. */
   rebuild(): Promise<StoreContents>;
-  /** Returns what would be removed; with `remove`, removes it. @throws HostError if the accepted runs are unknown or a run cannot be removed */
+  /**
+   * Returns what would be removed; with `remove`, removes it.
+   * @throws HostError if the accepted runs are unknown or a run cannot be removed
+   */
   prune(retention: Retention, options: { remove: boolean; now?: Date }): Promise<Pruning>;
 }

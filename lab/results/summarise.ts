@@ -61,14 +61,14 @@ function phasesOf({ phases }: Pick<RunRecord, 'phases'>): PhaseSummary[] {
   }));
 }
 
-/** Where `versionsBehind` has the versions of the host, beside those of the nodes. */
+/** Keys in the result of `versionsBehind`: the host's entry, which sits next to the nodes' entries, and two keys within that entry. */
 export const ofHost = 'the host';
 export const ofObserver = "lab's way of observing";
 export const ofProvisioning = 'cluster provisioned';
 
 /**
- * The versions of all nodes, and in virtual time all else on which every figure depends: QEMU, the build of the system image, and the
- * cluster, which comes out slightly different if it is provisioned again.
+ * Returns the software versions of all nodes. In virtual time, adds everything else that affects the figures: QEMU, the build of the system
+ * image, and the provisioning time, because a reprovisioned cluster behaves slightly differently.
  */
 export function versionsBehind({
   accelerator,
@@ -88,7 +88,7 @@ export function versionsBehind({
   };
 }
 
-/** SHA-256 over nodes, names and versions, in an order that does not depend on how they were found; its first 16 hex digits. */
+/** Returns the first 16 hex digits of a SHA-256 hash over the sorted nodes, program names and versions. */
 export function versionsDigest(versions: RunRecord['versions']): string {
   const lines = Object.entries(versions).flatMap(([node, programs]) =>
     Object.entries(programs).map(([program, version]) => JSON.stringify([node, program, version])),

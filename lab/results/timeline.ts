@@ -13,7 +13,7 @@ export const TimelineEvent = z.strictObject({
   source: z.enum(['lab', 'fabric', 'capture', 'drbd', 'cluster', 'kernel', 'console', 'probe']),
   /** Where it happened, or who saw it. */
   node: z.string().optional(),
-  /** Older records and users' own stacks may have further kinds. */
+  /** Older records and users' own stacks may have additional kinds. */
   kind: z.string() as unknown as z.ZodType<EventKind>,
   /** What it is about, e.g. the peer, a resource or a fault. */
   subject: z.string().optional(),
@@ -21,19 +21,19 @@ export const TimelineEvent = z.strictObject({
   mac: z.string().optional(),
   /** What was seen. */
   text: z.string(),
-  /** What it shows beyond its kind, e.g. `monitor-failed` or `split-brain`. */
+  /** A label that is more specific than `kind`, e.g. `monitor-failed` or `split-brain`. */
   shows: (z.string() as unknown as z.ZodType<Sign>).optional(),
   /** The resource, script or device that a line names. */
   resource: z.string().optional(),
   /** The server that a line names. */
   server: z.string().optional(),
-  /** The new value of a node attribute, the resource that a restarted one requires, or the latency of a slow disk in ms. */
+  /** The new value of a node attribute, the dependency that forces a resource to restart, or the latency of a slow disk in ms. */
   value: z.string().optional(),
-  /** Of a resource, e.g. `start` or `promote`. Of fencing: `reboot` or `off`. */
+  /** The operation on a resource (e.g. `start` or `promote`), or the fencing action (`reboot` or `off`). */
   action: z.string().optional(),
   /** True if a time limit ended the action. */
   timedOut: z.boolean().optional(),
-  /** That limit, or for how long a peer was silent. */
+  /** The timeout of the action, or how long a peer was silent. */
   ms: z.number().optional(),
   /** The state that DRBD reported: `change`, `object`, `connection`, `volume`, `disk`, `peer-disk`, `replication`, `suspended`. */
   drbd: z.record(z.string(), z.string()).optional(),

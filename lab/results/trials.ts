@@ -1,11 +1,11 @@
-/** Runs in virtual time that test a piece of advice: the same five moments of a fault, before and after the change. */
+/** Runs in virtual time that test a piece of advice: a fault is injected at the same five moments before and after the change. */
 export interface Trial {
   /** The advised setting. */
   setting: string;
   /** As for `--set`. */
   set: readonly string[];
   stack: string;
-  /** A built-in one, or a file in bench/advice. */
+  /** A built-in scenario, or a file in bench/advice. */
   scenario: string;
   /** The longest stall of the last window, the longest wait for a lock, or the number of refused writes. */
   measure: 'stall' | 'lock wait' | 'EACCES errors';

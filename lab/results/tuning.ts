@@ -21,16 +21,16 @@ export interface Detection extends Tuning {
   presentSeconds: number;
 }
 
-/** Below this, heartbeat often takes a busy server for a dead one. */
+/** Below this, heartbeat often declares a busy server dead. */
 const leastDeadtime = 4;
 /** In our runs, heartbeat declared a server dead up to this long after deadtime. */
 const noticedSeconds = 1;
 /** The default of Corosync before release 3.1. */
 const leastTokenMs = 1000;
-/** After the token, Corosync waits this many times as long for the lost server to join, unless consensus is set (corosync.conf(5)). */
+/** After the token timeout, Corosync waits for `consensus`, which defaults to this multiple of `token` (corosync.conf(5)). */
 const consensusPerToken = 1.2;
 const detectionPerToken = 1 + consensusPerToken;
-/** How often a token is sent within its time: token_retransmits_before_loss_const, which is 4, and 0.2 (exec/totemconfig.c). */
+/** Token transmissions per token timeout: token_retransmits_before_loss_const (4) plus 0.2 (exec/totemconfig.c). */
 const sendsPerToken = 4.2;
 
 export const consensusMs = (tokenMs: number): number => Math.round(consensusPerToken * tokenMs);
@@ -38,7 +38,7 @@ export const tokenRetransmitMs = (tokenMs: number): number => Math.floor(tokenMs
 
 const undetected = 'nobody took over until the lost server was declared dead';
 
-/** Returns shorter times of detection that the settings allow, the least risky one first; none if it is short already. */
+/** Returns the shorter detection times that the settings allow, least risky first; empty if detection is already fast. */
 export function shorterDetections(settings: Settings): Detection[] {
   const { deadtime, token } = settings;
   // The settings of a twin do not show whether its fencing works.
@@ -142,7 +142,7 @@ export function newerNfs(settings: Settings): Tuning | undefined {
   };
 }
 
-/** Returns the order of the group in which no client reaches a server without the export; undefined if none can. */
+/** Advises starting the address after the export; undefined if clients already cannot reach a server that lacks the export. */
 export function addressLast(settings: Settings): Tuning | undefined {
   if (settings['order'] !== 'article' || settings['nfsserver'] === 'cloned' || settings['portblock'] === true)
     return undefined;
@@ -165,7 +165,7 @@ export function timeoOf(settings: Settings): number | undefined {
 
 const shortTimeoSeconds = 10;
 
-/** Returns a shorter time after which an NFS client repeats a request, with the times at which it then does. */
+/** Advises a shorter `timeo`, and lists the times at which an NFS client would then retransmit a request. */
 export function soonerRepeated(
   settings: Settings,
 ): (Tuning & { timeoSeconds: number; repeatedAfterSeconds: number[] }) | undefined {
@@ -190,8 +190,8 @@ export function soonerRepeated(
 }
 
 /**
- * When a client repeats a request, in multiples of timeo, up to `most`. Each pause is longer by timeo than the one before, until
- * retrans + 1 times timeo have passed. Then a hard mount begins again, and a soft one gives up (Linux, net/sunrpc/xprt.c).
+ * Returns the times at which a client retransmits a request, in multiples of timeo, up to `most`. Each pause is one timeo longer than the
+ * last, until (retrans + 1) × timeo has passed. Then a hard mount starts over and a soft mount gives up (net/sunrpc/xprt.c).
  */
 function repetitions(options: readonly string[], most: number): number[] {
   const retrans = Number(options.findLast((option) => option.startsWith('retrans='))?.split('=')[1] ?? 2);

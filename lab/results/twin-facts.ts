@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 const place = { file: z.string(), line: z.int().positive() };
 
-/** Where a twin differs from the user's cluster. */
+/** A place where a twin differs from the user's cluster, because lab had to substitute something that it cannot copy. */
 const StandIn = z.strictObject({ ...place, text: z.string() });
 export type StandIn = z.infer<typeof StandIn>;
 
@@ -29,16 +29,16 @@ export const TwinFacts = z.strictObject({
   path: z.string(),
   /** False if the clients only connect or read. */
   writes: z.boolean(),
-  /** Its data is on a shared disk, so there are no replicas to compare. */
+  /** The cluster's data is on a shared disk, so there are no replicas to compare. */
   sharedDisk: z.literal(true).optional(),
-  /** It keeps no data at all. */
+  /** The cluster stores no data at all. */
   noDisk: z.literal(true).optional(),
   standIns: z.array(StandIn),
   /** The line of each setting, by its name. */
   lines: z.record(z.string(), SettingLine),
-  /** Further lines of the files, which reports may cite: rules, scripts and timers. */
+  /** Additional lines of the files, which reports may cite: rules, scripts and timers. */
   statements: z.array(z.strictObject({ ...place, text: z.string() })).optional(),
-  /** Without those that a changed setting may have remedied. Absent in older records. */
+  /** The audit's findings, except those that a changed setting may have fixed. Absent in older records. */
   findings: z.array(KeptFinding).optional(),
   /** The settings that differ from the files, as arguments of `--set`. */
   set: z.array(z.string()).optional(),
@@ -55,7 +55,7 @@ export function standInText({ file, line, text }: StandIn): string {
   return `${file}:${line}: ${text}`;
 }
 
-/** Returns the lines of the user's files as a change would leave them. It has words such as `deadtime=5`. */
+/** Returns the lines of the user's files as a change would leave them. `change` contains assignments such as `deadtime=5`. */
 export function changedLines(twin: TwinFacts | undefined, change: string): string[] {
   const values = new Map(
     [...change.matchAll(/([\w.-]+)=([^\s:]+)/g)].map(([, name = '', value = '']) => [name, value]),

@@ -14,8 +14,8 @@ import type { StartWatch } from './failed-start.ts';
 const secretBytes = 16;
 
 /**
- * Returns a value in hexadecimal digits for each of a stack's secrets. In virtual time it follows from the name alone, because a cluster that
- * is built twice has to come out the same.
+ * Returns a hex value for each of a stack's secrets. In virtual time the value is derived from the name instead of being random, because
+ * building a cluster twice must give the same result.
  */
 export function secretsOf(names: readonly string[]): Secrets {
   const bytesOf = (name: string): Buffer =>
@@ -25,7 +25,7 @@ export function secretsOf(names: readonly string[]): Secrets {
 
 /**
  * Applies the steps of a plan in order. Each step runs on its nodes in parallel, and is aborted on all of them if it fails on one.
- * @param watch follows the logs once a wait loses its node, or sees that something has failed
+ * @param watch is told to follow the logs as soon as a wait step loses contact with its node or detects a failure
  * @throws StartError or another InfrastructureError for the first step that fails
  */
 export async function applyPlan(

@@ -165,17 +165,17 @@ function measureWindow(
   const { name, title, startMs, endMs, without } = window;
   const { stack, settings } = spec;
   const inWindow = eventsDuring(events, { startMs: startMs - 1000, endMs });
-  const further = stack.services?.(settings).slice(1) ?? [];
+  const additionalServices = stack.services?.(settings).slice(1) ?? [];
   const stalls = data.flatMap((writer): Window['stalls'] => {
     if (writer.client === without) return [];
     const stall = longestStall(writer.samples, writer.intervalMs, { fromMs: startMs, toMs: endMs });
     if (stall === undefined) return [];
-    const service = further.find(({ clients }) => clients.includes(writer.client));
+    const service = additionalServices.find(({ clients }) => clients.includes(writer.client));
     const own = service && { budget: furtherBudget(service, window, spec, inWindow) };
     return [{ client: writer.client, ...stall, seconds: round(stall.seconds * 1000) / 1000, ...own }];
   });
-  const ofFirstService = stalls.filter(({ budget }) => budget === undefined);
-  const worst = highest(ofFirstService, ({ seconds }) => seconds);
+  const firstServiceStalls = stalls.filter(({ budget }) => budget === undefined);
+  const worst = highest(firstServiceStalls, ({ seconds }) => seconds);
   const phases =
     worst === undefined
       ? []

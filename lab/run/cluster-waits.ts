@@ -6,11 +6,11 @@ import { resetsInLoop, type ClusterWatch } from './cluster-watch.ts';
 export interface Waiting {
   watch: ClusterWatch;
   signal: AbortSignal;
-  /** Shows what the wait sees meanwhile. */
+  /** Prints a progress message during the wait. */
   tell: (text: string) => void;
   /** Returns true if no other step of the scenario is running, which could still change the cluster. */
   isAlone: () => boolean;
-  /** Pause between two checks if the events are incomplete. */
+  /** The polling interval, used when the events alone do not show the cluster's state. */
   everyMs?: number;
 }
 
@@ -18,7 +18,7 @@ export interface Awaited<T> {
   /** E.g. `only nfs02 to be active`. */
   what: string;
   timeoutMs: number;
-  /** Asks the servers. */
+  /** Polls the servers once for the awaited state. */
   look: () => Promise<Seen<T>>;
   /** Returns true if the events suggest that the awaited state is reached. */
   isLikely: (state: ClusterState) => boolean;
@@ -26,14 +26,14 @@ export interface Awaited<T> {
   dueMs?: () => number | undefined;
 }
 
-/** After this long without an event, the servers are asked once, in case the events have missed something. */
+/** After this long without an event, the servers are polled once, in case the events have missed something. */
 const lullMs = 5000;
 /** The longest time between two checks. */
 const longestMs = 30_000;
 
 /**
  * Waits until the events show a state, and asks the servers to confirm it.
- * @throws NotRecoveredError if the cluster comes to rest in another state, or the time limit is over
+ * @throws NotRecoveredError if the cluster comes to rest in another state, or the time limit expires
  */
 export async function waitForCluster<T>(
   { what, timeoutMs, look, isLikely, dueMs }: Awaited<T>,
@@ -52,7 +52,7 @@ export async function waitForCluster<T>(
     while (watch.isComplete) {
       const isNew = watch.state !== askedAbout;
       if (isNew && isLikely(watch.state)) return;
-      // If the servers contradict the events, they are asked again, less and less often.
+      // If the servers contradict the events, they are polled again at growing intervals.
       const againMs = isLikely(watch.state)
         ? answeredMs + Math.max(everyMs, answeredMs - watch.changedMs)
         : Infinity;
@@ -78,6 +78,7 @@ export async function waitForCluster<T>(
   return await recovery(waitFor(what, ask, { timeoutMs, signal, between }));
 }
 
+/** Returns the error for a wait that is abandoned because the cluster has stopped changing, or is in a reset loop. */
 export function atRest(
   what: string,
   found: string,

@@ -14,9 +14,9 @@ import type { Journal } from './journal.ts';
 /** The current state of the cluster during a run. Times are on the clock of the run. */
 export interface ClusterWatch {
   readonly state: ClusterState;
-  /** When the cluster last did something, or something was done to it. */
+  /** The time of the last state change, cluster activity, fault or operator command. */
   readonly changedMs: number;
-  /** The stack describes its waits, and every running server reports its events. Otherwise the state may be wrong. */
+  /** True if the stack declares its timers and every running server reports its events. Otherwise `state` may be wrong. */
   readonly isComplete: boolean;
   /** A server that resets itself again and again, so that the cluster never comes to rest. */
   readonly looping: string | undefined;
@@ -25,10 +25,10 @@ export interface ClusterWatch {
   nowMs(): number;
   /**
    * Returns when the cluster will have come to rest if nothing more happens; Infinity if it is busy, or if that is not known.
-   * @param repeatsSinceMs changes after this time only repeat earlier ones, and restart no timer
+   * @param repeatsSinceMs changes after this time are treated as repeats of earlier changes, and do not restart any timer
    */
   restMs(deadlineMs: number, repeatsSinceMs?: number): number;
-  /** Waits for the next event, but at most until that time. @throws InterruptedError */
+  /** Waits for the next event, but at most until `untilMs`. @throws InterruptedError */
   next(untilMs: number, signal: AbortSignal): Promise<void>;
 }
 
@@ -51,7 +51,7 @@ export function watchCluster(
     servers.find((server) => resets.filter((each) => each === server).length >= resetsInLoop);
   const fold = (event: TimelineEvent): void => {
     const before = state;
-    // A lost node is reported some seconds late, and may have been fenced meanwhile.
+    // These events arrive seconds late, possibly after the node was fenced, so replay all events in order of time.
     state =
       event.kind === 'node-lost' || event.kind === 'reset-itself'
         ? inOrder(journal).reduce(nextState, initialState(servers))
@@ -111,7 +111,7 @@ function inOrder(journal: Journal): TimelineEvent[] {
   return journal.events.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** Clients that retry and warnings that repeat are no sign that the cluster will do anything. */
+/** Returns true for faults, commands and cluster actions. Client retries and repeated warnings do not count as activity. */
 function isActivity({ source, kind, node = '' }: TimelineEvent, servers: readonly string[]): boolean {
   if (source === 'lab') return kind === 'order' || kind.startsWith('fault-');
   return kind !== 'log' && servers.includes(node) && (source === 'cluster' || kind.startsWith('fence'));
@@ -121,7 +121,7 @@ function bootedServers(before: ClusterState, state: ClusterState): string[] {
   return serversThat(state).filter((name) => before.servers[name]?.power === 'booting');
 }
 
-/** A retry that would come after the deadline does not count. */
+/** Returns when the last of the cluster's timers expires, plus its reaction time. Retries due after the deadline are ignored. */
 function restMsOf(
   { servers }: ClusterState,
   { changedMs, startedMs, failedMs }: Record<'changedMs' | 'startedMs' | 'failedMs', number>,

@@ -3,12 +3,11 @@ import { labClock } from '../util/lab-clock.ts';
 import type { Journal } from './journal.ts';
 import { isKernelCrash } from '../results/log-lines.ts';
 
-/** A node that is alive sends a frame sooner. */
+/** A node that sends no frame for this long is considered down. */
 const silentMs = 3000;
 
 /**
- * Returns a function that records what only the consoles show between now and its call: a panic, or a server that halts itself, as
- * DRBD's handlers may make it do.
+ * Returns a function that records the kernel panics and halts (e.g. by a DRBD handler) since now. Only the consoles show these.
  */
 export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => Promise<void>> {
   const fromBytes = new Map<string, number>();
@@ -24,7 +23,7 @@ export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => P
   };
 }
 
-/** Records a crash or a halt. Console lines have no usable time, so a node that has been silent since is dated by its last frame. */
+/** Records a crash or a halt. Console lines have no usable time, so if the node has gone silent, the time of its last frame is used. */
 async function noteEnd(
   lab: Lab,
   journal: Journal,
@@ -53,15 +52,15 @@ async function noteEnd(
   );
 }
 
-/** The last words of a kernel that is reset by its watchdog, through sysrq, or by `reboot -f`, as after a failed stop of heartbeat. */
+/** What a kernel prints when it is reset by its watchdog, through sysrq, or by `reboot -f` (as after a failed stop of heartbeat). */
 const lastWords = /softdog: Initiating system reboot|sysrq: Resetting|reboot: Restarting system/;
 
 export interface SelfResets {
-  /** Returns the last words of a node if it has reset itself since the previous call. */
+  /** Returns the reset message of a node if it has reset itself since the previous call. */
   seen(node: string): Promise<string | undefined>;
   /** Ignores everything that the console of the node has printed so far. */
   forget(node: string): Promise<void>;
-  /** Records the reset, once the node takes commands again. */
+  /** Records the reset, once the node accepts commands again. */
   note(node: string, words: string): Promise<void>;
 }
 

@@ -12,22 +12,24 @@ const mostLines = 4;
 
 /** Observes the servers of a cluster that has trouble starting. */
 export interface StartWatch {
-  /** Begins to follow their logs, because a server that is reset loses its last lines. A start without trouble is left undisturbed. */
+  /**
+   * Starts streaming the servers' logs, because a reset loses the last lines. Only called on trouble, so as not to disturb a normal start.
+   */
   follow: () => void;
   /** Rejects when the servers keep being reset. */
   readonly looping: Promise<never>;
   readonly servers: ReadonlyMap<string, { resets: number; log: string }>;
-  /** When the last command began that succeeded. What was logged before it is not about the failure. */
+  /** The start time of the last successful command. Earlier log lines are not related to the failure. */
   commandMs: number;
-  /** Returns that time on the clock of the nodes. */
+  /** Returns `commandMs` on the clock of the nodes. */
   commandOnNodesMs: () => Promise<number>;
   stop: () => void;
 }
 
 export function watchStart(lab: Lab): StartWatch {
   const beganMs = labClock.nowMs();
-  const over = new AbortController();
-  const { signal } = over;
+  const stopper = new AbortController();
+  const { signal } = stopper;
   const servers = new Map(serversOf(lab.topology).map(({ name }) => [name, { resets: 0, log: '' }]));
   let giveUp: (error: StartError) => void = () => undefined;
   let resets = 0;
@@ -61,11 +63,11 @@ export function watchStart(lab: Lab): StartWatch {
         .catch(() => undefined);
       return (Number(date?.stdout) || 0) - (labClock.nowMs() - this.commandMs);
     },
-    stop: over.abort.bind(over),
+    stop: stopper.abort.bind(stopper),
   };
 }
 
-/** Returns the error in a few lines, with what the servers have logged. Adds the last status to the files, which are their logs. */
+/** Returns the error in a few lines, with what the servers have logged. Long output is added to `files`, which holds their logs. */
 export async function explained(
   error: LabError,
   files: Map<string, string>,
@@ -107,7 +109,7 @@ const usual =
 
 function quotesOf(lines: readonly LogLine[], resource: string | undefined): string[] {
   const hasQuorum = lines.some(({ text }) => text.includes('Quorum acquired'));
-  // If it is known what has failed, nothing counts that was logged before it was first tried.
+  // If the failed resource is known, ignore everything that was logged before its first start or probe.
   const tried = (pattern: RegExp): number =>
     lines.findIndex(({ text }) => pattern.exec(text)?.[1] === resource);
   const started = tried(/(?:execution of start operation for |Running \S*\/)(\S+) /);
@@ -115,7 +117,7 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
   const telling = lines.filter((line, n) => {
     if (n < from || !reportsTrouble(line) || usual.test(line.text)) return false;
     if (/No quorum|Waiting for all cluster members/.test(line.text)) return !hasQuorum;
-    // An agent also complains when a probe finds its resource stopped, as it should be.
+    // An agent also complains when a probe finds its resource stopped, which is normal, so skip those lines.
     const id = /^\S+\((\S+)\): /.exec(line.text)?.[1] ?? /(\S+)_monitor_0@/.exec(line.text)?.[1];
     const result =
       id &&
@@ -125,7 +127,7 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
       );
     return !/Result of probe .*: (?:not running|ok)/.test(result ? result.text : line.text);
   });
-  // A cluster manager repeats the words of an agent in several ways, and adds their consequences.
+  // A cluster manager repeats an agent's error in several forms, so prefer the original message.
   const last = resource === undefined ? lastWordsOfUnit(telling) : [];
   const reasons = reasonsIn(last.length > 0 ? last : telling, Infinity, resource);
   const hasOwnWords = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
@@ -136,7 +138,7 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
     .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);
 }
 
-/** If a unit has failed, returns the errors that its program logged in the second before that. Earlier ones did not end it. */
+/** If a unit has failed, returns the errors that its program logged in the second before that. Earlier errors were not fatal. */
 function lastWordsOfUnit(lines: readonly LogLine[]): LogLine[] {
   return lines.flatMap((failure) => {
     const [, unit] = /^systemd: (\S+)\.service: Failed with result/.exec(failure.text) ?? [];

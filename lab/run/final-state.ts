@@ -22,7 +22,7 @@ export function comparisonOf(readBacks: ReadBackResult | null, journal: Journal)
 
 /**
  * A healthy server may need this long to rejoin: Pacemaker finishes its running actions first, which takes up to 90 s, and heartbeat
- * waits for deadtime and a second when it restarts itself.
+ * waits for deadtime plus one second when it restarts itself.
  */
 const healthyWithinMs = 120_000;
 
@@ -38,9 +38,9 @@ export async function gatherFinalState(
     stack.health(lab, settings, { thorough: true, signal: waiting.signal });
   const first = await check();
   const lacking = problemsOf(first);
-  let [health, looks] = [first, 0];
+  let [health, polls] = [first, 0];
   const look = async (): Promise<Seen<undefined>> => {
-    if (looks++ > 0) health = await check();
+    if (polls++ > 0) health = await check();
     const problems = problemsOf(health);
     return problems.length === 0
       ? { done: true, value: undefined }
@@ -82,7 +82,7 @@ const keptBytes = 2_000_000;
 /** Returns console output and log files of every node. The keys are paths below the folder of the run. */
 export async function keepLogs(lab: Lab, paths: readonly string[]): Promise<Map<string, string>> {
   const files = new Map<string, string>();
-  // Consoles are files of the host. The order in which they are read must not decide which guest is asked first.
+  // Read the consoles (files on the host) first, so that host I/O timing cannot change the order in which the guests are queried.
   for (const machine of lab.machines)
     files.set(`nodes/${machine.name}/console.log`, await lab.console(machine.name, 2000));
   await Promise.all(
@@ -96,7 +96,7 @@ export async function keepLogs(lab: Lab, paths: readonly string[]): Promise<Map<
           );
           if (stdout !== '') files.set(name, stdout);
         } catch (error) {
-          // Skips its other files, because each of them would time out as well.
+          // Skip the node's other files, because each of them would time out as well.
           files.set(name, `could not be read: ${messageOf(error)}\n`);
           return;
         }

@@ -3,8 +3,8 @@ import type { Lab } from '../provider.ts';
 import { readOrEmpty } from '../util/files.ts';
 
 /**
- * Raise it when `lab` runs other commands in the guests during a scenario, or changes all plans. In virtual time that moves the moment of
- * each fault, and nights must not blame the cluster for it.
+ * Increase this number whenever `lab` changes the commands that it runs in the guests during a scenario, or changes all plans. In virtual
+ * time such a change shifts the timing of every fault, and a night must not blame the cluster for the difference.
  */
 export const observerVersion = 5;
 

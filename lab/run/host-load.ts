@@ -42,7 +42,7 @@ export async function startHostLoad(
     return { total, idle: total - busy, steal: stolen, own: processes, atMs: journal.nowMs() };
   };
   let before = await moment();
-  const look = async (): Promise<void> => {
+  const takeSample = async (): Promise<void> => {
     const now = await moment();
     const stretch = { fromMs: round(before.atMs), toMs: round(now.atMs) };
     const total = now.total - before.total;
@@ -53,7 +53,7 @@ export async function startHostLoad(
   };
   // One measurement at a time. A run does not depend on them, so errors are ignored.
   let looking: Promise<void> = Promise.resolve();
-  const lookAgain = (): Promise<void> => (looking = looking.then(look).catch(() => undefined));
+  const lookAgain = (): Promise<void> => (looking = looking.then(takeSample).catch(() => undefined));
   const timer = setInterval(() => void lookAgain(), everyMs);
   return {
     stop: async () => {
@@ -64,12 +64,12 @@ export async function startHostLoad(
   };
 }
 
-/** Returns the CPU ticks of processes with all their threads, by pid. Those that have ended are left out (proc(5), /proc/pid/stat). */
+/** Returns the CPU ticks of processes with all their threads, by pid. Exited processes are left out (proc(5), /proc/pid/stat). */
 function ticksOf(pids: readonly number[]): Map<number, number> {
   const ticks = new Map<number, number>();
   for (const pid of pids) {
     const text = readOrEmpty(`/proc/${pid}/stat`);
-    // The name in brackets may contain anything, so fields are counted from the one after it, the third: utime is 14, stime 15.
+    // The process name (field 2) may contain spaces, so split after it, from field 3. utime is field 14, and stime is field 15.
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
     if (text !== '') ticks.set(pid, Number(fields[11]) + Number(fields[12]));
   }

@@ -14,16 +14,16 @@ export interface Journal {
   /** The run's zero on `labClock`, in milliseconds. */
   readonly zeroMs: number;
   readonly startedAt: Date;
-  /** Their times are computed on each read, because the clocks of the nodes become better known until the end. */
+  /** Event times are recomputed on each read, because the nodes' clock offsets become more accurate during the run. */
   readonly events: TimelineEvent[];
-  /** Lines of the monitors that are no events. A server that loses power may not have stored them. */
+  /** Monitor output that did not become an event. It is kept because a server that loses power may not have written it to disk. */
   readonly lines: [folder: string, line: string][];
   nowMs(): number;
   /** Records an event with a time of `labClock` (default: now). Drops and counts it if there are too many. */
   note(event: Undated, hostMs?: number, uncertaintyMs?: number): void;
-  /** Records an event whose time will be known better later. */
+  /** Records an event whose time is computed by `when` on each read, so that later clock readings can refine it. */
   noteDatedBy(event: Undated, when: () => HostTime): void;
-  /** Calls back with each further event, dated as well as is known at that moment. */
+  /** Calls `listener` for each new event, with the best estimate of its time so far. */
   listen(listener: (event: TimelineEvent) => void): void;
   /** Converts a time on the run's clock to ISO 8601. */
   iso(atMs: number): string;

@@ -17,21 +17,21 @@ const ofEveryRun = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
  * Returns the record with its checks and verdict.
- * @param checks those of the scenario; without them, the record keeps its results, except for that of the budget
- * @param further results that do not follow from the record
+ * @param checks the scenario's checks; if undefined, the record keeps their stored results, and only the budget is checked again
+ * @param extraResults additional results that cannot be derived from the record
  */
 export function judgeRun(
   record: RunRecord,
   checks: Scenario['checks'] | undefined,
-  further: readonly CheckResult[] = [],
+  extraResults: readonly CheckResult[] = [],
 ): RunRecord {
   const always = [
     ...ofEveryRun,
     ...('client.command' in record.settings ? [ownClientWorks] : []),
     ...('load' in record.settings ? [loadWorks] : []),
   ];
-  const isNamedIn = (those: readonly { name: string }[], { name }: { name: string }): boolean =>
-    those.some((each) => each.name === name);
+  const isNamedIn = (list: readonly { name: string }[], { name }: { name: string }): boolean =>
+    list.some((each) => each.name === name);
   const own =
     checks === undefined
       ? record.checks
@@ -50,21 +50,21 @@ export function judgeRun(
     ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
     ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
   ];
-  const ofRun = [...crash, ...own, ...others, ...unrest, ...further].filter(
+  const ofRun = [...crash, ...own, ...others, ...unrest, ...extraResults].filter(
     (each) => !isNamedIn(inapplicable, each),
   );
   const results = [...ofRun, ...judgeServices(record, ofRun)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }
 
-const ofClients: readonly Check[] = [stallWithinBudget, noAcknowledgedWriteLost, noFailedOperation];
+const clientChecks: readonly Check[] = [stallWithinBudget, noAcknowledgedWriteLost, noFailedOperation];
 
 /**
  * Returns a verdict for each of several services, from its own clients.
- * @param results those of the whole run; only their checks count
+ * @param results the results for the whole run; only checks that appear there are run for each service
  */
 function judgeServices(record: RunRecord, results: readonly CheckResult[]): CheckResult[] {
-  const checks = ofClients.filter((check) => results.some(({ name }) => name === check.name));
+  const checks = clientChecks.filter((check) => results.some(({ name }) => name === check.name));
   return [...new Set(record.clients.flatMap(({ service }) => service ?? []))].map((title) => {
     const clients = record.clients.filter(({ service }) => service === title);
     const names = clients.map(({ name }) => name);

@@ -42,18 +42,19 @@ export function labsHome(cwd: string): string {
   return resolve(cwd, '.lab');
 }
 
+/** Returns the folder of one lab. Throughout this file, `home` is the `.lab` folder that `labsHome` returns. */
 export function labDirectory(home: string, name: string): string {
   return join(home, name);
 }
 
 const failedSuffix = '.failed';
 
-/** Returns the folder for the logs of a lab that did not come up. Its name cannot clash with that of a lab. */
+/** Returns the folder for the logs of a lab that did not come up. Its name cannot clash with a lab's name. */
 export function failedLogsDirectory(home: string, name: string): string {
   return join(home, `${name}${failedSuffix}`);
 }
 
-/** Returns the names of the labs that have such a folder. */
+/** Returns the names of the labs that have a folder of logs from a failed start. */
 export async function failedLabs(home: string): Promise<string[]> {
   const entries = await readdir(home).catch(() => []);
   return entries
@@ -62,7 +63,7 @@ export async function failedLabs(home: string): Promise<string[]> {
     .filter((name) => folderName.safeParse(name).success);
 }
 
-/** The labs of a home, by name. `isRunning` asks the provider of each. */
+/** Returns the labs in `home`, sorted by name. `isRunning` asks a lab's provider whether the lab is running. */
 export async function readLabs(
   home: string,
   isRunning: (lab: LabDescription) => Promise<boolean>,
@@ -144,7 +145,7 @@ export async function withLock<T>(directory: string, purpose: string, work: () =
   }
 }
 
-/** Names the owner, because a lab started with sudo is the usual cause. */
+/** Returns the error for a folder that cannot be accessed. It names the owner, because the usual cause is a lab started with sudo. */
 async function inaccessible(home: string, error: unknown): Promise<HostError> {
   const owner = await stat(home).then(
     ({ uid }) => uid,

@@ -6,7 +6,7 @@ import type { EventKind } from '../results/event-kinds.ts';
 import { inSeconds } from '../results/figures.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 
-/** Within this time, equal segments count as one. */
+/** Within this time, identical segments count as one. */
 const repeatedWithinMs = 1000;
 
 /** The source of a frame, and the uncertainty of its time. */
@@ -15,7 +15,7 @@ interface Observer {
   uncertaintyMs: number;
 }
 
-/** Returns a function that records frames as events. @param addresses those of the service */
+/** Returns a function that records frames as events. @param addresses the service addresses */
 export function networkEventNotes(
   lab: Lab,
   journal: Journal,
@@ -44,7 +44,7 @@ function nodesByAddress({ topology }: Lab): ReadonlyMap<string, string> {
 
 /**
  * Returns a function that recognises repeated segments. Clients of a web server open a connection for every request, so only the
- * first of equal segments is recorded, and the next one after a pause.
+ * first of a series of identical segments is recorded; a pause starts a new series.
  */
 function repetitions(): (seen: Extract<NetworkEvent, { kind: 'tcp' }>) => boolean {
   const seenMs = new Map<string, number>();

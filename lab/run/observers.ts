@@ -75,7 +75,7 @@ export async function startObservers(
       ...serversOf(lab.topology).map(({ name }) => addressWatch(name, addresses)),
     ];
     const lacking = monitors.filter((each) => each.node === node && running.get(each)?.ended !== false);
-    // The reset or fault that ended its monitors is over, so its console output is old.
+    // The reset or fault that ended the node's monitors is over, so discard the console output from that time.
     if (lacking.some((each) => running.has(each))) await resets.forget(node);
     await Promise.all(
       lacking.map(async (monitor) => {
@@ -92,7 +92,7 @@ export async function startObservers(
       }),
     );
   };
-  /** All monitors of a node end together, and one look at its console is enough. */
+  /** The console check in progress for each node. All monitors of a node end together, so they share one check. */
   const looks = new Map<string, Promise<boolean>>();
   const hasReset = async (node: string): Promise<boolean> => {
     const words = await resets.seen(node);
@@ -106,11 +106,11 @@ export async function startObservers(
   const noteUnwatched = (node: string, text: string): void => {
     journal.note({ source: 'lab', node, kind: 'monitor-ended', text });
   };
-  const noteEnd = async ({ node, command }: Monitor, isMissed: boolean): Promise<void> => {
+  const noteEnd = async ({ node, command }: Monitor, isUnexpected: boolean): Promise<void> => {
     const look = looks.get(node) ?? hasReset(node).finally(() => looks.delete(node));
     looks.set(node, look);
     const isWatched = await look.then(
-      (reset) => reset || !isMissed,
+      (reset) => reset || !isUnexpected,
       () => false,
     );
     if (isWatched) return;

@@ -75,7 +75,7 @@ function isOfTheSameKind(other: RunRecord, record: PredictedRun['record']): bool
   return other.broken === null && other.verdict !== 'unknown' && kind(other) === kind(record);
 }
 
-/** Two files can give their scenarios the same name and title. */
+/** Lists the faults injected before `endMs`. Name and title do not identify a scenario, because two files can use the same ones. */
 function faultsUntil({ faults }: PredictedRun['record'], { endMs }: { endMs: number }): string {
   return faults.flatMap(({ name, injectedMs }) => ((injectedMs ?? Infinity) < endMs ? name : [])).join();
 }

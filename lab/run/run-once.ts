@@ -25,9 +25,9 @@ export async function runOnce(spec: LabSpec, scenario: Scenario, options: RunOpt
 }
 
 /**
- * Runs a scenario in virtual time until a moment of its clock, and leaves everything as it is then: the clock stands still, faults are
- * not healed, and nothing is recorded. The caller has to end this process, which still takes part in the run.
- * @returns false if the run ended before
+ * Runs a scenario in virtual time until `atMs`, then leaves everything as it is: the clock is stopped, faults are not healed, and nothing
+ * is recorded. The caller must exit this process, because the run is only suspended.
+ * @returns false if the run ended before `atMs`
  */
 export async function runUntil(
   spec: LabSpec,
@@ -49,11 +49,11 @@ export async function runUntil(
   return await withLock(labDirectory(spec.home, spec.name), `running ${scenario.name}`, run);
 }
 
-/** What unattended runs need of the command line. */
+/** What unattended runs need from the CLI. */
 export interface RunHost {
   /** Makes sure that this host can run the lab. @throws HostError saying what is missing */
   ready(spec: LabSpec, progress: Progress): Promise<void>;
-  /** Without it, runs happen in this process. */
+  /** Runs a scenario, e.g. in a worker process. If unset, scenarios run in this process. */
   run?: typeof runOnce | undefined;
   /** Writes the page of a run beside its record. */
   writePage(record: RunRecord, directory: string): Promise<unknown>;
@@ -62,7 +62,7 @@ export interface RunHost {
 /**
  * Runs a scenario once as part of a sweep or a night, which continues whatever happens: if the lab cannot run it, the record says
  * why and has the verdict unknown.
- * @throws InterruptedError; HostError if even that record cannot be written; UsageError and bugs, which would only repeat
+ * @throws InterruptedError; HostError if even that record cannot be written; UsageError and bugs, which would recur in every run
  */
 export async function runUnattended(
   spec: LabSpec,
@@ -92,7 +92,7 @@ export function cameUp({ broken, accelerator }: Pick<RunRecord, 'broken' | 'acce
   return broken === null || accelerator !== 'none';
 }
 
-/** True if the lab did not come up for a reason that other runs on it would meet, too. */
+/** True if the lab did not come up for a reason that would also affect other runs on it. */
 export function cannotComeUp(record: Pick<RunRecord, 'broken' | 'accelerator' | 'workerDied'>): boolean {
   return !cameUp(record) && record.workerDied !== true;
 }

@@ -38,11 +38,11 @@ export interface ScenarioOptions {
   /** Id of the night that the run belongs to. */
   night?: string;
   startWriter: StartWriter;
-  /** Without it, nothing is measured about file locks. */
+  /** If unset, file locks are not tested. */
   startLockWatch?: StartLockWatch;
   /** Keeps every frame of every network as a pcap file beside the record. */
   capture?: boolean;
-  /** Earlier runs, to predict the stalls of this one. Those of another kind are ignored. */
+  /** Earlier runs, to predict the stalls of this one. Runs that are not comparable are ignored. */
   earlier?: readonly RunRecord[];
   /** Delays the first fault by a random time. */
   repeat?: Repeat;
@@ -162,7 +162,7 @@ async function measure(
         }
       });
     await readBack();
-    // The last command of a scenario may take effect only now. Waiting for that would delay every run.
+    // The last command of a scenario may only take effect now. That is handled here, because always waiting for it would delay every run.
     if (isAtRest && hasMoved()) {
       const text =
         'the service moved after the writers had stopped, so that stall was not measured; end the scenario with stage.rest()';

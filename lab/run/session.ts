@@ -25,14 +25,14 @@ interface SessionParts {
 
 /** What runs in the background of a scenario: monitors, packet captures, a client with a file lock, and the writers. */
 interface Session {
-  /** Starts everything, and returns what a stage needs of it. */
+  /** Starts everything, and returns the parts that a stage needs. */
   start(
     signal: AbortSignal,
   ): Promise<Pick<FaultParts, 'observers' | 'writers'> & { applications: Applications }>;
   /** Waits until the clients have found out whether the file lock survived. */
   checkLock(timeoutMs: number, signal: AbortSignal): Promise<void>;
   stopWriters(): Promise<readonly WriterData[]>;
-  /** Stops whatever was started, also if `start` failed halfway. */
+  /** Stops whatever was started, even if `start` failed halfway. */
   close(options: { hurry: boolean }): Promise<SessionResult>;
 }
 

@@ -5,13 +5,13 @@ import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
 import { messageOf } from '../util/errors.ts';
 import { waitFor, type Seen } from '../util/wait.ts';
 
-/** Longer than a start script of a service takes. */
+/** Longer than any service's start script takes. */
 const quietMs = 20_000;
 const settleWithinMs = 600_000;
 
 /**
- * In virtual time, a cluster is paused between two commands. This gives it time to react to the last one: until the same
- * server has been active, with replicas in the same state, for longer than the cluster takes to notice a dead one.
+ * In virtual time, a cluster is paused between lab commands. This lets it react to the last command, by running it until the active server
+ * and the replica states have been unchanged for longer than the time it takes to detect a dead server.
  */
 export async function letSettle(
   lab: Lab,

@@ -9,14 +9,14 @@ export interface LabSpec {
   home: string;
   name: string;
   stack: Stack;
-  /** If a user wrote the stack. */
+  /** Set only for a user's own stack. */
   ownStack?: OwnStack;
   edition: Edition;
   settings: Settings;
   provider: Provider;
   /** The longest stall that passes. Without it, the stack calculates it from its settings. */
   maxStallSeconds?: number | undefined;
-  /** The command ends the lab after its run. */
+  /** True if the command takes the lab down after its run. */
   isTemporary?: boolean | undefined;
 }
 

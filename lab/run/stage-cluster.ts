@@ -34,17 +34,17 @@ interface StageClusterParts {
   stuckAfterMs?: number;
 }
 
-/** A node that is about to lose the service may be the only active one for a moment. */
+/** How long one server must remain the only active one. A server that is about to lose the service may be active for a moment. */
 const settledForMs = 10_000;
 const commandTimeoutMs = 120_000;
-const lookTimeoutMs = 20_000;
+const pollTimeoutMs = 20_000;
 
 export function stageCluster(parts: StageClusterParts): StageCluster {
   const { spec, lab, waiting, log, expectActive, stuckAfterMs = 5000 } = parts;
   const { watch, signal, everyMs = 1000 } = waiting;
   const { stack, edition, settings } = spec;
   const { takeoverMs, redundancyMs, failbackMs } = stack.patience(settings);
-  /** @param accept returns a result for the active servers that end the wait */
+  /** @param accept gets the active servers; returns a result to end the wait, or undefined to continue */
   const untilActive = <T>(
     what: string,
     timeoutMs: number,
@@ -148,10 +148,11 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       if (!end.ok) throw new NotRecoveredError(`the replicas refuse to reconnect: ${end.found}`);
     },
     runCommand,
+    /** Polls one or more nodes until a command's output matches `prints`, and returns that output. */
     see: async ({ node, what, command, prints }, { timeoutMs = takeoverMs } = {}) => {
       const nodes = typeof node === 'string' ? [node] : node;
       const look = async (each: string): Promise<{ each: string; text: string }> => {
-        const options = { timeoutMs: lookTimeoutMs, signal, allowFailure: true };
+        const options = { timeoutMs: pollTimeoutMs, signal, allowFailure: true };
         return { each, text: (await lab.machine(each).exec(command, options)).stdout.trim() };
       };
       const lookAtAll = async (): Promise<Seen<{ each: string; text: string }>> => {

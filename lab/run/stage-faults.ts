@@ -23,9 +23,9 @@ interface ActiveFault {
 export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
   /** Every fault that was injected, with its times and its proof. */
   readonly results: FaultResult[];
-  /** Heals what is still broken, the last fault first. Errors become notes, so that every fault gets its turn. Safe to call twice. */
+  /** Heals what is still broken, the last fault first. Errors are only logged, so that every fault is tried. Safe to call twice. */
   readonly healAll: (options?: { waitUntilHealed?: boolean }) => Promise<void>;
-  /** Counts the faults as healed that a reboot or the cluster has ended, on one node or all. Heals nothing. */
+  /** Marks faults as healed if a reboot or the cluster has ended them, on one node or on all. Does not heal anything itself. */
   readonly noteEnded: (node?: string) => Promise<void>;
 }
 
@@ -91,7 +91,7 @@ export function stageFaults(
     if (isOn) await observers.rejoin(context.node);
   };
 
-  /** Adds the fault to the record, and to those that have to be healed, before anything is broken. */
+  /** Adds the fault to the record, and to the list of active faults, before anything is broken. */
   const begin = async (fault: Fault, node: string): Promise<ActiveFault> => {
     const consoleFromByte = await lab.consoleBytes(node);
     const injectedMs = labClock.nowMs();
@@ -180,7 +180,7 @@ export function stageFaults(
   };
 }
 
-/** Heals a fault unless the cluster has healed it, e.g. by fencing the node, and then returns how. */
+/** Heals a fault. If the cluster has already ended it (e.g. by fencing the node), returns a description of how instead. */
 async function healUnlessHealed(
   { fault, context, injectedMs }: ActiveFault,
   signal: AbortSignal,

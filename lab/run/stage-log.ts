@@ -7,12 +7,12 @@ import type { Journal } from './journal.ts';
 
 /** Records what a scenario does as events, and shows it as progress. */
 export interface StageLog {
-  /** Runs a step. @throws InterruptedError if the run was interrupted before */
+  /** Runs a step. @throws InterruptedError if the run has been interrupted */
   step<T>(text: string, work: () => Promise<T>, shows?: Sign): Promise<T>;
   /** How many steps are under way. */
   running(): number;
   note(text: string, kind?: EventKind, node?: string, subject?: string, details?: Details): void;
-  /** Shows something on the terminal that does not belong into the record. */
+  /** Shows something on the terminal that does not belong in the record. */
   warn(text: string): void;
   /** Records something that a node did between `askedMs`, on the host's monotonic clock, and now. */
   noteSince(

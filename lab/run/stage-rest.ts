@@ -13,10 +13,10 @@ function isHealthy(state: ClusterState): boolean {
   return isIdle && isRedundant(state) && serversThat(state, isActive).length === 1;
 }
 
-/** Returns true if the service is being stopped or started, or is away and may still return. A standby that starts its replica does not count. */
+/** Returns true if the service is stopping, starting, or down but may still return. A standby starting its replica does not count. */
 export function isMoving({ watch }: Waiting): boolean {
   const active = serversThat(watch.state, isActive);
-  // heartbeat does not report the end of every takeover. Until its server is active, it counts as a service that is away.
+  // heartbeat does not report the end of every takeover. Until its server is active, the service counts as down.
   const busy = serversThat(
     watch.state,
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),
@@ -59,7 +59,7 @@ export async function untilRest(
       ? watch.changedMs + healthyForMs
       : watch.restMs(deadlineMs, flaps ? repeatsSinceMs : Infinity);
     if (watch.nowMs() >= restMs) return true;
-    // Not every manager reports the end of each action, so one that began long ago may be over.
+    // Not every cluster manager logs the end of each action, so count the cluster as at rest if nothing changed for half the timeout.
     if (watch.nowMs() >= deadlineMs) return watch.changedMs < deadlineMs - timeoutMs / 2;
     await watch.next(Math.min(restMs, deadlineMs), signal);
   }

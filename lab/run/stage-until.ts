@@ -7,7 +7,7 @@ import { atRest, type Waiting } from './cluster-waits.ts';
 import type { Journal } from './journal.ts';
 import type { StageLog } from './stage-log.ts';
 
-/** A scenario that continues later than this has missed its moment. */
+/** If the scenario resumes more than this long after the requested time, the delay is recorded. */
 const lateMs = 10;
 
 /** Makes `stage.until`. It runs nothing in the guests. `forget` drops the events so far; call it before each action. */

@@ -15,7 +15,7 @@ export type StageWriters = Pick<
   'clients' | 'baseline' | 'clientsWrite' | 'caughtUp' | 'writerReturns' | 'observe'
 >;
 
-/** The longest pause of TCP, and then a grace period. */
+/** TCP's maximum retransmission timeout, plus an NFS grace period. */
 const slowestClientMs = 120_000 + 90_000;
 
 export function stageWriters(
@@ -32,7 +32,7 @@ export function stageWriters(
       const servers = serversInWords(watch.state);
       if (watch.isComplete && servers !== shown && watch.nowMs() - watch.changedMs > 5000)
         tell(`clients are blocked; now: ${(shown = servers)}`);
-      // With a server, the clients' own timers can still end the wait. The time limit of a takeover is three budgets.
+      // While a server is primary, a client's own timers can still end the wait. `takeoverMs` is three times the stall budget.
       const clientsMs =
         serversThat(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
       if (isAlone() && watch.nowMs() >= watch.restMs(deadlineMs) + clientsMs)

@@ -20,7 +20,7 @@ import { stageWriters } from './stage-writers.ts';
 export type OpenedWindow = WindowRequest & {
   startMs: number;
   endMs: number;
-  /** What is expected. Who really took over follows from the events. */
+  /** The expected takeover. The actual takeover is derived from the events. */
   takeover: Takeover;
 };
 
@@ -45,7 +45,7 @@ export interface StageParts extends FaultParts {
   progress: Progress;
 }
 
-/** Makes the stage on which a scenario runs. */
+/** Creates the stage: the API through which a scenario injects faults, runs commands and waits for the cluster. */
 export function openStage(parts: StageParts): OpenStage {
   const { spec, lab, journal, writers, applications, progress, signal } = parts;
   const { stack, settings } = spec;
@@ -62,13 +62,13 @@ export function openStage(parts: StageParts): OpenStage {
   };
   const { watch } = waiting;
   const { until, forget } = stageUntil(journal, waiting, log, timeouts.failbackMs);
-  const acting =
+  const afterForgettingEvents =
     <A extends unknown[], R>(act: (...args: A) => R) =>
     (...args: A): R => {
       forget();
       return act(...args);
     };
-  /** Makes an action start while the load is writing. Commands outside a window only tidy up, so they do not wait for that. */
+  /** Makes an action start while the load is writing. Commands outside a window only tidy up, so they start immediately. */
   const underLoad = <A extends unknown[], R>(
     act: (...args: A) => Promise<R>,
     isFault: boolean,
@@ -85,11 +85,11 @@ export function openStage(parts: StageParts): OpenStage {
     faults: results,
     expectedActive: stack.preferredActive(spec.edition),
   };
-  const ofWriters = stageWriters(writers, timeouts, stack.workload(settings).intervalMs, log, waiting);
+  const writerMethods = stageWriters(writers, timeouts, stack.workload(settings).intervalMs, log, waiting);
   const expectActive = (node: string): void => {
     result.expectedActive = node;
   };
-  const ofCluster = stageCluster({ spec, lab, waiting, log, expectActive });
+  const clusterMethods = stageCluster({ spec, lab, waiting, log, expectActive });
   const peerOf = (node: string): string => {
     const peer = [...serversThat(watch.state, isActive), ...servers].find((each) => each !== node);
     if (peer === undefined) throw new UsageError(`${node} has no peer`);
@@ -119,7 +119,7 @@ export function openStage(parts: StageParts): OpenStage {
       if (error instanceof NotRecoveredError && !(error instanceof ClientsBlockedError)) {
         const details = error instanceof EventMissedError ? ({ shows: 'event-missed' } as const) : {};
         log.note(`the cluster has not recovered: ${error.message}`, 'step', undefined, undefined, details);
-        await ofWriters.clientsWrite().catch((blocked: unknown) => {
+        await writerMethods.clientsWrite().catch((blocked: unknown) => {
           if (!(blocked instanceof ClientsBlockedError)) throw blocked;
         });
       }
@@ -137,8 +137,8 @@ export function openStage(parts: StageParts): OpenStage {
   };
 
   const stage: Stage = {
-    ...ofWriters,
-    ...ofCluster,
+    ...writerMethods,
+    ...clusterMethods,
     settings,
     topology: lab.topology,
     timeouts,
@@ -146,11 +146,11 @@ export function openStage(parts: StageParts): OpenStage {
     detectionMs: stack.detectionMs(settings),
     servers,
     peerOf,
-    inject: underLoad(acting(inject), true),
-    heal: acting(heal),
-    runCommand: underLoad(acting(ofCluster.runCommand), false),
+    inject: underLoad(afterForgettingEvents(inject), true),
+    heal: afterForgettingEvents(heal),
+    runCommand: underLoad(afterForgettingEvents(clusterMethods.runCommand), false),
     writerReturns: async (client) => {
-      await ofWriters.writerReturns(client);
+      await writerMethods.writerReturns(client);
       for (const each of applications?.writers ?? []) if (each.client === client) await each.restart();
     },
     until,
@@ -163,7 +163,7 @@ export function openStage(parts: StageParts): OpenStage {
       ),
     window,
     patience: timeouts,
-    anatomy: ofCluster.faultTargets,
+    anatomy: clusterMethods.faultTargets,
     order: (command) => stage.runCommand(command),
   };
   const finishMove = (): Promise<boolean> =>

@@ -148,7 +148,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     );
     const health = await untilHealthy(startup, lab, true);
     starting.stop();
-    // The first fault may come within seconds. A node that loses power would lose what was just installed.
+    // The first fault may come within seconds. A node that loses power would lose what was just installed, so sync now.
     await Promise.all(
       lab.machines.map((machine) => machine.exec('sync', { timeoutMs: syncLimitMs, signal })),
     );
@@ -173,14 +173,14 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     opened?.close();
     // Vagrant can continue with machines that were created, but not with a lab that was partly provisioned.
     if (opened !== undefined || !spec.provider.resumesUp)
-      await spec.provider.destroy(spec.name, { purge: true }).catch((left: unknown) => {
-        progress.note(`cannot remove the unfinished lab: ${messageOf(left)}`);
+      await spec.provider.destroy(spec.name, { purge: true }).catch((destroyError: unknown) => {
+        progress.note(`cannot remove the unfinished lab: ${messageOf(destroyError)}`);
       });
     throw failure ?? error;
   }
 }
 
-/** Saves the logs of a lab that did not become healthy, and returns the error with what they say. */
+/** Saves the logs of a lab that did not become healthy, and returns the error with the relevant log lines added. */
 async function withLogs(
   startup: Startup,
   lab: Lab,

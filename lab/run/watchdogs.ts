@@ -15,17 +15,17 @@ export interface Watchdogs {
 }
 
 const guestEveryMs = 200;
-/** Later wakes are recorded one by one. A healthy emulated machine is rarely later than this. */
+/** A wake-up that is later than this is recorded individually. A healthy emulated machine rarely exceeds this delay. */
 const lateMs = 250;
-/** Further late wakes are only counted. */
+/** The maximum number of late wake-ups that are recorded individually. */
 const mostLate = 500;
 
 const program = guestProgram(new URL('watchdog.pl', import.meta.url));
 const watch = perlCommand(program, guestEveryMs / 1000, lateMs / 1000);
-/** With real-time priority if the guest has chrt(1), so that it is late only if the guest itself gets no CPU time. */
+/** Runs the watchdog with real-time priority if the guest has chrt(1), so that it is late only if the guest itself gets no CPU time. */
 export const watchdogCommand = `chrt -f 10 true 2>/dev/null && exec chrt -f 10 ${watch}; exec ${watch}`;
 
-/** Reads a line of the program. */
+/** Parses a line of watchdog.pl's output. */
 export function parsePace(line: string): { guestMs: number; wakes: number; worstLateMs: number } | undefined {
   const [, guestMs, wakes, worstLateMs] = /^pace (\d+\.\d+) (\d+) (\d+\.\d+)$/.exec(line) ?? [];
   if (guestMs === undefined || wakes === undefined || worstLateMs === undefined) return undefined;

@@ -7,7 +7,7 @@ import { timingOf } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';
 import type { OpenedWindow } from './stage.ts';
 
-/** Returns the longest stall that passes. @param phases of the stall, if it was in virtual time */
+/** Returns the longest stall that passes. @param phases the measured phases of the stall; given only in virtual time */
 export function budgetOf(
   window: OpenedWindow,
   { stack, settings, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
@@ -23,16 +23,16 @@ export function budgetOf(
       ? undisturbedBudget(window)
       : withDelay(stack.budget(window.takeover, settings), window.heldUpMs);
   if (phases === undefined) return budget;
-  // A service that was to stay may restart, and its clients then wait as after a crash.
-  const ofRestart =
+  // Even if no takeover is expected, the service may restart, and its clients then wait as they would after a crash.
+  const restartTimings =
     window.cause === 'none' ? [stack.timing({ ...window.takeover, cause: 'node-lost' }, settings)] : [];
-  return tightBudget({ budget, phases }, [timingOf(window, stack, settings), ...ofRestart]);
+  return tightBudget({ budget, phases }, [timingOf(window, stack, settings), ...restartTimings]);
 }
 
 /**
- * Returns the budget of a further service. The scenario does not know where that runs, so it gets the time of a takeover of its own
- * if it has moved, and otherwise what the first service may take.
- * @param events those of the window
+ * Returns the budget of an additional service. The scenario does not know which server runs that service. If its address moved, it gets its
+ * own takeover budget or the first service's budget, whichever is larger; otherwise it gets the first service's budget.
+ * @param events the events of the window
  */
 export function furtherBudget(
   service: MeasuredService,

@@ -3,9 +3,9 @@ import { InfrastructureError, TimeoutError } from '../util/errors.ts';
 import type { RunningWriter } from '../probe.ts';
 import { pause, waitFor, type Seen } from '../util/wait.ts';
 
-/** A client writes again after this many acknowledged writes. */
+/** A client counts as writing again once this many more of its writes have been acknowledged. */
 const writesAgain = 20;
-/** A writer that is no later than this is on schedule. */
+/** A writer counts as on schedule if it is at most this far behind. */
 const caughtUpMs = 500;
 /** The first writes are slow: they open the file, and the caches of a restored machine are cold. */
 const firstOperations = 5;
@@ -19,7 +19,7 @@ const blockedMs = 10_000;
 
 export interface Bounds {
   timeoutMs: number;
-  /** Is called while no write is acknowledged, and throws to end the wait. */
+  /** Called while no write is acknowledged, and throws to end the wait. */
   whileBlocked?: (awaited: string, found: string) => void;
   signal: AbortSignal;
 }
@@ -50,7 +50,7 @@ export function tooSlow(then: Backlog, now: Backlog, leftMs: number): boolean {
 
 /**
  * Waits until every writer is back on schedule. On a slow host, a write can take as long as the interval, so that a writer never
- * catches up; this is no fault of the cluster.
+ * catches up; this is not the cluster's fault.
  * @returns undefined, or the writers that are too slow, as soon as that is known
  * @throws InfrastructureError if a writer ended, TimeoutError if one does not write
  */
@@ -104,7 +104,7 @@ function lateness({ behindMs }: RunningWriter, mostMs: number): string | undefin
   return behindMs > mostMs ? `${(behindMs / 1000).toFixed(1)} s behind` : undefined;
 }
 
-/** Waits for all writers whose client is not away. @param lacks returns what a writer still lacks, or undefined */
+/** Waits for all writers whose client is up. @param lacks describes why a writer is not done yet; undefined once it is done */
 async function forAll(
   writers: readonly RunningWriter[],
   awaited: string,

@@ -8,11 +8,11 @@ export interface ServerState {
   power: 'up' | 'down' | 'booting' | 'frozen';
   /** The names of the faults that are injected on it. */
   faults: string[];
-  /** The one that took it down. */
+  /** The name of the fault that took the server down. */
   downBy: string | null;
-  /** Its monitors run. Otherwise only what others see of it is known. */
+  /** lab's monitors are running on the server. Without them, only what other machines report about the server is known. */
   watched: boolean;
-  /** It has booted, and is not yet part of a running cluster. `alone`: it has not heard from another server. */
+  /** Set from a boot until the server is part of a running cluster: `alone` until it hears from another server, then `met`. */
   joining: 'alone' | 'met' | null;
   /** Its cluster manager has begun to start resources since the boot. */
   started: boolean;
@@ -23,13 +23,13 @@ export interface ServerState {
   fencing: 'asked' | 'failed' | null;
   /** How often an attempt to fence it was reported as failed. */
   fenceFailures: number;
-  /** The resources that are starting or stopping there; `takeover` while heartbeat takes a group. */
+  /** The resources that are starting or stopping on the server; `takeover` while heartbeat takes over a resource group. */
   busy: string[];
-  /** A resource has failed there since the boot. */
+  /** A resource has failed on the server since the boot. */
   failed: boolean;
   /** By DRBD resource. A file system on a shared disk counts as a replica that is primary while it is mounted. */
   replicas: Record<string, ReplicaState>;
-  /** The service addresses that it has. */
+  /** The service addresses that are configured on the server. */
   addresses: string[];
   mounted: boolean;
   /** Its service has started, or has answered a client. */
@@ -40,7 +40,7 @@ export interface ReplicaState {
   primary: boolean;
   /** As DRBD calls it, e.g. `Connected`, `Connecting` or `StandAlone`. */
   connection: string;
-  /** By number; a volume that DRBD has said nothing about is up to date. */
+  /** By volume number. A volume counts as up to date until DRBD reports otherwise. */
   volumes: Record<string, { disk?: string; peerDisk?: string; replication?: string }>;
   /** Since when another server may have accepted writes that this replica lacks. */
   behindSinceMs: number | null;
@@ -80,7 +80,7 @@ export function afterPowerLoss(): Omit<
   };
 }
 
-/** Returns the names of the servers that run and pass a test. */
+/** Returns the names of the servers that are up and pass a test. */
 export function serversThat(
   { servers }: ClusterState,
   test: (server: ServerState) => boolean = () => true,
@@ -90,7 +90,7 @@ export function serversThat(
   );
 }
 
-/** A fault that took a server down is over once it runs again, even if nobody has healed it. */
+/** Returns true if a fault is active on a running server. A fault that took the server down no longer counts, even if not healed. */
 export function hasFault({ faults, downBy }: ServerState): boolean {
   return faults.some((name) => name !== downBy);
 }
@@ -111,7 +111,7 @@ export function hasUsableDisk({ volumes }: ReplicaState): boolean {
   return Object.values(volumes).every(({ disk }) => isUsable(disk));
 }
 
-/** A primary without a disk of its own reads and writes that of its peer. */
+/** Returns true if DRBD can read and write every volume, on the local disk or, as a diskless primary, on the peer's disk. */
 export function reachesData({ connection, volumes }: ReplicaState): boolean {
   return Object.values(volumes).every(
     ({ disk, peerDisk }) => isUsable(disk) || (connection === 'Connected' && isUsable(peerDisk)),
@@ -119,13 +119,13 @@ export function reachesData({ connection, volumes }: ReplicaState): boolean {
 }
 
 export function isInSync({ connection, volumes }: ReplicaState): boolean {
-  const isEqual = ({
+  const isVolumeInSync = ({
     disk,
     peerDisk,
     replication = 'Established',
   }: ReplicaState['volumes'][string]): boolean =>
     isUsable(disk) && isUsable(peerDisk) && /^(?:Established|Verify.)$/.test(replication);
-  return connection === 'Connected' && Object.values(volumes).every(isEqual);
+  return connection === 'Connected' && Object.values(volumes).every(isVolumeInSync);
 }
 
 export function isResyncing({ replicas }: ServerState): boolean {
@@ -143,12 +143,12 @@ export function isCurrent(server: ServerState, atMs: number): boolean {
   return !isBehind(server, atMs) && Object.values(server.replicas).every(hasUsableDisk);
 }
 
-/** Current data is of no use on a server that an operator has taken out of the cluster. */
+/** Returns true if a server has current data, and an operator has not taken the server out of the cluster. */
 export function couldServe(server: ServerState, atMs: number): boolean {
   return isCurrent(server, atMs) && (isPrimary(server) || !server.faults.includes('stop-service'));
 }
 
-/** Returns true if DRBD has lost a disk on a server that runs, and does not get it back without an operator. */
+/** Returns true if DRBD has lost a disk on a running server, and will not reattach the disk without an operator. */
 export function lacksDisk(server: ServerState): boolean {
   const volumes = Object.values(server.replicas).flatMap((replica) => Object.values(replica.volumes));
   const isDetached = volumes.some(({ disk }) => disk === 'Diskless' || disk === 'Failed');
@@ -160,7 +160,7 @@ export function roleOf(server: ServerState): 'active' | 'primary' | 'standby' | 
   return server.joining === null ? 'standby' : 'joining';
 }
 
-/** Returns what is wrong with the replicas of a server that runs. */
+/** Returns what is wrong with the replicas of a running server. */
 export function defectOf(server: ServerState): 'resyncing' | 'no disk' | 'old data' | undefined {
   if (isResyncing(server)) return 'resyncing';
   if (lacksDisk(server)) return 'no disk';

@@ -4,7 +4,7 @@ import type { TimelineEvent } from '../timeline.ts';
 import { couldServe, initialState, isBehind, serversThat, type ClusterState } from './cluster-state.ts';
 import { nextState } from './next-state.ts';
 
-/** An event that changed the state of the cluster, with the states around it. */
+/** An event that changed the state of the cluster, with the states before and after the event. */
 export interface StateChange {
   event: TimelineEvent;
   before: ClusterState;
@@ -29,7 +29,7 @@ export interface Period {
   fromMs: number;
   toMs: number;
   state: ClusterState;
-  /** What ended it; undefined for the last one. */
+  /** The change that ended the period; undefined for the last period. */
   until: StateChange | undefined;
 }
 
@@ -48,7 +48,7 @@ export function periodsOf(history: readonly StateChange[], startMs: number, endM
 /** Monitors start within this time after a boot. */
 const monitorsStartMs = 2000;
 
-/** Returns the periods in which a server ran without its monitors, so that nobody knows what it did. */
+/** Returns the periods in which a server ran without its monitors, so that its state is unknown. */
 export function blindPeriods(periods: readonly Period[]): Period[] {
   const isBlind = ({ state }: Period): boolean => serversThat(state, ({ watched }) => !watched).length > 0;
   return periods.filter((period, n) => {
@@ -59,8 +59,9 @@ export function blindPeriods(periods: readonly Period[]): Period[] {
 }
 
 /**
- * Returns for how long no running server had every acknowledged write, or had to wait for its peer to know that. The cluster is not to
- * blame for that part of a stall. It is to blame for a split brain, after which no replica has them all.
+ * Returns the seconds of a stall in which no server could safely take over: each running server either lacked acknowledged writes, or had
+ * to wait for its peer to learn whether it did. The cluster is not to blame for this time. Time after a split brain, when no replica has
+ * all writes, is not included, because the cluster is to blame for it.
  */
 export function secondsWithoutSafeServer(
   history: readonly StateChange[],

@@ -11,25 +11,26 @@ import {
 
 type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) => void;
 
-/** Returns the state after an event: the same object if the event is about no server's state. Pure. */
+/** Returns the state after an event. Never modifies `before`, and returns that same object if the event changes nothing. */
 export function nextState(before: ClusterState, event: TimelineEvent): ClusterState {
   const { kind, node = '', subject = '', source } = event;
-  const [own, other] = [ofNode[kind], ofSubject[kind]];
+  const [changeNode, other] = [changesToNode[kind], ofSubject[kind]];
   const isOfVolume = source === 'drbd' || kind === 'promoted' || kind === 'demoted';
-  if (own === undefined && other === undefined && !isOfVolume) return before;
+  if (changeNode === undefined && other === undefined && !isOfVolume) return before;
   const state = structuredClone(before);
   const named = (name: string): ServerState | undefined =>
     Object.hasOwn(state.servers, name) ? state.servers[name] : undefined;
   const [server, about] = [named(node), named(subject)];
   if (server === undefined && about === undefined) return before;
-  // The monitor of addresses reports at once. DRBD is silent after a boot, until the cluster manager starts it.
+  // These events show that the monitors are running. Address events count too, because after a boot DRBD reports nothing until the cluster
+  // manager starts it.
   if (server !== undefined && (isOfVolume || (kind.startsWith('address-') && source === 'kernel'))) {
-    // A server that reboots still logs after its last frame.
+    // During a `reboot` fault, the event may date from the shutdown: a server still logs after its last network frame.
     if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
     if (isOfVolume) noteVolume(server, event);
     server.watched = true;
   }
-  if (server !== undefined) own?.(server, event, state);
+  if (server !== undefined) changeNode?.(server, event, state);
   if (about !== undefined && about !== server) other?.(about, event, state);
   noteWhoIsBehind(state, event.atMs);
   return JSON.stringify(state) === JSON.stringify(before) ? before : state;
@@ -41,7 +42,7 @@ function losePower(server: ServerState, power: 'down' | 'booting'): void {
     Object.assign(replica, { primary: false, connection: 'Off', volumes: {} });
 }
 
-/** The last fault takes the server down. After some, it boots by itself. */
+/** Records that the latest fault took the server down. After `reset` or `reboot`, the server boots again immediately. */
 function goDown(server: ServerState): void {
   server.downBy = server.faults.at(-1) ?? null;
   losePower(server, server.downBy === 'reset' || server.downBy === 'reboot' ? 'booting' : 'down');
@@ -49,7 +50,7 @@ function goDown(server: ServerState): void {
 
 const without = (names: readonly string[], name = ''): string[] => names.filter((each) => each !== name);
 
-const begin: Change = (server, { subject = '' }) => {
+const markBusy: Change = (server, { subject = '' }) => {
   server.busy = [...without(server.busy, subject), subject];
   server.started = true;
 };
@@ -57,19 +58,19 @@ const finish: Change = (server, { subject, kind }) => {
   server.busy = without(server.busy, subject);
   server.failed ||= kind === 'resource-failed';
 };
-const serve: Change = (server) => {
+const markServing: Change = (server) => {
   if (server.power === 'booting') server.power = 'up';
   if (server.power === 'up') Object.assign(server, { serves: true, joining: null, started: true });
 };
 
 /** What an event says about the server on which it happened. Events of faults have the name of the fault as their subject. */
-const ofNode: Partial<Record<string, Change>> = {
+const changesToNode: Partial<Record<string, Change>> = {
   'fault-injected': (server, { subject = '' }) => {
     server.faults.push(subject);
     if (subject === 'freeze') server.power = 'frozen';
     else if (subject === 'power-off' || subject === 'reset') goDown(server);
   },
-  // The last frame of a quiet server comes before its fault, so the proof counts instead.
+  // `node-lost` is dated by the server's last frame, which on an idle server precedes the fault. Then `fault-proven` is used instead.
   'node-lost': (server, { source }) => {
     if (source === 'console') losePower(server, 'down');
     else if (server.power === 'up' && hasFault(server)) goDown(server);
@@ -96,13 +97,13 @@ const ofNode: Partial<Record<string, Change>> = {
   'became-backup': (server) => (server.joining = null),
   'monitor-ended': (server) => (server.watched = false),
   'takeover-begun': (server) => Object.assign(server, { busy: ['takeover'], started: true, joining: null }),
-  // heartbeat does not report the end of each script, nor that of a release.
+  // heartbeat does not log the end of a script or of a resource release, so clear `busy` on all servers.
   'takeover-complete': (server, _event, { servers }) => {
     for (const each of Object.values(servers)) each.busy = [];
     Object.assign(server, { started: true, joining: null });
   },
-  'resource-starting': begin,
-  'resource-stopping': begin,
+  'resource-starting': markBusy,
+  'resource-stopping': markBusy,
   'resource-started': finish,
   'resource-stopped': finish,
   'resource-failed': finish,
@@ -115,10 +116,10 @@ const ofNode: Partial<Record<string, Change>> = {
     server.serves &&= !server.addresses.includes(subject ?? '');
     server.addresses = without(server.addresses, subject);
   },
-  serving: serve,
-  'vm-serving': serve,
-  'service-holder': serve,
-  'connection-accepted': serve,
+  serving: markServing,
+  'vm-serving': markServing,
+  'service-holder': markServing,
+  'connection-accepted': markServing,
 };
 
 /** What an event says about another server, which is its subject. */
@@ -164,12 +165,12 @@ function noteVolume(server: ServerState, { source, kind, subject = '', drbd = {}
   if (kind === 'promoted' || kind === 'demoted') replica.primary = kind === 'promoted';
   if (kind === 'demoted' && !Object.values(server.replicas).some(({ primary }) => primary))
     server.serves = false;
-  // A shared disk has no peer to lose.
+  // Kernel events are about a shared disk, which has no replication link and so always counts as connected.
   if (source === 'kernel') replica.connection = 'Connected';
   if (object === 'connection')
     replica.connection = change === 'destroy' ? 'Off' : (connection ?? replica.connection);
   if (volume === undefined || !/^\d+$/.test(volume)) return;
-  // DRBD drops its disk whenever it is stopped. The data stays, as it does without power.
+  // DRBD detaches its disk whenever it is stopped. The data is intact, so reset the volume's state, as after a power loss.
   if (change === 'destroy' && object === 'device') replica.volumes[volume] = {};
   replica.volumes[volume] = {
     ...replica.volumes[volume],
@@ -188,7 +189,7 @@ function noteWhoIsBehind({ servers }: ClusterState, atMs: number): void {
     const isCompared = Object.values(replica.volumes).some(
       ({ replication }) => replication === 'Established',
     );
-    // A server may not have noticed yet that its peer has given it up.
+    // A server may not have noticed yet that its peer has disconnected, so the peer must report `Connected` too.
     const hasPeer = all.some(
       ([name, each]) => name === resource && each !== replica && each.connection === 'Connected',
     );

@@ -11,20 +11,23 @@ import {
 } from './cluster-state.ts';
 import { blindPeriods, periodsOf, type Period, type StateChange } from './history.ts';
 
-/** A part of a stall. Without an obstacle, the cluster is at its usual work: a takeover, or waiting for a fault to end. */
+/**
+ * A part of a stall in which one obstacle (e.g. no quorum) blocked the service. `obstacle` is undefined while the cluster is doing a normal
+ * takeover or waiting for a fault to end.
+ */
 export interface Stretch {
   obstacle: PhaseName | undefined;
   startMs: number;
   endMs: number;
-  /** The state at its end, and the event that ended it; the last stretch has none. */
+  /** The state at the end of the stretch. `until` is the event that ended the stretch; undefined for the last stretch. */
   state: ClusterState;
   until: TimelineEvent | undefined;
 }
 
-/** A shorter stall is not cut by the state of the cluster. */
+/** A stall shorter than this is not split into stretches. */
 const shortestMs = 1000;
 
-/** Cuts a stall wherever the service lacked something that no usual takeover lacks, and wherever a takeover was undone. */
+/** Splits a stall wherever an obstacle to a normal takeover appears or disappears, and wherever a takeover was rolled back. */
 export function stretchesOf(
   stall: Pick<Stall, 'startMs' | 'endMs'>,
   history: readonly StateChange[],
@@ -53,11 +56,11 @@ export function stretchesOf(
       : lacking && blind.includes(period)
         ? 'unexplained'
         : lacking;
-    // With quorum, a usual takeover goes on.
+    // Once quorum is back, a normal takeover continues, so `no-quorum` does not start a recovery.
     isRecovering = obstacle !== undefined && obstacle !== 'no-quorum';
     const last = stretches.at(-1);
     const hasPrimary = (each: ClusterState): boolean => serversThat(each, isPrimary).length > 0;
-    // Once a primary without data is gone, a usual takeover may follow.
+    // Once a primary without data is gone, a normal takeover may follow.
     const isNew =
       obstacle === undefined ? isUndone : last !== undefined && hasPrimary(last.state) !== hasPrimary(state);
     const goesOn = last !== undefined && last.obstacle === obstacle && !isNew;
@@ -85,9 +88,9 @@ function undoes({ until }: Period, promoted: Set<string>): boolean {
 }
 
 /**
- * Returns the first thing that the service lacks.
- * @param isRecovering there was an obstacle just before, so that the usual phases of a takeover do not apply
- * @param isFenced no fencing is still to come
+ * Returns the first obstacle that blocks the service; undefined during a normal takeover.
+ * @param isRecovering true if there was an obstacle just before, so that the normal phases of a takeover do not apply
+ * @param isFenced true if no fencing is still to come
  */
 function obstacleIn(
   { servers }: ClusterState,
@@ -117,11 +120,11 @@ function obstacleIn(
   const isUndetected = all.some(({ power, declaredDead }) => power === 'down' && !declaredDead);
   return isFormed && (!isRecovering || isUndetected)
     ? undefined
-    : stepOfStart(current.length > 0 ? current : up);
+    : startupPhase(current.length > 0 ? current : up);
 }
 
 /** Returns how far the servers that could serve have got after a boot. */
-function stepOfStart(servers: readonly ServerState[]): PhaseName | undefined {
+function startupPhase(servers: readonly ServerState[]): PhaseName | undefined {
   if (!servers.some(({ started }) => started))
     return servers.every(({ joining }) => joining === 'alone') ? 'wait-for-peer' : 'form';
   if (servers.some(({ busy }) => busy.includes('takeover'))) return undefined;
@@ -131,7 +134,7 @@ function stepOfStart(servers: readonly ServerState[]): PhaseName | undefined {
   return isConnected ? 'promote' : 'connect';
 }
 
-/** Only the end of a stretch shows whether the cluster was waiting for what it lacked. */
+/** Corrects each obstacle by how its stretch ended, then merges adjacent stretches that now belong together. */
 function inHindsight(stretches: readonly Stretch[]): Stretch[] {
   const merged: Stretch[] = [];
   let wasDropped = false;
@@ -148,6 +151,7 @@ function inHindsight(stretches: readonly Stretch[]): Stretch[] {
   return merged;
 }
 
+/** Returns what the cluster was really waiting for, judging by the event that ended the stretch. */
 function awaited({ obstacle, state, until }: Stretch): PhaseName | undefined {
   // A server with old data took over regardless.
   if (obstacle === 'no-data' && until?.kind === 'promoted' && serversThat(state, isPrimary).length === 0)

@@ -26,7 +26,7 @@ export async function readBaseline(folder: string): Promise<Baseline> {
 
 /**
  * Changes baseline.json under the lock of the index, so that concurrent changes do not overwrite each other.
- * @param change must not read or save runs, which takes the same lock
+ * @param change must not read or save runs, because that takes the same lock
  * @throws HostError if the file cannot be read or written; it is unchanged then
  */
 export async function changeBaseline(

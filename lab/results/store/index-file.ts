@@ -8,7 +8,7 @@ import { readIfExists, replaceFile } from '../../util/files.ts';
 import { validJson } from '../../util/strict-schema.ts';
 
 export const indexFile = 'index.jsonl';
-/** After this many lines, other work gets a turn: a measurement may run in this process. */
+/** Yield to the event loop after this many lines, because a measurement may be running in this process. */
 const linesPerTurn = 250;
 
 /** A line of the index. The sequence, not the clock, gives the order of runs. */
@@ -53,7 +53,7 @@ export async function appendToIndex(folder: string, entries: readonly IndexEntry
   const file = await open(path, 'a+');
   try {
     const whole = await wholeLength(file);
-    // By its path, because Windows does not truncate through a handle that appends.
+    // Truncate by path, because Windows cannot truncate through a handle that was opened for appending.
     if (whole !== (await file.stat()).size) await truncate(path, whole);
     try {
       await file.writeFile(linesOf(entries));

@@ -15,13 +15,13 @@ export async function linkLatest(folder: string, run: string | undefined): Promi
   const present = await lstat(link).catch(() => undefined);
   if (present?.isSymbolicLink() === false) return;
   try {
-    // On Windows, only a junction needs no privilege, and none can be renamed over another.
+    // Windows needs privileges for any link but a junction, and cannot rename a junction over another, so remove the old link first.
     if (run === undefined || process.platform === 'win32') await rm(link, { force: true });
     if (run === undefined) return;
     await rm(join(folder, newLink), { force: true });
     await symlink(run, join(folder, newLink), 'junction');
     await rename(join(folder, newLink), link);
   } catch {
-    // It is only a convenience.
+    // The link is only a convenience, so errors are ignored.
   }
 }

@@ -56,18 +56,18 @@ export async function mergeFolders(into: string, folders: readonly string[]): Pr
     (await readNights(into)).nights,
   );
   const runs = await distinctRuns(into, sources);
-  const every = [...joined, ...nights];
-  const nightOf = new Map(every.flatMap(({ id, attempts }) => attempts.map(({ run }) => [run, id])));
+  const allNights = [...joined, ...nights];
+  const nightOf = new Map(allNights.flatMap(({ id, attempts }) => attempts.map(({ run }) => [run, id])));
 
   const store = openStore(into);
   await store.makeReady();
-  // The target's own runs must come first, also if its index has to be rebuilt.
+  // The target's own runs must come first, even if its index has to be rebuilt.
   await store.read();
-  for (const night of every) await keepNight(into, night);
+  for (const night of allNights) await keepNight(into, night);
   const merged: Merged = { copied: [], present: [], joined, nights, setAside: [] };
   for (const { folder, setAside } of sources)
     merged.setAside.push(...setAside.map((each) => ({ ...each, folder })));
-  for (const [i, { id, from, files, summary, present }] of inOrderOfNights(runs, every).entries()) {
+  for (const [i, { id, from, files, summary, present }] of inOrderOfNights(runs, allNights).entries()) {
     if (!present) {
       const entry = summary && { sequence: i + 1, ...summary, night: nightOf.get(id) ?? summary.night };
       await copyRun(from, into, id, files, entry && besideRecord(entry, recordBytes(from, id) ?? 0));
@@ -108,7 +108,7 @@ async function readSource(into: string, folder: string): Promise<Source> {
   };
 }
 
-/** Rejects names that other files of a results folder have. */
+/** Returns false for unsafe names, and for names that would clash with the index or baseline files. */
 function isCopiable(run: string): boolean {
   return /^[a-z0-9][\w.-]*$/i.test(run) && !/^(?:index|baseline)\./i.test(run);
 }
@@ -167,8 +167,8 @@ async function distinctRuns(into: string, sources: readonly Source[]): Promise<R
   for (const run of sources.flatMap((source) => source.runs)) {
     const other = runs.get(run.id);
     const present = (await stat(join(into, run.id)).catch(() => undefined)) !== undefined;
-    const rivals = [...(other === undefined ? [] : [other.from]), ...(present ? [into] : [])];
-    for (const rival of rivals)
+    const otherFolders = [...(other === undefined ? [] : [other.from]), ...(present ? [into] : [])];
+    for (const rival of otherFolders)
       if (!(await sameRun(join(run.from, run.id), join(rival, run.id))))
         throw new UsageError(
           `${join(run.from, run.id)} and ${join(rival, run.id)} are different runs with the same id`,

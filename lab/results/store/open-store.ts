@@ -41,7 +41,7 @@ export function openStore(folder: string): Store {
   };
 }
 
-/** Works with the lock of the index. `work` must not call methods of the store that write. */
+/** Runs `work` while holding the lock of the index. `work` must not call methods of the store that write. */
 export async function withIndexLock<T>(folder: string, purpose: string, work: () => Promise<T>): Promise<T> {
   const lock = await holdLock(join(folder, lockFile), purpose, { waitMs: lockWaitMs });
   try {
@@ -60,13 +60,13 @@ async function read(folder: string): Promise<StoreContents> {
   return stale ? await bringUpToDate(folder, { trusted: true, looks }) : contentsOf(found);
 }
 
-/** Reads every folder again. The order of the runs stays. */
+/** Reads every folder again. The order of the runs is preserved. */
 async function rebuild(folder: string): Promise<StoreContents> {
   if (!existsSync(folder)) return { runs: [], setAside: [], notes: [] };
   return await bringUpToDate(folder, { trusted: false, looks: new Map() });
 }
 
-/** If the index cannot be written or locked, its content is returned with a note. */
+/** Updates the index. If it cannot be written or locked, the runs are still returned, with a note. */
 async function bringUpToDate(
   folder: string,
   options: { trusted: boolean; looks: Looks },

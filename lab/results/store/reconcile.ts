@@ -11,7 +11,7 @@ import { readRecordFile, recordFile } from './record-files.ts';
 import { readBesideRecord, recordBytes, runFolders } from './run-folder.ts';
 import { validJson } from '../../util/strict-schema.ts';
 
-/** After this many folders, other work gets a turn: a measurement may run in this process. */
+/** Yield to the event loop after this many folders, because a measurement may be running in this process. */
 const foldersPerTurn = 100;
 
 export interface Reconciled {
@@ -31,14 +31,14 @@ interface Found {
   hasValidFile: boolean;
 }
 
-/** Results by folder: a run, the reason why its record cannot be read, or undefined without a record. */
+/** A cache of what each run folder contained: a run, the reason why its record cannot be read, or undefined if it has no record. */
 export type Looks = Map<string, Found | string | undefined>;
 
 /**
  * Compares the index with the folders of runs. Runs that the index lacks are added at the end: first those without a sequence in
  * summary.json, sorted by id, then the others by sequence. So a lost index is restored in its old order, independent of clocks.
  * @param known entries of the index, by run
- * @param trusted skip the folders of runs that the index has
+ * @param trusted if true, skip the folders of runs that the index has
  * @param except a run to ignore
  * @param looks results of an earlier call, which are used again
  */
@@ -53,7 +53,7 @@ export async function reconcile(
   const setAside: SetAside[] = [];
   const unknown: Found[] = [];
   let nights: Map<string, string> | undefined;
-  let looked = 0;
+  let inspectedCount = 0;
   for (const run of await runFolders(folder)) {
     if (run === except) continue;
     const entry = known.get(run);
@@ -62,10 +62,10 @@ export async function reconcile(
       continue;
     }
     if (!looks.has(run)) {
-      if (++looked % foldersPerTurn === 0) await setImmediate();
+      if (++inspectedCount % foldersPerTurn === 0) await setImmediate();
       const night = async (): Promise<string | null> =>
         (nights ??= await nightsOfRuns(folder)).get(run) ?? entry?.night ?? null;
-      looks.set(run, await look(folder, run, night));
+      looks.set(run, await inspectFolder(folder, run, night));
     }
     const found = looks.get(run);
     if (found === undefined) continue;
@@ -90,7 +90,7 @@ export async function reconcile(
   return { entries, needSummaryFile, fresh, setAside };
 }
 
-async function look(
+async function inspectFolder(
   folder: string,
   run: string,
   nightOf: () => Promise<string | null>,

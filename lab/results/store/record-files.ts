@@ -10,7 +10,7 @@ import { replaceFile } from '../../util/files.ts';
 export const recordFile = 'record.json';
 /** Most of a record is samples, which only charts need. */
 export const samplesFile = 'samples.json.gz';
-/** More than two clients write in a day at 10 ms intervals. A larger file is not from lab. */
+/** This limit exceeds what two clients write in a day at 10 ms intervals, so a larger file cannot be from lab. */
 const mostSampleBytes = 1024 * 1024 * 1024;
 
 /** A record on disk, with the name of the file of samples instead of the samples. */

@@ -15,8 +15,8 @@ interface Chosen {
 }
 
 /**
- * Chooses the runs to delete: those that meet all conditions, except accepted ones and those of the newest nights. The order of the
- * history counts, not the clock: a run is never considered older than the runs before it, and times in the future are ignored.
+ * Chooses the runs to delete: those that meet all conditions, except accepted runs and runs of the newest nights. To survive clock changes,
+ * a run is never considered older than the runs added before it, and start times in the future are ignored.
  * @param runs in the order of the history
  */
 export function chooseRuns(

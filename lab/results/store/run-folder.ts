@@ -27,11 +27,11 @@ const SummaryBesideRecord = z.looseObject({
 
 interface BesideRecord {
   sequence: number | undefined;
-  /** undefined if missing, of another release, or of another record. */
+  /** undefined if the summary is missing, was written by an incompatible release, or belongs to another record. */
   summary: RunSummary | undefined;
 }
 
-/** Writes the folder of a run and renames it when it is complete. @throws HostError; then nothing is left of it */
+/** Writes the folder of a run and renames it when it is complete. @throws HostError; no partial folder is left behind */
 export async function writeRun(
   folder: string,
   record: RunRecord,

@@ -7,12 +7,11 @@ import { retryKinds } from '../../results/client-timers.ts';
 const sameRetryMs = 100;
 /** A shorter stall is over before a client retries. */
 const shortestStallMs = 1000;
-/** Earlier retries are only counted. */
+/** The maximum number of retries that are listed with their times. Earlier retries are only counted. */
 const mostListed = 12;
 
 /**
- * Explains the phase `reconnect` of a window by the client's retries: clients do not notice that the service is back until their next
- * one.
+ * Explains a window's `reconnect` phase by the client's retries. A client does not notice that the service is back until it retries.
  * @returns the window, and an event for each client that retried
  */
 export function explainByRetries<W extends Pick<Window, 'stalls' | 'worst' | 'phases'>>(

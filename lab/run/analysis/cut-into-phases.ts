@@ -28,8 +28,8 @@ interface Ending {
  *
  * The last phase ends with the stall. It is called `open` if the clients were still blocked at the end of the window. Otherwise it is
  * the last marker if that ends with a write, or else `reconnect`, or `write` if there are no markers.
- * @param stall of one client, whose name is passed to the markers
- * @param events those of the window, in any order
+ * @param stall the stall of one client, whose name is passed to the markers
+ * @param events the events of the window, in any order
  */
 export function cutIntoPhases(
   stall: Stall & { client?: string },

@@ -7,8 +7,8 @@ const segmentKinds = new Set([...retryKinds, 'connection-refused']);
 const sameCauseMs = 100;
 
 /**
- * A stack only knows which timers can end the wait of an NFS client. This names the one that did, from the segments of the client
- * that waited longest. Without such segments, the phase stays as it is.
+ * Names the timer that actually ended an NFS client's wait (the stack only lists the candidates), based on the TCP segments of the client
+ * that waited longest. Without such segments, the phase is left unchanged.
  */
 export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'phases'>>(
   window: W,
@@ -50,6 +50,6 @@ function timerOf(
     if (before?.kind === 'connection-attempt') return clientTimers.connecting;
     return before === undefined || timeo === undefined ? undefined : clientTimers.gaveUp(timeo);
   }
-  // An unprompted reset answers a TCP keep-alive, which the client sends after timeo and which is not recorded.
+  // A reset with no visible cause is the reply to a TCP keep-alive. The client sends that after timeo, and lab does not record it.
   return timeo === undefined ? undefined : clientTimers.silence(timeo);
 }

@@ -13,7 +13,7 @@ import { stretchesOf, type Stretch } from '../../results/state/obstacles.ts';
 export interface Episode extends Stall {
   client: string;
   isFirst: boolean;
-  /** The state at its end; undefined if nothing is known about it. */
+  /** The state of the cluster at the end of the episode; undefined if unknown. */
   state: ClusterState | undefined;
 }
 
@@ -22,7 +22,7 @@ export interface Evidence {
   history: readonly StateChange[];
   /** Returns the phases that the cluster went through in an episode. */
   markersOf: (episode: Episode) => readonly PhaseMarker[];
-  /** The settings behind obstacles, by phase. */
+  /** The setting that governs each obstacle, by phase name. */
   governedBy: Readonly<Partial<Record<string, string>>>;
 }
 
@@ -72,7 +72,7 @@ function obstaclePhases(
   isOpen: boolean,
   evidence: Evidence,
 ): Phase[] {
-  // The timers of a start take longer than this. A shorter wait was ended by something else.
+  // Startup timers are longer than `unnoticedSeconds`, so they cannot have ended a shorter wait.
   const governedBy = seconds > unnoticedSeconds ? evidence.governedBy[name] : undefined;
   const common = {
     observed: true,
@@ -142,7 +142,7 @@ function joined(phases: readonly Phase[]): Phase[] {
   return all;
 }
 
-/** If one of these comes first, a failed monitor is a side effect of the stall. */
+/** If one of these events comes first, a failed monitor is a side effect of the stall. */
 const otherCauses = ['token-lost', 'peer-dead', 'replication-lost', 'resource-stopping', 'fenced'];
 
 /** Corrects the phases of a stall in which Pacemaker restarted or moved a resource because its monitor failed. */
@@ -164,7 +164,7 @@ function withFailedResource(
   const starts = during.filter(({ kind }) => kind === 'resource-started');
   if (episode.open || starts.length === 0) return markers;
   if (starts.some(({ node }) => node !== reaction.node)) return [monitor, ...markers];
-  // The phases of the clients may expect the answer of another server.
+  // The markers of client phases may expect a reply from the other server, so make them accept this server's events too.
   const nodes = [...new Set(during.flatMap(({ node }) => node ?? []))];
   const onSameServer = (marker: PhaseMarker): PhaseMarker => ({
     ...marker,

@@ -12,9 +12,9 @@ const arrivals: ReadonlySet<EventKind> = new Set([...started, 'address-holder', 
 /**
  * Returns the takeover that a stall was part of. It is not always the one that the scenario expected: the service may have moved
  * although it should stay, restarted in place, or stayed although it should move.
- * @param events those of the window
+ * @param events the events of the window
  * @param expected the takeover that the window expects, or from the active server to its peer if it expects none
- * @param servers all that may take over
+ * @param servers all servers that may take over
  * @returns undefined if the service stayed. For an open stall it is the expected takeover, which may have failed to start.
  */
 export function takeoverSeen(

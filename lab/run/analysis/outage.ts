@@ -51,7 +51,7 @@ const outageTerms = {
   'service-restarted': 'allowance for the restart of the service, which is the repair',
 } as const;
 
-/** What may happen until servers without power serve again. */
+/** The phases that can occur between a power loss of all servers and the return of the service. */
 const startPhases =
   'detect fence no-server no-data server-boot wait-for-peer form connect decide promote mount address start serve export'.split(
     ' ',

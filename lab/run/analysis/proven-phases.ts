@@ -11,14 +11,14 @@ import { retryKinds } from '../../results/client-timers.ts';
 import { isAnswer } from '../../results/state/story/silent-waits.ts';
 
 /**
- * A stall is first cut into the phases that a clean takeover has. This keeps only the names that the events bear out. Time in which
- * something failed gets the name of that failure, and time without evidence is `unexplained`.
+ * Checks the phases of each stall, which were first cut as for a clean takeover, against the events. Time in which something failed is
+ * renamed after that failure, and time without evidence becomes `unexplained`.
  */
 export function withProvenPhases(record: RunRecord): RunRecord {
   const { happenings, history } = happeningsOf(record);
   const windows = record.windows.map((window): Window => {
     const stall = window.stalls.find(({ client }) => client === window.worst);
-    // Early releases took every stall for one takeover.
+    // Add the obstacles that the phases lack: early releases treated every stall as a single takeover.
     const obstacles = (stall === undefined ? [] : stretchesOf(stall, history))
       .filter(
         ({ obstacle }) =>
@@ -48,7 +48,7 @@ export function withProvenPhases(record: RunRecord): RunRecord {
 /** Marks the part of a phase that is longer than its timer as unexplained. With keepalived, a release ends with the demotion. */
 function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: readonly Span[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
-  // A cluster manager that starts meanwhile has other timers.
+  // If the cluster manager started during the phase, its startup timers applied, so the detection time is not used.
   const begunMs = events.findLast(({ kind, atMs }) => kind === 'manager-started' && atMs < endMs)?.atMs ?? 0;
   const demoted = events.findLast(
     ({ kind, atMs }) => kind === 'demoted' && atMs >= startMs - 1000 && atMs <= endMs,
@@ -106,7 +106,7 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
       return [{ ...bare(phase), includes }];
     const releasing = /^(?:demoted|address-removed|release-begun|resource-stop|became-backup)/;
     if (endMs - startMs < 1000 || within(startMs - 1000, ({ kind }) => releasing.test(kind))) return [phase];
-    // keepalived declares no server dead. It just becomes master.
+    // keepalived declares no server dead. The backup just becomes master, so the phase is really `detect`.
     const governedBy = settingOf(record, ['advert_int']);
     if (!within(endMs, ({ kind }) => kind === 'became-master')) return [unexplained];
     const detection = { ...bare(phase), name: 'detect', setting: 'advert_int' };
@@ -130,7 +130,7 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   const isEnded = within(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
   if (isEnded && (ofActions.includes(name) || isClientPhase(name))) return [unexplained];
   if (name !== 'reconnect') return [phase];
-  // A client that tries, and gets no answer or an error, is not waiting for a timer of its own.
+  // While a client's retries get no answer or an error, its own timers are not the cause of the wait.
   const inVain = within(
     startMs + longMs,
     ({ kind, node, atMs }) => retryKinds.has(kind) && node === window.worst && atMs < endMs - 1000,
@@ -160,7 +160,7 @@ function withSpan(all: Phase[], { phase: name, fromMs, toMs, evidence, governedB
   const [first, last] = [touched[0], touched.at(-1)];
   if (name === undefined || first === undefined || last === undefined) return all;
   const [startMs, endMs] = [Math.max(fromMs, first.startMs ?? 0), Math.min(toMs, last.endMs ?? 0)];
-  // Clients that write before something has ended did not wait for it.
+  // If the clients wrote again before the span ended, they were not waiting for it.
   const isAwaited = toMs <= endMs + 1 || all.at(-1)?.name === 'open';
   if (!isAwaited || endMs - startMs < 1000 || touched.every((each) => each.name === name)) return all;
   const [head, tail] = [part(first, -Infinity, fromMs), part(last, toMs, Infinity)];

@@ -9,7 +9,7 @@ const answeredWithinMs = 1000;
  * Adds the phase `arp` if a client kept sending to the MAC address of a server that no longer had the service address. This happens if
  * the address moves without an announcement, e.g. when one of two active servers gives it up. The phase ends when the client's own ARP
  * request is answered.
- * @param events those of the whole run, in order, because the MAC address may have changed long before the stall
+ * @param events the events of the whole run, in order, because the MAC address may have changed long before the stall
  */
 export function withStaleArp(
   markers: readonly PhaseMarker[],
@@ -38,7 +38,7 @@ export function withStaleArp(
   return [...markers.slice(0, place), marker, ...markers.slice(place)];
 }
 
-/** Returns true if an ARP message has another MAC address than the one before it. */
+/** Returns true if an ARP message has a different MAC address from the previous message. */
 function macChanged({ kind, subject, mac, atMs }: TimelineEvent, events: readonly TimelineEvent[]): boolean {
   const before = events.findLast(
     (event) => event.kind === 'address-announcer' && event.subject === subject && event.atMs < atMs,

@@ -4,8 +4,8 @@ import type { Timing } from '../../stack/prediction.ts';
 import { sum } from '../../results/figures.ts';
 
 /**
- * Limits a budget to twice the stall that timers, work and the clients' retries explain. Allowances are made for slow and busy hosts,
- * which virtual time does not have: there the work counts as it was measured, up to its allowance.
+ * Limits a budget to twice the stall that timers, the cluster's work and client retries explain. The normal budget has allowances (extra
+ * time for slow, busy hosts). Virtual time needs none, so the measured work is used instead, capped at its allowance.
  * @param timings what the clients wait for; the longest wait counts
  */
 export function tightBudget(

@@ -19,7 +19,7 @@ export function markersOf(
   const servers = state && Object.keys(state.servers);
   if (!isFirst) {
     const seen = takeoverSeen(events, episode, 'none', window.takeover, servers);
-    // A server that starts alone waits for no release.
+    // If no server was demoted, nothing was released, so the phase `release` is renamed to `decide`.
     const isReleased = eventsDuring(events, episode).some(({ kind }) => kind === 'demoted');
     if (seen !== undefined)
       return phasesOf(seen).map((marker) =>
@@ -33,7 +33,7 @@ export function markersOf(
       : [phase('reconnect')];
   }
   const up = state && serversThat(state);
-  // The active server is gone, and no write followed. Whatever the scenario expected, the others were to take over.
+  // The active server is gone, and no write followed. Whatever the scenario expected, another server should have taken over.
   if (episode.open && up?.[0] !== undefined && !up.includes(window.from)) {
     const cause = window.cause === 'planned' ? 'planned' : 'node-lost';
     const expected = { ...window.takeover, cause, to: up[0] } as const;
@@ -43,7 +43,7 @@ export function markersOf(
   if (seen !== undefined && wasActiveAlready(seen, episode, events))
     return phasesOf(seen).filter(({ name }) => isClientPhase(name));
   const outageEnds = window.cause === 'none' ? window.outageEnds : undefined;
-  // After a boot or a repair, the start of the service on the same server looks like a takeover, but is none.
+  // After a boot or a repair, the start of the service on the same server looks like a takeover, but is not one.
   const isRestart =
     (outageEnds === 'service-started' || outageEnds === 'service-restarted') && seen?.to === window.from;
   return seen === undefined || isRestart || (outageEnds === 'service-started' && state === undefined)
@@ -51,7 +51,7 @@ export function markersOf(
     : phasesOf(seen);
 }
 
-/** One of two active servers gave up. The other one has nothing to start; the clients only have to find it. */
+/** Returns true if one of two active servers stepped down. The other has nothing to start; the clients only have to find it. */
 function wasActiveAlready(
   { from, to }: Takeover,
   { state, open, endMs }: Episode,
@@ -80,7 +80,7 @@ function stayingMarkers(
   const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
   // A slow disk causes no outage, only slow writes.
   const isOnlySlow = faults.length > 0 && faults.every((name) => name === 'slow-disk');
-  // A fault that outlasts the stall is not what ended it.
+  // Use the first explanation that applies. A fault only explains the stall if it ended during the stall.
   const [markers = []] = [
     isSeen ? announced : [],
     replicationOutage(events, episode),
@@ -89,7 +89,7 @@ function stayingMarkers(
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);
   if (markers[0]?.name !== 'outage') return markers;
-  // DRBD may hold the writes until its peer is fenced. With SBD no power switch reports that, only the cluster manager.
+  // DRBD may hold the writes until its peer is fenced. With SBD there is no power switch, so only the cluster manager reports it.
   const fencing = during.some(({ kind }) => kind === 'fenced') ? 'fenced' : 'fence-confirmed';
   const last = during.findLast(({ kind }) => kind === fencing || kind === 'replication-lost');
   return last?.kind === fencing ? markers.toSpliced(1, 0, phase('fence', { ends: [[fencing]] })) : markers;

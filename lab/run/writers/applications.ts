@@ -18,14 +18,14 @@ export interface Applications {
   start(signal: AbortSignal): Promise<void>;
   /** Makes the load write without pauses for a second, and returns when each client is in the middle of a write. */
   intoWrites(signal: AbortSignal): Promise<void>;
-  /** Waits until each has succeeded again, stops them, and verifies their data. @param isServed false shortens the waits */
+  /** Waits until each has succeeded again, stops them, and verifies their data. @param isServed if false, the waits are shorter */
   conclude(isServed: boolean, signal: AbortSignal): Promise<void>;
   stop(): Promise<Application[]>;
 }
 
 /** If this many calls fail before the first success, the command is assumed to be wrong. */
 const hopelessFailures = 10;
-/** The load is timed over so many calls, before the scenario and after it. */
+/** The load is timed over this many calls, before the scenario and after it. */
 const timedCalls = 4;
 
 export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroMs: number): Applications {
@@ -66,7 +66,7 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
         const folders = new Set(own.map(({ path }) => `${folder}/${path}`.replace(/\/[^/]*$/, '')));
         await machine.exec(`mkdir -p ${[folder, ...folders].map(shellQuote).join(' ')}`, { signal });
         for (const { path, content } of own) await machine.upload(`${folder}/${path}`, content, 0o755);
-        // A client may lose its power.
+        // Flush the uploaded files, because the scenario may power off the client.
         await machine.exec(`sync -f ${folder}`, { signal });
         running.push(await startCaller(lab, wanted, zeroMs));
       }
@@ -136,16 +136,16 @@ function wantedOn(lab: Lab, stack: Stack, settings: Settings): Wanted[] {
   });
 }
 
-/** Waits until something holds, or the time is over. */
+/** Waits until `holds` returns true, or the timeout expires. A timeout is not an error. */
 async function within(
   timeoutMs: number,
   signal: AbortSignal,
   holds: () => boolean,
   everyMs = 100,
 ): Promise<void> {
-  const look = () =>
+  const poll = () =>
     Promise.resolve(holds() ? { done: true as const, value: 0 } : { done: false as const, state: '' });
-  await waitFor('', look, { timeoutMs, signal, everyMs }).catch((error: unknown) => {
+  await waitFor('', poll, { timeoutMs, signal, everyMs }).catch((error: unknown) => {
     if (!(error instanceof TimeoutError)) throw error;
   });
 }
@@ -153,7 +153,7 @@ async function within(
 const fileKib = 4;
 const loadPath = '"$LAB_DIRECTORY/load-$LAB_CLIENT"';
 
-/** Each call replaces what the call before it wrote, so the disk never fills up. The tools are those of coreutils. */
+/** Each call replaces what the call before it wrote, so the disk never fills up. Only coreutils is needed. */
 const loads = {
   stream: {
     rates: { emulated: 1024, native: 8192 },

@@ -8,6 +8,7 @@ import { parseSample, startWriterProgram } from './writer.ts';
 /** The working folder of the calls, with the user's files. */
 export const folder = '/var/lib/lab/client';
 
+/** A command to call repeatedly on a client. */
 export type Wanted = Pick<Application, 'kind' | 'client' | 'bytes'> & {
   command: string;
   intervalMs: number;
@@ -16,7 +17,7 @@ export type Wanted = Pick<Application, 'kind' | 'client' | 'bytes'> & {
 
 export type Caller = Awaited<ReturnType<typeof startCaller>>;
 
-/** Starts to call a command on a client. `result` is complete after `stop`, which returns the numbers of the calls that succeeded. */
+/** Calls a command repeatedly on a client. `result` is complete after `stop`, which returns the numbers of the successful calls. */
 export async function startCaller(lab: Lab, wanted: Wanted, zeroMs: number) {
   const { kind, client, bytes, command, intervalMs, environment } = wanted;
   const samples: Application['samples'] = { intervalMs, dueMs: [], startMs: [], endMs: [], error: [] };

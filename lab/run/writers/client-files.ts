@@ -11,7 +11,7 @@ interface ClientFile {
   content: Buffer;
 }
 
-/** Reads the files of the user's own client. A folder keeps its name. @throws UsageError if one is missing, or they are too many */
+/** Reads the files of the user's own client. A folder keeps its name. @throws UsageError if one is missing, or there are too many */
 export async function readClientFiles(settings: Settings, cwd: string): Promise<ClientFile[]> {
   const files: ClientFile[] = [];
   let [entries, bytes] = [0, 0];
@@ -40,7 +40,7 @@ export async function readClientFiles(settings: Settings, cwd: string): Promise<
   return files;
 }
 
-/** Linux cannot run a script with a byte order mark or the line ends of Windows. */
+/** Removes a byte order mark and Windows line endings from a script, because Linux could not run it otherwise. */
 function runnable(path: string, content: Buffer): Buffer {
   const text = content.toString('latin1').replace(/^\xEF\xBB\xBF/, '');
   const isScript = text.startsWith('#!') || path.endsWith('.sh');

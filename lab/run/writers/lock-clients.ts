@@ -5,7 +5,7 @@ import { waitFor } from '../../util/wait.ts';
 import { clientProgram } from './client-program.ts';
 import type { LockTry } from './nfs-lock.ts';
 
-/** A try is a few small requests to the server. */
+/** The interval between attempts to get the lock. Each attempt only costs a few small requests to the server. */
 const tryEveryMs = 5000;
 /** The programs end after this many seconds, even if nobody stops them. */
 const lifetimeSeconds = 3600;
@@ -19,7 +19,7 @@ interface LockAction {
 }
 
 interface LockProgram {
-  /** When it ended before it was stopped, on the clock of the run. */
+  /** When the program exited unexpectedly, on the clock of the run; null if it did not. */
   endedMs(): number | null;
   stop(timeoutMs: number): Promise<void>;
 }
@@ -31,10 +31,10 @@ interface LockHolder extends LockProgram {
   release(timeoutMs: number, signal: AbortSignal): Promise<LockAction>;
 }
 
-/** The client that tries to get it. */
+/** The client that tries to get the lock. */
 interface LockContender extends LockProgram {
   readonly tries: readonly LockTry[];
-  /** A try that begins now, after the one that may be under way; null when the program ends meanwhile. @throws TimeoutError */
+  /** Starts a new attempt, after any attempt in progress. Returns null if the program exits meanwhile. @throws TimeoutError */
   tryNow(timeoutMs: number, signal: AbortSignal): Promise<LockTry | null>;
 }
 
@@ -86,7 +86,7 @@ export async function startLockContender(
     tries,
     tryNow: (timeoutMs, signal) => {
       const askedMs = labClock.nowMs() - zeroMs - clockToleranceMs;
-      // The tolerance must not reach back to an answer that was there already.
+      // Skip the attempts that are already answered, because the clock tolerance could otherwise match one of them.
       const answered = tries.length;
       command.write('try\n');
       return untilSeen(
@@ -130,21 +130,21 @@ function commandFor(name: 'lock-holder' | 'lock-contender', machine: Machine, pa
   return `exec ${perlCommand(clientProgram(name), machine.name, path, tryEveryMs, lifetimeSeconds)}`;
 }
 
-/** Converts a time of the client's clock to host time. Returns the arrival of the line if the clock was not read yet. */
+/** Converts a time of the client's clock to host time. Returns the line's arrival time if the clock was not read yet. */
 function onRun(machine: Machine, guestMs: number, hostMs: number): number {
   return machine.monotonicClock.toHost(guestMs)?.hostMs ?? hostMs;
 }
 
 async function untilSeen<T>(
   awaited: string,
-  look: () => T | undefined,
+  poll: () => T | undefined,
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<T> {
   return await waitFor(
     awaited,
     () => {
-      const value = look();
+      const value = poll();
       return Promise.resolve(
         value === undefined ? { done: false, state: 'no answer' } : { done: true, value },
       );

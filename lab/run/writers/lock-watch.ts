@@ -12,7 +12,7 @@ import type { NfsLock } from '../../results/record.ts';
 import { clientsOf } from '../../machines/topology.ts';
 import { startLockContender, startLockHolder } from './lock-clients.ts';
 
-/** A server that was started a moment ago grants no new locks for some time: 50 s by default of lockd. */
+/** A server that was started a moment ago grants no new locks for some time: lockd's default is 50 s. */
 const takenWithinMs = 75_000;
 const stopWithinMs = 3000;
 
@@ -49,7 +49,7 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, si
     conclude: async ({ timeoutMs, signal: inner }) => {
       if (second === undefined || contender === undefined || holder.endedMs() !== null) return;
       if (contender.endedMs() !== null) {
-        // Its client has rebooted.
+        // The contender's client has rebooted, so start the contender again.
         triesBeforeReboot = contender.tries;
         contender = await startLockContender(second, path, zeroMs);
       }

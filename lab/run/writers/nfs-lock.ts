@@ -25,13 +25,13 @@ export interface LockFacts {
   lastTry: LockTry | null;
   /** The holder's answer when it was asked to release the lock; null if there was none. */
   released: { atMs: number; error: string | null } | null;
-  /** The contender's try after that; null when no answer came. */
+  /** The contender's try after the release; null when no answer came. */
   tryAfterRelease: LockTry | null;
 }
 
 /** Holds a lock on one client, and tries to get it on another one until the end of the run. */
 export interface LockWatch {
-  /** Tries a last time, gives the lock back, tries once more. Each of the three answers is waited for this long. */
+  /** The contender tries a last time, the holder releases the lock, and the contender tries again. `timeoutMs` applies to each step. */
   conclude(options: { timeoutMs: number; signal: AbortSignal }): Promise<void>;
   /** Ends both programs and returns the result. May be called twice. */
   stop(): Promise<NfsLock>;
@@ -121,7 +121,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
   };
 }
 
-/** The option that keeps locks on the client (nfs(5)); undefined where the server has them. */
+/** The option that keeps locks on the client (nfs(5)); undefined if locks are held on the server. */
 function localLocking(mountOptions: string | null): string | undefined {
   const options = (mountOptions ?? '').split(',');
   return options.find((option) => ['nolock', 'local_lock=all', 'local_lock=posix'].includes(option));

@@ -49,7 +49,7 @@ function programFor(
   }
 }
 
-/** The clients take turns with the addresses of the service. */
+/** Assigns the service's addresses to the clients round-robin. */
 function addressFor(lab: Lab, client: string, { addresses }: HttpPut): string {
   const turn = clientsOf(lab.topology).findIndex((node) => node.name === client);
   return addresses[Math.max(0, turn) % addresses.length] ?? '';

@@ -8,10 +8,10 @@ import type { Lab } from '../../provider.ts';
 import { perlCommand } from '../../util/guest-program.ts';
 import type { Sample } from '../../results/stall.ts';
 
-/** Its times are on the monotonic clock of the client. */
+/** A sample whose times are on the client's monotonic clock. */
 type GuestSample = Sample & { sequence: number };
 
-/** One run of the program on the client. A reboot ends it and resets the clock of its times. */
+/** One run of the program on the client. A reboot ends it and resets the client's monotonic clock. */
 interface ProgramRun {
   samples: GuestSample[];
   clock: Pick<ClockTrack, 'toHost'>;
@@ -29,11 +29,11 @@ export interface WriterProgram {
   /** Where the records go, as the clients see it. */
   path: string;
   intervalMs: number;
-  /** Further arguments of the program. */
+  /** Additional arguments of the program. */
   further?: readonly (string | number)[];
   /** Time limit of an operation, where the program has one. */
   operationMs?: number;
-  /** Also gets each line of its output. */
+  /** Called with each line of the program's output. */
   onLine?: (line: string, hostMs: number) => void;
 }
 

@@ -20,7 +20,7 @@ const headerAhead = new RegExp(`(?=${headerPattern.replaceAll(/\?<\w+>/g, '?:')}
 interface FoundRecord {
   client: string;
   sequence: number;
-  /** CRC-32 of the payload, when the record is whole and its payload is the one of its client and sequence. */
+  /** CRC-32 of the payload, or null unless the record is complete and has the payload expected for its client and sequence. */
   crc: string | null;
 }
 
@@ -51,7 +51,7 @@ export function formatRecord(client: string, sequence: number): string {
 
 /**
  * Finds the records in a file's text, in its order, duplicates included. Tolerant: a torn record does not hide the next
- * one, whether or not a newline stands between them; text that is no record is skipped.
+ * one, whether or not a newline stands between them; text that is not a record is skipped.
  */
 export function parseRecords(text: string): FoundRecord[] {
   return text.split(headerAhead).flatMap((piece) => {
@@ -67,8 +67,8 @@ export function parseRecords(text: string): FoundRecord[] {
 type Written = Pick<WriterData, 'client' | 'ledger'>;
 
 /**
- * Compares what a client was acknowledged with what each reader found. A write is lost or damaged if it is so for any reader but a
- * replica that is cut off; both counts are null without such a reader.
+ * Compares a client's acknowledged writes with what each reader found. A write counts as lost or damaged if any reader found it so.
+ * Outdated replicas (`cutOff`) are ignored, and both counts are null if there is no other reader.
  */
 export function readBacksOf(
   written: Written,

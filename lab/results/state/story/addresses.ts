@@ -22,13 +22,13 @@ import {
   timersAsLongAs,
 } from './name-settings.ts';
 
-/** keepalived does not log what its scripts do, so only their effects show. */
+/** Describes a change to MASTER. keepalived does not log what its notify scripts do, so problems are inferred from their effects. */
 const becameMaster: Teller = ({ node, atMs }, run) => {
   const isSilent = Object.entries(stateAt(run, atMs).servers).some(
     ([name, { power, addresses }]) => name !== node && (power !== 'up' || addresses.length > 0),
   );
   const isPreempting = nextMs(run, atMs - 100, { shows: 'outranked' }) < atMs + 100;
-  // Clients that only connect get no data from the server.
+  // Clients that only connect get no data from the server, so an accepted connection counts as service.
   const served = run.twin?.writes === false ? 'connection-accepted' : 'service-holder';
   const toMs = nextMs(run, atMs, { kind: served }, { kind: 'became-backup', node });
   const setting = isSilent && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
@@ -41,7 +41,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
     return [{ text, weight: 'serious', setting, quotes, waits }];
   }
   const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
-  // Clients that do not reach the server show nothing about its service.
+  // Blame the service only if it refuses connections or its disk is not mounted. The clients may simply not reach the server.
   const isUnready =
     nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs ||
     (run.twin?.noDisk !== true && later.servers[node]?.mounted === false);
@@ -74,7 +74,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   ];
 };
 
-/** What can make a server give up the service, apart from the return of its peer. */
+/** Events that can make a server give up the service. The return of its peer is matched separately. */
 const motives: Pattern[] = [
   triggers,
   {
@@ -90,27 +90,22 @@ const motives: Pattern[] = [
   { shows: ['monitor-failed', 'check-failed', 'fault-state', 'attribute-changed'] },
 ];
 
-/** Tells that a server lets go of the service address, and whether that is an automatic failback. */
+/** Reports that a server releases the service address, and whether this is an automatic failback. */
 const addressRemoved: Teller = (event, run) => {
   const { node, subject, atMs } = event;
   const holders = serversThat(stateAt(run, atMs), ({ addresses }) => addresses.includes(subject));
   if (!holders.includes(node)) return [];
   const to = after(run, atMs - 1000, { kind: 'address-added', subject })?.node ?? node;
-  // The last thing that happened concerns the server that had the service before, and not the one that lets go.
-  const motive = before(
-    run,
-    atMs,
-    ...motives,
-    (each) => each.kind === 'peer-active' && each.subject !== node,
-  );
-  const concerned = motive?.kind === 'peer-active' ? motive.subject : (motive?.server ?? motive?.node);
+  // In a failback, the latest cause concerns the server that gets the address back, not the server that releases it.
+  const cause = before(run, atMs, ...motives, (each) => each.kind === 'peer-active' && each.subject !== node);
+  const affectedServer = cause?.kind === 'peer-active' ? cause.subject : (cause?.server ?? cause?.node);
   const hadIt = before(run, atMs - 1000, { kind: 'address-added', subject, node: to }) !== undefined;
   if (
     to === node ||
-    concerned !== to ||
+    affectedServer !== to ||
     !hadIt ||
-    motive?.kind === 'order' ||
-    motive?.kind === 'fault-injected'
+    cause?.kind === 'order' ||
+    cause?.kind === 'fault-injected'
   )
     return [
       { text: `${node} no longer has the service address`, weight: 'detail' },
@@ -125,12 +120,15 @@ const addressRemoved: Teller = (event, run) => {
   return [{ text, weight: 'step', setting, stopsService: true, isFailback: true }];
 };
 
-/** If one of two servers gives up the address, the other has no reason to announce it. Clients only find it when they ask. */
+/**
+ * Reports stale ARP entries. If both servers have the address and one releases it, the other sends no gratuitous ARP, so clients use the
+ * wrong MAC address until their next ARP request.
+ */
 const staleArp: Teller = ({ node, subject, atMs }, run) => {
   const arp = { kind: 'address-announcer', subject } as const;
   const answer = after(run, atMs, arp);
   if (before(run, atMs, arp)?.node !== node || answer === undefined || answer.atMs - atMs < longMs) return [];
-  // The clients miss nothing if the other server gives up the address too.
+  // The stale ARP entry does no harm if the other server releases the address too.
   if (nextMs(run, atMs, { kind: 'address-removed', node: answer.node, subject }) < answer.atMs) return [];
   const because = `the clients keep sending to the MAC address of ${node}`;
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
@@ -140,9 +138,12 @@ const staleArp: Teller = ({ node, subject, atMs }, run) => {
   return [{ text: `${because}; no server announces the address`, weight: 'trouble', waits }];
 };
 
-/** A client that has missed the announcement asks the old MAC address several times, and only then everybody. */
+/**
+ * Reports a new address, and clients that missed its gratuitous ARP. Such a client sends several unicast ARP requests to the old MAC
+ * address before it broadcasts one.
+ */
 const addressAdded: Teller = ({ node, subject, atMs }, run) => {
-  // The first report of a monitor is no change.
+  // A monitor's first report only lists the existing addresses, so ignore it.
   if (serverAt(run, node, atMs)?.watched !== true || atMs < 1000) return [];
   const because = `the clients miss the announcement of ${node}, and keep sending to the old MAC address`;
   const goneMs = nextMs(run, atMs, { kind: 'address-removed', node });
@@ -167,7 +168,7 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
   return waits.length === 0 ? [has] : [has, { text: because, weight: 'trouble', setting, waits }];
 };
 
-/** keepalived does not log which of the things that it tracks has failed, unless that is a script. */
+/** Reports the FAULT state. keepalived only logs the cause if it is a script, so otherwise the other `track_*` lines are cited. */
 const faultState: Teller = ({ node, atMs, shows }, run) => {
   const isByScript = lastMs(run, atMs + 1, { shows: 'check-failed', node }) > atMs - 1000;
   const setting = isByScript ? undefined : linesWith(run, /^track_(?!script)/, node);
@@ -193,7 +194,7 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
   ];
 };
 
-/** Who has the service address, and what keepalived decided. */
+/** The story lines for moves of the service address and for keepalived's decisions, keyed by an event's `shows` or `kind`. */
 export const ofAddresses: Record<string, Teller> = {
   'became-master': becameMaster,
   'address-removed': addressRemoved,

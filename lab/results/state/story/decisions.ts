@@ -13,7 +13,7 @@ const resourcesIn = (lines: readonly TimelineEvent[]): string[] => [
   ...new Set(lines.flatMap(({ resource }) => resource ?? [])),
 ];
 
-/** Tells of a decision to stop or restart resources that have not failed. Each of its actions is a line of the log. */
+/** Reports a decision to stop or restart resources that have not failed. The scheduler logs each action on its own line. */
 const decided: Teller = ({ atMs, shows, text }, run) => {
   const all = run.events.filter((each) => each.shows === shows && Math.abs(each.atMs - atMs) < sameMs);
   if (all[0]?.text !== text) return [];
@@ -43,7 +43,7 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   const [first] = stops;
   if (first === undefined) return [];
   const { atMs, shows } = first;
-  // A decision may only concern a standby, or repeat the one that has stopped the service.
+  // Ignore a decision that only concerns a standby, or that repeats the decision that stopped the service.
   const isNews = isServed(run, atMs)
     ? hadService(run, after(run, atMs, { kind: 'resource-stopping' })?.node ?? '', atMs)
     : before(run, atMs - sameMs, { shows, action: 'stop' }, { kind: 'peer-dead' })?.shows !== shows;
@@ -53,7 +53,7 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
     atMs,
     lastMs(run, toMs, { kind: ['resource-stopped', 'resource-failed', 'fence-confirmed'] }),
   );
-  // While others move, a stop only matters if the address waits for its end.
+  // If other resources are being moved, the stop only matters if the address is not added until the stopped resources restart.
   const matters =
     others.length === 0 || (toMs < Infinity && nextMs(run, atMs, { kind: 'address-added' }) > toMs);
   if (!matters || toMs - fromMs < longMs || isServed(run, toMs)) return [];
@@ -82,10 +82,10 @@ function bansOf(run: Run, resources: readonly string[]): string | undefined {
   return linesWith(run, new RegExp(`location.*[ "](?:${ids})[ "](?!rule).*(?:-inf|avoids)`, 'i'));
 }
 
-/** Tells of a node attribute, such as that of a ping resource, if Pacemaker next acts without another reason. */
+/** Reports a changed node attribute (e.g. from a ping resource) if nothing else explains Pacemaker's next action. */
 const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = '' }, run) => {
   const next = after(run, atMs, work, triggers, { shows: 'monitor-failed' });
-  // The resources of a server that stops clear their attributes.
+  // Ignore a change just after an action of the cluster: resources clear their attributes when they stop.
   if (next?.action === undefined || next.kind === 'log' || lastMs(run, atMs, work) > atMs - 1000) return [];
   const setting = together(linesWith(run, resource), settingOf(run, ['property.node-health-strategy']));
   const text = `the attribute ${resource} of ${server} becomes ${value}`;
@@ -93,7 +93,7 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
   return [{ text, weight: stopsService ? 'trouble' : 'step', setting, stopsService }];
 };
 
-/** Pacemaker logs this only for a promoted resource, but with each decision. */
+/** Reports an unmanaged resource once. Pacemaker repeats the message with each decision, and only logs it for promoted resources. */
 const unmanaged: Teller = ({ atMs, shows, resource = '' }, run) => {
   if (before(run, atMs, work, { shows })?.shows === shows) return [];
   const text = `Pacemaker leaves ${resource} unmanaged`;
@@ -103,7 +103,7 @@ const unmanaged: Teller = ({ atMs, shows, resource = '' }, run) => {
   return [{ text, weight: 'step', setting, waits: [{ fromMs: atMs, toMs, because, isRough: true }] }];
 };
 
-/** Tells that Pacemaker keeps a resource off a server, until an operator or failure-timeout clears its failures. */
+/** Reports that Pacemaker keeps a resource off a server, until an operator or failure-timeout clears its failures. */
 const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
   const failure = before(
     run,
@@ -122,7 +122,7 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
   return [{ text, weight: 'trouble', setting, waits }];
 };
 
-/** What Pacemaker decided, and on what grounds. */
+/** The story lines for Pacemaker's decisions and their reasons, keyed by an event's `shows`. */
 export const ofDecisions: Record<string, Teller> = {
   decided,
   'attribute-changed': attributeChanged,

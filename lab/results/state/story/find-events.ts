@@ -23,16 +23,16 @@ export const after = (run: Run, atMs: number, ...patterns: Pattern[]): TimelineE
 export const before = (run: Run, atMs: number, ...patterns: Pattern[]): TimelineEvent | undefined =>
   run.events.findLast((event) => event.atMs < atMs && patterns.some((each) => matches(event, each)));
 
-/** Returns the time of that event; Infinity if none follows. */
+/** Returns the time of the event that `after` finds; Infinity if none follows. */
 export const nextMs = (...query: Parameters<typeof after>): number => after(...query)?.atMs ?? Infinity;
 
-/** Returns the time of that event; -Infinity if there was none. */
+/** Returns the time of the event that `before` finds; -Infinity if there was none. */
 export const lastMs = (...query: Parameters<typeof before>): number => before(...query)?.atMs ?? -Infinity;
 
-/** The scenario breaks or orders something. */
+/** Matches the scenario's actions: an injected fault, or an operator command (`order`). */
 export const triggers: Pattern = { kind: ['fault-injected', 'order'] };
 
-/** The cluster manager does something, and does not just log. */
+/** Matches every event of the cluster manager except plain log lines. */
 export const work: Pattern = ({ source, kind }) => source === 'cluster' && kind !== 'log';
 
 /** Returns the state of the cluster just before a moment. */
@@ -42,7 +42,7 @@ export const stateAt = ({ history }: Run, atMs: number): ClusterState =>
 export const serverAt = (run: Run, node: string, atMs: number): ServerState | undefined =>
   stateAt(run, atMs).servers[node];
 
-/** Tells whether a server had the service shortly before a moment. It may let go before it logs why. */
+/** Returns true if a server was active 1 s before `atMs`. The margin is needed because it may stop serving before it logs why. */
 export const hadService = (run: Run, node: string, atMs: number): boolean =>
   serversThat(stateAt(run, atMs - 1000), isActive).includes(node);
 
@@ -54,7 +54,7 @@ export const downAfter = ({ history }: Run, node: string, atMs: number): number 
   history.find(({ event, state }) => event.atMs > atMs && state.servers[node]?.power !== 'up')?.event.atMs ??
   Infinity;
 
-/** Returns what a server, or any server, logged in a time about what went wrong. */
+/** Returns the log lines in a time range that may explain a problem: from `node`, or from all servers if `node` is undefined. */
 export function quotesOf(
   run: Run,
   node: string | undefined,
@@ -64,7 +64,7 @@ export function quotesOf(
   const quotable: Pattern = {
     source: ['cluster', 'kernel'],
     node: node ?? Object.keys(stateAt(run, Infinity).servers),
-    // Other events are lines of the story themselves.
+    // Events of other kinds are not quoted, because they get their own lines in the story.
     kind: ['log', 'replication-silent', 'resource-failed', 'fence-failed', 'link-dead'],
   };
   const lines = run.events.filter(
@@ -75,7 +75,7 @@ export function quotesOf(
       !matches(event, { shows: ['barred', 'fault-state', 'failure-expired'] }) &&
       program.test(event.text),
   );
-  // Of a long time without an action, the last words count most.
+  // In a long time range with no filter by resource or program, prefer the latest lines.
   const isLong = resource === undefined && program.test('') && toMs - fromMs > longMs;
   return reasonsIn(isLong ? lines.reverse() : lines, 6, resource);
 }

@@ -4,54 +4,54 @@ import type { RunRecord } from '../../record.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import type { StateChange } from '../history.ts';
 
-/** One line in the story of a run. */
+/** One line in the story of a run. The story is the chronological account that reports print for an outage. */
 export interface Happening {
   atMs: number;
   /** A clause in the present tense, e.g. `app2 fences app1`. */
   text: string;
   /**
-   * The scenario does a `trigger` or a `repair`. `trouble`: it is no part of a clean takeover. `serious`: trouble that is worth knowing even if the
-   * run passes. A `step` or a `detail` is usual; details are left out first.
+   * `trigger`: the scenario injects a fault or runs a command. `repair`: it heals a fault. `trouble`: does not occur in a clean takeover.
+   * `serious`: trouble worth reporting even if the run passes. `step` and `detail`: normal; details are omitted first.
    */
   weight: 'trigger' | 'repair' | 'serious' | 'trouble' | 'step' | 'detail';
-  /** The timer or setting behind it, with its place in the user's files. */
+  /** The timer or setting responsible, with its location in the user's files. */
   setting?: string | undefined;
-  /** What the software logged about it, or the operator's command. */
+  /** The related log lines, or the operator's command. */
   quotes?: Reason[];
-  /** It makes the cluster stop the service. */
+  /** This happening makes the cluster stop the service. */
   stopsService?: boolean;
   isFailback?: boolean;
   /** The service does not work, and the cluster takes no notice. */
   isUnnoticed?: boolean;
   /** Nothing listens on the port of the service. */
   isRefusing?: boolean;
-  /** It can cost data. */
+  /** This happening can cause data loss. */
   risksData?: boolean;
-  /** The times in which clients had to wait for it. */
+  /** The periods in which this happening kept clients waiting. */
   waits?: Wait[];
 }
 
 export interface Wait {
   fromMs: number;
-  /** Infinite if the wait never ended, so that it cannot explain an outage that did. */
+  /** Infinity if the wait never ended. Such a wait cannot explain an outage that ended. */
   toMs: number;
   /** A clause that can follow "because". */
   because: string;
-  /** The phase of a stall that this time is, whatever a clean takeover would have had. */
+  /** The phase to report for this period of a stall. It overrides the phases of a clean takeover. */
   phase?: PhaseName;
-  /** Any other wait in the same time says more. */
+  /** This explanation is vague, so any other wait in the same period takes precedence. */
   isRough?: boolean;
   /** Only this client waited. */
   client?: string;
 }
 
 export interface Run extends Pick<RunRecord, 'settings' | 'twin' | 'clients'> {
-  /** The events and the further lines of the logs, in order of time. */
+  /** The events and the additional log lines, in order of time. */
   events: readonly TimelineEvent[];
   history: readonly StateChange[];
 }
 
-/** Returns what an event adds to the story. A happening without a time has that of the event. */
+/** A function that turns one event into story lines. A line without `atMs` gets the time of the event. */
 export type Teller = (
   event: TimelineEvent & { node: string; subject: string },
   run: Run,

@@ -13,10 +13,10 @@ const tellers = new Map<string, Teller>(
 
 type Told = Run & { happenings: Happening[] };
 
-/** Many sentences of a report need the same result. */
+/** Caches the result for each record, because a report asks for it many times. */
 const known = new WeakMap<object, Told>();
 
-/** Returns what happened in a run, in order of time, and what that follows from. */
+/** Returns what happened in a run, in order of time, together with the underlying events and state changes. */
 export function happeningsOf(record: RunRecord): Told {
   const told = known.get(record) ?? tell(record);
   known.set(record, told);
@@ -26,7 +26,7 @@ export function happeningsOf(record: RunRecord): Told {
 function tell(record: RunRecord): Told {
   const events = [...record.events, ...(record.logs ?? [])].sort((a, b) => a.atMs - b.atMs);
   const run = { ...record, events, history: historyOf(record) };
-  const ofEvents = events.flatMap((event) => {
+  const eventLines = events.flatMap((event) => {
     const { kind, shows = '', node = 'a server', subject = 'a resource', atMs } = event;
     const teller = tellers.get(shows) ?? tellers.get(kind) ?? (event.drbd && drbdChange);
     return (teller?.({ ...event, node, subject }, run) ?? []).map((each) => ({ atMs, ...each }));
@@ -36,8 +36,8 @@ function tell(record: RunRecord): Told {
       .filter(([name, { power }]) => power === 'up' && before.servers[name]?.power === 'booting')
       .map(([name]): Happening => ({ atMs, text: `${name} has booted`, weight: 'detail' })),
   );
-  const all = [...ofEvents, ...boots].sort((a, b) => a.atMs - b.atMs);
-  // Several observers may report the same thing.
+  const all = [...eventLines, ...boots].sort((a, b) => a.atMs - b.atMs);
+  // Several observers may report the same thing, so drop duplicates.
   const happenings = all.filter(
     (each, n) =>
       !all

@@ -2,12 +2,12 @@ import type { RunRecord } from '../../record.ts';
 
 type Settled = Pick<RunRecord, 'settings' | 'twin'>;
 
-/** Only a cluster with that manager has its timer. */
+/** Infers the cluster manager from the settings: only Pacemaker (Corosync) has `token`, and only heartbeat has `deadtime`. */
 export function managerOf({ settings }: Settled): 'pacemaker' | 'heartbeat' | undefined {
   return 'token' in settings ? 'pacemaker' : 'deadtime' in settings ? 'heartbeat' : undefined;
 }
 
-/** Returns how long the timers of a cluster can take to find a silent server, with some room; undefined if that is not known. */
+/** Returns how long the timers of a cluster can take to detect a dead server, plus a margin; undefined if that is not known. */
 export function detectionMs(settings: Settled['settings']): number | undefined {
   const factors = { deadtime: 1000, advert_int: 4000, token: 3, consensus: 1, 'qdevice.sync_timeout': 1 };
   const ms = Object.entries(factors).reduce(
@@ -18,38 +18,38 @@ export function detectionMs(settings: Settled['settings']): number | undefined {
 }
 
 /**
- * Names a setting, e.g. `token=3000 (corosync.conf:7)`: the first of these that the user's files have, or else that the run has.
- * @param usual its default, which only counts for a twin, because the settings of other stacks do not list everything that they set
+ * Formats a setting, e.g. `token=3000 (corosync.conf:7)`. Uses the first of `names` in the user's files, or else in the run's settings.
+ * @param defaultValue shown if the setting is absent, but only for a twin: other stacks may set values that they do not list
  */
 export function settingOf(
   { settings, twin }: Settled,
   names: readonly string[],
-  usual?: string,
+  defaultValue?: string,
 ): string | undefined {
   const name = names.find((each) => twin?.lines[each]) ?? names.find((each) => each in settings);
-  if (name === undefined) return twin && usual && `${names.at(-1) ?? ''}=${usual} (default)`;
+  if (name === undefined) return twin && defaultValue && `${names.at(-1) ?? ''}=${defaultValue} (default)`;
   const [value, line] = [settings[name], twin?.lines[name]];
   const isSet = twin?.set?.some((each) => each.startsWith(`${name}=`)) === true;
-  // Older records do not say what was set.
+  // Older records do not list the `--set` options, so a value that is not in the files may not be the default.
   const unwritten = twin?.findings === undefined ? 'not in your files' : 'default';
   const place =
     twin && ` (${isSet ? '--set' : line === undefined ? unwritten : `${line.file}:${line.line}`})`;
   return `${name}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value)}${place ?? ''}`;
 }
 
-/** Joins the notes that are known. */
+/** Joins the defined notes with commas; undefined if there are none. */
 export const together = (...notes: (string | undefined)[]): string | undefined =>
   notes.filter(Boolean).join(', ') || undefined;
 
-/** Names all of these settings that the run has. */
+/** Formats each of the named settings that the run has. */
 export const settingsOf = (run: Settled, names: readonly string[]): string | undefined =>
   together(...names.map((name) => settingOf(run, [name])));
 
-/** Returns the names of the settings that begin and end like this. */
+/** Returns the names of the settings that begin with `start` and end with `end`. */
 export const namesLike = ({ settings }: Settled, start: string, end: string): string[] =>
   Object.keys(settings).filter((name) => name.startsWith(start) && name.endsWith(end));
 
-/** Cites the lines of the user's files that have a word, from the files of this server if each has its own. */
+/** Cites up to three lines of the user's files that contain `word`. Lines from the files of `server` are preferred. */
 export function linesWith({ twin }: Settled, word: RegExp | string, server = ''): string | undefined {
   const all = (twin?.statements ?? []).filter(({ text }) =>
     typeof word === 'string' ? text.split(/[\s="]+/).includes(word) : word.test(text),
@@ -61,17 +61,17 @@ export function linesWith({ twin }: Settled, word: RegExp | string, server = '')
 
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, sec: 1000, m: 60_000, min: 60_000 };
 
-/** Reads the value of a timer; NaN if it is none. */
+/** Converts the value of a timer to milliseconds; NaN if the value is not a duration. */
 export function msOf(name: string, value: unknown): number {
   const [, amount, unit = ''] = /^([\d.]+) ?([a-z]*)$/.exec(String(value)) ?? [];
-  // DRBD counts these in tenths of a second.
-  const usualMs = /(?:^drbd\.|disk-|ping-)timeout$/.test(name) ? 100 : 1000;
-  return Number(amount) * (unitMs[unit] ?? usualMs);
+  // DRBD counts these timeouts in tenths of a second.
+  const defaultUnitMs = /(?:^drbd\.|disk-|ping-)timeout$/.test(name) ? 100 : 1000;
+  return Number(amount) * (unitMs[unit] ?? defaultUnitMs);
 }
 
-/** Timers that end a wait without a word. */
+/** Matches the names of timers that can expire without a log message. */
 const silentTimer = /time|delay|dampen|initdead|recheck|limit$|sleep/i;
-/** The timers of clients, and those that the cluster names when they end. */
+/** Matches the timers to exclude: client timers, and timers whose expiry the cluster logs. */
 const otherTimer =
   /^(?:client\.|op_defaults|deadtime|warntime|timeout$)|fenc|stonith|pcmk_|_timeout$|\.(?:monitor|start|stop|promote|demote)[^.]*\.timeout$/;
 

@@ -13,25 +13,25 @@ import { detectionMs } from './name-settings.ts';
 export interface Outage extends Stall {
   /** The client that waited longest. */
   client: string;
-  /** Its service, if there are several. */
+  /** That client's service; set only if the cluster has several services. */
   service: string | undefined;
-  /** The windows that measured it. */
+  /** The windows that measured the outage. */
   windows: Window[];
-  /** What led to it, what happened in it, and what went wrong afterwards. */
+  /** What led to the outage, what happened during it, and what went wrong afterwards. */
   story: Happening[];
   /** What the scenario did just before; undefined if it did nothing. */
   trigger: Happening | undefined;
-  /** Why it began or lasted, as clauses that can follow "because"; empty if that is not known. */
+  /** Why the outage began or lasted, as clauses that can follow "because"; empty if that is not known. */
   causes: string[];
   unexplainedSeconds: number;
-  /** One fault and the usual phases tell all of it. */
+  /** A single fault and the normal phases of a takeover explain the whole outage. */
   isClean: boolean;
 }
 
 /** Shorter stalls get no story. */
 const shortestMs = 1000;
 
-/** The end of a wait may be logged this much later than the write that it lets through. */
+/** The end of a wait may be logged this much later than the first write that succeeds after the wait. */
 const lateMs = 100;
 
 const known = new WeakMap<object, Outage[]>();
@@ -43,7 +43,7 @@ export function outagesOf(record: RunRecord): Outage[] {
   return outages;
 }
 
-/** Returns `, because …` for the longest outage in a time; empty if its cause is not known. */
+/** Returns `, because …` for the longest outage in a time range; empty if its cause is not known. */
 export function becauseIn(record: RunRecord, fromMs = 0, toMs = Infinity): string {
   const [longest] = outagesOf(record).toSorted(
     (a, b) => overlapMs(b, fromMs, toMs) - overlapMs(a, fromMs, toMs),
@@ -59,7 +59,7 @@ type Gap = Stall & Pick<Outage, 'client' | 'service'>;
 const overlapMs = (a: Pick<Stall, 'startMs' | 'endMs'>, fromMs: number, toMs: number): number =>
   Math.max(0, Math.min(a.endMs, toMs) - Math.max(a.startMs, fromMs));
 
-/** Returns the share of a time that passes a test, to half a percent. */
+/** Returns the fraction of a time range for which `test` is true, sampled at 200 points. */
 function shareOf(
   { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
   test: (ms: number) => boolean,
@@ -70,7 +70,7 @@ function shareOf(
   );
 }
 
-/** Of stalls of the same service that overlap, the longest stands for all. */
+/** Returns the stalls that count as outages. If stalls of the same service overlap, only the longest is kept. */
 function stallsOf({ clients, windows }: RunRecord): Gap[] {
   const counts = (gap: Gap): boolean => {
     const { client, startMs, open, seconds } = gap;
@@ -131,7 +131,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     (each) => earlier.includes(each) || isAwaited(each) || (each.atMs >= fromMs && each.atMs < toMs),
   );
   const lastTroubleMs = near.findLast(isTrouble)?.atMs ?? 0;
-  const told = near.filter(({ atMs, weight }) =>
+  const relevant = near.filter(({ atMs, weight }) =>
     atMs > endMs
       ? atMs <= lastTroubleMs && weight !== 'detail'
       : atMs > startMs - longMs || weight !== 'detail',
@@ -148,13 +148,13 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     setting: !open && (last?.seconds ?? 0) > 1 ? last?.governedBy : undefined,
   };
   const { story, unexplainedMs } = withLongWaits(
-    withPhaseEnds([...told, end], phases),
+    withPhaseEnds([...relevant, end], phases),
     gap,
     waits,
     phases,
     run,
   );
-  const actions = told.filter((each) => isOfScenario(each) && each.atMs > startMs - longMs);
+  const actions = relevant.filter((each) => isOfScenario(each) && each.atMs > startMs - longMs);
   const isInterrupted = actions.some(
     ({ weight, atMs }) => weight === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
   );
@@ -165,7 +165,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     windows,
     story,
     trigger: actions.findLast(({ atMs }) => atMs <= startMs + shortestMs),
-    causes: causesOf(gap, told, [
+    causes: causesOf(gap, relevant, [
       ...waits,
       ...story.flatMap((each) => (each.isUnnoticed && each.waits) || []),
     ]),
@@ -174,7 +174,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   };
 }
 
-/** Returns what the clients waited for: what the happenings show, and then what the state of the cluster lacked. */
+/** Returns what the clients waited for, most specific first: from the happenings, the cluster's state, and the phases. */
 function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: readonly Phase[]): Wait[] {
   const ofState = stretchesOf(gap, run.history).flatMap(({ obstacle = '', startMs, endMs }): Wait[] => {
     const { because } = phaseFacts(obstacle) ?? {};
@@ -188,7 +188,7 @@ function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: reado
     .flatMap(({ waits = [] }) => waits)
     .filter(({ client = gap.client }) => client === gap.client)
     .sort((a, b) => Number(a.isRough ?? false) - Number(b.isRough ?? false));
-  // The service came back without what took longer than the outage, so it did not need that.
+  // A wait that outlasted the outage cannot have caused it, so drop such waits.
   return [
     ...ofHappenings.filter(({ toMs }) => gap.open || toMs <= gap.endMs + lateMs),
     ...ofState,
@@ -196,8 +196,8 @@ function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: reado
   ].filter(({ fromMs, toMs }) => overlapMs(gap, fromMs, toMs) > 0);
 }
 
-/** Returns what stopped the service, if the cluster did, and the waits that each account for over a quarter of the outage. */
-function causesOf(gap: Gap, told: readonly Happening[], waits: readonly Wait[]): string[] {
+/** Returns why the cluster stopped the service (if it did), and the waits that each account for over a quarter of the outage. */
+function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait[]): string[] {
   // Where waits overlap, the first one is the more exact.
   const becauseAt = (ms: number): string | undefined =>
     waits.find(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs)?.because;
@@ -205,9 +205,10 @@ function causesOf(gap: Gap, told: readonly Happening[], waits: readonly Wait[]):
     .map((because) => ({ because, share: shareOf(gap, (ms) => becauseAt(ms) === because) }))
     .filter(({ share }) => share > 0.25)
     .map(({ because }) => because);
-  // What begins the outage may take a while to stop the service, or may only be noticed in it.
-  const sinceMs = told.findLast((each) => isOfScenario(each) && each.atMs < gap.startMs - longMs)?.atMs ?? 0;
-  const first = told.find(
+  // The initial cause may occur well before the service stops, or may only be logged during the outage.
+  const sinceMs =
+    relevant.findLast((each) => isOfScenario(each) && each.atMs < gap.startMs - longMs)?.atMs ?? 0;
+  const first = relevant.find(
     ({ atMs, stopsService, waits: [wait] = [] }) =>
       stopsService === true &&
       atMs > Math.max(sinceMs, gap.startMs - 6 * longMs) &&
@@ -218,9 +219,9 @@ function causesOf(gap: Gap, told: readonly Happening[], waits: readonly Wait[]):
   return [...opening.filter((text) => !longest.some((each) => each.startsWith(text))), ...longest];
 }
 
-/** Names what governs each long phase, in the line at its end. It adds that line if there is none. */
-function withPhaseEnds(told: readonly Happening[], phases: readonly Phase[]): Happening[] {
-  const lines = [...told];
+/** Adds the setting that governs each long phase to the story line at the end of the phase, creating the line if necessary. */
+function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[]): Happening[] {
+  const lines = [...relevant];
   for (const { name, seconds, endMs, governedBy } of phases) {
     if (endMs === null || ['held-up', 'trouble', 'outage'].includes(name) || 1000 * (seconds ?? 0) < longMs)
       continue;
@@ -237,7 +238,7 @@ function withPhaseEnds(told: readonly Happening[], phases: readonly Phase[]): Ha
   return lines;
 }
 
-/** Says so where nothing explains a long time between two lines, and quotes what the servers logged meanwhile. */
+/** Inserts a line into each long, unexplained gap between two story lines, quoting what the servers logged meanwhile. */
 function withLongWaits(
   lines: readonly Happening[],
   gap: Gap,
@@ -257,13 +258,13 @@ function withLongWaits(
     const lengthMs = Math.max(0, time.endMs - time.startMs);
     const restMs =
       lengthMs * shareOf(time, (ms) => !explained.some(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs));
-    // A timer of the cluster that ends a wait explains it, unless the phases have found it too short for that.
+    // A wait that ends with a cluster timer counts as explained, unless an `unexplained` phase in it exceeds the detection time.
     const isDoubted = phases.some(
       (each) =>
         each.name === 'unexplained' &&
         overlapMs(time, each.startMs ?? 0, each.endMs ?? 0) > (detectionMs(run.settings) ?? longMs),
     );
-    // What follows from that timer may be logged a moment before it.
+    // The effects of a timer may be logged just before its expiry, so check the next lines too.
     const isTimed =
       !isDoubted &&
       inOrder

@@ -21,12 +21,13 @@ const replicationLost: Teller = (event, run) => {
   const isSilent = near.some((each) => each.kind === 'replication-silent' && each.node === node);
   if (!own.primary || !(isSlow || isSilent))
     return [{ text: `DRBD on ${node} is disconnected`, weight: 'detail' }];
-  const value = (name: string, usual: number): number => Number(run.settings[`drbd.${name}`] ?? usual);
+  const value = (name: string, defaultValue: number): number =>
+    Number(run.settings[`drbd.${name}`] ?? defaultValue);
   const timers = isSlow ? { 'ko-count': 7, timeout: 60 } : { 'ping-int': 10 };
   const names = Object.entries(timers).map(
-    ([name, usual]) => settingOf(run, [`drbd.${name}`], String(usual)) ?? `${name} of DRBD`,
+    ([name, defaultValue]) => settingOf(run, [`drbd.${name}`], String(defaultValue)) ?? `${name} of DRBD`,
   );
-  // DRBD looks at its requests once in each `timeout`, which is in tenths of a second.
+  // DRBD checks for overdue requests once per `timeout`, which is in tenths of a second.
   const limitMs = isSlow
     ? 100 * value('timeout', 60) * (value('ko-count', 7) + 1)
     : 1000 * (value('ping-int', 10) + 1) + 100 * (value('ping-timeout', 5) - 5);
@@ -46,12 +47,12 @@ const replicationLost: Teller = (event, run) => {
 };
 
 const diskFailed: Teller = ({ node, subject, atMs }, run) => {
-  // DRBD also drops its disk when it is stopped.
+  // DRBD also detaches its disk when it is stopped, which is not a failure.
   const isStop = (each: TimelineEvent): boolean =>
     each.node === node && each.subject === subject && each.drbd?.['change'] === 'destroy';
   if (nextMs(run, atMs, isStop) - atMs < sameMs) return [];
   const text = `DRBD on ${node} loses its disk`;
-  // Clients wait for that only while no other server has the data.
+  // The lost disk only keeps clients waiting while no other server has the data.
   const waits = stretchesOf({ startMs: atMs, endMs: run.events.at(-1)?.atMs ?? atMs }, run.history).flatMap(
     ({ obstacle, startMs, endMs }) => {
       const replica = serverAt(run, node, startMs + 1)?.replicas[subject];
@@ -66,7 +67,7 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
   ];
 };
 
-/** Tells of a disk that fails, and of writes that DRBD holds back. Neither has a kind of event. */
+/** Reports a failed disk or suspended I/O. Neither has its own event kind, so both are read from DRBD's state fields. */
 export const drbdChange: Teller = (event, run) => {
   const { node, subject, atMs, drbd = {} } = event;
   if (drbd['disk'] === 'Failed') return diskFailed(event, run);
@@ -85,7 +86,7 @@ export const drbdChange: Teller = (event, run) => {
   return [{ text, weight: 'step', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
-/** Tells of a resync that breaks off, or that keeps its target from taking over. */
+/** Reports a resync that is aborted, or that delays the takeover by its target. */
 const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   const isNewState = ({ drbd: { replication = 'SyncTarget' } = {}, ...each }: TimelineEvent): boolean =>
     each.node === node && each.subject === subject && !replication.includes('Sync');
@@ -149,7 +150,7 @@ const splitBrain: Teller = ({ node, atMs, shows }, run) => {
 };
 
 const handlerCalled: Teller = ({ node, resource = '', atMs }, run) => {
-  // Both lines may have the same time.
+  // Search from 1 ms earlier, because the handler's start and end may be logged with the same timestamp.
   const endedMs = nextMs(run, atMs - 1, { shows: 'handler-ended', node, resource });
   const toMs = Math.min(endedMs, downAfter(run, node, atMs));
   if (Math.min(toMs, run.events.at(-1)?.atMs ?? 0) - atMs < 2 * longMs) return [];
@@ -159,7 +160,7 @@ const handlerCalled: Teller = ({ node, resource = '', atMs }, run) => {
   return [{ text, weight: 'trouble', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
-/** Clients wait for the constraint only while its server runs without serving. */
+/** Reports a constraint placed by the fence-peer handler. It only keeps clients waiting once the allowed server has been demoted. */
 const constraintPlaced: Teller = ({ node, atMs }, run) => {
   const text = `the fence-peer handler of DRBD allows a promotion only on ${node}`;
   const fromMs = nextMs(run, atMs, { kind: 'demoted', node });
@@ -171,13 +172,13 @@ const constraintPlaced: Teller = ({ node, atMs }, run) => {
   return [{ text, weight: 'step', setting: settingOf(run, ['drbd.fencing']), waits }];
 };
 
-/** What happened to the replicas. */
+/** The story lines for DRBD events, keyed by an event's `shows` or `kind`. */
 export const ofReplicas: Record<string, Teller> = {
   'replication-lost': replicationLost,
   'replication-connected': () => [{ text: 'the replicas connect', weight: 'detail' }],
   'resync-started': resync,
   promoted,
-  // Only the end of a takeover that was undone is worth a line.
+  // A demotion is only reported if it comes just after a promotion, i.e. a takeover was rolled back.
   demoted: ({ node, subject, atMs, source }, run) => {
     const promotedMs = lastMs(
       run,

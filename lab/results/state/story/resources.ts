@@ -24,13 +24,13 @@ import {
   msOf,
 } from './name-settings.ts';
 
-/** An action that succeeds after this time is no part of a clean takeover, even on emulated machines. */
+/** An action that takes this long counts as trouble even if it succeeds. Not even emulated machines are normally this slow. */
 const verySlowMs = 30_000;
 
 const hasFailed = ({ kind, shows }: TimelineEvent): boolean =>
   kind === 'resource-failed' || shows === 'script-failed';
 
-/** Returns the event that ends an action. heartbeat reports only failures, so there the next thing that it does counts. */
+/** Returns the event that ends an action. heartbeat reports only failures, so its next step is taken as the end. */
 function endOf({ atMs, node, subject }: TimelineEvent, run: Run): TimelineEvent | undefined {
   const ends: Pattern[] =
     managerOf(run) === 'heartbeat'
@@ -60,11 +60,11 @@ function limitOf(run: Run, resource: string, action: string, ms: number | undefi
   );
 }
 
-/** Names what the files say about a failure of an operation. */
+/** Cites the `on-fail` setting that applies to an operation. */
 const onFailOf = (run: Run, resource: string, action: string): string | undefined =>
   settingOf(run, [...namesLike(run, `${resource}.${action}`, '.on-fail'), 'op_defaults.on-fail']);
 
-/** Names a meta attribute of a resource: its own, or else that of a group, a clone or rsc_defaults. */
+/** Cites a resource's meta attribute, falling back to the value set on a group, a clone or rsc_defaults. */
 export function metaOf(run: Run, resource: string, name: string): string | undefined {
   const isResource = (id: string): boolean =>
     run.events.some(({ subject }) => subject === id) || namesLike(run, `${id}.monitor`, '').length > 0;
@@ -82,7 +82,7 @@ function placeOf({ twin }: Run, resource: string): string | undefined {
   return first && `${resource} (${first.file}:${first.line})`;
 }
 
-/** Tells of a start, stop, promotion or demotion that was slow, failed or never ended. */
+/** Reports a start, stop, promotion or demotion that was slow, failed or never ended. */
 const action: Teller = (begun, run) => {
   const { node, subject, atMs, kind, action = kind === 'resource-starting' ? 'start' : 'stop' } = begun;
   const isStop = kind === 'resource-stopping';
@@ -91,7 +91,7 @@ const action: Teller = (begun, run) => {
   const endMs = end?.atMs ?? Math.min(downMs, run.events.at(-1)?.atMs ?? atMs);
   const [isFailed, isSlow] = [end !== undefined && hasFailed(end), endMs - atMs >= longMs];
   if (!isFailed && !isSlow) return [];
-  // The last script of heartbeat has no visible end, but its effect has.
+  // heartbeat does not log the end of its last script, so treat the action as finished if it has had its effect.
   const server = serverAt(run, node, endMs);
   if (!isFailed && managerOf(run) === 'heartbeat' && server && (isStop ? !isPrimary(server) : server.serves))
     return [];
@@ -138,7 +138,7 @@ const action: Teller = (begun, run) => {
     : [{ ...failure, quotes, setting: setting ?? start.setting }];
 };
 
-/** Tells when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
+/** Reports when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
 const monitor: Teller = ({ resource = '', server = '', timedOut, ms = 0, atMs, text: line }, run) => {
   if (before(run, atMs, { text: line }) !== undefined) return [];
   const text =
@@ -147,7 +147,7 @@ const monitor: Teller = ({ resource = '', server = '', timedOut, ms = 0, atMs, t
       : `the resource ${resource} has failed on ${server}, which only its next monitor finds`;
   const intervals = namesLike(run, `${resource}.monitor`, '.interval');
   const timer = timedOut === true ? limitOf(run, resource, 'monitor', ms) : settingsOf(run, intervals);
-  // Until Pacemaker reacts to anything else, clients wait for the monitor.
+  // The clients were waiting for the monitor only if the cluster has reacted to nothing else since the last fault or command.
   const reactedMs = lastMs(run, atMs, ({ kind }) =>
     /^(?:resource-|token-lost|peer-dead|fence|replication-lost)/.test(kind),
   );
@@ -176,7 +176,7 @@ const monitor: Teller = ({ resource = '', server = '', timedOut, ms = 0, atMs, t
   ];
 };
 
-/** Tells of the first error of a file system. Its replica has the same errors. */
+/** Reports only the first error of a file system, because the other server's replica would show the same errors. */
 const fileSystem: Teller = ({ node, resource = '', atMs, shows }, run) => {
   if (before(run, atMs, { shows }) !== undefined) return [];
   if (shows === 'fs-errors' && nextMs(run, atMs - 1000, { shows: 'fs-stopped' }) < atMs + 1000) return [];
@@ -190,7 +190,7 @@ const fileSystem: Teller = ({ node, resource = '', atMs, shows }, run) => {
   return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
-/** What resources and their agents did, by the kind of an event or by what it shows. */
+/** The story lines for resources and their agents, keyed by an event's `shows` or `kind`. */
 export const ofResources: Record<string, Teller> = {
   'resource-starting': action,
   'resource-stopping': action,

@@ -40,7 +40,7 @@ const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
   ];
 };
 
-/** The event of a command marks its end, and the step with the same text its beginning. */
+/** Reports an operator command. The `order` event marks its end; the `step` event with the same text marks its start. */
 const operatorCommand: Teller = ({ node, title = '', command = '', text, atMs: endMs }, run) => {
   const line = `# ${withoutSecrets(command).replace(/\s+/g, ' ')}`;
   const quotes = [{ node, program: '', text: line, isTrouble: false, times: 1 }];
@@ -65,7 +65,7 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   const fromMs = silentSince(run, atMs);
   const isTimeout = managerOf(run) === 'heartbeat' || lastMs(run, atMs, { kind: 'token-lost' }) > fromMs;
   if (!isTimeout) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
-  // Other timers count for a peer that was never heard.
+  // Different timers apply to a peer that has not been seen since startup, so no timer is cited in that case.
   const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
   const isNew =
     serverAt(run, node, atMs)?.joining === 'alone' || serverAt(run, subject, begunMs)?.power === 'down';
@@ -82,7 +82,7 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   ];
 };
 
-/** Tells of a cluster manager that has just started, if it is a long time until a server takes over. A boot has its own phases. */
+/** Reports a long delay between the start of a cluster manager and the takeover. After a boot, the boot phases cover this instead. */
 const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
   const toMs = nextMs(run, atMs, {
     kind: ['peer-dead', 'takeover-begun', 'became-master', 'resource-starting'],
@@ -94,7 +94,7 @@ const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
   return [{ text, weight: 'trouble', setting: timersAsLongAs(run, toMs - atMs, node), waits }];
 };
 
-/** Names the delays of the fence device that acted on a server, and its slowness. */
+/** Names the delays of the fence device that acted on a server, and `fence.actSeconds` if the device is set to be slow. */
 function delayOf(run: Run, server: string, atMs: number): string | undefined {
   const device = before(run, atMs, { shows: 'fence-delayed', server })?.resource;
   const delays = [`${device}.pcmk_delay_base`, `${device}.pcmk_delay_max`, 'property.priority-fencing-delay'];
@@ -105,7 +105,7 @@ function delayOf(run: Run, server: string, atMs: number): string | undefined {
 const fenced: Teller = ({ node, subject, atMs }, run) => {
   const state = stateAt(run, atMs);
   const victim = state.servers[subject];
-  // A fault on another running server, or a command, may be a cut between the two.
+  // A fault on any running server, or an operator command, may have partitioned the servers and so justify the fencing.
   const isHealthy =
     victim?.power === 'up' &&
     !victim.failed &&
@@ -148,7 +148,7 @@ const fenceConfirmed: Teller = ({ subject, atMs }, run) => {
   return [{ text: `the cluster takes ${subject} for fenced`, weight: 'step', setting }];
 };
 
-/** Tells of a server that ends its own work, with its last words. */
+/** Reports that a server crashed, halted or reset itself, or that its Pacemaker exited, and quotes its last log lines. */
 const ended =
   (words: (node: string) => string): Teller =>
   ({ node, atMs, kind }, run) => {
@@ -166,7 +166,7 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
   const waitsForAll = shows === 'waits-for-all';
   if (toMs - atMs < longMs || (waitsForAll && before(run, atMs, { node, shows }, acquired)?.shows === shows))
     return [];
-  // Pacemaker may take a while to report the quorum that a server has with its running peer.
+  // If the peer is serving, ignore a short wait: Pacemaker may just be slow to report quorum.
   if (waitsForAll && toMs - atMs < 6 * longMs && isServed(run, atMs)) return [];
   const isPair =
     Object.keys(stateAt(run, atMs).servers).length === 2 && namesLike(run, 'qdevice.', '').length === 0;
@@ -186,7 +186,7 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
   return [{ text, weight: 'trouble', setting, quotes, stopsService: hadService(run, node, atMs), waits }];
 };
 
-/** What the scenario did to the servers, and how their membership changed. */
+/** The story lines for faults, commands, membership and fencing, keyed by an event's `shows` or `kind`. */
 export const ofServers: Record<string, Teller> = {
   'fault-injected': fault,
   'fault-lifted': fault,

@@ -8,7 +8,7 @@ type Time = Pick<Stall, 'startMs' | 'endMs'>;
 
 const refuses = 'refuses connections';
 
-/** Tells whether an error of a client comes from a server, and not from its silence. A soft NFS mount turns silence into EIO. */
+/** Returns true if a client's error is a server's reply rather than a timeout. EIO is excluded: soft NFS mounts return it on timeout. */
 export const isAnswer = (error: string | null | undefined): error is string =>
   typeof error === 'string' && !/^E(?:TIMEDOUT|HOSTUNREACH|NETUNREACH|IO)$/.test(error);
 
@@ -16,20 +16,20 @@ export const isAnswer = (error: string | null | undefined): error is string =>
 function answersOf(run: Run, server: string, client: string, { startMs, endMs }: Time): string | undefined {
   const { error = [], endMs: ends = [] } = run.clients.find(({ name }) => name === client)?.samples ?? {};
   const errors = error.filter((_, n) => (ends[n] ?? 0) > startMs && (ends[n] ?? 0) < endMs).sort();
-  const usual = errors[Math.floor(errors.length / 2)];
-  if (isAnswer(usual) && errors.filter((each) => each === usual).length > errors.length / 2)
-    return usual === 'ECONNREFUSED' ? refuses : `answers with ${usual}`;
-  // An NFS client does not pass on a refusal. It tries again every 3 s.
+  const commonest = errors[Math.floor(errors.length / 2)];
+  if (isAnswer(commonest) && errors.filter((each) => each === commonest).length > errors.length / 2)
+    return commonest === 'ECONNREFUSED' ? refuses : `answers with ${commonest}`;
+  // An NFS client hides a refused connection from the application and retries every 3 s, so look at the network events.
   const refused = { kind: 'connection-refused', node: server, subject: client } as const;
   const isRefused =
     nextMs(run, startMs, refused) < startMs + longMs && lastMs(run, endMs, refused) > endMs - longMs;
   return isRefused ? refuses : undefined;
 }
 
-/** A write needs at most about so many requests in a row: data, journal, the metadata of DRBD, and their flushes, for two clients. */
+/** The approximate maximum of sequential disk requests per write: data, journal, DRBD metadata and their flushes, for two clients. */
 const mostRequests = 15;
 
-/** Returns the machine whose slow disk takes the writes for the whole of a time, if its latency can add up to that. */
+/** Returns the machine with a `slow-disk` fault, if its disk was in use throughout the wait and its latency can explain the wait. */
 function slowDiskIn(run: Run, { startMs, endMs }: Time): string | undefined {
   const fault = before(run, startMs + 1000, { kind: 'fault-injected', subject: 'slow-disk' });
   if (fault?.node === undefined || !(endMs - startMs <= mostRequests * Number(fault.value))) return undefined;
@@ -42,13 +42,13 @@ function slowDiskIn(run: Run, { startMs, endMs }: Time): string | undefined {
 }
 
 /**
- * Tells of a long wait that no other line explains, with what the servers logged meanwhile. The line has `waits` only if the cluster does
- * nothing, while the active server turns the clients away or a fault lasts.
- * @param restMs the part of that time that is unexplained
+ * Reports a long wait that no other story line explains, with what the servers logged meanwhile. The result has `waits` only if the cluster
+ * is idle while the active server rejects the clients or a fault is active.
+ * @param restMs the unexplained part of `time`
  */
 export function silentWait(run: Run, client: string, time: Time, restMs: number): Happening {
   const { startMs, endMs } = time;
-  // The command or fault that began the wait comes a moment before it.
+  // The command or fault that began the wait comes a moment before it, so start quoting earlier.
   const sinceMs = Math.max(startMs - longMs, lastMs(run, startMs, triggers) - 1000);
   const line = {
     atMs: startMs,
