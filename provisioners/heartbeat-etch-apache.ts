@@ -20,7 +20,7 @@ import { safeguarded } from './parts/heartbeat/safeguards.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 import { webClients } from './parts/web/web-clients.ts';
 
-/** Apache on DRBD, moved by heartbeat over a crossed cable: "Serveur Linux haute disponibilité" of 2007. */
+/** Apache on DRBD, managed by heartbeat over a crossover cable: "Serveur Linux haute disponibilité" of 2007. */
 export const heartbeatEtchApache: Stack = withPeriodEdition(
   stackOf({
     name: 'heartbeat-etch-apache',

@@ -20,7 +20,7 @@ import { iscsiPort } from './parts/iscsi/iscsi-initiator.ts';
 import { nfsdPart } from './parts/nfs/service.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
-/** The target is a part of the service only if haresources has it. */
+/** The iSCSI target counts as a part of the service only if haresources lists it. */
 const targetPart: Part = {
   commands: { resources: 'cat /etc/ha.d/haresources', tgt: 'systemctl is-active tgt.service' },
   read: (output) => {
@@ -77,7 +77,7 @@ function cluster(values: Settings): ClusterModel {
         ],
         packages: ['nfs-kernel-server', 'tgt', 'open-iscsi'],
         daemons: [{ process: 'tgtd', service: 'tgt' }],
-        // The NFS server starts before the target, which is what the clients wait for.
+        // The NFS server starts before the iSCSI target, so its start adds to the clients' wait.
         starts: (on) => [
           phase('address', { on }),
           ...storagePhases(on, 'nfs-kernel-server'),

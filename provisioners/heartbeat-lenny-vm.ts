@@ -36,7 +36,7 @@ function cluster(values: Settings): ClusterModel {
     log: layout.haLog,
   });
   return {
-    // The console of the virtual machine is followed with heartbeat's log.
+    // The console log of the virtual machine is monitored together with heartbeat's log.
     manager: {
       ...manager,
       logs: [...manager.logs, consoleLog],

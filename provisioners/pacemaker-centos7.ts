@@ -83,7 +83,7 @@ function cluster(values: Settings): ClusterModel {
         timeoutSeconds: Math.max(100, numberSetting(values, 'nfsserver.monitorTimeout')),
       },
       failureTimeouts: [numberSetting(values, 'failureTimeout')],
-      // A transition that waits for the delayed first monitors comes first.
+      // Before a server can join, Pacemaker finishes the current transition, which waits for the start-delay of the monitors.
       joinDelaySeconds:
         numberSetting(values, 'drbd.monitorDelay') +
         numberSetting(values, 'nfsserver.monitorDelay') +
@@ -101,7 +101,7 @@ function cluster(values: Settings): ClusterModel {
   };
 }
 
-/** Follows the order of the group. A cloned server and its exports run already, so no phase waits for them. */
+/** Returns the start phases in the order of the group. A cloned NFS server and cloned exports already run, so they have no phase. */
 function starts(on: string, values: Settings): PhaseMarker[] {
   const phaseOf: Record<string, PhaseName> = {
     fs: 'mount',

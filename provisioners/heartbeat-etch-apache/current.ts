@@ -96,7 +96,7 @@ function mail(): PlanSection {
     title: 'Mail for the alerts',
     text: `heartbeat sends an alert by mail when the service moves. The servers forward all mail to ${mailHost}, where ${mailUser} has a mailbox.`,
     steps: [
-      // OpenSMTPD 7 does not relay without them, although it only recommends them.
+      // OpenSMTPD 7 does not relay without ca-certificates, although its package only recommends them.
       packages(mailing, ['opensmtpd', 'ca-certificates', 'bsd-mailx']),
       ...mailing.map((name) => file([name], '/etc/mailname', `${name}.${machines.domain}\n`)),
       file([mailHost], '/etc/smtpd.conf', mailHostConf(address)),
@@ -169,7 +169,7 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
   };
 }
 
-/** A site of Apache 2.4, with one folder in it that takes uploads from the clients. */
+/** The Apache 2.4 site configuration. One folder accepts uploads from the clients. */
 const site = `<VirtualHost *:80>
   ServerName www.${layout.domain}
   DocumentRoot ${documentRoot}
@@ -223,9 +223,9 @@ function apache(): PlanSection {
 }
 
 /**
- * /etc/ha.d/resource.d/apache2, which heartbeat finds before the init script of that name. The init script of Debian 12 prints
- * lines of the journal with its status, among them "Stopped" of an earlier stop, and heartbeat searches them for its answer.
- * `start` returns when the port is open (state 0A of /proc/net/tcp is LISTEN).
+ * Returns /etc/ha.d/resource.d/apache2, which heartbeat prefers to the init script of that name. The `status` of Debian 12's init script
+ * also prints journal lines, and heartbeat mistakes an old "Stopped" in them for the current state. `start` returns when the port is open
+ * (state 0A of /proc/net/tcp is LISTEN).
  */
 export function apacheResourceScript(): string {
   return guestProgram(new URL('../parts/web/apache-resource.sh', import.meta.url));

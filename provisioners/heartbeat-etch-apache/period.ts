@@ -10,7 +10,7 @@ import { section } from './article.ts';
 
 const servers = ['debian1', 'debian2'];
 
-/** The article's own commands and files. They are only printed, because no archive has a box of Debian 4.0. */
+/** The article's own commands and files. They are only printed, because no Vagrant box of Debian 4.0 is available. */
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Serveur Linux haute disponibilité, on Debian Etch (4.0)',
@@ -161,7 +161,7 @@ function heartbeat(settings: Settings): PlanSection {
   };
 }
 
-/** The article's second form, with a serial line, leaves the port out and names eth0. */
+/** Returns ha.cf. The article's second variant, which has a serial line, omits udpport and broadcasts on eth0. */
 function haCf(settings: Settings): string {
   return [
     'node debian1 debian2',

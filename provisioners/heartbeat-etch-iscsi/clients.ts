@@ -90,7 +90,7 @@ function clientStartCommand(client: string, settings: Settings): string {
   ].join(' && ');
 }
 
-/** The files behind the LUNs are on both replicas, or only on the first server. */
+/** Returns a function that reads the writers' records from the LUN files: on both replicas with `ha`, otherwise on the first server. */
 export function storedInLuns(ha: boolean): Stored {
   const fileOf = (client: string): string => lunFiles(ha)[lunOf(client)] ?? '/dev/null';
   if (ha)
@@ -128,7 +128,7 @@ async function sessionHealth(
   ];
 }
 
-/** The clients share files over NFS. Each also writes to its LUN, and reads that back from the disk. */
+/** The clients share files over NFS. Each also writes to its LUN, and reads the data back from the disk. */
 async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health> {
   const [token, path] = [labToken('health', 16), `${mountPoint}/.health`];
   const command = `echo ${token} > ${path} && sync ${path} && echo 3 > /proc/sys/vm/drop_caches && cat ${path}`;

@@ -130,7 +130,7 @@ function replicatedDevice(settings: Settings): PlanSection {
   };
 }
 
-/** Writes the files in full: a later write to a LUN then changes nothing but its own blocks. */
+/** Returns commands that create the LUN files fully allocated, so that a later write to a LUN does not have to allocate blocks. */
 function createLuns(settings: Settings): string[] {
   const files = lunFiles(flagSetting(settings, 'iscsi.ha'));
   return [

@@ -9,7 +9,7 @@ import { parseTarget, showTarget, targetProblems } from '../parts/iscsi/iscsi-ta
 import { layout } from './layout.ts';
 import { mysqlOptions, targetOf } from './settings.ts';
 
-/** Checks the bond and MySQL of each server, and the target, which one of them must serve. */
+/** Checks the bond and MySQL on each server, and that exactly one server serves the iSCSI target. */
 export async function serverHealth(
   lab: Reachable,
   settings: Settings,

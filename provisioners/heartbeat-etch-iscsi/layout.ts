@@ -34,13 +34,13 @@ export const topology = (settings?: Settings): Topology => withSerialLine(curren
 /** Names and paths of the current edition. */
 export const layout = {
   ...howtoLayout,
-  /** A logical volume is already a device-mapper device. */
+  /** The device that disk faults act on. A logical volume is already a device-mapper device, so no extra one is needed. */
   dataDisk: 'vol-data',
   volume: { physicalVolume: '/dev/loop0', group: 'vol', name: 'data' },
   /** Extents of the volume group that stay free, for snapshots. */
   spareMib: 8,
   dataOffsetMib: firstExtentMib,
-  /** Folders of the LUN files: on the replicated device, and as in the article on the server's own disk. */
+  /** The folder of the LUN files: on the replicated device (iscsi.ha=on), or on the server's own disk as in the article. */
   lunFolder: '/data/iscsi',
   localLunFolder: '/home/iSCSI',
   iqn: 'iqn.2001-04.com.example:storage.disk2.sys1.xyz',
@@ -68,7 +68,7 @@ export function lunOf(client: string): number {
   return Math.max(0, clients.indexOf(client));
 }
 
-/** The disk of a client, as udev names it there. */
+/** Returns the path that udev gives to a client's LUN on that client. */
 export function diskOf(client: string, ha: boolean): string {
   return diskPath(portal(ha), firstLun + lunOf(client));
 }

@@ -17,7 +17,7 @@ import { bondingSection, initiatorSection, mysql, targetSection } from './period
 
 const servers = ['master', 'slave'];
 
-/** The article's own commands and files. They are only printed, because no archive has a box of Debian 4.0. */
+/** The article's own commands and files. They are only printed, because no Vagrant box of Debian 4.0 is available. */
 export function periodPlan(settings: Settings): PlanContent {
   const target = flagSetting(settings, 'iscsi.ha') ? ' iscsi-target' : '';
   return {

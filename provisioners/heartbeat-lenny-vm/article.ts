@@ -26,7 +26,7 @@ export const article: Article = {
   language: 'de',
   platform: debianLenny,
   topology: () => machines,
-  // The article names no virtual machine, so this one stands for any.
+  // The article names no virtual machine, so this address is an example.
   service: { address: '192.168.0.20', network: 'lan' },
   preferred: 'hauptserver',
 };

@@ -22,7 +22,7 @@ export const layout = {
   copyMount: '-t ext4',
   port: 80,
   crossoverNic: 'eth2',
-  /** Interface of the node that leads to the virtual machine. */
+  /** The tap interface that connects the server to the virtual machine. */
   tap: 'vm0',
   vm: 'vm1',
   /** The folder for the files that are copied to the disk of the virtual machine. */

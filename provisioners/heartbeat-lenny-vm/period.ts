@@ -12,7 +12,7 @@ const main = 'hauptserver';
 const backup = 'ausfallserver';
 const servers = [main, backup];
 
-/** The article's own commands and files. They are only printed, because no archive has a box of Debian 5.0, nor VMware Server. */
+/** The article's own commands and files. They are only printed, because a box of Debian 5.0 and VMware Server are unavailable. */
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Redundante Servervirtualisierung, on Debian Lenny (5.0)',
@@ -129,7 +129,7 @@ resource r0 {
 `;
 
 function heartbeat(settings: Settings): PlanSection {
-  // The article sets no times, so only changed ones get a line.
+  // The article sets no times, so a time is written to ha.cf only if it differs from the default.
   const times = Object.entries(heartbeatDefaults).flatMap(([name, usual]) =>
     settings[name] === usual ? [] : timeLine(settings, name),
   );

@@ -18,8 +18,8 @@ const { vm, service: address, port } = layout;
 const disk = belowRoot(guest.image, layout);
 
 /**
- * Seconds from the start of the virtual machine to its first answer: kernel, check of the file system, server. In emulated nodes
- * it took 15 to 19 s, on a busy host twice as long.
+ * Seconds allowed from the start of the virtual machine to its first response: booting the kernel, fsck, and starting the web server. On
+ * emulated nodes this took 15 to 19 s, and twice as long on a busy host.
  */
 const bootSeconds = { emulated: 45, accelerated: 10 };
 
@@ -51,7 +51,7 @@ export function vmService(settings: Settings): ServiceModel {
     ],
     packages: ['user-mode-linux', 'busybox-static'],
     daemons: [],
-    // The script of the virtual machine takes the address before it boots it.
+    // The resource script announces the address before it boots the virtual machine.
     starts: (on) => [
       ...storagePhases(on, 'vm'),
       phase('address', { on, ends: [['address-announced'], ['address-holder']] }),

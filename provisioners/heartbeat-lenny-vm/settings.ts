@@ -14,7 +14,7 @@ import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { autoFailbackSetting, brokenHeartbeat, timeSettings } from '../parts/heartbeat/settings.ts';
 import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 
-/** The disk of the virtual machine, and what the file system around it needs. */
+/** The space for the disk image of the virtual machine, plus the overhead of the file system that holds the image. */
 const smallestDeviceMib = 48;
 
 const notGiven =

@@ -1,7 +1,7 @@
 import type { Budget } from '../../lab/stack.ts';
 import type { Delay } from './cluster-model.ts';
 
-/** Returns what a budget allows for these delays. */
+/** Converts delays to the terms of a stall budget. The budget, the longest stall that passes, is the sum of its terms. */
 export function termsOf(delays: readonly Delay[]): Budget['terms'] {
   return delays.flatMap((delay) => {
     if (!('phase' in delay)) return delay;

@@ -22,14 +22,14 @@ export interface ClusterModel {
   volumes: readonly Volume[];
   /** Set if the cluster has a shared disk instead of DRBD volumes. */
   sharedDisk?: SharedDisk | undefined;
-  /** Scenarios aim at the first one. */
+  /** Scenarios target the first service. */
   services: readonly [ServiceModel, ...ServiceModel[]];
-  /** Conditions of machines and programs that belong to no service. */
+  /** Health checks for machines and programs that belong to no service. */
   health?: HealthCheck;
   monitors?: readonly Monitor[];
-  /** Debian packages whose versions a record notes, beside those of the manager and the services. */
+  /** Debian packages whose versions are recorded, in addition to the packages of the manager and the services. */
   packages?: readonly string[];
-  /** Files that a record keeps, beside those of the manager. */
+  /** Files that are saved with the record of a run, in addition to the manager's files. */
   files?: readonly string[];
 }
 
@@ -39,9 +39,9 @@ export interface Manager {
   /** Logs that `parse` reads. */
   logs: readonly string[];
   parse: Monitor['parse'];
-  /** Further files that a record keeps. */
+  /** The manager's logs and configuration files that are saved with the record of a run. */
   files: readonly string[];
-  /** Whether a server sees the others, and what else the manager reports there. */
+  /** Checks whether a server sees the other servers, and any other status that the manager reports on that server. */
   status(server: string, others: readonly string[]): Reading<Health>;
   networks: Pick<FaultTargets['networks'], 'heartbeat' | 'serialLine' | 'quorum'>;
   targets: Pick<
@@ -62,54 +62,61 @@ export interface Manager {
   failsBack: boolean;
   /** How long a server that has booted needs to become a member. */
   joinSeconds: number;
+  /** How long the manager may take to react, to start and to retry. */
   waits: Waits;
   /** The phases of a takeover until the service starts. */
   phases(takeover: Takeover): PhaseMarker[];
-  /** Returns the delays of a takeover, for both budget and prediction. @param starts the phases in which the service starts */
+  /**
+   * Returns the delays of a takeover, for both the budget and the prediction.
+   * @param starts the phases in which the service starts
+   */
   delays(takeover: Takeover, starts: readonly string[]): Delay[];
-  /** The settings whose effect on a stall is in its timers. */
+  /** The settings that affect a stall through the timers in `delays`. */
   timerSettings: Timing['settings'];
 }
 
-/** A timer, or an allowance for work. Only the budget has allowances; the prediction learns that time from earlier runs. */
+/**
+ * Either a timer, or an allowance: a fixed time granted for work such as running scripts. Only the budget uses allowances; the prediction
+ * takes the duration of such work from earlier runs.
+ */
 export type Delay = Timer | Budget['terms'][number];
 
 export type Timer = Timing['timers'][number] & {
   phase: PhaseName;
-  /** Its terms in the budget (default: one term with `mostSeconds`). */
+  /** The terms that this timer adds to the budget (default: one term of `mostSeconds`). */
   allowed?: Budget['terms'];
 };
 
 /** A DRBD device. */
 export interface Volume {
   resource: string;
-  /** Its number in a resource that may have several. */
+  /** The volume number within the DRBD resource, which may have several volumes. */
   number?: number;
   minor: number;
   /** The servers that have a replica (default: all). */
   servers?: readonly string[];
   network: string;
   drbdPort: number;
-  /** The device-mapper device beneath it. */
+  /** The device-mapper device below the DRBD device. */
   dataDisk: string;
   /** How long a primary waits for a silent peer (default: as in DRBD). */
   silenceMs?: number;
   /** How long a full resync takes. */
   resyncSeconds: number;
-  /** Its configuration has no `verify-alg`, so one is set before the replicas are compared. */
+  /** Set if the resource has no `verify-alg`. lab then sets one before it compares the replicas. */
   lacksVerifyAlg?: boolean;
 }
 
-/** A disk that a helper gives to all servers by iSCSI. */
+/** A disk that a helper machine exports to all servers over iSCSI. */
 export interface SharedDisk {
   node: string;
   /** The device-mapper device on that node. */
   dataDisk: string;
-  /** The file systems on it, each of which only one server may mount. */
+  /** The file systems on the disk. Each may be mounted by only one server at a time. */
   mountPoints: readonly string[];
 }
 
-/** What moves between servers as a whole. */
+/** A service: the group of resources that moves between servers as a unit. */
 export interface ServiceModel {
   /** For messages, e.g. NFS. */
   title: string;
@@ -117,29 +124,29 @@ export interface ServiceModel {
   network: string;
   tcpPort: number;
   path: string;
-  /** Where it may run (default: on all servers). */
+  /** The servers that may run the service (default: all). */
   servers?: readonly string[];
-  /** Where it starts. */
+  /** The server on which the service starts. */
   preferred: string;
-  /** The cluster is only healthy while it runs there. */
+  /** Set if the cluster counts as healthy only while the service runs on `preferred`. */
   needsPreferred?: boolean;
-  /** Its volumes. */
+  /** The DRBD minor numbers of the service's volumes. */
   minors: readonly number[];
   mountPoint: string;
-  /** A server is active if it has all of them, and is primary. They must not depend on settings. */
+  /** A server counts as active if it has all these parts and is DRBD Primary. The parts must not depend on settings. */
   parts: readonly Part[];
   /** An additional health check of the active server. */
   whileActive?: ((server: string) => Reading<Health>) | undefined;
-  /** What to follow on each server, beside DRBD, the kernel and the manager. */
+  /** Monitors to run on each server, in addition to the monitors of DRBD, the kernel and the manager. */
   monitors?: ((server: string) => Monitor[]) | undefined;
   packages: readonly string[];
   daemons: readonly Daemon[];
-  /** The phases in which it starts on a server. */
+  /** Returns the phases in which the service starts on a server. */
   starts(server: string): PhaseMarker[];
-  /** What it adds to the manager's allowance for a takeover. */
+  /** Returns the budget terms that the service adds to the manager's terms for a takeover. */
   terms?(takeover: Takeover): Budget['terms'];
   clients: Clients;
-  /** The machines that use it (default: all clients). */
+  /** The machines that use the service (default: all clients). */
   clientNames?: readonly string[];
   /** Reads the writers' records on the servers; absent if they write none. */
   stored?: Stored | undefined;
@@ -159,28 +166,31 @@ export interface Clients {
   phases(server: string): PhaseMarker[];
   /** Returns the longest time that the clients add to a stall. */
   terms(awaySeconds: number, takeover: Takeover): Budget['terms'];
-  /** What the prediction needs to know beside these terms. */
+  /** Returns what the prediction of a stall needs in addition to `terms`. */
   timing(takeover: Takeover): Omit<Timing['clients'], 'mostSeconds'>;
   monitors?: (client: string) => Monitor[];
   health: HealthCheck;
-  /** A command that gives a client the service again after its boot. */
+  /** Returns a command that reconnects a client to the service after the client has rebooted. */
   attach?: ((client: string) => string) | undefined;
-  /** A command that prints a line of base64 with the records of each writer, past the cache of the reader (counted from 0). */
+  /**
+   * Returns a command that prints each writer's records as a line of base64, bypassing the cache of the client that reads them. `reader` is
+   * the index of that client.
+   */
   read?: ((writers: readonly WriterData[], reader: number) => string) | undefined;
   /** Prepares the clients for `read`, and undoes that afterwards. */
   whileReading?: <T>(lab: Reachable, signal: AbortSignal, work: () => Promise<T>) => Promise<T>;
 }
 
-/** Commands for a server, and what their output means. All readings of a server go in one script, because processes are slow. */
+/** Commands for a server, and what their output means. All readings of a server are combined into one script, to save time. */
 export interface Reading<T> {
   /** Commands by name. A name stands for the same command in all readings. */
   commands: Readonly<Record<string, string>>;
   read(output: (name: string) => string): T;
 }
 
-/** Something that the active server has, e.g. an address. Undefined if it turns out not to belong to the service. */
+/** Something that the active server has, e.g. an address. `read` returns undefined if the part does not belong to the service. */
 export interface Part extends Reading<{ here: boolean; found: string } | undefined> {
-  /** A standby may have it, too. */
+  /** Set if a standby may have this part too. */
   shared?: boolean;
 }
 

@@ -14,8 +14,8 @@ const isRedundant = ({ minor }: Volume): string =>
   `grep -q '^ *${minor}: cs:Connected .* ds:UpToDate/UpToDate ' /proc/drbd`;
 
 /**
- * Compares every block of the replicas. Equal checksums prove that they are identical. Different ones may be due to a concurrent write,
- * so DRBD's online verify then decides, which takes several times as long.
+ * Compares every block of the replicas. Equal checksums prove that they are identical. Different checksums may be due to a concurrent
+ * write, so in that case DRBD's much slower online verify decides.
  */
 export async function compareReplicas(
   lab: Reachable,
@@ -51,8 +51,8 @@ export function haveOneChecksum(printed: readonly string[], minor: number): bool
 }
 
 /**
- * Has DRBD hash every block on both sides, at a higher rate than that of a resync. Replicas that are not connected and up to date are
- * left alone: a verify would count what a missing disk lacks, and `drbdadm adjust` would attach or connect it.
+ * Runs DRBD's online verify, at a higher rate than a resync uses. It is skipped unless the replicas are connected and up to date: verify
+ * would count the blocks of a missing disk as out of sync, and `drbdadm adjust` would reattach or reconnect the replica.
  */
 async function verify(
   lab: Reachable,
@@ -69,7 +69,7 @@ async function verify(
     `trap 'drbdadm adjust ${resource}' EXIT`,
     ...(lacksVerifyAlg === true ? [`drbdadm net-options --verify-alg=crc32c ${resource} || :`] : []),
     `drbdadm disk-options --resync-rate=1G --c-min-rate=0 ${name}`,
-    // Refused while a state is being changed, as by a cluster manager that still tries to promote the other server.
+    // Retried, because DRBD refuses a verify during a state change, e.g. while the cluster manager tries to promote the peer.
     `try=1; until drbdadm verify ${name}; do`,
     `  redundant && [ $try -lt ${verifyTries} ] || exit 1`,
     '  try=$((try + 1)); sleep 2',
@@ -86,7 +86,7 @@ async function verify(
   }
 }
 
-/** Returns the result of an online verify. There is none if it did not start, did not finish, or lost a replica. */
+/** Returns the result of an online verify. Returns `notCompared` if the verify did not start, did not finish, or lost a replica. */
 export function judgeVerify(
   printed: string,
   minor: number,

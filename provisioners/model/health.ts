@@ -43,7 +43,7 @@ export async function healthOf(
   });
   for (const service of services) {
     const active = activeAmong(answers, service);
-    // Clients of a service that is known to be down would only block.
+    // If the service is known to be down, skip the thorough client checks, which would only hang.
     const isDown = active.length === 0 && answers.some((answer) => 'output' in answer);
     conditions.push(
       ...(await service.clients.health(usedBy(service, lab), {
@@ -57,19 +57,19 @@ export async function healthOf(
   return [...conditions, ...(further ?? [])];
 }
 
-/** One server must be active, and the others must have nothing of the service. */
+/** Checks the role of a server: one server must be active, and the others must hold no part of the service. */
 function roleConditions(
   service: ServiceModel,
   { server, output }: Extract<Answer, { output: unknown }>,
   answers: readonly Answer[],
-  isNamed: boolean,
+  namesService: boolean,
 ): Health {
   const { title, preferred, needsPreferred, servers, whileActive } = service;
   const candidates = activeAmong(answers, service).filter((each) => servers?.includes(each) ?? true);
   const expected = needsPreferred === true ? preferred : (candidates[0] ?? preferred);
   const { active, idle, found } = holding(service, output);
   const [role, holds] = server === expected ? ['active', active] : ['on standby', idle];
-  const what = isNamed ? `${role} for ${title}` : role;
+  const what = namesService ? `${role} for ${title}` : role;
   return [
     condition(`${server} is ${what}`, found, !holds && `${server} is not ${what}: ${found}`),
     ...(active && whileActive ? whileActive(server).read(output) : []),

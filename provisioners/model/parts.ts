@@ -1,17 +1,17 @@
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Part } from './cluster-model.ts';
 
-/** A part that is there if the output of a command passes a test, such as a regular expression. */
+/** Returns a part of a service that counts as present if the output of a command passes a test, such as a regular expression. */
 export function partShownBy(
   name: string,
   command: string,
-  shows: { test(output: string): boolean },
+  pattern: { test(output: string): boolean },
   [present, absent]: readonly [string, string],
 ): Part {
   return {
     commands: { [name]: command },
     read: (output) => {
-      const here = shows.test(output(name));
+      const here = pattern.test(output(name));
       return { here, found: here ? present : absent };
     },
   };
@@ -27,7 +27,7 @@ export function addressPart(address: string): Part {
   );
 }
 
-/** @param device what must be mounted there (default: anything) */
+/** Returns a part that is present while `directory` is mounted: from `device` if given, otherwise from any device. */
 export function mountPart(directory: string, device?: string): Part {
   const isMount = ([source, target]: string[]): boolean =>
     target === directory && source === (device ?? source);
@@ -45,7 +45,7 @@ export function listensCommand(port: number, flags = '-s'): string {
   return `grep ${flags} ${shellQuote(pattern)} /proc/net/tcp /proc/net/tcp6`;
 }
 
-/** The daemon may run on all servers. */
+/** Returns a part that is present while a TCP port is open. It is `shared`, because the daemon may run on all servers. */
 export function portPart(port: number): Part {
   const words = [`port ${port} open`, `port ${port} closed`] as const;
   return { ...partShownBy(`port${port}`, listensCommand(port), / 0A /, words), shared: true };

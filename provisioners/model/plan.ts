@@ -19,7 +19,10 @@ export function completePlan(
   return { stack, edition, title, introduction, nodes, settings, sections, errata: [] };
 }
 
-/** Adds the step that allocates what `lab` will write to the root file system. A disk that would leave less than 256 MiB stays sparse. */
+/**
+ * Adds a step that preallocates the disk images and logs, so that they can be written when the root file system is full. An image stays
+ * sparse if allocating it would leave less than 256 MiB free.
+ */
 export function withReservedSpace(plan: Plan, keptFiles: readonly string[]): Plan {
   const logs = keptFiles.filter((path) => path.startsWith('/var/log/')).join(' ');
   const commands = [

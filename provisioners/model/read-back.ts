@@ -20,7 +20,7 @@ export async function readBack(
 ): Promise<ReadBackResult> {
   const all: ReadBackResult[] = [];
   for (const service of services) {
-    // Volumes that no service uses are compared with those of the first service.
+    // Volumes that no service uses are compared together with the volumes of the first service.
     const own = volumes.filter(
       ({ minor }) => (services.find(({ minors }) => minors.includes(minor)) ?? services[0]) === service,
     );
@@ -56,7 +56,7 @@ async function readService(
   if (server === undefined) return unread([], 'no server is');
   const read = async (): Promise<ReadBackResult> => {
     const texts = await readByClients(service.clients, lab, writers, signal);
-    // What the clients have read then proves nothing: one side of a split brain will be discarded.
+    // With two active servers, the clients' reads prove nothing, because one side of a split brain will be discarded.
     if (more.length > 0) return unread(texts, 'both servers are');
     const stored = await service.stored?.(lab, server, writers, signal);
     return {

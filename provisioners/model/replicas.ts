@@ -12,19 +12,19 @@ type Texts = ReadBackResult['texts'];
 export interface Replica {
   /** Absent for a shared disk, whose only copy is on a helper. */
   minor?: number | undefined;
-  /** The nodes that have it (default: all servers). */
+  /** The nodes that have the image file (default: all servers). */
   servers?: readonly string[];
-  /** File behind the lower device, on both servers. */
+  /** The image file behind DRBD's backing device, on both servers. */
   dataImage: string;
   /** Where the data begins in that file (default: at its start). */
   dataOffsetMib?: number;
-  /** Where the active server mounts it; absent if it has no file system. */
+  /** Where the active server mounts the device; absent if the device has no file system. */
   mountPoint?: string;
-  /** Type and options of mount(8) for a copy of it beside the original. */
+  /** The arguments of mount(8) for mounting a snapshot while the original is still mounted. */
   copyMount?: string;
 }
 
-/** One line of base64 per file, so that damaged bytes arrive as they are; `-` for a file that is not there. */
+/** Returns a command that prints each file as one line of base64, which preserves damaged bytes, or `-` if the file is missing. */
 export function printEncoded(paths: readonly string[]): string {
   return paths
     .map(shellQuote)
@@ -48,12 +48,15 @@ export function parseEncoded(
   });
 }
 
-/** Returns the path of a file on the server, from the root of its replica. */
+/** Returns the path of a file on the server, relative to the mount point of the replica. */
 export function belowRoot(path: string, { mountPoint }: { mountPoint: string }): string {
   return `.${path.slice(mountPoint.length)}`;
 }
 
-/** The writers' files are on a replicated file system. @param onServer returns where a file that a client names is on the server */
+/**
+ * Returns a function that reads the writers' files from a replicated file system.
+ * @param onServer converts a path on a client to the path on the server
+ */
 export function filesOn(
   replica: Replica & { mountPoint: string },
   onServer: (path: string) => string,
@@ -64,9 +67,9 @@ export function filesOn(
 }
 
 /**
- * Reads the writers' records from every replica, below DRBD and so past every cache of the service. A replica that DRBD does not call
- * up to date is `cutOff`, and may be unreadable: its server can be off, or in the middle of a resync.
- * @param script for `onReplica`; prints a line of base64 for each writer
+ * Reads the writers' records from every replica, below DRBD, which bypasses every cache of the service. A replica that is not UpToDate is
+ * marked `cutOff`, and may be unreadable: its server can be powered off, or in the middle of a resync.
+ * @param script returns the script that `onReplica` runs, which prints a line of base64 for each writer
  */
 export function storedOn(replica: Replica, script: (writers: readonly WriterData[]) => string): Stored {
   return async (lab, active, writers, signal) => {
@@ -104,7 +107,7 @@ export function complaintOf(error: unknown): string {
   return printed.length === 0 ? command : printed.join(' ');
 }
 
-/** With protocols A and B, writes may still be on their way to the standby. */
+/** Waits until DRBD has no pending requests, because with protocols A and B, writes may still be on their way to the standby. */
 const untilReplicated =
   "for _ in $(seq 100); do grep -A1 ' cs:Connected ' /proc/drbd | grep -q ' pe:[1-9]' || break; sleep 0.1; done";
 
@@ -137,10 +140,10 @@ export async function whileFrozen<T>(
 const changesMib = 64;
 
 /**
- * Runs a script on a snapshot (dm-snapshot) of a server's replica, and returns what it prints. The script starts in the root of the
- * file system, if there is one, and finds the device in `$snapshot`. A journal is replayed as it would be if this replica were taken for
- * the service, and the replica stays as it is. The active server's file system must be frozen. Temporary files are in memory,
- * because the root file system may be full.
+ * Runs a script on a snapshot (dm-snapshot) of a server's replica, and returns what it prints. The script starts in the root of the file
+ * system, if there is one, and finds the device in `$snapshot`. The journal is replayed on the snapshot, as it would be in a takeover; the
+ * replica is not modified. The active server's file system must be frozen. Temporary files are in memory, because the root file system may
+ * be full.
  */
 export async function onReplica(
   lab: Reachable,

@@ -28,7 +28,7 @@ export function othersThan(server: string, servers: readonly string[]): string[]
   return servers.filter((each) => each !== server);
 }
 
-/** Runs the commands of some readings on each server, and reads the state of DRBD. A server that does not answer has an error. */
+/** Runs the commands of some readings on each server, and reads the state of DRBD. If a server does not respond, its answer has `error`. */
 export async function ask(
   lab: Reachable,
   servers: readonly string[],
@@ -101,7 +101,7 @@ export async function activeServers(lab: Reachable, service: ServiceModel): Prom
   return activeAmong(await ask(lab, serverNames(lab, service), () => service.parts), service);
 }
 
-/** Returns the state of the replicas on a server. `stuck`: it stays alone after a split brain, until an operator discards one side. */
+/** Returns the state of a server's replicas. `stuck` means StandAlone, which lasts until an operator resolves the split brain. */
 export function replicasOn(
   lab: Reachable,
   volumes: readonly Volume[],
@@ -137,7 +137,7 @@ export async function redundant(lab: Reachable, volumes: readonly Volume[]): Ret
   };
 }
 
-/** Checks that every server is a member of the cluster. With a shared disk, each of them can then take over. */
+/** Checks that every server is a member of the cluster. With a shared disk, each server can then take over. */
 export async function allMembers(lab: Reachable, manager: Manager): ReturnType<Stack['redundant']> {
   const servers = serverNames(lab);
   const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));

@@ -30,7 +30,7 @@ export interface StackDescription extends Pick<
   cluster: (settings: Settings) => ClusterModel;
 }
 
-/** Makes a stack of a description. Its health, state, phases, budgets, read-back and fault targets follow from `cluster`. */
+/** Builds a stack from a description. Its health, state, phases, budgets, read-back and fault targets are derived from `cluster`. */
 export function stackOf({ topology, platform, plan, cluster, ...described }: StackDescription): Stack {
   const usual = cluster(
     Object.fromEntries(described.settings.map(({ name, defaults }) => [name, defaults.current])),

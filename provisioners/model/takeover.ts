@@ -13,7 +13,7 @@ export function takeoverPhases(
 ): PhaseMarker[] {
   const { to, failed } = takeover;
   const starts = service.starts(to);
-  // An address that comes first is up before DRBD can refuse anything.
+  // If the address is the first resource, it comes up even in a failed takeover, before DRBD can refuse the promotion.
   const untilFailure = starts.filter(({ name }, n) => n === 0 && name === 'address');
   return [
     ...manager.phases(takeover),
@@ -68,7 +68,7 @@ export function timeLimits(model: ClusterModel): Timeouts {
   };
 }
 
-/** DRBD gives up a silent peer, and then tries to connect every 10 s (connect-int). */
+/** Returns the manager's waits, with a `quietMs` long enough for DRBD to drop a silent peer and try to reconnect (connect-int, 10 s). */
 export function waitsOf({ manager: { waits }, volumes }: ClusterModel): Waits {
   const drbdMs = volumes.map(({ silenceMs = drbdSilenceMs }) => silenceMs + 10_000);
   return { ...waits, quietMs: Math.max(waits.quietMs, ...drbdMs) };

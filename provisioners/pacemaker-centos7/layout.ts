@@ -16,7 +16,7 @@ export const layout = {
   infoDirectory: '/drbd/nfs/var-lib-nfs',
   /** With nfsdcld=on, this lists the clients that may reclaim locks after a takeover. */
   clientsDirectory: '/drbd/nfs/nfs/nfsdcld',
-  /** With portblock=on: TCP connections that the next server resets. */
+  /** With portblock=on, this lists the TCP connections that the new active server resets after a takeover. */
   connectionsDirectory: '/drbd/nfs/nfs/connections',
   corosyncLog: '/var/log/cluster/corosync.log',
   nfsserverAgent: '/usr/lib/ocf/resource.d/heartbeat/nfsserver',

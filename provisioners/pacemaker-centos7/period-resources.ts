@@ -2,7 +2,7 @@ import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { fenceDeviceOf, fences, quorumPolicy } from '../parts/pacemaker/fencing.ts';
 
-/** The article's pcs commands, with what the settings change in them. */
+/** The article's pcs commands, adjusted to the settings. */
 
 export function propertyCommands(settings: Settings): string[] {
   return [

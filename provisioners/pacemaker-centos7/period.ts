@@ -21,7 +21,7 @@ const servers = ['nfs01', 'nfs02'];
 const attachLoop = 'sudo losetup /dev/loop0 /var/opt/drbddisk';
 const agentFile = '/usr/lib/ocf/resource.d/heartbeat/nfsserver';
 
-/** The article's own commands and files. They are only printed, because the archives of CentOS 7 and of its DRBD are closed. */
+/** The article's own commands and files. They are only printed, because the package repositories for CentOS 7 and its DRBD are closed. */
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'High availability NFS with DRBD, Pacemaker and Corosync, on CentOS 7.2',

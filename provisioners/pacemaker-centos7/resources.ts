@@ -69,7 +69,7 @@ function drbd(settings: Settings): Element {
     operations: [
       { name: 'start', interval: 0, timeout: 240, onFail: 'restart' },
       { name: 'stop', interval: 0, timeout: 100, onFail: 'block' },
-      // The article leaves these three to pcs, which takes them from the agent.
+      // The article leaves these three timeouts to pcs, which takes them from the agent.
       ...timeouts({ promote: 90, demote: 90, notify: 90 }),
       {
         name: 'monitor',
@@ -121,7 +121,7 @@ function nfsserver(settings: Settings): Element {
 
 const clonedServer = primitive('nfsserver', 'systemd:nfs-server', {
   params: {},
-  // The article leaves start and stop to pcs, which takes 100 s for systemd's.
+  // The article sets no start and stop timeouts, and pcs uses 100 s for systemd resources.
   operations: [...timeouts({ start: 100, stop: 100 }), { name: 'monitor', interval: 30, timeout: 100 }],
 });
 
@@ -134,7 +134,7 @@ function exportfs(settings: Settings): Element {
       directory: server === 'cloned' ? layout.mountPoint : layout.exported,
       fsid: 'root',
     },
-    // Where the article says nothing, pcs takes the agent's values.
+    // Where the article sets no value, pcs uses the agent's default.
     operations: [
       ...timeouts({ start: 40, stop: 120 }),
       server === 'agent'

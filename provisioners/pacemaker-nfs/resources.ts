@@ -49,8 +49,8 @@ const drbdMaster = clone('drbd-master', drbd, {
 });
 
 /**
- * The members start in this order. The port of NFS is closed until the export is there, because clients that reach a server without
- * it get errors. When it opens, the TCP connections of the clients are reset, so that they do not wait for a retransmission.
+ * The members start in this order. The NFS port is blocked until the export exists, because clients would otherwise get errors. When the
+ * port opens, the TCP connections of the clients are reset, so that they do not wait for a retransmission.
  */
 const service = group('group-nfs', [
   member('block', portblockAgent, portblockParams(layout).block),
@@ -70,9 +70,9 @@ const service = group('group-nfs', [
   member('unblock', portblockAgent, portblockParams(layout).unblock),
 ]);
 
-/** Counts the clients that a server reaches; the service goes where there are more. In production, ping routers. */
+/** Counts the clients that a server reaches; the service moves to the server that reaches more of them. In production, ping routers. */
 const ping = primitive('ping', 'ocf:pacemaker:ping', {
-  // The death of a client moves nothing: both servers notice it within one interval, which is shorter than dampen.
+  // A client failure causes no takeover: both servers notice it within one interval, which is shorter than dampen.
   params: { host_list: clients.join(' '), multiplier: '10000', attempts: '2', timeout: '1', dampen: '10s' },
   operations: actions(5),
 });

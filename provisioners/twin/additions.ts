@@ -25,10 +25,10 @@ export function sectionOf(sections: Record<string, string[]>, name: string): str
   return Object.keys(sections).find((section) => sections[section]?.includes(name));
 }
 
-/** A cache, because a large cluster has thousands of these settings. */
+/** Caches the result of `additionsOf`, because a large cluster has thousands of these settings. */
 const known = new WeakMap<Configuration, Setting[]>();
 
-/** Returns a setting for each option that the programs know and the files lack. */
+/** Returns a setting for each option that the cluster software supports but the user's files do not set. */
 export function additionsOf(configuration: Configuration): Setting[] {
   if (!known.has(configuration)) known.set(configuration, lackingIn(configuration));
   return known.get(configuration) ?? [];
@@ -39,7 +39,7 @@ function lackingIn(configuration: Configuration): Setting[] {
   const lacking = (prefix: string, names: readonly string[], written?: readonly Option[]): string[] =>
     names
       .filter((name) => optionOf(written, name) === undefined && (name === 'fsid' || !structural.test(name)))
-      // Settings are stored in records, so a secret must not become one.
+      // Settings are stored in records, so options that hold secrets are excluded.
       .filter((name) => withoutSecrets(`${name}=x`) === `${name}=x`)
       .map((name) => prefix + name);
   const ofResource = (resource: Resource): string[] => {
@@ -53,7 +53,7 @@ function lackingIn(configuration: Configuration): Setting[] {
       ...usual.map((name) => operationName(id, name)),
     ];
     const ofFence = words('delay pcmk_delay_base pcmk_delay_max pcmk_reboot_timeout pcmk_off_timeout');
-    // The twin replaces other agents, and drops their parameters.
+    // Agents of the kind `other` get no settings, because the twin replaces them and drops their parameters.
     const ofAgent = kind === 'other' ? [] : (cib?.knownParams[agent] ?? []);
     return [
       ...lacking(`${id}.`, kind === 'fence' ? ofFence : ofAgent, params),
@@ -73,7 +73,7 @@ function lackingIn(configuration: Configuration): Setting[] {
     ...(vrrp === undefined ? [] : lacking('', words('nopreempt preempt_delay advert_int'), vrrp.options)),
   ]);
   for (const { setting } of tunablesOf(configuration)) names.delete(setting.name);
-  // Reports read advert_int from the settings, so it is always among them.
+  // The default '' means not set. Only advert_int gets a real default, because reports read its value from the settings.
   return [...names].map((name) => ({
     ...withDefault(
       { name, description: 'Your files do not set it.', schema: schemaOf(name) },
@@ -90,6 +90,6 @@ export function addedValues(configuration: Configuration, settings: Settings): [
   );
 }
 
-/** A sweep divides its values at commas. */
+/** Commas are rejected, because they separate the values of a sweep. */
 const single = word.refine((value) => !String(value).includes(','), 'expected one value');
 const schemaOf = (name: string): Setting['schema'] => (name.endsWith('options') ? word : single);

@@ -3,8 +3,8 @@ import { file, run } from '../parts/guest/steps.ts';
 
 /**
  * Runs commands now and at every boot.
- * @param commands by node
- * @param before units that wait for them
+ * @param commands the commands for each node
+ * @param before the units that must start after the commands
  */
 export function bootScriptSteps(
   what: string,

@@ -31,7 +31,7 @@ import { systems, type System } from './system.ts';
 export interface Design extends Layout {
   topology: Topology;
   manager: ManagerDesign;
-  /** The services that clients use. Scenarios aim at the first one. */
+  /** The services that clients use. Scenarios target the first service. */
   used: [UsedService, ...UsedService[]];
 }
 
@@ -72,7 +72,7 @@ export function designOf(given: OwnCluster, options: TwinOptions, standIn: Input
   return { ...layout, used, topology: topologyOf(layout, clients), manager };
 }
 
-/** Debian 12, unless the files need or show newer software. */
+/** Chooses Debian 12, unless the user's files need newer software or come from Pacemaker 3. */
 function systemFor(configuration: Configuration, options: TwinOptions, standIn: Input['standIn']): System {
   const newer = configuration.cib?.refusals.find(({ since }) => since !== undefined);
   const [resource] = membersOf(configuration, newer?.id ?? '');

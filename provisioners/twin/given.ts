@@ -9,7 +9,7 @@ import { setAgent } from '../parts/pacemaker/pacemaker-cib.ts';
 import type { Input } from './input.ts';
 import { setPairs } from './pacemaker/pairs.ts';
 
-/** Returns the cluster with the address and the export of lab.yaml, if its files have none. */
+/** Adds the service address and the export from lab.yaml to the cluster, if the user's files define none. */
 export function withGiven(cluster: OwnCluster, options: TwinOptions, standIn: Input['standIn']): OwnCluster {
   const completed = (configuration: Configuration): Configuration => {
     const own = structuredClone(configuration);

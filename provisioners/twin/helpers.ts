@@ -10,15 +10,15 @@ import { resolved } from './network-hints.ts';
 import type { Network } from './networks.ts';
 import type { Servers } from './servers.ts';
 
-/** A machine beside servers and clients. It has the cards of a server, so that both start from the same base machine. */
+/** A machine that is neither server nor client. It has the same network cards as a server, so both can use the same base machine. */
 export interface Helper {
   job: 'quorum' | 'storage';
   name: string;
-  /** One for each network. */
+  /** One address for each network. */
   addresses: string[];
-  /** The network on which the servers use it. */
+  /** The network over which the servers reach the helper. */
   network: string;
-  /** An address of the user's files that is behind a router. The servers reach it through the first network. */
+  /** Set if the user's files give the helper an address behind a router. The servers reach that address through the first network. */
   routed?: string;
 }
 
@@ -35,7 +35,10 @@ export function hasSharedData(configuration: Configuration): boolean {
   );
 }
 
-/** Returns whether the cluster only moves addresses and services that need no disk. A script that is missing might mount one. */
+/**
+ * Returns whether the cluster only moves addresses and services that need no disk. Returns false if a keepalived script other than a check
+ * is missing, because that script might mount a disk.
+ */
 export function keepsNoData(configuration: Configuration): boolean {
   const { drbd, keepalived } = configuration;
   const checks = keepalived?.checks.map(({ options }) => optionOf(options, 'script')?.at) ?? [];
@@ -64,7 +67,8 @@ export function hasStorageHelper(configuration: Configuration): boolean {
 }
 
 /**
- * @param hosts gets the name of the quorum device
+ * Returns the helper machines that the twin needs: a quorum device, a storage server, both or neither.
+ * @param hosts the map of host names to addresses; the name of the quorum device is added to it
  * @param take returns a free address of a network
  */
 export function helpersOf(

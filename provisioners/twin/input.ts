@@ -6,17 +6,17 @@ import type { System } from './system.ts';
 
 /** What each part of a twin is made from. */
 export interface Input {
-  /** Of the first server. */
+  /** The configuration of the first server. */
   configuration: Configuration;
   options: TwinOptions;
   system: System;
   /** The file and line to cite in messages that concern no particular line. */
   start: Place;
-  /** Reports where the twin differs from the cluster. */
+  /** Reports a stand-in: a place where the twin differs from the user's cluster. */
   standIn: (at: Place, text: string) => void;
 }
 
-/** The files can be read, but no twin can be made of them. */
+/** The files can be read, but no twin can be built from them. */
 export class NoTwinError extends UsageError {
   readonly at: Place;
   readonly reason: string;
@@ -28,7 +28,7 @@ export class NoTwinError extends UsageError {
   }
 }
 
-/** Returns a name or path of the user's files, which then needs no quotes in a shell or a configuration file. */
+/** Returns a name or path from the user's files, or throws if it is missing or would need quoting in a shell or a configuration file. */
 export function plainWord(value: string | undefined, what: string, at: Place): string {
   if (value !== undefined && /^[\w/][\w./:@+-]*$/.test(value)) return value;
   throw new NoTwinError(

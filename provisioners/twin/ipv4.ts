@@ -11,13 +11,13 @@ export function commonPrefix([first = '', ...others]: readonly string[]): number
   return Math.min(32, ...others.map((other) => Math.clz32(ipv4Number(first) ^ ipv4Number(other))));
 }
 
-/** Reads 24 or 255.255.255.0. */
+/** Returns the prefix length for a netmask that is written as 24 or as 255.255.255.0. */
 export function prefixOfMask(mask: string | undefined): number | undefined {
   const prefix = mask !== undefined && isIPv4(mask) ? Math.clz32(~ipv4Number(mask)) : Number(mask ?? NaN);
   return Number.isInteger(prefix) && prefix >= 0 && prefix <= 32 ? prefix : undefined;
 }
 
-/** Returns an address of a network that is not taken, and takes it. Gateways mostly have the first ones, so those come last. */
+/** Returns a free address of a network, and adds it to `taken`. The first ten addresses are tried last, because gateways often use them. */
 export function takeAddress(address: string, prefix: number, taken: Set<string>): string | undefined {
   const within = Math.max(prefix, 24);
   const hosts = 2 ** (32 - within) - 2;

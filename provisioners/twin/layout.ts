@@ -8,11 +8,11 @@ import { serversOf, type Servers } from './servers.ts';
 import { offerOf, type Offer } from './services/offer.ts';
 import { storageOf, type Storage } from './storage.ts';
 
-/** What moves between the servers as a whole. */
+/** A group of resources that moves between the servers as a unit. */
 export interface TwinService {
   /** The resource with the address that the clients use. */
   address: Resource;
-  /** What moves with it, in the order of the start. */
+  /** The resources that move with the address, in start order. */
   group: Resource[];
   offer: Offer;
 }
@@ -20,7 +20,7 @@ export interface TwinService {
 /** The servers, networks and disks of a twin, and one of its services. */
 export interface Layout extends Input, TwinService {
   servers: Servers;
-  /** Their names in the lab. */
+  /** The names of the servers in the lab. */
   nodes: string[];
   /** All services that have data and that the clients can reach. */
   services: TwinService[];
@@ -28,8 +28,8 @@ export interface Layout extends Input, TwinService {
   storage: Storage;
 }
 
-/** Each further service needs a machine for its client. */
-const mostServices = 4;
+/** The number of services is limited, because each additional service needs its own client machine. */
+const maxServices = 4;
 
 export function layoutOf(cluster: OwnCluster, input: Input): Layout {
   const { configuration, standIn } = input;
@@ -44,7 +44,7 @@ export function layoutOf(cluster: OwnCluster, input: Input): Layout {
   )) {
     const own = movingWith(configuration, other);
     const isUsable = hasData(own) && !services.some((each) => each.group.includes(other));
-    if (isUsable && services.length < mostServices && isWithin(networks.all[0], ipOf(other)))
+    if (isUsable && services.length < maxServices && isWithin(networks.all[0], ipOf(other)))
       services.push({ address: other, group: own, offer: offerOf(input, own, {}, services.length) });
     else standIn(other.at, `No client uses ${ipOf(other)}; twin.address in lab.yaml chooses it.`);
   }
@@ -52,7 +52,7 @@ export function layoutOf(cluster: OwnCluster, input: Input): Layout {
   return { ...input, ...first, servers, nodes: servers.map(({ node }) => node), services, networks, storage };
 }
 
-/** Returns the layout with one of the other services as its service. */
+/** Returns a copy of the layout that describes `service` instead of the first service. */
 export function layoutFor(layout: Layout, service: TwinService): Layout {
   return {
     ...layout,
@@ -62,7 +62,7 @@ export function layoutFor(layout: Layout, service: TwinService): Layout {
   };
 }
 
-/** Returns the mount points of its service. */
+/** Returns the mount points of the layout's service. */
 export function foldersOf({ storage, group }: Layout): string[] {
   return storage.mounts
     .filter(({ resource }) => group.includes(resource))
@@ -76,7 +76,7 @@ function hasData(group: readonly Resource[]): boolean {
 }
 
 function serviceAddress({ configuration, options, start }: Input): Resource {
-  // The agent of a cloud often only routes an address that IPaddr2 sets.
+  // Prefer IPaddr and IPaddr2, because a cloud agent often only routes an address that IPaddr2 configures.
   const isSet = ({ type }: Resource): number => Number(type.startsWith('IPaddr'));
   const all = resourcesOf(configuration, 'address').toSorted((a, b) => isSet(b) - isSet(a));
   const chosen =

@@ -10,15 +10,15 @@ import { NoTwinError } from './input.ts';
 import { nthAddress } from './ipv4.ts';
 import { ipOf, type Layout } from './layout.ts';
 
-/** The address by which the provider reaches the machine, and a mark that it came by DHCP. */
+/** One file stores the address at which the provider reaches the machine. The other exists if that address came from DHCP. */
 const [addressFile, leaseFile] = ['/usr/local/lib/lab/address', '/usr/local/lib/lab/address-is-leased'];
 
 export interface Client {
   name: string;
   address: string;
-  /** The address that the service sees, if its own would not be let in. */
+  /** The source address that the client uses if the service would reject the client's own address. */
   source?: string;
-  /** A host name that the service lets in. */
+  /** An additional host name for the client, which the service accepts. */
   alias?: string;
 }
 
@@ -166,7 +166,7 @@ function renamed(nics: readonly string[]): string[] {
     `read -r own <${addressFile}`,
     'ip address add "$own/32" dev lab0; ip link set lab0 up',
     'ip route add default dev lab0 table 99; ip rule add from "$own" table 99',
-    // Vagrant finds a machine of libvirt by its lease. The client renews that, and changes nothing.
+    // Vagrant finds a libvirt machine by its DHCP lease. dhclient keeps renewing the lease, but does not configure the card.
     `[ ! -e ${leaseFile} ] || dhclient -nw -sf /bin/true lab0`,
   ];
 }

@@ -5,7 +5,7 @@ import type { Secrets, Settings } from '../../lab/stack.ts';
 import type { HealthCheck, Manager } from '../model/cluster-model.ts';
 import type { Server } from './servers.ts';
 
-/** Gets the messages of the cluster manager, whichever facility the user chose. */
+/** The log that receives the messages of the cluster manager, whichever syslog facility the user chose. */
 export const clusterLog = '/var/log/lab-cluster.log';
 
 /** What differs between twins with heartbeat, Pacemaker and keepalived. */
@@ -13,11 +13,11 @@ export interface ManagerDesign {
   title: string;
   preferred: Server;
   validate(settings: Settings): string[];
-  /** @param serves a command that succeeds on the active server */
+  /** Returns the plan section that sets up the manager. `serves` is a command that succeeds on the active server. */
   section(settings: Settings, secrets: Secrets, serves: string): PlanSection;
   /** The events that show that a resource runs. */
   started(resource: Resource): Ending[];
   model(settings: Settings): Manager;
-  /** Conditions of what the manager relies on, such as its quorum device. */
+  /** Health checks for what the manager relies on, such as its quorum device. */
   health?: HealthCheck | undefined;
 }

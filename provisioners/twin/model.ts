@@ -38,7 +38,7 @@ export function modelOf(design: Design, settings: Settings): ClusterModel {
   };
 }
 
-/** Events name the servers as the lab does. */
+/** Returns the model of the manager, with the server names in its events translated to the names that the lab uses. */
 function managerOf({ manager, servers, topology }: Design, settings: Settings): Manager {
   const model = manager.model(settings);
   return {
@@ -131,7 +131,7 @@ const phaseOfKind: Partial<Record<ResourceKind, PhaseName>> = {
   postgresql: 'database',
 };
 
-/** Each phase ends with the last resource that starts in it. A resource without a phase counts for the next one. */
+/** Each phase ends with the last resource that starts in it. A resource without a phase counts towards the next phase. */
 function startsOf({ group, address, offer }: Layout, manager: ManagerDesign, on: string): PhaseMarker[] {
   const nameOf = (resource: Resource): PhaseName | undefined => {
     if (resource === address) return 'address';

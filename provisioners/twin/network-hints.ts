@@ -16,7 +16,7 @@ export interface Hint {
   ofServers?: (string | undefined)[];
   /** The address of one of the servers. */
   ofPeer?: string;
-  /** Any other address in it. */
+  /** Any other address in the network. */
   address?: string | undefined;
   at: Place;
 }
@@ -34,7 +34,7 @@ export function resolved({ configuration }: Input, name: string): string {
   );
 }
 
-/** @param service the address that the clients use */
+/** Collects the hints from all the user's files. `service` is the resource with the address that the clients use. */
 export function networkHints(input: Input, servers: Servers, service: Resource): Hint[] {
   const { configuration } = input;
   const hints: Hint[] = [
@@ -127,7 +127,7 @@ function keepalivedHints({ configuration }: Input, servers: Servers): Hint[] {
   });
 }
 
-/** Returns the number of the server whose keepalived.conf this is, as far as its addresses tell. */
+/** Returns the index (0 or 1) of the server that this keepalived.conf belongs to, judging by its unicast addresses. */
 export function vrrpOwner({ keepalived, drbd }: Configuration): number {
   const options = keepalived?.instances[0]?.options;
   const [first, second] = drbd?.resources[0]?.hosts.map(({ address }) => address) ?? [];

@@ -12,13 +12,13 @@ import { networkHints, resolved, type Hint } from './network-hints.ts';
 import type { Servers } from './servers.ts';
 
 export interface Network {
-  /** The first one, with the clients, is called `cluster`. */
+  /** The first network, which the clients are on, is called `cluster`. */
   name: string;
   nic: string;
   prefix: number;
-  /** Of the servers, in their order. */
+  /** The addresses of the servers, in the order of the servers. */
   addresses: string[];
-  /** Further addresses of each server on this card. */
+  /** Additional addresses of each server on this card. */
   aliases: string[][];
   uses: Hint['use'][];
 }
@@ -28,7 +28,7 @@ export interface Networks {
   /** The networks that carry the heartbeats. */
   heartbeat: Network[];
   service: string;
-  /** Addresses for the clients, of which not all may be needed. */
+  /** Addresses for the clients; some may stay unused. */
   clients: string[];
   helpers: Helper[];
   /** Gateways and other hosts that the cluster pings. The first client answers for them. */
@@ -86,7 +86,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
     const given = servers.map((_, s) => [
       ...new Set(addressesIn(group.map(({ use, at, ofServers }) => ({ use, at, address: ofServers?.[s] })))),
     ]);
-    // The file of the first server names the second one.
+    // A ucast line names the peer, so the first server's file has the address of the second server.
     const peers = [
       ...new Set(
         group.flatMap(({ ofPeer = '' }) => (isIPv4(ofPeer) && !given.flat().includes(ofPeer) ? ofPeer : [])),
@@ -170,7 +170,10 @@ function pingTargets({ configuration }: Input): Option[] {
   );
 }
 
-/** Returns the hints of each network, that of the clients first. Hints belong together if they share a card or a range of addresses. */
+/**
+ * Returns the hints of each network, starting with the clients' network. Hints belong together if they share a card or a range of
+ * addresses.
+ */
 function grouped(
   hints: readonly Hint[],
   addressesIn: (hints: readonly Hint[]) => string[],

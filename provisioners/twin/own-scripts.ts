@@ -24,7 +24,7 @@ export function recordUnit(service: number): string {
   return `lab-records${service}`;
 }
 
-/** Returns the unit that runs for a resource, if one does. */
+/** Returns the systemd unit that implements a resource in the twin, if there is one. */
 export function unitOf({ services }: Layout, resource: Resource): string | undefined {
   const replaced = services.find(({ offer }) => offer.use === 'records' && offer.resource === resource);
   return replaced === undefined ? units[kindOf(resource)] : recordUnit(replaced.offer.number);
@@ -55,7 +55,7 @@ function isScriptOf({ type }: Resource, source: Source): boolean {
   return source.kind === 'copied' && [type, `${type}.service`].includes(basename(source.file));
 }
 
-/** Returns whether the user provides its script, agent or unit, with the program that it starts. */
+/** Returns whether the user provides the resource's script, agent or unit, and also the program that it starts. */
 function isProvided(input: Input, resource: Resource): boolean {
   const script = input.configuration.sources.find((each) => isScriptOf(resource, each));
   return (
@@ -69,10 +69,10 @@ const ofImage =
   words(`sh bash dash env perl python3 true false sleep echo test touch rm mkdir cp mv ln cat chown chmod kill logger
   date mount umount ip socat systemctl exportfs drbdadm nice timeout start-stop-daemon`);
 
-/** What a unit runs, and what a script calls its daemon. */
+/** Matches the program that a unit runs, or that an init script names as its daemon. */
 const started =
   /^\s*(?:Exec(?:Start|StartPre)=[-@+!:]*|(?:DAEMON|daemon|exec|prog)=["']?|.*--exec\s+)([\w./+-]+)/;
-/** Programs outside of the system's folders, also as the argument of an interpreter. */
+/** Matches programs below /opt, /home and /usr/local, including scripts that are passed to an interpreter. */
 const ofUser =
   /(?<![\w$}./-])\/(?:opt|home|usr\/local)\/(?:[\w./+-]*\.(?:sh|py|pl|jar)|(?:[\w./+-]+\/)?s?bin\/[\w.+-]+)(?![\w./])/g;
 

@@ -69,7 +69,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       ...tickleFolders.map(({ folder }) => `mkdir -p ${folder}`),
     ]),
     manager.section(settings, secrets, servesCommand(design)),
-    // Only clients that mount something stay connected.
+    // portblock can list only clients that mount something, because other clients do not stay connected.
     {
       title: 'Clients',
       steps: [

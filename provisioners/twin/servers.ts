@@ -20,7 +20,7 @@ export interface Server {
 /** The servers with DRBD come first. */
 export type Servers = readonly [Server, Server, ...Server[]];
 
-/** With more, a run would need too much memory and time. */
+/** With more servers, a run would need too much memory and time. */
 const mostServers = 5;
 
 export function serversOf({ configurations }: OwnCluster, input: Input): Servers {

@@ -25,8 +25,8 @@ export function sbdDisks({ configuration }: Layout): { name: string; path: strin
 }
 
 /**
- * A helper gives the disks of the data and of SBD to all servers, by iSCSI.
- * @returns its steps, and the commands with which a server gets the disks at each boot
+ * A helper machine exports the data disks and the SBD disks to all servers over iSCSI.
+ * @returns the steps for the helper, and the commands that attach the disks on a server at each boot
  */
 export function sharedDisks(
   layout: Layout,
@@ -55,7 +55,7 @@ export function sharedDisks(
     ...disks.flatMap(({ name, mib }, n) => diskCommands(name, mib, n)),
     'systemctl start tgt.service',
     `${tgtadm} --op new --mode target -T ${iqn}`,
-    // Without the cache of the helper, which would hide a fault of a disk.
+    // Bypass the helper's page cache, which would hide disk faults.
     ...disks.map(
       ({ name }, n) =>
         `${tgtadm} --op new --mode logicalunit --lun ${n + 1} -b /dev/mapper/${name} --bsoflags direct`,
@@ -76,7 +76,7 @@ export function sharedDisks(
         `dmsetup create ${name} --table '0 ${mib * 2048} linear ${diskPath(portal, n + 1)} 0'`,
       ]),
       ...sbdDisks(layout).map(
-        // fence_sbd follows only one link.
+        // fence_sbd resolves only one level of symbolic links.
         ({ name, path }) => `mkdir -p ${dirname(path)}; ln -sfn "$(readlink -f /dev/mapper/${name})" ${path}`,
       ),
     ],

@@ -40,7 +40,7 @@ export interface TwinRequest {
   path: string;
   options: TwinOptions;
   packages?: OwnPackages | undefined;
-  /** Without them, the audit does not ask Pacemaker and Corosync. */
+  /** The programs of Pacemaker and Corosync that the audit consults. If absent, the audit skips those checks. */
   tools?: Tools;
 }
 
@@ -56,7 +56,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   const disk =
     storage.resources.length > 0 ? 'DRBD' : storage.devices.length > 0 ? 'a shared disk' : 'no disk';
   const title = `Twin of ${name}: ${usages.map((usage) => usage.title).join(' and ')} with ${disk} and ${manager.title}`;
-  /** Each part reports its stand-ins where it makes them, so they are collected by making a plan. */
+  /** Collects the stand-ins, i.e. the differences from the user's cluster. They are reported while a plan is built, so this builds one. */
   const standIns = (values: Settings): StandIn[] => {
     const found = new Map<string, StandIn>();
     const reporting = designOf(cluster, options, ({ file, line }, text) =>
@@ -134,7 +134,7 @@ function settingsOf({ configuration, used, storage }: Design): Setting[] {
   ];
 }
 
-/** Returns the settings that differ from the files, and the findings that they leave as they are. */
+/** Returns the settings that differ from the files, and the audit findings that still apply with these settings. */
 function auditFacts(
   findings: readonly AuditFinding[],
   design: Design,

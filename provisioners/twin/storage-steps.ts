@@ -26,7 +26,7 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
   const groups = [...new Set(storage.devices.flatMap(({ logical }) => logical?.group ?? []))];
   const deviceOf = (minor: number): string =>
     isShared ? `/dev/mapper/${backingDisk(minor)}` : `/dev/drbd${minor}`;
-  // The udev of the guests makes no links for DRBD.
+  // Create the links by hand, because udev in the guests creates none for DRBD.
   const links = storage.devices
     .filter(({ path, minor, logical }) => logical === undefined && path !== deviceOf(minor))
     .map(({ path, minor }) => `mkdir -p ${dirname(path)}; ln -sfn ${deviceOf(minor)} ${path}`);
@@ -45,7 +45,7 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
   const disks = new Map(servers.map((server) => [server.node, atBoot(server)]));
   const diskSteps = [...shared.steps, ...bootScriptSteps('disks', disks, managerUnits)];
   const onDrbd = (...commands: string[]): string[] => (isShared ? [] : commands);
-  // SBD may still have a disk.
+  // There is no data disk, but SBD may still need a shared disk.
   if (isShared && storage.devices.length === 0)
     return { title: 'Shared disks', steps: shared.steps.length === 0 ? [] : diskSteps };
   return {
@@ -106,7 +106,7 @@ function drbdSteps({ storage }: Layout, settings: Settings): PlanStep[] {
   ];
 }
 
-/** LVM scans only the devices that begin like this, and leaves activation to the cluster. */
+/** Returns an LVM configuration that scans only devices whose paths start with `devices`, and leaves activation to the cluster. */
 function lvmConf(devices: string): string {
   return `devices { global_filter = [ "a|^${devices}|", "r|.*|" ] }
 global { system_id_source = "uname" }
@@ -120,7 +120,7 @@ function volumeCommands(
   deviceOf: (minor: number) => string,
 ): string[] {
   const own = storage.devices.filter(({ logical }) => logical?.group === group);
-  // LVM-activate moves the system id, and refuses a group without one. Other agents could not use a group that has one.
+  // LVM-activate changes the system id at a takeover, and refuses a group without an id. Other agents cannot use a group with an id.
   const hasOwner = resourcesOf(configuration, 'volumes').some(
     ({ params }) => valueOf(params, 'vgname') === group && valueOf(params, 'vg_access_mode') === 'system_id',
   );

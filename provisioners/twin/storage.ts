@@ -11,7 +11,7 @@ import { lunsOf } from './services/iscsi-targets.ts';
 export interface Storage {
   /** The servers that can have the data. */
   holders: readonly Server[];
-  /** The one under the first service comes first. There are none if the disks are shared, or if there is no disk. */
+  /** The DRBD resources, starting with the first service's. Empty if the disks are shared, or if there is no disk. */
   resources: DrbdResource[];
   /** The resources that the twin adds, because the files lack them. */
   added: DrbdResource[];
@@ -22,8 +22,9 @@ export interface Storage {
 
 export interface Device {
   path: string;
+  /** The cluster resource that uses the device. */
   user: Resource;
-  /** The number of the DRBD device or shared disk; for a logical volume, of the one below its volume group. */
+  /** The number of the DRBD device or shared disk. For a logical volume, this is the device that holds its volume group. */
   minor: number;
   logical?: { group: string; name: string };
   /** Set for a path below /dev/drbd/by-res if the files of DRBD are missing. */
@@ -49,7 +50,7 @@ export function minorsOf({ hosts }: DrbdResource): number[] {
   return hosts[0]?.volumes.map(({ minor }) => minor) ?? [];
 }
 
-/** Returns the DRBD resources under these resources. */
+/** Returns the DRBD resources that hold the data of the cluster resources in `group`. */
 export function replicatedFor(
   { resources, devices }: Pick<Storage, 'resources' | 'devices'>,
   group: readonly Resource[],
@@ -138,7 +139,7 @@ function mountsOf({ configuration, standIn }: Input): Storage['mounts'] {
   });
 }
 
-/** Returns undefined unless a resource activates its volume group. */
+/** Returns the volume group and logical volume that a path names; undefined unless a cluster resource activates that group. */
 function logicalVolume(configuration: Configuration, path: string): Device['logical'] {
   const mapped = /^\/dev\/mapper\/(.*?[^-])-([^-].*)$/.exec(path)?.map((each) => each.replaceAll('--', '-'));
   const [, group = '', name = ''] = mapped ?? /^\/dev\/([^/]+)\/([^/]+)$/.exec(path) ?? [];

@@ -22,7 +22,7 @@ export function storedRecords(layout: Layout, records: Records): Stored {
         ? { servers: [storageHelper(layout) ?? ''] }
         : { minor: device.minor, servers: storage.holders.map(({ node }) => node) }),
       dataImage: imageOf(backingDisk(device.minor)),
-      // A logical volume is one piece: "0 <length> linear <device> <offset>", in sectors.
+      // A logical volume has a single segment, so its table is "0 <length> linear <device> <offset>", in sectors.
       dataOffsetMib: Number(table?.split(' ')[4] ?? 0) / 2048,
       ...(mount && {
         mountPoint: mount.directory,
@@ -36,7 +36,7 @@ export function storedRecords(layout: Layout, records: Records): Stored {
   };
 }
 
-/** Returns the file system with a path, and the path on it, which differs behind a bind mount. */
+/** Returns the mount that contains a path, and the path with any bind mounts resolved. */
 export function mountOf(
   mounts: Storage['mounts'],
   path: string,

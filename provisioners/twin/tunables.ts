@@ -20,10 +20,11 @@ import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 /** A value of the user's files as a setting, so that --set and lab sweep can change it. */
 export interface Tunable {
   setting: Setting;
-  /** Where it is written; nowhere if the files rely on its default. */
+  /** The options in the user's files that set the value; empty if the files rely on the default. */
   written: Option[];
 }
 
+/** The schema of a setting that accepts any plain value. Positive integers become numbers. */
 export const word = z.coerce
   .string()
   .regex(/^[\w.,:/*%=+ -]+$/, 'expected letters, digits and . , : / * % = + - _')
@@ -54,7 +55,7 @@ function tunable(setting: Setting, option?: Option): Tunable {
   return { setting, written: option === undefined ? [] : [option] };
 }
 
-/** A time that has the value of an option, or else a default. */
+/** Returns a tunable in milliseconds. Its default is the value of `option`, or `otherwise` if the files do not set it. */
 function milliseconds(name: string, description: string, otherwise: number, option?: Option): Tunable {
   const setting = { name, description, unit: 'ms', schema: millisecondsBetween(100, 300_000) };
   return tunable(withDefault(setting, Number(option?.value ?? otherwise)), option);
@@ -65,7 +66,7 @@ function seconds(name: string, description: string, otherwise: number, option?: 
   return tunable(withDefault(setting, Number(option?.value ?? otherwise)), option);
 }
 
-/** Returns the options of corosync.conf with such names, without their sections. */
+/** Returns the options of corosync.conf whose names match, with the section prefix removed. */
 function corosyncOptions({ corosync }: Configuration, names: RegExp): Option[] {
   return (corosync?.options ?? [])
     .filter(({ name }) => names.test(name))
@@ -75,7 +76,7 @@ function corosyncOptions({ corosync }: Configuration, names: RegExp): Option[] {
 function plain(name: string, description: string, ...written: Option[]): Tunable[] {
   const { data: value } = word.safeParse(written.at(-1)?.value);
   if (written[0] === undefined || structural.test(written[0].name)) return [];
-  // A path would have to exist in the twin.
+  // Paths cannot be tuned, because the new path would have to exist in the twin.
   if (value === undefined || value === secretStandIn || String(value).startsWith('/')) return [];
   return [{ setting: withDefault({ name, description, schema: word }, value), written }];
 }
@@ -114,7 +115,7 @@ function ofKeepalived({ keepalived }: Configuration): Tunable[] {
   return [...plain('advert_int', description, ...written), ...ofChecks];
 }
 
-/** Since Corosync 3.1. */
+/** The default token timeout since Corosync 3.1. */
 export const defaultTokenMs = 3000;
 
 function ofCorosync(configuration: Configuration): Tunable[] {
@@ -172,7 +173,7 @@ function ofFencing(configuration: Configuration): Tunable[] {
   ];
 }
 
-/** Such as fs.monitor or drbd.monitor-Promoted. */
+/** Returns the name of an operation as settings use it, e.g. fs.monitor or drbd.monitor-Promoted. */
 export function operationName(resource: string, name = '', role = ''): string {
   return `${resource}.${name}${role === '' ? '' : `-${role}`}`;
 }

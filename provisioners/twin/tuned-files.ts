@@ -68,7 +68,7 @@ function addedToDrbd(
   const [had, has] = [written('fencing'), settings['drbd.fencing']].map(
     (each = 'dont-care') => each !== 'dont-care',
   );
-  // A new policy without its handlers would stop every takeover.
+  // If a setting turns fencing on, add the handlers too; without them, DRBD would block every takeover.
   if (cib && !had && has && written('fence-peer') === undefined)
     for (const name of drbdSections.handlers)
       added.set(`drbd.${name}`, added.get(`drbd.${name}`) ?? `/usr/lib/drbd/crm-${name}.sh`);
@@ -96,7 +96,7 @@ function addedToKeepalived(text: string, [name, value]: [string, string]): strin
   return own.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/gm, `$&\n    ${line}\n`);
 }
 
-/** Returns the line of each setting that the files have. */
+/** Returns the line in the user's files that sets each setting. */
 export function settingLines(configuration: Configuration): Record<string, SettingLine> {
   return Object.fromEntries(
     tunablesOf(configuration).flatMap(({ setting, written }) =>

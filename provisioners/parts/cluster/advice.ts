@@ -2,12 +2,12 @@ import type { Advice } from '../../../lab/results/record.ts';
 import { noFailback, shorterDetections, type Tuning } from '../../../lab/results/tuning.ts';
 import type { Settings } from '../../../lab/stack.ts';
 
-/** Advice on a shorter failure detection; none if it is short already. */
+/** Returns advice on detecting a failure sooner, unless the detection time is already short. */
 export function fasterDetection(settings: Settings): Advice[] {
   return adviceOn(shorterDetections(settings)[0], 'the other server takes over sooner');
 }
 
-/** Advice against the failback; none if the service stays where it is. */
+/** Returns advice to disable failback, unless it is already disabled. */
 export function avoidFailback(settings: Settings): Advice[] {
   return adviceOn(noFailback(settings), 'the service stays where it is, which avoids this stall');
 }

@@ -13,7 +13,7 @@ export function clientKernelLog(client: string): Monitor[] {
   return [followLogs(client, [common.kernelLog], parseKernelLine)];
 }
 
-/** Checks a condition on each client. @param judge returns what is wrong with the output of the command */
+/** Checks a condition on each client. `judge` returns the problems that it finds in the output of the command. */
 export async function onEachClient(
   lab: Reachable,
   [what, failure]: readonly [string, string],
@@ -30,7 +30,7 @@ export async function onEachClient(
   );
 }
 
-/** Commands with which clients share files. `read` prints a line of base64 for each. */
+/** Commands with which clients share files. `read` prints a line of base64 for each file. */
 export interface SharedFiles {
   write(name: string, text: string): string;
   read(names: readonly string[]): string;

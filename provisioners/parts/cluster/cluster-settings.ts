@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { both, flag, mebibytesBetween, millisecondsBetween, oneOf } from '../guest/setting-values.ts';
 
-/** Settings of all clusters with DRBD. `note` is an addition to the description. */
+/** Settings that all clusters with DRBD share. A `note` parameter is appended to the setting's description. */
 
 export const recommendedSetting: Setting = {
   name: 'recommended',

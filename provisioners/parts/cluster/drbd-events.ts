@@ -3,8 +3,8 @@ import { stampOf } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
 /**
- * State changes of DRBD as the node itself reports them, with its own time stamps. A node that has just booted may not
- * have loaded the module yet: the command waits for it.
+ * Monitors the state changes of DRBD on a node, with the node's own timestamps. The command first waits for the DRBD module, which a node
+ * that has just booted may not have loaded yet.
  */
 export function drbdEvents(node: string): Monitor {
   return {

@@ -10,7 +10,7 @@ import { common, first, servers } from './machines.ts';
 export interface DrbdOptions {
   /** Default: `cluster`. */
   network?: string;
-  /** Default: the covered loop device. */
+  /** Default: the device-mapper device on top of the loop device. */
   disk?: string;
   /** Default: `internal`. */
   metaDisk?: string;
@@ -23,7 +23,7 @@ export interface DrbdOptions {
   fencing?: DrbdFencing;
   /** The handlers that fence the peer. Default: those of Pacemaker. */
   fencingHandlers?: Readonly<Record<string, string>>;
-  /** Extents of 4 MiB that may be written to without a note in the meta-data. */
+  /** al-extents: the size of the activity log, in extents of 4 MiB. */
   activityLogExtents?: number;
 }
 
@@ -113,7 +113,7 @@ export function firstStart(resource: string): PlanStep[] {
   ];
 }
 
-/** Returns commands that mount the device on the Primary for these commands, and leave the server Secondary. */
+/** Returns commands that mount the device on the Primary, run `commands`, unmount the device and demote the server. */
 export function whileMounted(
   { mountPoint, resource }: { mountPoint: string; resource: string },
   type: string,

@@ -1,26 +1,26 @@
 /** How long a booting server waits for its peer if it was already degraded when it went down: 2 minutes, as in the articles. */
 export const degradedWaitSeconds = 120;
-/** How long it waits if it was connected. This also caps degr-wfc-timeout, as DRBD's init script reports at boot. */
+/** How long a booting server waits if it was connected when it went down (wfc-timeout). This also caps degr-wfc-timeout. */
 export const peerWaitSeconds = 60;
-/** ping-int 10 s and ping-timeout 0.5 s of DRBD (drbd.conf-8.4(5)): for this long a Primary waits for a silent replica. */
+/** How long a Primary waits for a silent peer: the default ping-int of 10 s plus ping-timeout of 0.5 s (drbd.conf-8.4(5)). */
 export const drbdSilenceMs = 10_500;
 /** Default rate of a resync, in MiB/s (250 KiB/s in DRBD 8.3 and 8.4, drbd.conf(5)). */
 export const slowestResyncMib = 0.25;
 
 /**
- * Policies of the option fencing (drbd.conf-8.4(5)): nothing; forbid the peer to be promoted; the same, and hold every write until
- * the peer is known to be fenced.
+ * The values of DRBD's fencing option (drbd.conf-8.4(5)). dont-care does nothing. resource-only prevents the promotion of the peer.
+ * resource-and-stonith also suspends writes until the peer is known to be fenced.
  */
 export const fencingPolicies = ['dont-care', 'resource-only', 'resource-and-stonith'] as const;
 export type DrbdFencing = (typeof fencingPolicies)[number];
 
-/** Scripts of drbd-utils that forbid the peer to be promoted by a constraint of Pacemaker, and allow it again. */
+/** The drbd-utils scripts that add and remove the Pacemaker constraint that prevents the promotion of the peer. */
 export const pacemakerHandlers = {
   'fence-peer': '/usr/lib/drbd/crm-fence-peer.sh',
   'unfence-peer': '/usr/lib/drbd/crm-unfence-peer.sh',
 } as const;
 
-/** Space for external meta-data without an index: 36 KiB and a 32768th of the device (drbd.conf-8.4(5)), whole MiB. */
+/** Returns the size of unindexed external meta-data: 36 KiB plus 1/32768 of the device (drbd.conf-8.4(5)), rounded up to MiB. */
 export function metaDiskMib(deviceMib: number): number {
   return Math.ceil(36 / 1024 + deviceMib / 32_768);
 }

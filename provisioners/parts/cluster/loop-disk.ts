@@ -10,11 +10,11 @@ export interface LoopDisk {
   device: string;
   image: string;
   sizeMib: number;
-  /** The name of a linear device-mapper device on top of it, which can be made to fail or stall while it is in use. */
+  /** The name of a linear device-mapper device on top of the loop device. Faults make this device fail or stall while it is in use. */
   covered?: string;
 }
 
-/** Returns the disk below DRBD: an image of the size that the setting drbd.size gives, covered by a device-mapper device. */
+/** Returns the disk below DRBD: an image of the size that the setting drbd.size gives, with a device-mapper device on top. */
 export function dataDisk(settings: Settings, image: string): LoopDisk {
   const sizeMib = numberSetting(settings, 'drbd.size');
   return { device: '/dev/loop0', image, sizeMib, covered: common.dataDisk };

@@ -12,7 +12,7 @@ export interface Volume {
   before: readonly string[];
 }
 
-/** Where the first extent lies on a physical volume that is made with this alignment. */
+/** The offset of the first extent on the physical volume, which is created with this --dataalignment. */
 export const firstExtentMib = 1;
 
 export function volumePath({ group, name }: Pick<Volume, 'group' | 'name'>): string {
@@ -20,8 +20,8 @@ export function volumePath({ group, name }: Pick<Volume, 'group' | 'name'>): str
 }
 
 /**
- * A logical volume that is the first one of its group, so that it begins at `firstExtentMib` of its physical volume. Some extents
- * stay free for snapshots.
+ * Returns the steps that create a logical volume. It is the first in its group, so its data begins at `firstExtentMib` on the physical
+ * volume. Some extents stay free for snapshots.
  */
 export function volumeSteps(nodes: readonly string[], volume: Volume, sizeMib: number): PlanStep[] {
   const { physicalVolume, group, name } = volume;

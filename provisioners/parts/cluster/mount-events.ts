@@ -1,7 +1,7 @@
 import type { Monitor } from '../../../lab/stack.ts';
 import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
 
-/** Reports which server has a file system of a shared disk. Its mount counts as a promotion, because only one server may have it. */
+/** Reports when a server mounts or unmounts a shared disk. A mount counts as a promotion, because only one server may mount it. */
 export function mountEvents(node: string, folders: readonly string[]): Monitor {
   return {
     node,

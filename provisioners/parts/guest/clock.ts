@@ -26,7 +26,7 @@ export function timeSection(machines: Topology, log: string, articleSection?: st
     steps: [
       packages(all, ['chrony', 'rsyslog']),
       file([reference], '/etc/chrony/chrony.conf', `local stratum 8\nallow ${range}\n${chronyConf}`),
-      // iburst and short polls let a node that boots agree within seconds.
+      // iburst and short polls let a node synchronise its clock within seconds of booting.
       file(
         followers,
         '/etc/chrony/chrony.conf',

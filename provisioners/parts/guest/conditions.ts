@@ -1,11 +1,12 @@
 import { TimeoutError, messageOf } from '../../../lab/util/errors.ts';
 import type { Health } from '../../../lab/stack.ts';
 
-/** One line of a lab's health. */
+/** The result of one health check. */
 export type Condition = Health[number];
 
 /**
- * @param what should hold, e.g. `nfs01 is active`
+ * Returns the result of a health check.
+ * @param what the expected state, e.g. `nfs01 is active`
  * @param problem what is wrong, e.g. `nfs01 has no disk`; false or empty if the condition holds
  */
 export function condition(what: string, found: string, problem: string | false): Condition {
@@ -14,7 +15,7 @@ export function condition(what: string, found: string, problem: string | false):
     : { what, ok: false, found, problem };
 }
 
-/** A condition that holds if nothing is wrong. @param failure its opposite, e.g. `sv01 cannot write` */
+/** Returns a condition that holds if `wrong` is empty. `failure` describes the failed state, e.g. `sv01 cannot write`. */
 export function unlessWrong(what: string, failure: string, wrong: readonly string[]): Condition {
   const found = wrong.join(', ');
   return wrong.length === 0 ? condition(what, 'yes', false) : condition(what, found, `${failure}: ${found}`);

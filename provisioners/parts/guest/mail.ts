@@ -13,7 +13,7 @@ export function mailHostConf(listenOn: string): string {
   ].join('\n');
 }
 
-/** smtpd.conf(5) of a machine that hands all its mail to another one. */
+/** smtpd.conf(5) of a machine that relays all its mail to `host`. */
 export function mailRelayConf(host: string): string {
   return [
     'listen on lo',
@@ -23,7 +23,7 @@ export function mailRelayConf(host: string): string {
   ].join('\n');
 }
 
-/** A line of /var/log/mail.log of OpenSMTPD 6.8: mail from a server that arrived in a mailbox. */
+/** Parses a line of /var/log/mail.log (OpenSMTPD 6.8). Returns an event if mail from a server was delivered to a mailbox. */
 export function parseMailLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed?.tag !== 'smtpd') return undefined;

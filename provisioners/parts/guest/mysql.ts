@@ -7,7 +7,9 @@ export interface MysqlOptions {
   bindAddress: string;
 }
 
-/** An option file of MariaDB 10.11, read after those of the package. Small: a machine of a lab has little memory. */
+/**
+ * Returns an option file for MariaDB 10.11, read after the packaged files. The buffer pool is small, because the nodes have little memory.
+ */
 export function mysqlConf({ isolation, bindAddress }: MysqlOptions): string {
   return [
     '[mysqld]',
@@ -41,7 +43,7 @@ export const mysqlQuery =
 export interface MysqlState {
   isolation: string;
   bindAddress: string;
-  /** Addresses on which its port listens, without the port. */
+  /** The addresses on which the server listens, without the port number. */
   listens: readonly string[];
 }
 

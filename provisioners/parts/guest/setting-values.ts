@@ -7,7 +7,7 @@ import type { Setting } from '../../../lab/stack.ts';
 /** The same default in both editions. */
 export const both = (value: SettingValue): Setting['defaults'] => ({ period: value, current: value });
 
-/** Seconds, e.g. 10 or 0.5; a text may end in "s" or "ms". */
+/** Seconds, e.g. 10 or 0.5; a string may end in "s" or "ms". */
 export function secondsBetween(min: number, max: number): z.ZodType<number> {
   return quantity(`seconds from ${min} to ${max}, e.g. 10 or 500ms`, min, max, {
     '': 1,
@@ -45,7 +45,7 @@ export const scoreAbove0 = schemaOf('INFINITY or a whole number from 1 to 100000
   value === 'INFINITY' ? value : wholeNumberBetween(1, 1_000_000).safeParse(value).data,
 );
 
-/** A size, kept as a whole number of MiB: 512, 512M and 0.5G are one value. */
+/** A size, kept as a whole number of MiB: 512, 512M and 0.5G are the same value. */
 export function mebibytesBetween(min: number, max: number): z.ZodType<number> {
   const rule = `a whole number of MiB from ${min} to ${max}, as 512M or 1G`;
   return quantity(rule, min, max, { '': 1, M: 1, MiB: 1, G: 1024, GiB: 1024 }).refine(Number.isInteger, rule);

@@ -23,7 +23,7 @@ export function systemOf(settings: Settings = {}): Platform {
   return system;
 }
 
-/** Returns its name and version, e.g. Debian 12. */
+/** Returns the name and version of the guest system, e.g. Debian 12. */
 export function systemTitle(settings: Settings): string {
   return systemOf(settings).title.replace(/ \(.*/, '');
 }

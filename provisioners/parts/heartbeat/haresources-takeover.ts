@@ -5,7 +5,7 @@ import type { Delay, Timer } from '../../model/cluster-model.ts';
 import { avoidFailback, fasterDetection } from '../cluster/advice.ts';
 import { defaultBaud, serialLineTimers } from './heartbeat-media.ts';
 
-/** What a takeover by heartbeat depends on, beside the settings. */
+/** What a takeover by heartbeat depends on, in addition to the settings. */
 export interface TakeoverOptions {
   baud?: number;
   fences?: boolean;
@@ -14,8 +14,8 @@ export interface TakeoverOptions {
 }
 
 /**
- * How long the scripts of a takeover may take, in seconds, and each one beyond the usual four. Emulated machines took 5 to 25 s,
- * with five scripts up to 30 s; on hardware it is a few seconds.
+ * Seconds allowed for the usual four resource scripts of a takeover, and for each additional script. Emulated machines took 5 to 25 s, or
+ * up to 30 s with five scripts; hardware takes a few seconds.
  */
 const scriptsSeconds = { emulated: 25, accelerated: 8 };
 const furtherScriptSeconds = { emulated: 7.5, accelerated: 2 };
@@ -25,8 +25,8 @@ const furtherScriptSeconds = { emulated: 7.5, accelerated: 2 };
  */
 const releaseSeconds = { emulated: 20, accelerated: 5 };
 /**
- * How long a write may already have waited when the release begins. heartbeat begins it while the returning server still resyncs, and
- * DRBD blocks writes to the area that is being resynced. Emulated machines took 5 to 8 s.
+ * How long a write may already have waited when the release begins. heartbeat begins the release while the returning server still resyncs,
+ * and DRBD blocks writes to the area that is being resynced. Emulated machines took 5 to 8 s.
  */
 const heldUpSeconds = { emulated: 10, accelerated: 3 };
 

@@ -11,7 +11,7 @@ export const serialPort = '/dev/ttyS1';
 /** The default of heartbeat. */
 export const defaultBaud = 19_200;
 
-/** About 200 bytes with the signature; each byte takes ten bits on the line. */
+/** A signed heartbeat has about 200 bytes, and each byte takes ten bits on the serial line. */
 const heartbeatBits = 200 * 10;
 
 export function mediaSetting(description: string): Setting {
@@ -32,7 +32,7 @@ export function withSerialPort(nic: string, settings: Settings): string[] {
   return hasSerialLine(settings) ? [nic, serialPort] : [nic];
 }
 
-/** For stacks whose article has no serial line. */
+/** The heartbeat.media setting for stacks whose article has no serial line. */
 export const addedMediaSetting = mediaSetting(
   'Connections that heartbeat uses. eth: one network, as in the article. eth+serial: also a serial line, so that a failure of ' +
     'that network does not cause a split brain. The period edition ignores it.',
@@ -59,7 +59,7 @@ export function brokenMedia(settings: Settings, baud: number): string[] {
   ];
 }
 
-/** Returns what a serial line adds to the detection time: nothing if the fault occurs while it carries a heartbeat. */
+/** Returns what a serial line adds to the detection time: up to the transmission time of one heartbeat. */
 export function serialLineTimers(settings: Settings, baud: number): Timer[] {
   if (!hasSerialLine(settings)) return [];
   const seconds = transitSeconds(baud);

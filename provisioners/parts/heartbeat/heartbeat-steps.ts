@@ -45,9 +45,9 @@ export function authKeysStep(servers: readonly string[], secrets: Secrets): Plan
 }
 
 /**
- * heartbeat's scripts write the beginning, the body and the end of a message into its FIFO one after the other, so that messages
- * can mix, or be taken for empty (https://github.com/ClusterLabs/resource-agents/issues/396). With auto_failback off the first
- * server takes its resources upon such a message, which is sent once.
+ * Patches heartbeat's scripts to send each message in one write. The packaged scripts write to the FIFO in three pieces, so messages can
+ * interleave or be read as empty (https://github.com/ClusterLabs/resource-agents/issues/396). With auto_failback off, one such message
+ * makes the first server acquire its resources, and it is never resent.
  */
 export function wholeMessagesStep(servers: readonly string[]): PlanStep {
   const file = '/etc/ha.d/shellfuncs';
@@ -66,7 +66,7 @@ export function wholeMessagesStep(servers: readonly string[]): PlanStep {
 
 /**
  * heartbeat restarts itself under a new process id when its peer returns after a partition, or when its own heartbeats are late. The
- * packaged unit (Type=simple) takes that for the end of the service and runs its ExecStop, which stops the new process.
+ * packaged unit (Type=simple) mistakes the restart for the end of the service and runs its ExecStop, which stops the new process.
  */
 function restartSurvivesStep(servers: readonly string[]): PlanStep {
   return file(

@@ -25,7 +25,7 @@ const usualDrbdWait = {
   from: `wfc-timeout=${peerWaitSeconds} of DRBD, which caps degr-wfc-timeout=${degradedWaitSeconds}`,
 };
 
-/** Heartbeat 3.0.6 with haresources, which has two servers. */
+/** Describes Heartbeat 3.0.6 in haresources mode, which supports exactly two servers. */
 export function heartbeat(settings: Settings, options: HeartbeatOptions): Manager {
   const { networks, log, fences = false, drbdWait = usualDrbdWait } = options;
   const initdead = numberSetting(settings, 'initdead');
@@ -68,7 +68,7 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
 const targets: Omit<Manager['targets'], 'fences' | 'bootAlone'> = {
   clusterService: 'heartbeat',
   daemons: [{ process: 'heartbeat', service: 'heartbeat' }],
-  // The unit stays active when heartbeat ends by itself (RemainAfterExit, heartbeat-steps.ts).
+  // Uses restart, not start, because the unit stays active after heartbeat has exited (RemainAfterExit, heartbeat-steps.ts).
   revive: (node) =>
     commandOn(
       node,

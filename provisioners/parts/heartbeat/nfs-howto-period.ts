@@ -40,7 +40,7 @@ export function buildModuleStep(servers: readonly string[]): PlanStep {
 /** `label` is what the comments in drbd.conf call the server. */
 type DrbdHost = Record<'name' | 'label' | 'address', string>;
 
-/** Returns the drbd.conf of both articles, spaced as in that of heartbeat-sarge. */
+/** Returns the drbd.conf of both articles, with the whitespace of the heartbeat-sarge article. */
 export function howtoDrbdConf(
   protocol: string,
   rateMib: number,
@@ -91,7 +91,7 @@ export function howtoDrbdConf(
 `;
 }
 
-/** Puts the state of NFS on the replicated device, from an ext3 on /dev/drbd0. */
+/** Moves /var/lib/nfs to the replicated device, which must already have an ext3 file system. */
 export function nfsStateSteps(servers: readonly [first: string, second: string]): PlanStep[] {
   const [first, second] = servers;
   return [
@@ -110,7 +110,7 @@ export function nfsStateSteps(servers: readonly [first: string, second: string])
   ];
 }
 
-/** @param files `haCfEnd` has the lines of ha.cf that follow the times: those on media and nodes */
+/** In `files`, `haCfEnd` contains the last lines of ha.cf, which name the media and the nodes. */
 export function heartbeatSection(
   servers: readonly string[],
   articleSection: string,
@@ -131,7 +131,7 @@ export function heartbeatSection(
   };
 }
 
-/** Directives that the articles lack follow those they have, and only if the setting differs from heartbeat's default. */
+/** Returns ha.cf. A directive that the articles lack is added only if its setting differs from heartbeat's default. */
 function haCf(settings: Settings, end: readonly string[]): string {
   const line = (name: string): string => timeLine(settings, name);
   return [

@@ -187,7 +187,7 @@ export function heartbeatSteps(
   ];
 }
 
-/** Waits until the first server serves, with the `further` resources, and the second one holds nothing. */
+/** Waits until the first server runs the service, including the `further` resources, and the second server holds no resources. */
 export function checkSection(
   articleSection: string,
   nic: string,

@@ -76,12 +76,15 @@ export function dopdFencing(settings: Settings): Pick<DrbdOptions, 'fencing' | '
   };
 }
 
-/** Without -n, halt syncs the disks. That hangs, because DRBD holds writes until this command returns. */
+/**
+ * Returns the command that halts a Primary without valid data. Without -n, halt syncs the disks, which hangs, because DRBD holds writes
+ * until the command returns.
+ */
 export function haltWithoutData(settings: Settings): string {
   return settings['recommended'] === true ? 'halt -f -f -n' : 'halt -f -f';
 }
 
-/** dopd runs as hacluster, and has to change the state of DRBD. */
+/** Makes the DRBD tools setuid root, because dopd runs as hacluster and has to change the state of DRBD. */
 export function dopdSteps(servers: readonly string[], settings: Settings): PlanStep[] {
   if (!hasDopd(settings)) return [];
   const commands = ['/usr/lib/drbd/drbdsetup-84', '/usr/sbin/drbdsetup', '/usr/sbin/drbdmeta'].map(

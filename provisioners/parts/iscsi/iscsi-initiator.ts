@@ -92,10 +92,10 @@ export function awaitDisk(disk: string): string {
 
 /** A refused connection is tried again after this long (ISCSI_CONN_ERR_REOPEN_DELAY, usr/initiator.c of open-iscsi). */
 const reopenSeconds = 3;
-/** The allowance for logging in and restarting the queue of the disk. */
+/** The time allowed for logging in and restarting the disk's I/O queue. */
 const resumeSeconds = { emulated: 10, accelerated: 3 };
 
-/** What initiators add to a stall, at most, once the target is there again after `awaySeconds`. */
+/** Returns the longest time that initiators add to a stall after the target was unavailable for `awaySeconds`. */
 export function initiatorTerms(
   awaySeconds: number,
   { noopInterval, noopTimeout, loginTimeout }: InitiatorTimes,
@@ -129,7 +129,7 @@ export function initiatorTerms(
   return terms.map((term) => ({ ...term, phases: ['reconnect'] }));
 }
 
-/** Returns what all clients with open-iscsi have in common. @param shorten replaces the advice on their timeouts */
+/** Returns what all clients with open-iscsi have in common. `shorten` is the advice on how to reconnect sooner. */
 export function initiators(
   times: InitiatorTimes,
   shorten = fasterReconnect(times),
@@ -139,7 +139,7 @@ export function initiators(
   return {
     phases: () => [phase('reconnect', { governedBy, shorten })],
     terms: (awaySeconds, { emulated }) => initiatorTerms(awaySeconds, times, emulated),
-    // With pings, the time to return does not depend on the outage.
+    // With pings, the time to reconnect does not depend on the length of the outage.
     timing: () => ({
       grows: noopInterval === 0,
       from:

@@ -32,11 +32,10 @@ export function targetConf({ iqn, files, writeCache }: FileTarget): string {
 }
 
 /**
- * Returns a drop-in of tgt.service for a target that fails over (tgt 1.0.85).
- * The packaged unit opens the port before the LUNs exist and closes each connection, so an initiator waits for its whole login timeout.
- * Here tgtd listens on the service address last.
- * The packaged unit also fails to delete a target whose sessions are still ending, and tgtd then ignores SIGTERM until systemd's time
- * limit. Killing it at once is safe: confirmed writes are on disk, and clients resend the others.
+ * Returns a drop-in of tgt.service for a target that fails over (tgt 1.0.85). The packaged unit opens the port before the LUNs exist and
+ * closes each connection, so an initiator waits for its whole login timeout. With this drop-in, tgtd listens on the service address only
+ * once the LUNs exist. The packaged unit also fails to delete a target whose sessions are still ending, and tgtd then ignores SIGTERM until
+ * systemd's time limit. Killing it at once is safe: confirmed writes are on disk, and clients resend the others.
  * @param address the service address, which is up before the target starts
  */
 export function targetDropIn(address: string): string {
@@ -53,8 +52,8 @@ export function targetDropIn(address: string): string {
 }
 
 /**
- * /etc/ha.d/resource.d/iscsi-target, with the arguments of the init script of the iSCSI Enterprise Target. `start` returns when
- * the clients' address is listened on, `stop` when no process has the files open any more.
+ * Returns /etc/ha.d/resource.d/iscsi-target, which takes the same arguments as the init script of the iSCSI Enterprise Target. `start`
+ * returns when the target listens on the service address, and `stop` when no process has the LUN files open.
  */
 export function targetResourceScript(): string {
   return guestProgram(new URL('iscsi-target-resource.sh', import.meta.url));

@@ -8,7 +8,7 @@ import { clients } from '../cluster/machines.ts';
 import { wait } from '../guest/steps.ts';
 import { nfsTimeouts } from './nfs-options.ts';
 
-/** Mount options in the order of fstab(5). */
+/** Returns the mount options with the NFS version appended. */
 export function nfsMountOptions(version: string, options: string): string {
   return [options, `vers=${version}`].filter((word) => word !== '').join(',');
 }
@@ -25,16 +25,19 @@ export function mountRespondsStep(layout: { clientMountPoint: string; recordsFol
 
 /** First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c, XS_TCP_INIT_REEST_TO). */
 const refusedSeconds = 3;
-/** Longest time between two attempts of TCP (TCP_RTO_MAX). */
+/** TCP's maximum retransmission timeout (TCP_RTO_MAX). */
 const slowestAttemptSeconds = 120;
-/** First pause of TCP: 0.2 s and the round trip (TCP_RTO_MIN), 0.23 s at most in all runs. */
+/** TCP's initial retransmission timeout: 0.2 s (TCP_RTO_MIN) plus the round-trip time. No run has shown more than 0.23 s. */
 const firstPauseSeconds = { least: 0.2, most: 0.235 };
-/** When a server gives the service up, it closes its connections. The clients then try again every 3 s, and took up to 6 s. */
+/**
+ * Time allowed for reconnecting after a server releases the service and closes its connections. Clients retry every 3 s, and took up to 6
+ * s.
+ */
 const afterCloseSeconds = 10;
 /** Longest time between two attempts of a client during a grace period (fs/nfs/nfs4proc.c, NFS4_POLL_RETRY_MAX). */
 export const graceRetrySeconds = 15;
 
-/** What NFSv4 adds to a mount: state that the server keeps for its clients, in seconds. */
+/** How long an NFSv4 server keeps the state of its clients: the lease time and the grace period. */
 export interface ClientState {
   leaseSeconds: number;
   graceSeconds: number;
@@ -59,13 +62,13 @@ export interface NfsMount {
   options: string;
   /** Absent for NFSv3. */
   state?: ClientState | undefined;
-  /** The next server resets the connections of the clients (portblock), so that they return at once. */
+  /** Set if the new active server resets the clients' connections (portblock), so that they reconnect at once. */
   isReset?: boolean;
-  /** The next server knows the clients (nfsdcld), and ends its grace period when all of them are back. */
+  /** Set if the new active server has the list of clients (nfsdcld), and so ends its grace period when all have reconnected. */
   graceEndsEarly?: boolean;
 }
 
-/** What the clients of an NFS service add to a stall, at most, once the service is there again after `awaySeconds`. */
+/** Returns the longest time that NFS clients add to a stall after the service was unavailable for `awaySeconds`. */
 export function nfsClientTerms(
   awaySeconds: number,
   mount: NfsMount,
@@ -151,7 +154,7 @@ function retransmission(awaySeconds: number, { options, state }: NfsMount): Budg
   };
 }
 
-/** Returns the latest time of a client's next retry, from the start of the outage. Each pause is twice as long as the one before. */
+/** Returns the latest time of a client's next TCP retransmission, counted from the start of the outage. The timeout doubles each time. */
 function latestRetrySeconds(awaySeconds: number): number {
   let pauses = 1;
   while (pauses * firstPauseSeconds.least < awaySeconds) pauses = 2 * pauses + 1;

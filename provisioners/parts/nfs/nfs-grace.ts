@@ -8,9 +8,9 @@ import { graceAdvice, graceRetrySeconds, type ClientState } from './nfs-client.t
 const everySeconds = 0.1;
 
 /**
- * Watches the grace period of NFSv4 on a server. The kernel logs its start, but its end only if that comes early
- * (fs/nfsd/nfs4state.c). When it runs out, only /proc/fs/nfsd/v4_end_grace changes: to Y. The program prints a line for each
- * change of state and ends with its input.
+ * Watches the grace period of NFSv4 on a server. The kernel logs its start, but logs its end only if the period ends early
+ * (fs/nfsd/nfs4state.c). When the period expires, the only sign is that /proc/fs/nfsd/v4_end_grace changes to Y. The program prints a line
+ * for each change of state and exits when its standard input closes.
  */
 export function graceWatch(node: string): Monitor {
   const program = guestProgram(new URL('nfs-grace.pl', import.meta.url), { everySeconds });

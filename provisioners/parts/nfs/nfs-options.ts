@@ -11,9 +11,9 @@ export interface NfsTimeouts {
 
 /** Defaults over TCP (nfs(5)). */
 const tcpDefaults = { timeo: 600, retrans: 2 };
-/** NFS_MAX_TCP_TIMEOUT: Linux silently takes this instead of a larger value. */
+/** Linux silently caps timeo at this value (NFS_MAX_TCP_TIMEOUT). */
 const mostTimeo = 6000;
-/** CONFIG_NFS_DISABLE_UDP_SUPPORT of Linux 5.6 and later; Debian 12 has it. */
+/** Debian 12 sets CONFIG_NFS_DISABLE_UDP_SUPPORT, which exists since Linux 5.6. */
 const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the budget of a takeover is that of TCP';
 /** Options of the separate mount and lock protocols, which NFSv4 does not have. */
 const beforeVersion4 = ['mountport', 'mountproto', 'mounthost', 'mountvers', 'lock', 'nolock', 'local_lock'];

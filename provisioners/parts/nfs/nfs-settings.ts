@@ -3,7 +3,7 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { both, wholeSecondsBetween, oneOf, optionWords } from '../guest/setting-values.ts';
 
-/** Times for which a server keeps the state of NFSv4 clients. `note` is an addition to the descriptions. */
+/** Returns the settings for the NFSv4 lease time and grace period. `note` is appended to their descriptions. */
 export const nfsTimeSettings = (note = ''): Setting[] => [
   {
     name: 'nfs.leaseTime',

@@ -12,7 +12,7 @@ import { nfsClientTerms, nfsClientTiming, type ClientState, type NfsMount } from
 import { gracePhases, graceWatch } from './nfs-grace.ts';
 import { nfsTimeouts } from './nfs-options.ts';
 
-/** nfs-server.service requires nfs-mountd.service, so a restart of it restarts nfsd, whose clients then lose their locks. */
+/** `startsAlone` avoids `systemctl restart`, which would also restart nfsd (it requires this unit) and drop the clients' locks. */
 export const mountDaemon: Daemon = { process: 'rpc.mountd', service: 'nfs-mountd', startsAlone: true };
 
 export const nfsdPart: Part = {
@@ -23,7 +23,7 @@ export const nfsdPart: Part = {
   },
 };
 
-/** One of these directories is exported. A standby may still list it. */
+/** Returns a part that is present if one of these directories is exported. It is `shared`, because a standby may still list the export. */
 export function exportPart(paths: readonly string[]): Part {
   const isListed = (table: string): boolean => paths.some((path) => `\n${table}`.includes(`\n${path}\t`));
   return {
@@ -87,7 +87,7 @@ export function nfsClients(mountPoint: string, recordsFolder: string, use: NfsUs
     monitors: clientKernelLog,
     health: async (lab, { thorough, signal }) => {
       if (!thorough) return [];
-      // Budgets follow from the version and the options.
+      // Check the mount, because the budgets are computed from its NFS version and options.
       const words = [`has mounted ${wanted}`, 'lacks the mount that the settings ask for'] as const;
       const mounts = await onEachClient(lab, words, () => 'cat /proc/mounts', signal, wrongMount);
       return [...mounts, ...(await clientsReadEachOther(lab, filesIn(directory), signal))];
@@ -98,7 +98,7 @@ export function nfsClients(mountPoint: string, recordsFolder: string, use: NfsUs
   };
 }
 
-/** Options of the NFS mount there, as /proc/mounts has them: the kernel's, defaults included. */
+/** Returns the options of the NFS mount at `mountPoint` as /proc/mounts shows them, including the kernel's defaults. */
 export function mountedOptions(mounts: string, mountPoint: string): string | undefined {
   return mounts
     .split('\n')

@@ -36,7 +36,7 @@ export function corosyncUnitSteps(values: Settings, bootDelay: number): PlanStep
   ];
 }
 
-/** It waits for an uptime, so that a slow boot or a restart of Corosync takes no longer. */
+/** Delays Corosync until the system has been up for `seconds`. This adds no delay to a slow boot or to a later restart of Corosync. */
 function bootDelaySteps(seconds: number): PlanStep[] {
   const dropIn = `[Service]
 ExecStartPre=/bin/sh -c 'IFS=. read up rest </proc/uptime; [ $$up -ge ${seconds} ] || sleep $$((${seconds} - up))'

@@ -2,7 +2,7 @@ interface CorosyncOptions {
   tokenMs: number;
   /** Each address of a node is one link. */
   nodes: readonly { id: number; name: string; addresses: readonly string[] }[];
-  /** The whole section `quorum` (default: that of two nodes). */
+  /** The complete `quorum` section (default: a section for two nodes). */
   quorum?: string | undefined;
   logFile: string;
   /** Facility of syslog(3), e.g. local0. */
@@ -11,7 +11,7 @@ interface CorosyncOptions {
 
 /** Returns corosync.conf(5) of Corosync 3. Its parser needs every key and brace on a separate line. */
 export function corosyncConf(options: CorosyncOptions): string {
-  // Only knet has several links (corosync.conf(5)).
+  // Only knet supports several links (corosync.conf(5)).
   const redundant = options.nodes.some(({ addresses }) => addresses.length > 1);
   return [
     'totem {',

@@ -20,20 +20,20 @@ export interface PacemakerOptions extends TakeoverOptions {
   /** With a shared disk, `promotable` is the service itself, which may run on any of these servers. */
   anyOf?: readonly string[];
   failsBack?: boolean;
-  /** The longest time until a monitor acts, and the longest time limit of one. */
+  /** The longest interval and the longest timeout of any monitor operation. */
   monitors: { intervalSeconds: number; timeoutSeconds: number };
   failureTimeouts: readonly number[];
-  /** The servers, if their fencing is delayed by different times. */
+  /** The names of the servers. Needed only if their fencing delays differ. */
   servers?: readonly string[];
-  /** How much longer than a detection it takes a server to join. */
+  /** The time that a server needs to join, in addition to the failure detection time. */
   joinDelaySeconds?: number;
-  /** The settings whose effect on a stall is predicted, beside `token`. */
+  /** The settings whose effect on a stall is predicted, in addition to `token`. */
   timerSettings?: readonly string[];
   /** Returns Pacemaker's name for a server. */
   memberOf?: (server: string) => string;
 }
 
-/** The default (pacemaker-controld(7)). */
+/** The default of dc-deadtime (pacemaker-controld(7)). */
 export const dcDeadtimeSeconds = 20;
 
 /** Pacemaker 2.1 or 3.0 with Corosync 3.1. */
@@ -110,8 +110,9 @@ function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
 }
 
 /**
- * Moves the service with bans, which last until they are cleared (crm_resource(8)). A preference would not do: it weighs no more than
- * an infinite stickiness. With `anyOf`, the service is banned from all servers but one; otherwise one is banned from the promoted role.
+ * Returns commands that move the service with bans, which last until they are cleared (crm_resource(8)). A location preference would not
+ * work, because it cannot outweigh an infinite stickiness. With `anyOf`, the service is banned from all servers except the destination;
+ * otherwise the current server is banned from the promoted role.
  */
 function movesOf(
   resource: string,

@@ -29,7 +29,7 @@ export const pacemakerLayout = {
   cib: '/root/lab-cib.xml',
 } as const;
 
-/** Id of the constraint that brings the service up on the first server, and is deleted then. */
+/** The id of the temporary constraint that makes the service start on the first server. */
 const firstPlace = 'first-place';
 
 export function tokenSetting(ms: number): Setting {
@@ -121,7 +121,7 @@ export function loadConfigurationStep(settings: Settings): PlanStep {
   });
 }
 
-/** @param afterwards a sentence on where the service runs without the constraint */
+/** `afterwards` is a sentence for the plan that says where the service runs once the constraint is removed. */
 export function removeFirstPlaceStep(afterwards: string): PlanStep {
   return run(
     [first],
@@ -142,7 +142,7 @@ export function serviceRunsStep(exported: string, ...further: string[]): PlanSte
   });
 }
 
-/** @param mount how a line of /proc/mounts with the replicated file system begins */
+/** Waits until the standby holds no resources. `mount` is the start of the line in /proc/mounts that must be absent. */
 export function standbyStep(mount: string): PlanStep {
   const command = `cat /proc/drbd; grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ${hasAddress} && ! grep -q '^${mount} ' /proc/mounts`;
   return wait([second], 'the standby to hold nothing', command);

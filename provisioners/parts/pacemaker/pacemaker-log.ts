@@ -3,7 +3,7 @@ import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { MonitorEvent } from '../../../lab/stack.ts';
 import { eventIn, type Meanings } from '../guest/logging.ts';
 
-/** What the lines of Corosync 3.1 and Pacemaker 2.1 and 3.0 mean, which they send to syslog at their default priorities. */
+/** Maps log lines to events, for what Corosync 3.1 and Pacemaker 2.1 and 3.0 send to syslog at their default log levels. */
 const meanings: Meanings = [
   { pattern: /\[TOTEM *\] Token has not been received in \d+ ms/, kind: 'peer-late' },
   { pattern: /\[TOTEM *\] A processor failed, forming new configuration/, kind: 'token-lost' },
@@ -45,7 +45,7 @@ export function parsePacemakerLine(line: string): MonitorEvent<EventKind> | unde
   if (/^pacemaker-(?:attrd|based|fenced)$/.test(tag) && / state is now /.test(parsed.text)) return undefined;
   const text = parsed.text.trim();
   const event = eventIn({ text, guestMs }, 'cluster', meanings);
-  // The instances of a clone have numbers.
+  // Remove the instance number of a clone, e.g. the ":0" of "drbd:0".
   if (event?.subject !== undefined) event.subject = event.subject.replace(/:\d+$/, '');
   if (event !== undefined) return event;
   return /\b(?:warning|error|crit)\b|\bERROR\b/.test(text) ||

@@ -8,7 +8,7 @@ export interface ClusterStatus {
   online: string[];
   /** Whether the partition has quorum, and a designated controller. */
   quorate: boolean;
-  /** Resources that failed, or that Pacemaker has given up: their names with what is wrong. */
+  /** The failed, blocked or unmanaged resources, each as its id followed by its problems. */
   ill: string[];
 }
 
@@ -41,7 +41,7 @@ const Status = z.looseObject({
   }),
 });
 
-/** @returns undefined when the text is no status: crm_mon prints a message where the cluster does not run */
+/** Parses the XML of crm_mon. Returns undefined for other text, such as the error that crm_mon prints if the cluster is not running. */
 export function parseStatus(xml: string): ClusterStatus | undefined {
   // Loaded here, because most commands read no status and start faster without it.
   const { XMLParser } = createRequire(import.meta.url)('fast-xml-parser') as typeof FastXmlParser;

@@ -16,10 +16,10 @@ export interface FenceDelay {
   ofDevice?: { why: string; risk?: string };
 }
 
-/** What a takeover by Pacemaker depends on, beside the setting `token`. */
+/** What a takeover by Pacemaker depends on, in addition to the setting `token`. */
 export interface TakeoverOptions {
   fences: boolean;
-  /** The longest one first. */
+  /** Returns the delays before `victim` is fenced, longest first. */
   fenceDelays: (victim: string) => readonly FenceDelay[];
   /** The id of the resource that starts first, which is DRBD unless the disk is shared. */
   drbd: string;
@@ -30,15 +30,15 @@ export interface TakeoverOptions {
 }
 
 /**
- * How long Pacemaker and its agents may take, in seconds: a new designated controller is elected, decides, notifies and promotes
- * DRBD, and starts the group, each step several processes. Emulated machines took 19 to 38 s, half of it the NFS server's.
+ * Seconds allowed for Pacemaker to elect a designated controller, compute the transition, promote DRBD and start the group. Emulated
+ * machines took 19 to 38 s, half of which was spent starting the NFS server.
  */
 const resourcesSeconds = { emulated: 39, accelerated: 10 };
-/** Pacemaker decides to fence, starts its agent, and the host resets the machine. */
+/** Seconds allowed for fencing: Pacemaker decides to fence and runs the fence agent, and the host resets the machine. */
 const fenceSeconds = { emulated: 10, accelerated: 5 };
-/** Stopping the group and demoting DRBD. */
+/** Seconds allowed for stopping the group and demoting DRBD. */
 const releaseSeconds = { emulated: 30, accelerated: 10 };
-/** While DRBD refuses the promotion (ocf:linbit:drbd, drbd_promote). */
+/** If DRBD refuses the promotion, the resource agent retries after a second (drbd_promote in ocf:linbit:drbd). */
 const anotherTry: Timer = {
   name: 'another try',
   phase: 'promote',
@@ -81,7 +81,7 @@ export function takeoverBegins(
     delays.some(({ ofDevice }) => ofDevice !== undefined) && ({ on, ends: [['fence-confirmed']] } as const);
   return [
     phase('detect', { on, about, settings, shorten: fasterDetection(settings) }),
-    // Any server may use the device.
+    // The fence phase is not tied to a node by default, because any server may run the fence device.
     ...(options.fences ? [phase('fence', { about, settings, ...governed, ...confirmed })] : []),
     phase('decide', { on, ends }),
   ];
@@ -97,7 +97,8 @@ function shorterDelay({ setting, ofDevice }: FenceDelay): Advice[] {
 }
 
 /**
- * Returns the delays of a takeover. A planned one has no timers. The fence agent gets an allowance, like other agents.
+ * Returns the delays of a takeover. A planned takeover has no timers. The work of all agents, including the fence agent, is covered by
+ * allowances: fixed times in the budget.
  * @param starts the phases in which the service starts
  */
 export function takeoverDelays(
@@ -126,7 +127,7 @@ export function takeoverDelays(
   if (!options.fences) return [...timers, start('decide')];
   const from = `allowance for switching the lost server off and on, on ${host} machines`;
   const fence = { name: 'fence', seconds: fenceSeconds[host], from, phases: ['fence'] };
-  // The election comes before the fencing, the decision about the group after it.
+  // The election happens in the fence phase, and the decision to start the group in the decide phase, so the allowance spans both.
   return [...timers, fence, start('fence', 'decide')];
 }
 

@@ -10,11 +10,11 @@ interface Blocked {
   connectionsDirectory: string;
 }
 
-/** The corrected copy. */
+/** The name of lab's corrected copy of the portblock agent. */
 export const portblockAgent = 'ocf:lab:portblock';
 
 /**
- * Copies the agent `portblock` with a correction. That of resource-agents 4.12 looks for its rule as `DROP tcp`, but iptables 1.8.9
+ * Copies the agent `portblock` with a correction. The agent in resource-agents 4.12 looks for its rule as `DROP tcp`, but iptables 1.8.9
  * prints `DROP 6`. So it never finds the rule, and never removes it (ClusterLabs/resource-agents, pull request 1924).
  */
 export function portblockStep(servers: readonly string[]): PlanStep {
@@ -33,7 +33,7 @@ export function portblockStep(servers: readonly string[]): PlanStep {
 }
 
 /**
- * Returns the parameters of the first and the last member of a group. They keep the port of NFS closed while the others start and
+ * Returns the parameters of the first and the last member of a group. They keep the NFS port blocked while the other members start and
  * stop, and then reset the TCP connections that the previous server has listed in `connectionsDirectory`.
  */
 export function portblockParams({
@@ -52,7 +52,7 @@ export function portblockParams({
   };
 }
 
-/** The agent lists the connections only when it is monitored. A server that fails earlier leaves none to reset. */
+/** Waits until portblock has saved the clients' connections, which only its monitor does. Before that, a failover would reset none. */
 export function connectionsListedStep({ service, connectionsDirectory }: Blocked): PlanStep {
   const list = `${connectionsDirectory}/${service}`;
   return wait(

@@ -9,7 +9,7 @@ export interface Guest {
   /** With prefix length, e.g. 192.168.33.20/24. */
   address: string;
   port: number;
-  /** Path below the pages that takes uploads. */
+  /** The URL path that accepts uploads. */
   uploads: string;
 }
 
@@ -19,14 +19,14 @@ export const guestPages = '/srv/www';
 export const bootReport = '/boot';
 
 /**
- * Run by init before anything else, while the root is still read-only, so that e2fsck may repair it. -f checks the whole file
- * system, not only the journal. Status 2 of e2fsck asks for a reboot, 4 and above for repair by hand (e2fsck(8)).
+ * Returns the script that init runs first, while the root file system is still read-only, so that e2fsck may repair it. -f checks the whole
+ * file system, not only the journal. e2fsck exits with 2 if a reboot is needed, and 4 or more for manual repair (e2fsck(8)).
  */
 export function guestBoot(): string {
   return program('guest-boot.sh', { report: `${guestPages}${bootReport}` });
 }
 
-/** Run by the web server once it listens. */
+/** Returns the script that brings up the network. The web server runs it once it listens. */
 export function guestNetwork({ address }: Pick<Guest, 'address'>): string {
   return program('guest-network.sh', { address });
 }
@@ -53,7 +53,7 @@ function program(file: string, values?: Record<string, string>): string {
   return guestProgram(new URL(file, import.meta.url), values);
 }
 
-/** inittab of busybox: Ctrl-Alt-Del, which the node sends to stop it, powers off. */
+/** Returns the inittab for busybox. Ctrl-Alt-Del powers the virtual machine off; the node sends it to stop the machine. */
 export function guestInittab({ port, uploads }: Pick<Guest, 'port' | 'uploads'>): string {
   return [
     '::sysinit:/etc/boot',

@@ -1,4 +1,4 @@
-/** User-Mode Linux as the hypervisor of a node: a unit that runs a virtual machine, and a resource of heartbeat around it. */
+/** User-Mode Linux as the hypervisor of a node: a unit that runs a virtual machine, and a heartbeat resource that controls the unit. */
 
 import { guestProgram } from '../../../lab/util/guest-program.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
@@ -25,7 +25,7 @@ export interface VmHost {
 const consoleTag = 'vm-console';
 export const consoleLog = '/var/log/vm-console.log';
 
-/** rsyslog: the console in a file of its own, and nowhere else. */
+/** The rsyslog rule that writes the console to its own file, and to no other log. */
 export const consoleLogging = `:programname, isequal, "${consoleTag}" -${consoleLog}\n& stop\n`;
 
 /**
@@ -56,8 +56,8 @@ StandardInput=null
 }
 
 /**
- * Presses Ctrl-Alt-Del through the management console of User-Mode Linux (arch/um/drivers/mconsole.h: magic, version, length,
- * text), and waits until the process is gone; systemd bounds that.
+ * Returns a program that sends Ctrl-Alt-Del through the management console of User-Mode Linux (arch/um/drivers/mconsole.h: magic, version,
+ * length, text), and waits until the process has exited. The unit's TimeoutStopSec limits the wait.
  */
 export function vmShutdownProgram(): string {
   return guestProgram(new URL('vm-shutdown.pl', import.meta.url));
@@ -65,7 +65,7 @@ export function vmShutdownProgram(): string {
 
 /**
  * Returns /etc/ha.d/resource.d/vm, which haresources calls as vm::NAME. It adds a route to the virtual machine, enables proxy ARP and
- * announces the address. Proxy ARP answers only for this address, because no other one of its network is routed over another interface.
+ * announces the address. Proxy ARP answers only for this address, because no other address of the subnet is routed over another interface.
  * `start` returns when the web server of the virtual machine answers.
  */
 export function vmResourceScript({ address, port, nic, tap, startSeconds }: VmHost): string {
@@ -87,7 +87,7 @@ const meanings: Meanings = [
   { pattern: /\b(?:EXT4-fs error|I\/O error|BUG|Oops|hung task)\b/, kind: 'log' },
 ];
 
-/** A line of the console's log. Of a kernel's boot messages only those that mark a step are reported, and errors. */
+/** Parses a line of the console log. Kernel boot messages give an event only if they mark a boot step or an error. */
 export function parseConsoleLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed?.tag !== consoleTag) return undefined;

@@ -25,7 +25,7 @@ export const httpTimeoutSetting: Setting = {
   schema: secondsBetween(0.5, 60),
 };
 
-/** A client has 1024 file descriptors. */
+/** The limit on open requests, which stays well below a client's 1024 file descriptors. */
 const requestsUnderWay = 500;
 
 /** Checks that a client can keep all its requests open until they time out. */

@@ -11,9 +11,9 @@ import { serverNamed } from '../servers.ts';
 import { hasFenceDevice, heartbeatSteps } from './steps.ts';
 
 /**
- * Detects that heartbeat has given up starting the service. It goes standby 30 s after a failure (ResourceManager). Usually it hands
- * over only the foreign resources, and never starts its own again. Otherwise the peer may hand them back, so this waits for a second
- * failure.
+ * Detects that heartbeat has given up starting the service. heartbeat goes standby 30 s after a failed start (ResourceManager). Usually it
+ * hands over only the foreign resources, and never restarts its own. If it hands over all resources, the peer may hand them back, so only a
+ * second failure counts as final.
  */
 export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeless {
   return async ({ seen, ask }) => {
@@ -46,7 +46,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
   return {
     title: 'heartbeat',
     preferred,
-    // heartbeat only warns of the other rules.
+    // Check only the rules that keep heartbeat from starting; for the other rules it just logs a warning.
     validate: (settings) => [
       ...brokenTimes({ ...settings, warntime: 0, initdead: Infinity }),
       ...(numberSetting(settings, 'initdead') < numberSetting(settings, 'deadtime')
@@ -91,7 +91,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         waits: { ...usual.waits, startMs: usual.waits.startMs + 1000 * secondsOf('wfc-timeout') },
       };
     },
-    // heartbeat logs only the start of each script.
+    // heartbeat logs only when a script begins, so a resource counts as started when the next script begins.
     started: (resource) => {
       const next = group[group.indexOf(resource) + 1];
       if (next !== undefined) return [['resource-starting', next.type]];

@@ -70,7 +70,7 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
   ];
 }
 
-/** Returns the ha.cf of a server: the user's, with the few lines that a twin needs. */
+/** Returns the ha.cf of a server: the user's file, with the few changes that a twin needs. */
 function haCfOf(layout: Layout, server: Server, settings: Settings): string {
   const { servers, networks, standIn, start } = layout;
   const { configuration } = server;

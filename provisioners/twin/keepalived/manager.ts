@@ -18,7 +18,10 @@ import { foldersOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { keepalivedSteps, masterOf, returnsWithLead } from './steps.ts';
 
-/** keepalived does not log what its scripts do, so the kernel and the network show it. */
+/**
+ * The events that show that a resource has started. They come from the kernel and the network, as keepalived does not log its scripts'
+ * work.
+ */
 const endings: Partial<Record<ResourceKind, Ending[]>> = {
   address: [['address-added']],
   drbd: [['promoted']],
@@ -70,7 +73,7 @@ export function givenUp(layout: Layout, node: string): Hopeless {
 function modelOf(layout: Layout, settings: Settings): Manager {
   const options = masterOf(layout).configuration.keepalived?.instances[0]?.options;
   const interval = Number(settings['advert_int'] ?? 1);
-  // RFC 5798, 6.1: three intervals, and a skew of less than one more.
+  // The backup takes over after three intervals plus a skew of less than one interval (RFC 5798, 6.1).
   const most = 4 * interval;
   const advertisements: Timer = {
     name: 'advertisements',
@@ -113,7 +116,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
       daemons: [{ process: 'keepalived', service: 'keepalived' }],
       fences: false,
       bootAlone: { waitMs: 1000 * most, from: `advert_int=${interval}` },
-      // VRRP has no command for a move, so keepalived is stopped for long enough.
+      // VRRP has no command for a move, so keepalived is stopped until the peer has taken over.
       moves: {
         standby: (node) => commandOn(node, `${node} leaves the service to ${peerOf(node)}`, stop),
         takeover: (to, node) => ({

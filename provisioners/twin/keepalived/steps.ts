@@ -13,10 +13,10 @@ import { staysAsItIs, unitOf } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { tunedText } from '../tuned-files.ts';
 
-/** By how much the priority of the second server is lower, if the files have only that of the first. */
+/** How much lower the second server's priority is set if the user gave only one keepalived.conf. */
 const backupGap = 10;
 
-/** Returns the server with the higher priority. If only one file was given, that is the server to which it belongs. */
+/** Returns the server with the higher priority. If only one file was given, returns the server to which the file belongs. */
 export function masterOf({ servers, configuration }: Layout): Server {
   if (hasOneFile(servers)) return servers[vrrpOwner(configuration)] ?? servers[0];
   return servers[priorityOf(servers[1]) > priorityOf(servers[0]) ? 1 : 0];
@@ -79,7 +79,7 @@ export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] 
   ];
 }
 
-/** Returns the checks of a service that the twin does not run. They would always fail, so they check the lab's server instead. */
+/** Returns the checks of a service that the twin does not run. They would always fail, so they are changed to check lab's record server. */
 function replacedChecks({ configuration, offer }: Layout, server: Server): Option[] {
   if (offer.use !== 'records' || !keepsNoData(configuration)) return [];
   return (server.configuration.keepalived?.checks ?? []).flatMap(

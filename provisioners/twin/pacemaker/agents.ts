@@ -11,7 +11,7 @@ import { sbdDisks } from '../shared-disks.ts';
 import { kdumpSeconds, powerSwitchParams } from './fence-devices.ts';
 import { removePairs, setPairs } from './pairs.ts';
 
-/** Parameters with the paths or accounts of the user's system. */
+/** Parameters that the twin removes, because they refer to paths or accounts on the user's system. */
 const foreign: Partial<Record<ResourceKind, RegExp>> = {
   apache: /^(?:configfile|httpd|envfiles|statusurl|test\w+|client|port)$/,
   nginx: /^(?:configfile|httpd|status10\w+|test\w+|port)$/,

@@ -32,9 +32,9 @@ export const firstPlace = 'lab-first-place';
 
 interface Ids {
   primitive: string;
-  /** The outermost group or clone around it, or else the primitive itself. */
+  /** The id of the outermost group or clone that contains the primitive, or else the id of the primitive. */
   whole: string;
-  /** The twin adds this resource, because the user's files lack it. */
+  /** Set if the twin adds this resource because the user's files lack it. */
   isAdded: boolean;
 }
 
@@ -47,7 +47,7 @@ function drbdIds({ configuration }: Layout, name: string): Ids {
   };
 }
 
-/** Returns what starts first in the first service, and what an operator bans to move it. */
+/** Returns the ids of the resource that starts first in the first service. An operator bans this resource to move the service. */
 export function leaderOf(layout: Layout): Ids & { isPromoted: boolean } {
   const [replicated] = layout.storage.resources;
   if (replicated !== undefined) return { ...drbdIds(layout, replicated.name), isPromoted: true };
@@ -88,7 +88,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   // Emulated machines always exceed the default, and Pacemaker would then run fewer actions at once.
   setPairs(section('crm_config'), { 'load-threshold': '0%' }, 'cluster_property_set');
   const hasSbd = sbdOf(layout.configuration) !== undefined;
-  // Pacemaker has set this before the configuration is replaced.
+  // Pacemaker sets have-watchdog itself, but replacing the configuration would remove it.
   if (hasSbd) setPairs(section('crm_config'), { 'have-watchdog': 'true' }, 'cluster_property_set');
   if (fences(settings) && !hasSbd && resourcesOf(layout.configuration, 'fence').length === 0) {
     layout.standIn(layout.start, "Fencing is on without a device, so the twin gets the lab's power switch.");
@@ -115,7 +115,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
 
 type Section = (tag: string) => Element;
 
-/** Returns the elements that have settings, each with the first part of their names. */
+/** Returns the elements that have settings, each with the prefix of its setting names. */
 function ownersOf(section: Section): (readonly [string, Element])[] {
   return [
     ['property', section('crm_config')] as const,
@@ -163,7 +163,7 @@ function tune(section: Section, changed: ReadonlyMap<string, string>): void {
       else
         for (const key of Object.keys(each.attributes))
           set(each, key, `${operationName(id, attribute(each, 'name'), attribute(each, 'role'))}.${key}`);
-    // The value is a default, or comes from a template.
+    // The remaining values are not written in this element, because they are defaults or come from a template, so add them.
     for (const [name, value] of pending)
       if (name === 'op_defaults.timeout' && id === 'op_defaults')
         setPairs(owner, { timeout: value }, 'meta_attributes');
@@ -172,7 +172,7 @@ function tune(section: Section, changed: ReadonlyMap<string, string>): void {
   }
 }
 
-/** The twin's Pacemaker ignores the names of release 3.0.2. */
+/** Also sets each property that Pacemaker 3.0.2 renamed under its old name, because the twin's Pacemaker ignores the new names. */
 function useOlderNames({ properties }: Cib, config: Element): void {
   const pairs = setsOf(config, 'cluster_property_set').flatMap((set) => childrenOf(set, 'nvpair'));
   for (const { name } of properties) {
@@ -200,7 +200,7 @@ function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void 
   for (const name of removed) standIn(optionOf(cib.properties, name)?.at ?? start, `${name} is left out.`);
 }
 
-/** On real servers without a replica, DRBD is often simply not installed. */
+/** Bans DRBD from servers without a replica. Real clusters often need no such constraint, because DRBD is not installed there. */
 function keepDrbdOnItsServers(layout: Layout, section: Section): void {
   for (const { member, node } of layout.servers.slice(layout.storage.holders.length))
     for (const { name, at } of layout.storage.resources) {

@@ -32,7 +32,7 @@ function obstacleOf({ configuration: { corosync, haCf }, servers, start }: Layou
     )
   )
     return { text: 'Corosync 3 needs a quorum provider, and a nodelist with ids', at };
-  // Without a transport, these options show the multicast of Corosync 2. Beside knet they are leftovers, which Corosync 3 ignores.
+  // Without a transport, these options indicate Corosync 2 multicast. With knet they are leftovers, which Corosync 3 ignores.
   const isMulticast =
     transport === undefined &&
     optionOf(options, 'totem.rrp_mode', 'totem.interface.bindnetaddr') !== undefined;
@@ -84,7 +84,9 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
   }).replace('totem {', `$&${lines(corosyncSections.totem)}`);
 }
 
-/** The twin has no certificates. A changed timeout that the file does not have is added. */
+/**
+ * Adapts the quorum device in corosync.conf: turns TLS off, because the twin has no certificates, and adds timeouts that settings changed.
+ */
 function withQuorumDevice({ configuration, standIn }: Layout, text: string, settings: Settings): string {
   const device = quorumDeviceOf(configuration);
   if (device === undefined) return text;

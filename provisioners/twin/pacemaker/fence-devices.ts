@@ -15,7 +15,7 @@ export function fences(settings: Settings): boolean {
   return isOn(String(settings['property.fencing-enabled'] ?? settings['property.stonith-enabled'] ?? true));
 }
 
-/** Returns the servers that a device can switch off; all if it does not say. */
+/** Returns the servers that a device can switch off; all servers if its parameters name none. */
 function targetsOf({ servers }: Layout, device: Resource | undefined): readonly Server[] {
   const named = ['pcmk_host_list', 'pcmk_host_map', 'hostlist', 'hostname', 'plug', 'port']
     .map((name) =>
@@ -60,7 +60,7 @@ export function behaviourFile({ configuration }: Layout, settings: Settings): st
   ].join('');
 }
 
-/** What Pacemaker tries to fence a server with. The next level is only tried if this one fails. */
+/** A fencing level: the devices that Pacemaker uses together to fence a server. The next level is tried only if this level fails. */
 interface Level {
   devices: readonly Resource[];
   delays: FenceDelay[];

@@ -6,7 +6,9 @@ import { sbdDisks } from '../shared-disks.ts';
 
 export const hasVoteCommand = "corosync-qdevice-tool -s | grep -q '^State:.*Connected'";
 
-/** Checks what Pacemaker does not report, although the next failure may depend on it: the quorum device, SBD and further links. */
+/**
+ * Checks what Pacemaker does not report, although the next failure may depend on it: the quorum device, SBD and redundant Corosync links.
+ */
 export function supportHealth(layout: Layout): HealthCheck | undefined {
   const { configuration, nodes, networks } = layout;
   const all: [applies: boolean, what: string, failure: string, command: string][] = [

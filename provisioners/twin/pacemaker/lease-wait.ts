@@ -23,7 +23,7 @@ const stopOf = ({ id }: Resource): Ending[] => [
 /** The agent sleeps this much longer than the lease (ocf_heartbeat_exportfs). */
 const beyondLeaseSeconds = 2;
 
-/** Returns the setting with the time limit of its stop, if the wait for the lease exceeds it. */
+/** Returns the name of the setting with the resource's stop timeout, if the wait for the lease exceeds that timeout. */
 function exceededTimeout({ id }: Resource, settings: Settings): string | undefined {
   const own = `${operationName(id, 'stop')}.timeout`;
   const name = own in settings ? own : 'op_defaults.timeout';

@@ -27,7 +27,7 @@ import { refusedBySbd, sbdSteps, sbdTargets } from './sbd.ts';
 const cibFile = '/root/lab-cib.xml';
 const startSeconds = 180;
 
-/** The configuration was read with Pacemaker 2.1, and has elements that 3.0 only accepts after an upgrade. */
+/** Commands that upgrade the CIB. It was read with Pacemaker 2.1, and has elements that 3.0 accepts only after an upgrade. */
 const upgrade = [
   `{ echo '<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">'; cat ${cibFile}; echo '<status/></cib>'; } >${cibFile}.old`,
   `CIB_file=${cibFile}.old cibadmin --upgrade --force`,
@@ -121,7 +121,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   };
 }
 
-/** Returns the seconds of all settings with such names. */
+/** Returns the values, in seconds, of all settings whose names match. */
 function timesOf(settings: Settings, names: RegExp): number[] {
   return Object.entries(settings).flatMap(([name, value]) =>
     names.test(name) ? [secondsOf(String(value)) || 0] : [],
@@ -147,7 +147,7 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
     ...servers.map((server) =>
       file([server.node], '/etc/corosync/corosync.conf', corosyncConfOf(layout, server, settings)),
     ),
-    // A key has at least 128 bytes.
+    // Corosync needs a key of at least 128 bytes, so the secret is repeated.
     file(
       nodes,
       valueOf(options, 'totem.keyfile') ?? '/etc/corosync/authkey',

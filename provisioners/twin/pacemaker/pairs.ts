@@ -1,6 +1,6 @@
 import { attribute, childrenOf, element, type Element } from '../../../lab/own-cluster/tools/element.ts';
 
-/** Sets names and values of an element of the CIB. `tag` is that of their set. */
+/** Sets nvpairs of a CIB element. `tag` is the tag of the set that holds them, e.g. meta_attributes. */
 export function setPairs(
   owner: Element,
   values: Readonly<Record<string, string>>,

@@ -46,7 +46,7 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
         `sbd -d ${path} -1 ${watchdog} -4 ${numberSetting(settings, 'sbd.msgwait')} create`,
       ]),
     ),
-    // Servers that start together compete for one slot, and settling that takes longer than the watchdog waits.
+    // Allocate the slots in advance: servers that start together would compete for a slot for longer than the watchdog timeout.
     ...paths.flatMap((path) =>
       nodes.map((node) => run([node], `Take a slot of ${path}`, [`sbd -d ${path} allocate "$(uname -n)"`])),
     ),
@@ -57,7 +57,7 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
   ];
 }
 
-/** Without a disk, SBD does not trust a quorum device that may be slower than the watchdog, and never finishes its start. */
+/** Returns a message if diskless SBD would never finish starting, because the quorum device may be slower than the watchdog. */
 export function refusedBySbd({ configuration }: Layout, settings: Settings): string[] {
   if (sbdOf(configuration)?.disks.length !== 0 || !('qdevice.sync_timeout' in settings)) return [];
   const syncMs = numberSetting(settings, 'qdevice.sync_timeout');

@@ -10,12 +10,12 @@ import { sambaUsage } from './samba.ts';
 import type { Usage } from './service.ts';
 
 export interface UsedService {
-  /** The layout with this service as its service. */
+  /** The layout as seen from this service: its address, its group and its offer. */
   layout: Layout;
   usage: Usage;
 }
 
-/** Returns what the clients do with each service. The first one has two clients, and each further one has one. */
+/** Returns what the clients do with each service. The first service has two clients, and each additional service has one. */
 export function usedServices(layout: Layout): [UsedService, ...UsedService[]] {
   const clients = clientsOf(layout);
   const first = { layout, usage: usageOf(layout, clients.slice(0, 2)) };

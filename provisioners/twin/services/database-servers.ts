@@ -19,7 +19,7 @@ export function databasePort(resource: Resource): number {
   );
 }
 
-/** Returns the folder of a database: the user's, or one on the file system that moves with it. */
+/** Returns the data folder of a database: the user's folder if it moves with the database, or else a new folder that does. */
 export function dataFolderOf({ configuration, storage, standIn }: Layout, resource: Resource): string {
   const mounts = storage.mounts.filter((mount) =>
     movingWith(configuration, resource).includes(mount.resource),

@@ -35,7 +35,7 @@ export function iscsiUsage(layout: Layout, clients: Client[]): Usage {
     awaitDisk(disk),
     `[ -b ${part} ] || dmsetup create lab-part --table '0 ${partMib * 2048} linear ${disk} ${offsetMib(client) * 2048}'`,
   ];
-  // The writer has its file system mounted, so the records are taken from the sectors.
+  // The file system is still mounted by its writer, so the records are extracted from the raw sectors.
   const fromSectors = (device: string, client: string, flags = ''): string =>
     `dd if=${device} of=/dev/shm/part bs=1M skip=${offsetMib(client)} count=${partMib} ${flags}status=none; LC_ALL=C grep -ao 'lab1 [ -~]*' /dev/shm/part || :; rm /dev/shm/part`;
   layout.standIn(lun.user.at, `The clients write to LUN ${lun.number} with open-iscsi, over one path each.`);

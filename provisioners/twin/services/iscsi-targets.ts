@@ -13,7 +13,7 @@ export interface Lun {
   user: Resource;
 }
 
-/** Each client has its own part of one LUN. */
+/** The size of the region of the shared LUN that each client uses. */
 export const partMib = 16;
 
 function tgtFiles({ configuration }: Input): Source[] {

@@ -71,7 +71,7 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
         clients.map(({ name }) => name),
         'Mount the export, and wait until it grants locks',
         [
-          // An NFS server that starts after the agent exportfs drops its export, until the next monitor notices.
+          // Retry, because an NFS server that starts after the exportfs resource drops the export until the next monitor restores it.
           `tries=0; until ${attach(settings)}; do tries=$((tries + 1)); [ $tries -lt 20 ]; sleep 5; done`,
           `flock ${directory}/.lock-$(hostname) true`,
         ],
@@ -101,7 +101,7 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage
   };
 }
 
-/** Gives each client an address or a name that the export lets in. */
+/** Gives each client an address or a name that the export allows. */
 function admitted(
   { networks }: Layout,
   clients: readonly Client[],

@@ -59,7 +59,7 @@ export function prepareNfs(
       ),
       run(nodes, 'Prepare NFS', [
         ...folders,
-        // It would keep a file of /var/lib/nfs open.
+        // fsidd would keep a file of /var/lib/nfs open.
         ...(system.release === 12 ? [] : ['systemctl disable fsidd.service']),
         ...state.map((folder) => `mv /var/lib/nfs /var/lib/nfs.new; ln -s ${folder} /var/lib/nfs`),
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,

@@ -9,7 +9,7 @@ type Use = NonNullable<TwinOptions['clients']>;
 /** What the clients of a service do. */
 export interface Offer {
   use: Use;
-  /** The resource that serves the clients. For `records`, it is the one that the lab's own server replaces, if any. */
+  /** The resource that serves the clients. For `records`, this is the resource that lab's record server replaces, if any. */
   resource: Resource | undefined;
   /** The index of the service. */
   number: number;
@@ -36,7 +36,7 @@ export function offerOf(
       .slice(0, 1)
       .map((resource) => ({ use, resource })),
   );
-  // An NFS server without an export is of no use to clients.
+  // An NFS server without an export is of no use to clients, so it becomes the last choice.
   if (offered[0]?.use === 'nfs' && exportsOf(input.configuration).length === 0)
     offered.push(...offered.splice(0, 1));
   const use = clients ?? (port === undefined ? (offered[0]?.use ?? 'records') : 'connect');

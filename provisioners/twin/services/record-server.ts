@@ -13,7 +13,10 @@ import { recordsFolder, recordsIn, type Usage } from './service.ts';
 const firstPort = 7070;
 const program = '/usr/local/lib/lab/record-server.pl';
 
-/** The lab's own server stores the records on the file system at `mountPoint`: in the place of an unknown service, or behind a web server. */
+/**
+ * Clients upload records to lab's own server, which stores them below `mountPoint`. That server either replaces an unknown service or runs
+ * behind the user's web server.
+ */
 export function recordUsage(layout: Layout, clients: Client[], mountPoint: string): Usage {
   const { offer, networks, address, standIn } = layout;
   const { use, resource, number } = offer;
@@ -45,7 +48,7 @@ export function recordUsage(layout: Layout, clients: Client[], mountPoint: strin
   };
 }
 
-/** The lab's own server replaces a service that keeps no data, and only accepts connections. */
+/** Replaces a service that keeps no data with lab's own server. The clients only connect, and write nothing. */
 export function standInUsage(layout: Layout, clients: Client[]): Usage {
   const { resource } = layout.offer;
   layout.standIn(
@@ -58,7 +61,7 @@ export function standInUsage(layout: Layout, clients: Client[]): Usage {
   };
 }
 
-/** The cluster starts the server if it replaces a resource. Otherwise it always runs. */
+/** Installs lab's record server. If it replaces a resource, the cluster starts it; otherwise it always runs. */
 function serverSteps(
   { nodes, offer: { use, resource, number } }: Layout,
   port: number,

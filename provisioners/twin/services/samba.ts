@@ -78,7 +78,7 @@ export function sambaUsage(
   };
 }
 
-/** A client notices the new server when it sends again: by the back-off of TCP, or with its next echo (fs/smb/client/connect.c). */
+/** A client notices the new server at its next TCP retransmission, or with its next SMB echo (fs/smb/client/connect.c). */
 function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | 'timing'> {
   const governedBy = `smb.echoInterval=${echoSeconds}`;
   return {

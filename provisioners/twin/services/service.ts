@@ -7,7 +7,7 @@ import { printEncoded } from '../../model/replicas.ts';
 import { onEachClient } from '../../parts/cluster/clients.ts';
 import type { Client } from '../machines.ts';
 
-/** Below each export or mount point; the writers keep their files in it. */
+/** The folder below each export or mount point in which the writers keep their files. */
 export const recordsFolder = 'lab';
 
 /** What the servers need before a kind of service can start. */
@@ -21,7 +21,10 @@ export interface Preparation {
 export interface Records {
   /** A folder, a file or a device. */
   path: string;
-  /** Prints a line of base64 for each writer, on a server. @param place a word for the shell: `path` in a snapshot of the replica */
+  /**
+   * Returns a command for a server that prints each writer's records as a line of base64.
+   * @param place a shell word that expands to the location of `path` in a snapshot of the replica
+   */
   fromReplica(place: string, writers: readonly WriterData[]): string;
 }
 
@@ -50,13 +53,13 @@ export interface Usage {
   records?: Records;
 }
 
-/** @param probe a command that succeeds on a client if the service works */
+/** Returns a health check that runs `probe` on each client. The command must succeed if the service works. */
 export function clientsCanUse(probe: (client: string) => string): HealthCheck {
   return async (lab, { thorough, signal }) =>
     thorough ? await onEachClient(lab, ['can use the service', 'cannot use the service'], probe, signal) : [];
 }
 
-/** Returns a script that prints the output of a command for each writer as a line of base64. It fails if one of them does. */
+/** Returns a script that prints the output of a command for each writer as a line of base64. It fails if any command fails. */
 export function printEach(writers: readonly WriterData[], command: (writer: WriterData) => string): string {
   const lines = writers.map(
     (writer) => `found=$(set -e; ${command(writer)}); echo "$found" | base64 -w0; echo`,
