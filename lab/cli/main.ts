@@ -95,7 +95,9 @@ function usageErrorOf(error: CommanderError, command = ''): UsageError {
   const [first = '', ...rest] = error.message.replace(/^error: /, '').split('\n');
   const suggestion = /^\((.*)\)$/.exec(rest.join(' '))?.[1]?.replace(/^Did/, 'did');
   const other =
-    error.code === 'commander.unknownCommand' && Object.hasOwn(meant, command) ? meant[command] : undefined;
+    error.code === 'commander.unknownCommand' && Object.hasOwn(commandHints, command)
+      ? commandHints[command]
+      : undefined;
   return new UsageError(first, other ?? suggestion ?? help);
 }
 
@@ -126,24 +128,24 @@ function tolerateClosedReaders(): void {
 }
 
 const firstScenario = 'lab scenario hard-halt --stack heartbeat-sarge';
-const runs = `'${firstScenario}' runs a scenario`;
-const deletes = "'lab down --purge' deletes a cluster";
+const runHint = `'${firstScenario}' runs a scenario`;
+const deleteHint = "'lab down --purge' deletes a cluster";
 
 /** Hints for commands that users often try, but that lab does not have. */
-const meant: Readonly<Record<string, string>> = {
-  run: runs,
-  test: runs,
-  bench: runs,
+const commandHints: Readonly<Record<string, string>> = {
+  run: runHint,
+  test: runHint,
+  bench: runHint,
   halt: `'${firstScenario}' halts a server and measures the clients; 'lab down' stops a cluster`,
   start: "'lab up <stack>' starts a cluster",
   create: "'lab up <stack>' starts a cluster",
   init: "'lab up <stack>' starts a cluster; nothing needs to be prepared",
   stop: "'lab down' stops a cluster",
-  destroy: deletes,
-  delete: deletes,
-  remove: deletes,
-  rm: deletes,
-  clean: `${deletes}; 'lab prune' shows what takes space on the disk`,
+  destroy: deleteHint,
+  delete: deleteHint,
+  remove: deleteHint,
+  rm: deleteHint,
+  clean: `${deleteHint}; 'lab prune' shows what takes space on the disk`,
   rerun: "'lab scenario --failed' repeats what failed",
   retry: "'lab scenario --failed' repeats what failed",
   repeat: "'lab scenario <name> --repeat 5' repeats a scenario, 'lab scenario --failed' what failed",

@@ -114,14 +114,14 @@ export function choiceOf<Name extends string>(names: readonly Name[], text: stri
   throw new UsageError(`${problem} ${inQuotes(text)}`, didYouMean(text, names));
 }
 
-const wrongSet = (text: string): UsageError =>
+const invalidSetError = (text: string): UsageError =>
   new UsageError(`--set needs name=value, not ${inQuotes(text)}`, 'e.g. --set deadtime=6');
 
 /**
  * Parses `name=value` texts. If a name occurs twice, the last value wins.
  * @param errorFor creates the error for a malformed text
  */
-export function assignments(texts: readonly string[], errorFor = wrongSet): Record<string, string> {
+export function assignments(texts: readonly string[], errorFor = invalidSetError): Record<string, string> {
   return Object.fromEntries(
     texts.map((text) => {
       const at = text.indexOf('=');

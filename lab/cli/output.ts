@@ -7,7 +7,7 @@ import type { Layout, Paint } from '../../reports/shared/terminal-text.ts';
 
 /** Prints a result on stdout, which is for results only. Escape sequences in it do not reach the terminal. */
 export function print(context: CliContext, text: string): void {
-  context.stdout.write(ended(printableLines(text)));
+  context.stdout.write(withNewline(printableLines(text)));
 }
 
 /** Like `print`, but keeps colour codes. Use it only for text from a report or `painter`, with untrusted parts already sanitised. */
@@ -16,10 +16,10 @@ export function printColoured(context: CliContext, text: string): void {
     .split(/(\u001b\[[\d;]*m)/)
     .map((part, i) => (i % 2 === 1 ? part : printableLines(part)))
     .join('');
-  context.stdout.write(ended(safe));
+  context.stdout.write(withNewline(safe));
 }
 
-function ended(text: string): string {
+function withNewline(text: string): string {
   return text.endsWith('\n') ? text : `${text}\n`;
 }
 

@@ -33,8 +33,8 @@ export async function cachedBuild<T>(
   signal: AbortSignal,
 ): Promise<T> {
   const { folder, id, target, activity, what, title, waitMs } = wanted;
-  const held = await wanted.find();
-  if (held !== undefined) return held;
+  const cached = await wanted.find();
+  if (cached !== undefined) return cached;
   return await progress.step(title, async (inner) => {
     const lock = await holdLock(join(folder, `${id}.lock`), `${activity} ${what}`, { waitMs, signal });
     try {

@@ -8,16 +8,17 @@ export async function together<T>(
   tasks: readonly ((signal: AbortSignal) => Promise<T>)[],
   signal?: AbortSignal,
 ): Promise<T[]> {
-  const over = new AbortController();
-  const either = signal === undefined ? over.signal : AbortSignal.any([over.signal, signal]);
+  const controller = new AbortController();
+  const combinedSignal =
+    signal === undefined ? controller.signal : AbortSignal.any([controller.signal, signal]);
   const failures: unknown[] = [];
   const results = await Promise.allSettled(
     tasks.map(async (work) => {
       try {
-        return await work(either);
+        return await work(combinedSignal);
       } catch (error) {
         failures.push(error);
-        over.abort();
+        controller.abort();
         throw error;
       }
     }),
@@ -35,12 +36,12 @@ export async function unlessBroken<T>(
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const over = new AbortController();
-  const working = work(AbortSignal.any([over.signal, signal]));
+  const controller = new AbortController();
+  const working = work(AbortSignal.any([controller.signal, signal]));
   try {
     return await Promise.race([working, broken]);
   } catch (error) {
-    over.abort();
+    controller.abort();
     const timeouts = new AbortController();
     await Promise.race([
       working.catch(() => undefined),

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { UsageError, messageOf } from './errors.ts';
 import { ifExists } from './files.ts';
 
-const mostBytes = 1024 * 1024;
+const maxBytes = 1024 * 1024;
 
 /**
  * Reads a configuration file as editors save it: UTF-8 or, with a byte-order mark, UTF-16; with any line endings.
@@ -15,8 +15,8 @@ export async function readConfigFile(file: string, name: string): Promise<string
     throw new UsageError(`cannot read ${name}: ${messageOf(error)}`);
   });
   if (bytes === undefined) return undefined;
-  if (bytes.length > mostBytes)
-    throw new UsageError(`${name} has ${bytes.length} bytes; at most ${mostBytes} are allowed`);
+  if (bytes.length > maxBytes)
+    throw new UsageError(`${name} has ${bytes.length} bytes; at most ${maxBytes} are allowed`);
   const text = decoded(bytes, name).replace(/\r\n?/g, '\n');
   if (text.trim() === '')
     throw new UsageError(`${name} is empty`, 'remove it, or write at least one setting');

@@ -20,17 +20,17 @@ const limit = 500;
 
 export function durationsIn(file: string): Durations {
   const known = read(file);
-  const learnt = new Map<string, number>();
+  const measured = new Map<string, number>();
   return {
     expectedMs: (path) => known.get(path),
     remember: (path, ms) => {
-      learnt.delete(path);
-      learnt.set(path, Math.round(ms));
+      measured.delete(path);
+      measured.set(path, Math.round(ms));
     },
     save: () => {
-      if (learnt.size === 0) return;
+      if (measured.size === 0) return;
       const merged = read(file);
-      for (const [path, ms] of learnt) {
+      for (const [path, ms] of measured) {
         merged.delete(path);
         merged.set(path, ms);
       }
@@ -45,11 +45,11 @@ function read(file: string): Map<string, number> {
 }
 
 function write(file: string, content: Record<string, number>): void {
-  const fresh = `${file}.${process.pid}`;
+  const temporary = `${file}.${process.pid}`;
   try {
     makeFolderSync(dirname(file));
-    writeFileSync(fresh, `${JSON.stringify(content, null, 1)}\n`);
-    renameSync(fresh, file);
+    writeFileSync(temporary, `${JSON.stringify(content, null, 1)}\n`);
+    renameSync(temporary, file);
   } catch {
     // Without the file the next run shows no expected times; nothing else depends on it.
   }

@@ -83,16 +83,16 @@ async function tryToHold(
   purpose: string,
   here: ProcessPlace | undefined,
 ): Promise<Lock | Holder> {
-  let life: SignOfLife | undefined;
+  let livenessSocket: SignOfLife | undefined;
   const release = async (): Promise<void> => {
     await rm(mine.file, { force: true });
-    await life?.end();
+    await livenessSocket?.end();
   };
   try {
     const holder = await livingHolder(file, mine, here);
     if (holder !== undefined) return holder;
     // Create the socket before the claim: other containers cannot tell whether the owner of a claim without a socket has ended.
-    if (here !== undefined || process.platform === 'win32') life = await showLife(mine.socket);
+    if (here !== undefined || process.platform === 'win32') livenessSocket = await showLife(mine.socket);
     await writeClaim(mine.file, purpose);
     const rival = await livingHolder(file, mine, here);
     if (rival === undefined) return { release };

@@ -61,34 +61,34 @@ export function hasVirtualTime(): boolean {
   return current !== hostClock;
 }
 
-let works = 0;
+let hostWorkCount = 0;
 
 /** Pauses virtual time until `work` is done. Use it for work on the host, e.g. a command to the QEMU monitor. */
 export async function hostWork<T>(work: Promise<T>): Promise<T> {
-  works++;
+  hostWorkCount++;
   try {
     return await work;
   } finally {
-    works--;
+    hostWorkCount--;
   }
 }
 
 export function hasHostWork(): boolean {
-  return works > 0;
+  return hostWorkCount > 0;
 }
 
-let visits = 0;
+let hostPaceCount = 0;
 
 /** Makes virtual time advance at real speed until `work` is done. Use it while a person or an external program interacts with the lab. */
 export async function atHostPace<T>(work: Promise<T>): Promise<T> {
-  visits++;
+  hostPaceCount++;
   try {
     return await work;
   } finally {
-    visits--;
+    hostPaceCount--;
   }
 }
 
 export function isAtHostPace(): boolean {
-  return visits > 0;
+  return hostPaceCount > 0;
 }

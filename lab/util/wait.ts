@@ -27,11 +27,11 @@ export async function waitFor<T>(
   check: () => Promise<Seen<T>>,
   options: WaitOptions,
 ): Promise<T> {
-  const waiting = lookUntilDone(awaited, check, options);
+  const waiting = pollUntilDone(awaited, check, options);
   return await (options.clock === hostClock ? hostWork(waiting) : waiting);
 }
 
-async function lookUntilDone<T>(
+async function pollUntilDone<T>(
   awaited: string,
   check: () => Promise<Seen<T>>,
   { timeoutMs, everyMs = 250, between, signal, clock = labClock }: WaitOptions,
@@ -42,7 +42,7 @@ async function lookUntilDone<T>(
     if (signal?.aborted === true) throw new InterruptedError();
     const beganMs = clock.nowMs();
     const remainingMs = deadline - beganMs;
-    const seen = await lookOnce(check, Math.max(remainingMs, lastLookMs), signal, clock);
+    const seen = await checkOnce(check, Math.max(remainingMs, lastCheckMs), signal, clock);
     if (seen === 'no answer') {
       const before = state === '' ? '' : `; before that: ${state}`;
       throw new TimeoutError(awaited, timeoutMs, `a look that did not answer${before}`);
@@ -51,27 +51,28 @@ async function lookUntilDone<T>(
     state = seen.state;
     const leftMs = deadline - clock.nowMs();
     if (leftMs <= 0) throw new TimeoutError(awaited, timeoutMs, state);
-    const politeMs = Math.min(politeness * (clock.nowMs() - beganMs), longestPoliteMs);
-    await (between?.(state) ?? pause(Math.min(Math.max(everyMs, politeMs), leftMs), signal, clock));
+    const backoffMs = Math.min(backoffFactor * (clock.nowMs() - beganMs), maxBackoffMs);
+    await (between?.(state) ?? pause(Math.min(Math.max(everyMs, backoffMs), leftMs), signal, clock));
   }
 }
 
 /** A check takes CPU time from the machine being waited for. So the pause lasts this many times as long as the check, up to a limit. */
-const politeness = 20;
-const longestPoliteMs = 2000;
+const backoffFactor = 20;
+const maxBackoffMs = 2000;
 
 /** The last check may take this long, even after the timeout. */
-const lastLookMs = 100;
+const lastCheckMs = 100;
 
-async function lookOnce<T>(
+async function checkOnce<T>(
   check: () => Promise<Seen<T>>,
   boundMs: number,
   signal: AbortSignal | undefined,
   clock: LabClock,
 ): Promise<Seen<T> | 'no answer'> {
-  const over = new AbortController();
-  const either = signal === undefined ? over.signal : AbortSignal.any([over.signal, signal]);
-  const bound = pause(boundMs, either, clock).then(() => 'no answer' as const);
+  const controller = new AbortController();
+  const combinedSignal =
+    signal === undefined ? controller.signal : AbortSignal.any([controller.signal, signal]);
+  const bound = pause(boundMs, combinedSignal, clock).then(() => 'no answer' as const);
   try {
     return await Promise.race([check(), bound]);
   } catch (error) {
@@ -79,7 +80,7 @@ async function lookOnce<T>(
     return { done: false, state: messageOf(error) };
   } finally {
     bound.catch(() => undefined);
-    over.abort();
+    controller.abort();
   }
 }
 

@@ -69,7 +69,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...set.flatMap((each) => ['--set', each]),
       ];
       const all = audit(cluster, answers);
-      const run = (scenario: string | undefined): string | undefined =>
+      const scenarioCommand = (scenario: string | undefined): string | undefined =>
         scenario === undefined ||
         subject === undefined ||
         all.some(keepsFromStarting) ||
@@ -78,7 +78,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           : `lab scenario ${scenario} --stack ${stack.map(shellQuote).join(' ')}`;
       const found = all.map(({ isLostInTwin, ...each }) => {
         const command =
-          each.severity === 'note' || isLostInTwin === true ? undefined : run(catalogue[each.id].scenario);
+          each.severity === 'note' || isLostInTwin === true
+            ? undefined
+            : scenarioCommand(catalogue[each.id].scenario);
         delete each.about;
         delete each.set;
         return command === undefined ? each : { ...each, command };
@@ -100,7 +102,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           understood: understood(cluster.configurations[0], first),
           consequences: consequences(cluster.configurations[0], first, findings),
           findings,
-          firstRun: run('hard-halt'),
+          firstRun: scenarioCommand('hard-halt'),
         };
         print(context, auditText(report, Math.min(context.stdout.columns ?? 110, 110)));
       }

@@ -13,7 +13,7 @@ import { print, printJson, printResult, table, tell } from '../output.ts';
 
 export const baselineActions = ['show', 'accept', 'reset'] as const;
 
-interface Asked {
+interface BaselineRequest {
   folder: string;
   /** A night to accept, or a cell to show or reset. */
   name: string | undefined;
@@ -45,14 +45,14 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const folder = resolve(context.cwd, options.out);
       if (!existsSync(folder))
         throw new UsageError(`there is no folder ${folder}`, 'name the results directory with --out');
-      const asked = { folder, name, options };
-      if (action === 'show') await show(context, asked);
-      else if (action === 'accept') await accept(context, asked);
-      else await reset(context, asked);
+      const request = { folder, name, options };
+      if (action === 'show') await show(context, request);
+      else if (action === 'accept') await accept(context, request);
+      else await reset(context, request);
     });
 }
 
-async function show(context: CliContext, { folder, name, options }: Asked): Promise<void> {
+async function show(context: CliContext, { folder, name, options }: BaselineRequest): Promise<void> {
   const baseline = await readBaseline(folder);
   const cells = chosenCells(name, baseline);
   const rows = cells.flatMap(([cell, hosts]) =>
@@ -70,7 +70,7 @@ async function show(context: CliContext, { folder, name, options }: Asked): Prom
   printResult(context, options, { ...baseline, cells: Object.fromEntries(cells) }, text);
 }
 
-async function accept(context: CliContext, { folder, name, options }: Asked): Promise<void> {
+async function accept(context: CliContext, { folder, name, options }: BaselineRequest): Promise<void> {
   const { night, acceptance } = await acceptByHand(folder, name, tell.bind(undefined, context));
   const { accepted, left } = acceptance;
   const rows = [
@@ -84,7 +84,7 @@ async function accept(context: CliContext, { folder, name, options }: Asked): Pr
   printResult(context, options, { night: night.id, accepted, left }, text);
 }
 
-async function reset(context: CliContext, { folder, name, options }: Asked): Promise<void> {
+async function reset(context: CliContext, { folder, name, options }: BaselineRequest): Promise<void> {
   const confirmed = options.yes === true;
   const cells = chosenCells(name, await readBaseline(folder)).map(([cell]) => cell);
   if (confirmed) await changeBaseline(folder, (current) => resetBaseline(current, name));

@@ -63,17 +63,17 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 /** Writes the files to a temporary folder and renames it, so that a failure leaves no incomplete folder. */
 async function write(folder: string, servers: ReadonlyMap<string, readonly ServerFile[]>): Promise<void> {
   await makeFolder(dirname(folder));
-  const fresh = await mkdtemp(`${folder}.new-`);
+  const temporary = await mkdtemp(`${folder}.new-`);
   try {
     for (const [server, files] of servers)
       for (const { path, text } of files) {
-        const file = join(fresh, server, path);
+        const file = join(temporary, server, path);
         await makeFolder(dirname(file));
         await writeFile(file, text);
       }
-    await rename(fresh, folder);
+    await rename(temporary, folder);
   } catch (error) {
-    await rm(fresh, { recursive: true, force: true });
+    await rm(temporary, { recursive: true, force: true });
     throw new HostError(
       `cannot write ${folder}: ${messageOf(error)}`,
       'name another folder with --out',

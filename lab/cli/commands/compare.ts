@@ -74,7 +74,7 @@ async function compareByName(
     if (broken !== undefined) throw new UsageError(`night ${name} cannot be read: ${broken.problem}`);
     return nights.find(({ id }) => id === name);
   });
-  if (a !== undefined && b !== undefined) return await comparedNights(context, results, a, b);
+  if (a !== undefined && b !== undefined) return await loadAndCompareNights(context, results, a, b);
   if (a !== undefined || b !== undefined) {
     const [night, other] = a === undefined ? [second, first] : [first, second];
     throw new UsageError(
@@ -84,16 +84,19 @@ async function compareByName(
         : `give two nights: ${nights.map(({ id }) => id).join(', ')}`,
     );
   }
-  return compareRuns(await runOf(context, results, first), await runOf(context, results, second));
+  return compareRuns(
+    await readComparedRun(context, results, first),
+    await readComparedRun(context, results, second),
+  );
 }
 
 /** Reads a run and judges it with the checks of this release, as reports do. */
-async function runOf(context: CliContext, results: string, asked: string): Promise<ComparedRun> {
+async function readComparedRun(context: CliContext, results: string, asked: string): Promise<ComparedRun> {
   const record = judgedAgain((await readRun(context.cwd, results, asked)).record);
   return { record, summary: summaryOf(record, null) };
 }
 
-async function comparedNights(
+async function loadAndCompareNights(
   context: CliContext,
   results: string,
   a: Night,
@@ -102,11 +105,11 @@ async function comparedNights(
   const store = openStore(results);
   const { runs, notes } = await store.read();
   for (const note of notes) tell(context, `note: ${note}`);
-  const of = (night: Night): ComparedNight => {
+  const withRuns = (night: Night): ComparedNight => {
     const runIds = new Set(night.attempts.map(({ run }) => run));
     return { night, runs: runs.filter(({ id }) => runIds.has(id)) };
   };
-  const [first, second] = [of(a), of(b)];
+  const [first, second] = [withRuns(a), withRuns(b)];
   // Runs with the same digest have the same software versions, so one record is read per digest. If all runs have the same digest, the
   // versions do not differ and no record is read.
   const runOfDigest = new Map([...first.runs, ...second.runs].map((run) => [run.versionsDigest, run.id]));

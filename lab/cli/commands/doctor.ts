@@ -47,18 +47,22 @@ export function define(subcommand: Subcommand, context: CliContext): void {
             // Install the packages for all users: after `sudo lab doctor --fix`, e.g. in CI, clusters are run by an ordinary user.
             wanted: [...requirements, ...compiler].map((each) => ({ ...each, who: 'everyone' })),
           });
-        return await progress.step('check this host', (inner) => look(context, inner));
+        return await progress.step('check this host', (inner) => inspectHost(context, inner));
       });
       const diagnosis = diagnose(findings);
       const { rows, ready, provider, pace } = diagnosis;
       if (options.json === true)
         printJson(context, { ready, provider, pace, accelerator: findings.accelerator, rows });
-      else printColoured(context, drawn(findings, diagnosis, isLively(context.stdout, context.env, options)));
+      else
+        printColoured(
+          context,
+          renderDiagnosis(findings, diagnosis, isLively(context.stdout, context.env, options)),
+        );
       if (!ready) context.exitWith(exitCode.unavailable);
     });
 }
 
-function look(context: CliContext, progress: Progress): Promise<Findings> {
+function inspectHost(context: CliContext, progress: Progress): Promise<Findings> {
   const cache = cacheFolder(context.env);
   const nodes = stacks[0]?.topology('current').nodes ?? [];
   const host = thisHost(context.env);
@@ -67,7 +71,7 @@ function look(context: CliContext, progress: Progress): Promise<Findings> {
     folders: { cache, labs: labsHome(context.cwd) },
     neededMemoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
     namespaceRefusal: () => namespaceRefusal(host),
-    prove: () => proveByBoot(cache, progress),
+    prove: () => testAccelerator(cache, progress),
     virtualTimeRefusal: async () => {
       const { proveGate } = await import('../../providers/qemu/virtual-time/prove.ts');
       const gate = await proveGate();
@@ -78,7 +82,7 @@ function look(context: CliContext, progress: Progress): Promise<Findings> {
 }
 
 /** Tests the accelerator by booting the kernel of a system image, if an image has been built already. */
-async function proveByBoot(cache: string, progress: Progress): Promise<Findings['accelerator']> {
+async function testAccelerator(cache: string, progress: Progress): Promise<Findings['accelerator']> {
   const kernel = finishedKernel(cache);
   if (kernel === undefined) return { name: null, why: "can be tested after the first 'lab up'" };
   const { proveAccelerator } = await import('../../providers/qemu/accelerator.ts');
@@ -90,7 +94,7 @@ async function proveByBoot(cache: string, progress: Progress): Promise<Findings[
   );
 }
 
-function drawn({ host }: Findings, diagnosis: Diagnosis, hasColour: boolean): string {
+function renderDiagnosis({ host }: Findings, diagnosis: Diagnosis, hasColour: boolean): string {
   const paint = painter(hasColour);
   const colours = { ok: 'green', missing: 'red', note: 'yellow' } as const;
   const [heading = '', ...lines] = table([

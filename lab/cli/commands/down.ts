@@ -76,10 +76,10 @@ async function purgeHere(context: CliContext): Promise<void> {
   const { rememberedLabs } = await import('../../providers/vagrant/all-labs.ts');
   const home = labsHome(context.cwd);
   const known = (await listLabs(home)).map((lab) => lab.description.name);
-  const halfMade = (await rememberedLabs())
+  const halfBuilt = (await rememberedLabs())
     .filter(({ directory }) => dirname(directory) === home)
     .map(({ directory }) => basename(directory));
-  for (const name of new Set([...known, ...halfMade, ...(await failedLabs(home))]))
+  for (const name of new Set([...known, ...halfBuilt, ...(await failedLabs(home))]))
     await takeDown(home, name, true);
 }
 
@@ -91,10 +91,10 @@ async function takeOneDown(context: CliContext, options: GlobalOptions, purge: b
     ({ description }) => description.ownStack?.file === resolve(context.cwd, options.name ?? ''),
   );
   const named = options.name === undefined || isStack ? undefined : checkedName(options.name);
-  const left =
+  const hasFiles =
     named !== undefined &&
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));
-  if (left) {
+  if (hasFiles) {
     await takeDown(home, named, purge);
     return [named];
   }
@@ -104,7 +104,7 @@ async function takeOneDown(context: CliContext, options: GlobalOptions, purge: b
 }
 
 async function takeDown(home: string, name: string, purge: boolean): Promise<void> {
-  const holder = (await providerOfLab(home, name)) ?? 'qemu';
-  const provider = await openProvider(holder, { home, boxFor: () => undefined });
+  const providerName = (await providerOfLab(home, name)) ?? 'qemu';
+  const provider = await openProvider(providerName, { home, boxFor: () => undefined });
   await down({ provider, home, name }, { purge });
 }

@@ -36,7 +36,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         return;
       }
       const record = await readRunOrLatest(context, options.out, asked);
-      const explanation = explain(judgedAgain(explicable(record)));
+      const explanation = explain(judgedAgain(checkedForWindows(record)));
       const layout = {
         ...layoutOf(context, options),
         evidence: options.evidence === true || options.verbose === true,
@@ -48,7 +48,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 }
 
 /** @throws UsageError if the run measured nothing */
-function explicable(record: RunRecord): RunRecord {
+function checkedForWindows(record: RunRecord): RunRecord {
   if (record.windows.length > 0) return record;
   const why = record.broken?.split('\n')[0] ?? 'it broke nothing';
   throw new UsageError(`${record.id} has no stall to explain: ${why}`, `see 'lab report ${record.id}'`);

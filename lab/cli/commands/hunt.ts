@@ -112,14 +112,14 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         name: options.name ?? known?.name,
       };
       const specOf = async (set: string[], name = asked.name): Promise<LabSpec> => {
-        const how = {
+        const labOptions = {
           ...options,
           provider: 'qemu',
           time: 'virtual' as const,
           maxStall: asked.maxStall,
           ...(name !== undefined && { name }),
         };
-        return (await labRequest(context, how, { stack: asked.stack, set })).spec;
+        return (await labRequest(context, labOptions, { stack: asked.stack, set })).spec;
       };
       const spec = await specOf(asked.set);
       const jobs = await jobsOf(context, options, spec, known?.lag ?? limit.tries ?? Infinity);

@@ -11,7 +11,7 @@ import { checkedNode, existingLab, specOf } from '../labs/request.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
 
 /** Some faults expire even without `lab heal`. This is their minimum lifetime. */
-const leastTtlMs = 900_000;
+const minimumTtlMs = 900_000;
 
 export const examples: Examples = [
   ['lab inject halt nfs01', 'stop the kernel of a server'],
@@ -41,7 +41,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       checkedNode(spec, node);
       const targets = faultTargetsOf(spec.stack, spec.edition, spec.settings);
       const topology = spec.stack.topology(spec.edition, spec.settings);
-      const ttlMs = Math.max(leastTtlMs, 2 * (holdMs ?? 0));
+      const ttlMs = Math.max(minimumTtlMs, 2 * (holdMs ?? 0));
       const fault = wanted.make(optionsOf(name, words), { node, targets, topology }, { ttlMs });
       const proof = await withProgress(context, options, (progress) =>
         inject(spec, fault, node, {

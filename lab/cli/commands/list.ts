@@ -70,7 +70,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           '--scenario, --night and --rebuild only work with runs',
           "use them with 'lab list runs'",
         );
-      const asked: Asked = {
+      const asked: ListRequest = {
         stack: stackWord ?? options.stack,
         results: resolve(context.cwd, options.out),
         filter: { stack: ownStack ?? named, scenario, night },
@@ -85,7 +85,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-interface Asked {
+interface ListRequest {
   stack: string | undefined;
   results: string;
   /** Selects the runs; an undefined value matches every run. */
@@ -95,7 +95,7 @@ interface Asked {
   rebuild: boolean;
 }
 
-async function listingOf(topic: Topic, context: CliContext, asked: Asked): Promise<Listing> {
+async function listingOf(topic: Topic, context: CliContext, asked: ListRequest): Promise<Listing> {
   const plain = (rows: readonly Row[]): Listing => ({ data: rows, rows });
   switch (topic) {
     case 'stacks':
@@ -144,7 +144,7 @@ function settingRows(stack: Stack): Row[] {
 }
 
 /** All stacks with their latest results; records that cannot be read are reported on stderr. */
-async function stackListing(context: CliContext, { results }: Asked): Promise<Listing> {
+async function stackListing(context: CliContext, { results }: ListRequest): Promise<Listing> {
   const { runs, setAside } = await openStore(results).read();
   for (const { run, problem } of setAside)
     tell(context, `note: skipped ${run}, whose record cannot be read: ${problem}`);
@@ -159,7 +159,7 @@ async function stackListing(context: CliContext, { results }: Asked): Promise<Li
  */
 async function runListing(
   context: CliContext,
-  { results, filter, ownStack, rebuild }: Asked,
+  { results, filter, ownStack, rebuild }: ListRequest,
 ): Promise<Listing> {
   const store = openStore(results);
   const { runs, setAside, notes } = rebuild ? await store.rebuild() : await store.read();

@@ -166,7 +166,7 @@ async function prepareNight(
 
 /** @throws UsageError for an option that would change what a resumed or repeated night runs */
 function refuseConflictingOptions(options: NightOptions): void {
-  const settled = [
+  const fixedOptions = [
     'stacks',
     'scenarios',
     'set',
@@ -178,7 +178,7 @@ function refuseConflictingOptions(options: NightOptions): void {
     'shard',
     'shards',
   ] as const;
-  const given = settled.find((name) => options[name] !== undefined)?.replace('maxStall', 'max-stall');
+  const given = fixedOptions.find((name) => options[name] !== undefined)?.replace('maxStall', 'max-stall');
   if (options.resume !== undefined && options.failed === true)
     throw new UsageError('--resume and --failed cannot be combined', 'resume the night first, then repeat');
   if (options.failed === true && (options.format === 'github' || options.format === 'gitlab'))

@@ -58,7 +58,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         printJson(context, { removed: remove, ...pruning, ...found });
         return;
       }
-      if (asksForRuns) print(context, described(pruning, remove));
+      if (asksForRuns) print(context, describeRuns(pruning, remove));
       if (!asksForRuns && !asksForSpace) {
         print(context, await overview(options.out, folder, found));
         return;
@@ -98,17 +98,17 @@ function describeSpace<T extends { bytes: number; remove: boolean }>(
   lines: (some: readonly T[]) => string,
   removed: boolean,
 ): string {
-  const going = all.filter(({ remove }) => remove);
-  const staying = all.filter(({ remove }) => !remove);
+  const toDelete = all.filter(({ remove }) => remove);
+  const toKeep = all.filter(({ remove }) => !remove);
   return [
-    ...(going.length === 0 ? [] : [lines(going)]),
-    ...(staying.length === 0 ? [] : [...(going.length === 0 ? [] : ['']), 'kept:', lines(staying)]),
+    ...(toDelete.length === 0 ? [] : [lines(toDelete)]),
+    ...(toKeep.length === 0 ? [] : [...(toDelete.length === 0 ? [] : ['']), 'kept:', lines(toKeep)]),
     ...(all.length === 0 ? [] : ['']),
-    going.length === 0 ? `no ${what} to delete` : conclusion(total(going, what), removed),
+    toDelete.length === 0 ? `no ${what} to delete` : conclusion(total(toDelete, what), removed),
   ].join('\n');
 }
 
-function described({ remove, protected: kept, nights, leftovers }: Pruning, removed: boolean): string {
+function describeRuns({ remove, protected: kept, nights, leftovers }: Pruning, removed: boolean): string {
   const bytes = remove.reduce((sum, each) => sum + each.bytes, 0);
   const size = `${(bytes / 1_048_576).toFixed(1)} MiB`;
   const others = [...nights.map((night) => `nights/${night}`), ...leftovers];

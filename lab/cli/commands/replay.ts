@@ -29,7 +29,7 @@ import { openProvider, scenarios, stacks } from '../registry.ts';
 import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
 import { labOf, timingOf } from '../results/failed-runs.ts';
 
-const byAnotherRelease =
+const otherReleaseWarning =
   'was recorded by a release of lab that ran other commands in the machines, so the times of the replay may differ';
 
 export const examples: Examples = [
@@ -62,7 +62,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       if (untilMs !== undefined && options.pcap === true)
         throw new UsageError('--pcap cannot be used with --until', 'a complete replay saves the traffic');
       if (record.host['observer'] !== String(observerVersion))
-        tell(context, `note: ${record.id} ${byAnotherRelease}`);
+        tell(context, `note: ${record.id} ${otherReleaseWarning}`);
       else if (!replay.isSameLab)
         tell(
           context,
@@ -139,7 +139,7 @@ async function replayOf(
     known !== undefined &&
     // Older records do not identify their cluster. Assume that it is the same cluster if it was created before the run.
     (record.lab === null ? known.createdAt < record.startedAt : known.createdAt === record.lab.createdAt);
-  const today = {
+  const currentVersions = {
     qemu: (await spec.provider.expectedHost?.())?.host['qemu'],
     image: isSameLab ? undefined : imageId(platformOf(spec.stack, edition, spec.settings)),
   };
@@ -147,10 +147,10 @@ async function replayOf(
     ['qemu', 'QEMU'],
     ['image', 'system image'],
   ] as const) {
-    const [then, now] = [record.host[what], today[what]];
-    if (then !== undefined && now !== undefined && then !== now)
+    const [recordedVersion, currentVersion] = [record.host[what], currentVersions[what]];
+    if (recordedVersion !== undefined && currentVersion !== undefined && recordedVersion !== currentVersion)
       throw new HostError(
-        `${id} was recorded with ${title} ${then}, and this host has ${now}`,
+        `${id} was recorded with ${title} ${recordedVersion}, and this host has ${currentVersion}`,
         `record a new run: ${recordCommand}`,
       );
   }
@@ -175,8 +175,10 @@ async function replayAll(
 ): Promise<void> {
   const batch = { ...request, runs: [{ scenario, repeats: [repeat] }] };
   const records: RunRecord[] = [];
-  const how = { ...options, keep: options.keep === true, isOnly: true };
-  await withProgress(context, options, (progress) => runBatch(context, how, batch, records, progress));
+  const batchOptions = { ...options, keep: options.keep === true, isOnly: true };
+  await withProgress(context, options, (progress) =>
+    runBatch(context, batchOptions, batch, records, progress),
+  );
   const [record = null] = records;
   const parting = partingOf(recorded, record);
   const lines = partingLines(parting, context.stdout.columns ?? 100, { a: 'recorded', b: 'replayed' });

@@ -104,11 +104,11 @@ async function reportRuns(
   const records = judgedRuns.map(({ record }) => record);
   await writeReports(context, options, judgedRuns);
   printRuns(context, options, records, { asRepeats: options.summary === true });
-  return exitCodeWithout(leftOut, records);
+  return exitCodeWithUnreadable(leftOut, records);
 }
 
 /** Runs that cannot be read count as unknown. */
-function exitCodeWithout(leftOut: readonly string[], records: readonly RunRecord[]): number {
+function exitCodeWithUnreadable(leftOut: readonly string[], records: readonly RunRecord[]): number {
   return exitCodeOf([...records, ...leftOut.map(() => ({ verdict: 'unknown' as const }))]);
 }
 
@@ -137,5 +137,5 @@ async function reportSweep(
   const records = kept.map(({ record }) => judgedAgain(record));
   printSweep(context, options, folder, records);
   await drawSweep(context, folder, records);
-  return exitCodeWithout(leftOut, records);
+  return exitCodeWithUnreadable(leftOut, records);
 }

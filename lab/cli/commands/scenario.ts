@@ -71,12 +71,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         return;
       }
       const repeat = repeatOf(options.repeat);
-      const settled = (['edition', 'set', 'seed', 'client', 'load'] as const).find(
+      const conflictingOption = (['edition', 'set', 'seed', 'client', 'load'] as const).find(
         (name) => command.getOptionValueSource(name) === 'cli',
       );
-      if (options.failed === true && settled !== undefined)
+      if (options.failed === true && conflictingOption !== undefined)
         throw new UsageError(
-          `--${settled} cannot be used with --failed, which repeats runs as they were`,
+          `--${conflictingOption} cannot be used with --failed, which repeats runs as they were`,
           'name the scenario instead of --failed to change something',
         );
       if (options.failed !== true && names.length === 0)

@@ -47,7 +47,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           context.exitWith(await atHostPace(openShell(await lab.shellAccess(node), context)));
           return;
         }
-        const result = await runThere(lab.machine(node), commandLine(words), context, {
+        const result = await runOnNode(lab.machine(node), commandLine(words), context, {
           timeoutMs,
           input: options.input && context.stdin.isTTY !== true ? context.stdin : undefined,
           keepOutput: options.json === true,
@@ -61,22 +61,22 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 }
 
 /** Runs a command, and prints its output as it arrives unless it is kept for --json. */
-async function runThere(
+async function runOnNode(
   machine: Machine,
   command: string,
   { stdout, stderr, signal }: CliContext,
   { timeoutMs, input, keepOutput }: { timeoutMs: number; input: Readable | undefined; keepOutput: boolean },
 ): Promise<ExecResult> {
-  const nobodyReads = new AbortController();
+  const stdoutClosed = new AbortController();
   const stop = (): void => {
-    nobodyReads.abort();
+    stdoutClosed.abort();
   };
   stdout.once('error', stop);
   try {
     const running = machine.exec(command, {
       allowFailure: true,
       timeoutMs,
-      signal: AbortSignal.any([signal, nobodyReads.signal]),
+      signal: AbortSignal.any([signal, stdoutClosed.signal]),
       input,
       onOutput: keepOutput
         ? undefined
@@ -86,7 +86,7 @@ async function runThere(
     });
     return await (input === undefined ? running : atHostPace(running));
   } catch (error) {
-    if (!nobodyReads.signal.aborted || signal.aborted) throw error;
+    if (!stdoutClosed.signal.aborted || signal.aborted) throw error;
     return { stdout: '', stderr: '', status: null };
   } finally {
     stdout.off('error', stop);

@@ -35,7 +35,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...rest,
         ...(health.has(description.name) ? { health: health.get(description.name) } : {}),
       }));
-      printResult(context, options, data, labs.length === 0 ? `no labs in ${home}` : drawn(labs, health));
+      printResult(
+        context,
+        options,
+        data,
+        labs.length === 0 ? `no labs in ${home}` : renderStatus(labs, health),
+      );
     });
 }
 
@@ -49,21 +54,21 @@ async function healthOf(lab: KnownLab & { home: string }, context: CliContext): 
       const health = await spec.stack.health(attached, spec.settings, { thorough: false, signal });
       // A cluster that has worked around a fault passes all health checks, so unhealed faults are checked separately.
       const faults = await standingFaults(attached, signal);
-      return [...health, ...faults.map((found) => unmet('no fault is left', 'not healed', found))];
+      return [...health, ...faults.map((found) => failedCondition('no fault is left', 'not healed', found))];
     } finally {
       attached.close();
     }
   } catch (error) {
     if (signal.aborted) throw error;
-    return [unmet('the lab responds', 'the lab does not respond', messageOf(error))];
+    return [failedCondition('the lab responds', 'the lab does not respond', messageOf(error))];
   }
 }
 
-function unmet(what: string, problem: string, found: string): Condition {
+function failedCondition(what: string, problem: string, found: string): Condition {
   return { what, ok: false, found, problem: `${problem}: ${found}` };
 }
 
-function drawn(labs: readonly KnownLab[], health: ReadonlyMap<string, Condition[]>): string {
+function renderStatus(labs: readonly KnownLab[], health: ReadonlyMap<string, Condition[]>): string {
   const rows = labs.map(({ description, state, busyWith, dirty }) => [
     description.name,
     description.stack,

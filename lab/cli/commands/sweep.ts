@@ -83,7 +83,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const cells = cellsOf(spec.stack, spec.edition, spec.settings, axesOf(spec.stack, options.set ?? []));
       for (const { settings } of cells) ensureSuited(scenario, { ...spec, settings });
       for (const { settings } of cells) ensureAble(spec.provider, spec.stack, settings);
-      await refuseTaken(spec);
+      await ensureNameIsFree(spec);
 
       const results = resolve(context.cwd, options.out);
       const note = tell.bind(undefined, context);
@@ -103,22 +103,22 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       // Records are stored in the order of the combinations, not in the order in which the runs end.
       const finished = new Array<RunRecord | undefined>(runs);
       const records = (): RunRecord[] => finished.filter((record) => record !== undefined);
-      let drawing = Promise.resolve();
+      let reportWritten = Promise.resolve();
       const workOf = (runner: Runner): SweepWork => ({
         cells,
         repeat,
         seed,
         jobs,
-        run: async (cell, drawn, progress) => {
+        run: async (cell, timing, progress) => {
           const record = await runUnattended(
             { ...spec, settings: cell.settings, isTemporary: options.keepFailed !== true },
             scenario,
-            { outDirectory: folder, earlier, repeat: drawn, progress, signal: context.signal },
+            { outDirectory: folder, earlier, repeat: timing, progress, signal: context.signal },
             runner,
           );
-          finished[cells.indexOf(cell) * repeat + drawn.run - 1] = record;
+          finished[cells.indexOf(cell) * repeat + timing.run - 1] = record;
           earlier.push(record);
-          await (drawing = drawing.then(() => drawSweep(context, folder, records())));
+          await (reportWritten = reportWritten.then(() => drawSweep(context, folder, records())));
           return record;
         },
         keeps: options.keepFailed === true ? isWorthKeeping : undefined,
@@ -182,7 +182,7 @@ async function sweepSpec(
 }
 
 /** @throws HostError if there is a lab with this name, which the sweep would remove */
-async function refuseTaken({ home, name }: LabSpec): Promise<void> {
+async function ensureNameIsFree({ home, name }: LabSpec): Promise<void> {
   const taken = (await listLabs(home)).some((lab) => lab.description.name === name);
   if (taken)
     throw new HostError(

@@ -28,7 +28,7 @@ ${optionsWithValue(model)
   esac
   if [[ -z $subcommand ]]; then
     if [[ $PREFIX == -* ]]; then
-      ${add(flagsOf(model, undefined))}
+      ${compadd(flagsOf(model, undefined))}
     else
       local -a subcommands=(
 ${model.commands.map((command) => `        ${quotedWords([`${command.name}:${command.summary}`])}`).join('\n')}
@@ -39,7 +39,7 @@ ${model.commands.map((command) => `        ${quotedWords([`${command.name}:${com
   fi
   if [[ $PREFIX == -* ]]; then
     case $subcommand in
-${model.commands.map((command) => `      ${command.name}) ${add(flagsOf(model, command))} ;;`).join('\n')}
+${model.commands.map((command) => `      ${command.name}) ${compadd(flagsOf(model, command))} ;;`).join('\n')}
     esac
     return
   fi
@@ -55,7 +55,7 @@ if [[ \${funcstack[1]} == _lab ]]; then _lab "$@"; else compdef _lab lab; fi
 function offer(values: Values | null): string {
   switch (values?.kind) {
     case 'words':
-      return add(values.words);
+      return compadd(values.words);
     case 'folders-in':
       return `compadd -- ${values.folder}/*(N/:t)`;
     case 'folder':
@@ -66,7 +66,7 @@ function offer(values: Values | null): string {
 }
 
 /** Returns the `compadd` command for these words. If a word ends in "=", no space is appended, because a value follows. */
-function add(words: readonly string[]): string {
+function compadd(words: readonly string[]): string {
   const suffix = words.some((word) => word.endsWith('=')) ? "-S '' " : '';
   return `compadd ${suffix}-- ${words.map((word) => quotedWords([word])).join(' ')}`;
 }

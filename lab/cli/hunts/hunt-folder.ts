@@ -71,7 +71,7 @@ export function clusterHash({ stack, ownStack, edition, settings, maxStallSecond
 }
 
 /** The tries of two hunts can be combined only if all these values are equal. A missing cluster hash (older hunts) is ignored. */
-const traits: Readonly<Record<string, (hunt: Hunt) => string | undefined>> = {
+const identifyingValues: Readonly<Record<string, (hunt: Hunt) => string | undefined>> = {
   'the name': ({ name }) => name,
   '--set': ({ set }) => set.toSorted().join(' ') || 'none',
   '--seed': ({ seed }) => String(seed),
@@ -82,7 +82,7 @@ const traits: Readonly<Record<string, (hunt: Hunt) => string | undefined>> = {
   'the number of shards': ({ shard }) => String(shard.of),
 };
 
-function differenceOf(hunts: readonly Hunt[], compared = traits): string | undefined {
+function differenceOf(hunts: readonly Hunt[], compared = identifyingValues): string | undefined {
   return Object.entries(compared).flatMap(([what, of]) => {
     const values = [...new Set(hunts.flatMap((hunt) => of(hunt) ?? []))];
     return values.length > 1 ? `${what} differs (${values.join(' and ')})` : [];
@@ -92,7 +92,7 @@ function differenceOf(hunts: readonly Hunt[], compared = traits): string | undef
 /** @throws UsageError if the stored hunt has another cluster or other options, so that its tries cannot be reused */
 export function expectSameHunt(stored: Hunt, asked: Hunt): void {
   const difference = differenceOf([stored, asked], {
-    ...traits,
+    ...identifyingValues,
     '--shard': ({ shard }) => `${shard.index}/${shard.of}`,
   });
   if (difference !== undefined)

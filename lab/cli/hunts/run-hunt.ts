@@ -73,13 +73,13 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   }
   if (rig.shrinks)
     hunt.findings = grouped(
-      await all(
+      await awaitAll(
         hunt.findings.map((each, n) => shrunk(each, (steps) => run(`shrink finding ${n + 1}`, steps))),
       ),
     );
   await writeFindings(rig.folder, hunt);
   const advised = await rig.advise(hunt.findings.map(({ harm }) => harm));
-  await all(
+  await awaitAll(
     hunt.findings.flatMap((finding, n) => [
       run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(async (replay) => {
         const first = hunt.runs[keyOf('', finding.steps)];
@@ -107,10 +107,10 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
 }
 
 /** Like Promise.all, but waits for all promises to settle before it throws, so that no result is lost. */
-async function all<T>(work: readonly (Promise<T> | undefined)[]): Promise<T[]> {
-  const begun = work.filter((each) => each !== undefined);
-  await Promise.allSettled(begun);
-  return await Promise.all(begun);
+async function awaitAll<T>(work: readonly (Promise<T> | undefined)[]): Promise<T[]> {
+  const started = work.filter((each) => each !== undefined);
+  await Promise.allSettled(started);
+  return await Promise.all(started);
 }
 
 const keyOf = (variant: string, steps: readonly Step[]): string =>
@@ -130,7 +130,7 @@ function stepsRunner(
   { folder, cluster, progress, signal }: HuntRig,
   slots: Slots,
 ): (title: string, steps: Step[], variant?: string, on?: HuntedCluster) => Promise<Outcome> {
-  const begun = new Map<string, Promise<Outcome>>();
+  const started = new Map<string, Promise<Outcome>>();
   let saving = Promise.resolve();
   const measure = async (
     title: string,
@@ -139,23 +139,23 @@ function stepsRunner(
     { spec, runner }: HuntedCluster,
   ): Promise<Outcome> => {
     signal.throwIfAborted();
-    const own = join(folder, 'runs', keyOf(variant, steps));
+    const runFolder = join(folder, 'runs', keyOf(variant, steps));
     // The run of a finding is stored in the results folder, where `lab replay` and `lab explain` look for it.
     const isFinding = variant.startsWith('finding');
-    const file = isFinding ? join(folder, `${variant}.yaml`) : join(own, `${tryName}.yaml`);
+    const file = isFinding ? join(folder, `${variant}.yaml`) : join(runFolder, `${tryName}.yaml`);
     if (!isFinding) {
-      await mkdir(own, { recursive: true });
+      await mkdir(runFolder, { recursive: true });
       await writeFile(file, stepsFileText(steps));
     }
     const outcome = await progress.step(`${title}: ${steps.map(stepInWords).join('; ')}`, async (inner) => {
-      const options = { outDirectory: isFinding ? dirname(folder) : own, progress: inner, signal };
+      const options = { outDirectory: isFinding ? dirname(folder) : runFolder, progress: inner, signal };
       const { record, directory } = await runner.run(spec, await loadScenario(file), options);
       if (cannotComeUp(record) && spec === cluster.spec)
         throw new InfrastructureError(record.broken ?? '', `its logs are in ${directory}`);
       const found = outcomeOf(record, steps);
       if (isFinding || (found.harm ?? found.doubt ?? found.excused) !== undefined)
         await runner.writePage(record, directory);
-      else await rm(own, { recursive: true });
+      else await rm(runFolder, { recursive: true });
       if (found.harm !== undefined) inner.note(headlineOf(found.harm));
       return found;
     });
@@ -168,8 +168,8 @@ function stepsRunner(
     const known = hunt.runs[key];
     // An inconclusive run is repeated, because its cause, such as a full disk, may be gone when the hunt resumes.
     if (known !== undefined && known.doubt === undefined) return Promise.resolve(known);
-    const outcome = begun.get(key) ?? slots.use(() => measure(title, steps, variant, on));
-    begun.set(key, outcome);
+    const outcome = started.get(key) ?? slots.use(() => measure(title, steps, variant, on));
+    started.set(key, outcome);
     return outcome;
   };
 }
@@ -179,16 +179,16 @@ type Slots = ReturnType<typeof slotsFor>;
 /** Limits the number of runs at a time. */
 function slotsFor(jobs: number) {
   const running = new Set<Promise<unknown>>();
-  const oneEnds = (): Promise<unknown> => Promise.race(running).catch(() => undefined);
+  const nextFinished = (): Promise<unknown> => Promise.race(running).catch(() => undefined);
   return {
     untilFree: async () => {
-      while (running.size >= jobs) await oneEnds();
+      while (running.size >= jobs) await nextFinished();
     },
     use: async (work: () => Promise<Outcome>) => {
-      while (running.size >= jobs) await oneEnds();
-      const begun: Promise<Outcome> = work().finally(() => running.delete(begun));
-      running.add(begun);
-      return await begun;
+      while (running.size >= jobs) await nextFinished();
+      const started: Promise<Outcome> = work().finally(() => running.delete(started));
+      running.add(started);
+      return await started;
     },
   };
 }

@@ -41,30 +41,30 @@ interface SpaceRequest {
   remove: boolean;
 }
 
-type Asked<T> = T & {
+type WithDecision<T> = T & {
   /** True if the item is selected and unused. It is then deleted, unless this is a dry run. */
   remove: boolean;
 };
 
 /** The clusters and images on the disk, with their sizes and whether they are deleted. */
 export interface Space {
-  frozen: Asked<SavedCluster>[];
-  images: Asked<CachedImage>[];
+  frozen: WithDecision<SavedCluster>[];
+  images: WithDecision<CachedImage>[];
 }
 
 /** Lists the frozen clusters of all folders and the cached images, and deletes the selected ones. Anything in use is kept. */
 export async function pruneSpace(context: CliContext, request: SpaceRequest): Promise<Space> {
   const now = Date.now();
-  const isGoing = (isRequested: boolean, { inUse, usedAt }: Stored): boolean =>
+  const willBeDeleted = (isRequested: boolean, { inUse, usedAt }: Stored): boolean =>
     isRequested && inUse === null && now - usedAt.getTime() >= (request.olderThanDays ?? 0) * 86_400_000;
   const clusters = await savedClusters(await knownHomes(context));
-  const frozen = clusters.map((each) => ({ ...each, remove: isGoing(request.frozen, each) }));
+  const frozen = clusters.map((each) => ({ ...each, remove: willBeDeleted(request.frozen, each) }));
   for (const each of frozen)
     if (request.remove && each.remove)
       each.remove = await explainSystemError(`cannot delete ${each.path}`, deleteCluster(each));
   const keptClusters = frozen.filter((each) => !each.remove);
   const found = await cachedImages(cacheFolder(context.env), keptClusters);
-  const images = found.map((each) => ({ ...each, remove: isGoing(request.images, each) }));
+  const images = found.map((each) => ({ ...each, remove: willBeDeleted(request.images, each) }));
   for (const each of images)
     if (request.remove && each.remove)
       await explainSystemError(`cannot delete ${each.path}`, deleteImage(each));
@@ -91,7 +91,7 @@ async function savedClusters(homes: readonly string[]): Promise<SavedCluster[]> 
 async function deleteCluster({ home, name, path }: SavedCluster): Promise<boolean> {
   if (!existsSync(path)) return true;
   return await withLock(path, 'deleting it', async () => {
-    if (await runs(home, name, await openFiles())) return false;
+    if (await isClusterRunning(home, name, await openFiles())) return false;
     await qemuProvider({ home }).destroy(name, { purge: true });
     await rm(failedLogsDirectory(home, name), { recursive: true, force: true });
     return true;
@@ -101,11 +101,11 @@ async function deleteCluster({ home, name, path }: SavedCluster): Promise<boolea
 async function whyInUse(home: string, name: string, open: ReadonlySet<string>): Promise<string | null> {
   const busyWith = await lockPurpose(join(labDirectory(home, name), 'lock'));
   if (busyWith !== undefined) return busyWith;
-  return (await runs(home, name, open)) ? 'running' : null;
+  return (await isClusterRunning(home, name, open)) ? 'running' : null;
 }
 
 /** Also checks open files, because a cluster that a cron job started has its runtime folder elsewhere. */
-async function runs(home: string, name: string, open: ReadonlySet<string>): Promise<boolean> {
+async function isClusterRunning(home: string, name: string, open: ReadonlySet<string>): Promise<boolean> {
   if (await isRunning(home, { name, provider: 'qemu' })) return true;
   const path = labDirectory(home, name);
   const folder = `${await realpath(path).catch(() => path)}/`;
@@ -113,7 +113,7 @@ async function runs(home: string, name: string, open: ReadonlySet<string>): Prom
 }
 
 const kinds = { images: 'system image', bases: 'base machine', boxes: 'Vagrant box' } as const;
-const leavingPrefix = '.removing-';
+const deletionPrefix = '.removing-';
 
 /**
  * Lists the images in the cache. An image is in use if a running or frozen cluster is based on it, or if a process has it open. While a
@@ -140,7 +140,7 @@ async function cachedImages(cache: string, clusters: readonly SavedCluster[]): P
       const real = await realpath(path).catch(() => path);
       const user = users.find(({ files }) => [...files].some((file) => file.startsWith(`${real}/`)));
       images.push({
-        kind: state === 'killed' || entry.name.startsWith(leavingPrefix) ? 'unfinished' : kind,
+        kind: state === 'killed' || entry.name.startsWith(deletionPrefix) ? 'unfinished' : kind,
         path,
         bytes: await spaceOf(path),
         usedAt: (await stat(path).catch(() => undefined))?.mtime ?? new Date(),
@@ -153,7 +153,7 @@ async function cachedImages(cache: string, clusters: readonly SavedCluster[]): P
 /** Deletes an image. It is renamed first, so that a command that starts now builds it again. */
 async function deleteImage({ path }: CachedImage): Promise<void> {
   const name = basename(path);
-  const leaving = join(dirname(path), name.startsWith(leavingPrefix) ? name : `${leavingPrefix}${name}`);
-  if (leaving !== path) await rename(path, leaving);
-  await rm(leaving, { recursive: true, force: true });
+  const renamed = join(dirname(path), name.startsWith(deletionPrefix) ? name : `${deletionPrefix}${name}`);
+  if (renamed !== path) await rename(path, renamed);
+  await rm(renamed, { recursive: true, force: true });
 }

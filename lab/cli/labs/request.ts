@@ -98,12 +98,12 @@ async function chooseProvider(
   name: string,
 ): Promise<ProviderChoice> {
   const asked = askedProvider(options, context.env, config);
-  const holder = await providerOfLab(home, name);
-  if (holder === undefined) return asked ?? bestProvider(await vagrantCandidates(context.env));
-  if (asked === undefined || asked.name === holder)
-    return asked ?? { name: holder, why: 'the existing lab uses it' };
+  const existingProvider = await providerOfLab(home, name);
+  if (existingProvider === undefined) return asked ?? bestProvider(await vagrantCandidates(context.env));
+  if (asked === undefined || asked.name === existingProvider)
+    return asked ?? { name: existingProvider, why: 'the existing lab uses it' };
   throw new UsageError(
-    `lab ${name} already exists with provider ${holder}, so it cannot use ${asked.name} (${asked.why})`,
+    `lab ${name} already exists with provider ${existingProvider}, so it cannot use ${asked.name} (${asked.why})`,
     `remove it with 'lab down ${name} --purge', or choose another name with --name`,
   );
 }

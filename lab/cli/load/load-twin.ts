@@ -28,10 +28,10 @@ export async function twinFrom(
   path: string,
   cwd: string,
 ): Promise<Stack> {
-  const foreign = (['debs', 'apt'] as const).find((key) => own?.twin?.[key] !== undefined);
-  if (own !== undefined && foreign !== undefined && path !== cwd)
+  const packageKey = (['debs', 'apt'] as const).find((key) => own?.twin?.[key] !== undefined);
+  if (own !== undefined && packageKey !== undefined && path !== cwd)
     throw new UsageError(
-      `${own.lineOf(['twin', foreign])} of ${path} names packages, whose scripts would run on this host`,
+      `${own.lineOf(['twin', packageKey])} of ${path} names packages, whose scripts would run on this host`,
       'if you trust them, name them in the lab.yaml of the working folder instead',
     );
   const name = nameOf(path);
@@ -44,10 +44,10 @@ export async function twinFrom(
     packages: await ownPackages(config, cwd),
   });
   const given = own === undefined ? {} : checkedSettings(twin, own.settings ?? {}, own.lineOf, ['settings']);
-  const ofClient = applicationSettings.find((each) => each.name in given);
-  if (own !== undefined && ofClient !== undefined && path !== cwd)
+  const clientSetting = applicationSettings.find((each) => each.name in given);
+  if (own !== undefined && clientSetting !== undefined && path !== cwd)
     throw new UsageError(
-      `${own.lineOf(['settings'])} of ${path} sets ${ofClient.name}, which is no part of a cluster`,
+      `${own.lineOf(['settings'])} of ${path} sets ${clientSetting.name}, which is no part of a cluster`,
       'move it to the lab.yaml of the working folder',
     );
   return {

@@ -49,7 +49,7 @@ const require = requireOfLab(${JSON.stringify(pathToFileURL(file).href)});`,
     await writeFile(copy, withSourceMap(outputFiles, file));
     return (await import(pathToFileURL(copy).href)) as Record<string, unknown>;
   } catch (error) {
-    throw new UsageError(await ownLine(error, file));
+    throw new UsageError(await describeUserError(error, file));
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
@@ -75,17 +75,17 @@ const ownModules = ({ transform }: Pick<typeof Compiler, 'transform'>): Plugin =
   name: 'own modules',
   setup(bundler) {
     bundler.onResolve({ filter: /.*/ }, async ({ path, pluginData, ...request }) => {
-      if (pluginData === asked || request.kind === 'entry-point') return undefined;
+      if (pluginData === ownRequest || request.kind === 'entry-point') return undefined;
       const external = (file: string): { path: string; external: true } => ({
         path: request.kind === 'require-call' ? file : pathToFileURL(file).href,
         external: true,
       });
       const exported = exportedFile(path);
       if (exported !== undefined) return external(exported);
-      const found = await bundler.resolve(path, { ...request, pluginData: asked });
+      const found = await bundler.resolve(path, { ...request, pluginData: ownRequest });
       if (found.errors.length > 0 || found.external) return found;
-      const ofLab = runningFile(found.path);
-      if (ofLab !== undefined) return external(ofLab);
+      const labFile = runningFile(found.path);
+      if (labFile !== undefined) return external(labFile);
       return found.path.split(sep).includes('node_modules') ? external(found.path) : found;
     });
     bundler.onLoad({ filter: /\.[cm]?[jt]s$/ }, async ({ path }) => {
@@ -105,7 +105,7 @@ const ownModules = ({ transform }: Pick<typeof Compiler, 'transform'>): Plugin =
 });
 
 /** Marks a request that comes from this plugin itself. */
-const asked = Symbol('asked');
+const ownRequest = Symbol('asked');
 
 /** Resolves an import by package name to the file of lab that is being executed; undefined for any other import. */
 function exportedFile(request: string): string | undefined {
@@ -117,12 +117,12 @@ function exportedFile(request: string): string | undefined {
 }
 
 /** Describes an error that a user's file threw: the file, the line if it is known, and the cause. */
-async function ownLine(error: unknown, file: string): Promise<string> {
+async function describeUserError(error: unknown, file: string): Promise<string> {
   const missing = /'([^']+)' does not provide an export named '([^']+)'/.exec(messageOf(error));
   if (missing !== null) {
     const [, module = '', name = ''] = missing;
     const exported = Object.keys((await import(module)) as object);
-    return `${atWord(file, name)}: there is no '${name}' to import; ${didYouMean(name, exported)}`;
+    return `${locationOfWord(file, name)}: there is no '${name}' to import; ${didYouMean(name, exported)}`;
   }
   return `${placeOf(error) ?? file}: ${messageOf(error)}`;
 }
@@ -139,7 +139,7 @@ export function placeOf(error: unknown): string | undefined {
 
 const framePattern = /^ +at (?:.* \()?((?:(?:file:\/\/)?\/|[A-Za-z]:\\|\\\\).+?):(\d+):\d+\)?$/gm;
 
-function atWord(file: string, word: string): string {
+function locationOfWord(file: string, word: string): string {
   const lines = readFileSync(file, 'utf8').split('\n');
   const at = lines.findIndex((line) => line.split(/[^\w$]+/).includes(word));
   return at === -1 ? file : `${file}, line ${at + 1}`;

@@ -15,7 +15,7 @@ import { resolveSettings } from '../../stack/settings.ts';
 
 const stackNames = stacks.map(({ name }) => name);
 const words = z.string().min(1, 'must not be empty');
-const isFunction = (what: string): z.ZodType =>
+const functionSchema = (what: string): z.ZodType =>
   z.custom((value) => typeof value === 'function', `expected a function: ${what}`);
 
 /** A scenario from a user's file, whose types have not been checked. */
@@ -24,10 +24,10 @@ const OwnScenario = strictShape({
   title: words,
   question: words,
   needs: z.array(oneOf(capabilities)),
-  unsuited: isFunction('why it makes no sense on a cluster').optional(),
-  run: isFunction('what happens, with a stage'),
+  unsuited: functionSchema('why it makes no sense on a cluster').optional(),
+  run: functionSchema('what happens, with a stage'),
   checks: z
-    .array(z.looseObject({ name: words, judge: isFunction('a verdict') }))
+    .array(z.looseObject({ name: words, judge: functionSchema('a verdict') }))
     .min(1, 'without a check every run is unknown'),
 });
 

@@ -22,7 +22,7 @@ export interface ChosenStack {
   ownStack?: OwnStack;
 }
 
-const words = z.string().min(1, 'must not be empty');
+const nonEmptyText = z.string().min(1, 'must not be empty');
 const method = z.custom((value) => typeof value === 'function', 'expected a function');
 const value = z.union([z.string(), z.number(), z.boolean()]);
 const edition = oneOf(['current', 'period']);
@@ -31,13 +31,18 @@ const edition = oneOf(['current', 'period']);
 const StackShape = strictShape({
   // The rule for lab names applies, because a lab is named after its stack by default.
   name: z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/, 'up to 31 lower-case letters, digits and hyphens'),
-  title: words,
-  article: strictShape({ title: words, author: words, date: words, language: words }).optional(),
+  title: nonEmptyText,
+  article: strictShape({
+    title: nonEmptyText,
+    author: nonEmptyText,
+    date: nonEmptyText,
+    language: nonEmptyText,
+  }).optional(),
   editions: z.array(edition).min(1, 'must not be empty'),
   settings: z.array(
     strictShape({
-      name: words,
-      description: words,
+      name: nonEmptyText,
+      description: nonEmptyText,
       unit: z.string().optional(),
       isOptional: z.boolean().optional(),
       defaults: strictShape({ current: value, period: value }),
@@ -54,7 +59,7 @@ const StackShape = strictShape({
   platform: method,
   plan: method,
   errata: z.array(z.looseObject({})),
-  secretNames: z.array(words),
+  secretNames: z.array(nonEmptyText),
   // Returns the networks, daemons and disks that faults can act on.
   anatomy: method,
   service: method,
@@ -75,8 +80,8 @@ const StackShape = strictShape({
   patience: method,
   waits: method.optional(),
   readBack: method,
-  versionsCommand: words,
-  logFiles: z.array(words),
+  versionsCommand: nonEmptyText,
+  logFiles: z.array(nonEmptyText),
   twin: method.optional(),
   audit: method.optional(),
   maxStallSeconds: z.number().positive().optional(),
@@ -123,15 +128,15 @@ export async function loadStack(file: string, exported?: Readonly<Record<string,
 
 /** Returns the contradictions in an edition of a stack. */
 function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
-  let doing = 'settings';
+  let currentCall = 'settings';
   try {
     const settings = resolveSettings(stack, edition, defaultsOf(stack, edition));
-    doing = 'topology()';
+    currentCall = 'topology()';
     const topology = Topology.safeParse(stack.topology(edition, settings));
     if (!topology.success) return complaints(topology.error).map((each) => `topology(): ${each}`);
-    doing = 'plan()';
+    currentCall = 'plan()';
     const plan = defaultPlan(stack, edition);
-    doing = 'preferredActive()';
+    currentCall = 'preferredActive()';
     const preferred = stack.preferredActive(edition);
     const servers = serversOf(topology.data).map(({ name }) => name);
     const nodes = topology.data.nodes.map(({ name }) => name);
@@ -143,7 +148,9 @@ function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
     ];
   } catch (error) {
     const place = error instanceof LabError ? undefined : placeOf(error);
-    return [`${doing}: ${messageOf(error)}${place === undefined || place === file ? '' : ` (${place})`}`];
+    return [
+      `${currentCall}: ${messageOf(error)}${place === undefined || place === file ? '' : ` (${place})`}`,
+    ];
   }
 }
 

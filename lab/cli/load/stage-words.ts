@@ -3,7 +3,7 @@ import { didYouMean } from '../../util/did-you-mean.ts';
 import { inQuotes } from '../../util/errors.ts';
 
 /** The names of all members of a `Stage`, the object through which a scenario acts on the cluster. */
-const known = Object.keys({
+const stageMembers = Object.keys({
   settings: true,
   timeouts: true,
   faultTargets: true,
@@ -44,12 +44,12 @@ const known = Object.keys({
  * have any effect. Unusual ways to access the stage are not recognised.
  */
 export function unknownStageWords({ run }: Pick<Scenario, 'run'>): string[] {
-  return [...new Set(wordsOf(run.toString()))]
-    .filter((word) => !known.includes(word))
-    .map((word) => `run: a stage has no ${inQuotes(word)}; ${didYouMean(word, known)}`);
+  return [...new Set(membersUsedIn(run.toString()))]
+    .filter((word) => !stageMembers.includes(word))
+    .map((word) => `run: a stage has no ${inQuotes(word)}; ${didYouMean(word, stageMembers)}`);
 }
 
-function wordsOf(source: string): string[] {
+function membersUsedIn(source: string): string[] {
   // run({ inject, heal: mend }) { ... }
   const pattern = /^[^(]*\(\s*\{([^{}[\]()]*)\}/.exec(source)?.[1];
   if (pattern !== undefined)

@@ -62,24 +62,24 @@ export async function withMachineTools<T>(
   const folder = join(cacheFolder(env), 'audit', 'answers');
   let finish = (): void => undefined;
   const finished = new Promise<void>((resolve) => (finish = resolve));
-  let life: Promise<void> | undefined;
+  let machineLifetime: Promise<void> | undefined;
   let machine: Promise<Machine> | undefined;
   /** Requests run one at a time, so that none runs twice and waiting does not count towards its time limit. */
-  let turn = Promise.resolve('');
+  let queue = Promise.resolve('');
   const start = (): Promise<Machine> =>
     new Promise((resolve, reject) => {
-      life = withMachine(async (started) => {
+      machineLifetime = withMachine(async (started) => {
         await started.exec(machineSetup, { signal });
         resolve(started);
         await finished;
       });
-      life.catch(reject);
+      machineLifetime.catch(reject);
     });
   const tools = toolsThrough(async (command, input) => {
     const key = JSON.stringify([twinSystem.image.suite, command, input]);
     const file = join(folder, `${createHash('sha256').update(key).digest('hex')}.json`);
     const line = ['unshare', ...inNamespaces('/mnt', command)].map(shellQuote).join(' ');
-    return await (turn = turn.then(async () => {
+    return await (queue = queue.then(async () => {
       const kept = await readIfExists(file);
       if (kept !== undefined) return kept;
       const { stdout } = await (
@@ -94,17 +94,17 @@ export async function withMachineTools<T>(
     }));
   });
   try {
-    await forgetOldAnswers(folder);
+    await deleteOldAnswers(folder);
     return await work(tools);
   } finally {
-    await turn.catch(() => undefined);
+    await queue.catch(() => undefined);
     finish();
-    await life;
+    await machineLifetime;
   }
 }
 
 /** Deletes old cache entries, because updated Debian packages may give different results. */
-async function forgetOldAnswers(folder: string): Promise<void> {
+async function deleteOldAnswers(folder: string): Promise<void> {
   for (const entry of await readdir(folder).catch(() => [])) {
     const { mtimeMs = 0 } = await stat(join(folder, entry)).catch(() => ({ mtimeMs: undefined }));
     if (Date.now() - mtimeMs > cacheLifetimeMs) await rm(join(folder, entry), { force: true });

@@ -29,7 +29,7 @@ export function printPlan(
   if (format === 'github' || format === 'gitlab') {
     const { cells } = prepared.night;
     const of = shardsOf(options, new Set(cells.map(labNameOf)).size, cells.length);
-    const jobs = ciJobs(cells, of, passedOn(options, prepared.night));
+    const jobs = ciJobs(cells, of, optionsForJobs(options, prepared.night));
     const pipeline = (): string =>
       gitlabPipeline(jobs, {
         command: commandInJobs(context.cwd, process.argv[1]),
@@ -129,7 +129,7 @@ function shardsOf(options: NightOptions, labs: number, cells: number): number {
 }
 
 /** Options that every job gets, so that all parts have the same seed and provider. */
-function passedOn(options: NightOptions, { seed }: PreparedNight['night']): string[] {
+function optionsForJobs(options: NightOptions, { seed }: PreparedNight['night']): string[] {
   const flags = (
     ['config', 'stacks', 'scenarios', 'repeat', 'jobs', 'budget', 'out', 'provider', 'time'] as const
   ).flatMap((name) => {
@@ -137,6 +137,6 @@ function passedOn(options: NightOptions, { seed }: PreparedNight['night']): stri
     return value === undefined ? [] : [`--${name}`, String(value)];
   });
   const set = (options.set ?? []).flatMap((each) => ['--set', each]);
-  const mark = options.maxStall === undefined ? [] : ['--max-stall', options.maxStall];
-  return ['--seed', String(seed), ...flags, ...mark, ...set];
+  const maxStallFlag = options.maxStall === undefined ? [] : ['--max-stall', options.maxStall];
+  return ['--seed', String(seed), ...flags, ...maxStallFlag, ...set];
 }

@@ -15,7 +15,7 @@ import { variantOf } from '../../campaigns/nightly/lab-name.ts';
 type RepeatState =
   'pending' | 'measured' | 'running' | 'pass' | 'fail' | 'unknown' | 'infrastructure' | 'left-out';
 
-const signs: Record<RepeatState, string> = {
+const symbols: Record<RepeatState, string> = {
   pending: '·',
   measured: '•',
   running: '▶',
@@ -27,7 +27,7 @@ const signs: Record<RepeatState, string> = {
 };
 
 /** A cell shows one symbol per repeat up to this many repeats. With more, it shows a count such as `3/10`. */
-const mostSigns = 4;
+const maxSymbols = 4;
 
 interface NightViewOptions {
   night: Pick<Night, 'id' | 'cells' | 'attempts'>;
@@ -60,7 +60,7 @@ export function nightView({
   const states = statesOf(night);
   const running = new Map<Task, Row>();
   let pending: readonly Task[] = [];
-  const left = (): string => {
+  const timeLeft = (): string => {
     const ready = readyLabs(pending);
     for (const { lab } of running.keys()) ready.add(lab);
     const rest = [...running].map(([task, { startedMs }]) =>
@@ -68,13 +68,13 @@ export function nightView({
     );
     return spoken(Math.max(0, ...rest) + forecast(pending, { ready, fits }).seconds);
   };
-  const done = (): string => {
+  const runsDone = (): string => {
     const all = [...states.values()].flat();
     return `${all.filter(isOver).length} of ${all.length} runs`;
   };
   const head = (): string[] => [
     '',
-    `  ${night.id}: ${done()}, about ${left()} left`,
+    `  ${night.id}: ${runsDone()}, about ${timeLeft()} left`,
     ...matrixLines(night.cells, (cell) => states.get(cell.key) ?? [], stream.columns ?? 80),
     '',
   ];
@@ -97,7 +97,9 @@ export function nightView({
       pending = pending.filter((each) => each !== task);
       screen.add(row);
       if (style === 'plain')
-        line(`${row.text}: started, takes about ${spoken(runSeconds)}; ${done()} done, about ${left()} left`);
+        line(
+          `${row.text}: started, takes about ${spoken(runSeconds)}; ${runsDone()} done, about ${timeLeft()} left`,
+        );
     },
     progressOf: (task) =>
       flatSteps(
@@ -121,9 +123,9 @@ export function nightView({
       const tookMs = nowMs() - (row?.startedMs ?? nowMs());
       running.delete(task);
       if (row !== undefined) screen.remove(row);
-      const sign = paint(state === 'pass' ? 'green' : state === 'fail' ? 'red' : 'yellow', signs[state]);
-      const text = printable(`${titleOf(task, attempt)}: ${wordsOf(result)} (${spoken(tookMs / 1000)})`);
-      line(style === 'plain' ? text : `${sign} ${text}`);
+      const symbol = paint(state === 'pass' ? 'green' : state === 'fail' ? 'red' : 'yellow', symbols[state]);
+      const text = printable(`${titleOf(task, attempt)}: ${resultText(result)} (${spoken(tookMs / 1000)})`);
+      line(style === 'plain' ? text : `${symbol} ${text}`);
     },
     leftOut: (task, why) => {
       mark(task, 'left-out');
@@ -149,15 +151,15 @@ function statesOf({ cells, attempts }: Pick<Night, 'cells' | 'attempts'>): Map<s
 }
 
 function titleOf({ cell, repeat }: Task, attempt: number): string {
-  return `${cell.key}${runOf(repeat, cell.repeats)}${attempt === 1 ? '' : ', second attempt'}`;
+  return `${cell.key}${repeatLabel(repeat, cell.repeats)}${attempt === 1 ? '' : ', second attempt'}`;
 }
 
-function runOf(repeat: number, repeats: number): string {
+function repeatLabel(repeat: number, repeats: number): string {
   if (repeat > repeats) return `, confirming run ${repeat - repeats}`;
   return repeats === 1 ? '' : `, run ${repeat} of ${repeats}`;
 }
 
-function wordsOf({ outcome, verdict, stallSeconds, why }: AttemptResult): string {
+function resultText({ outcome, verdict, stallSeconds, why }: AttemptResult): string {
   if (outcome === 'infrastructure') return `infrastructure failure: ${why ?? 'unknown reason'}`;
   const stall = stallSeconds === null ? '' : `, worst stall ${stallSeconds.toFixed(1)} s`;
   return `${verdict}${stall}${verdict === 'pass' || why === null ? '' : `: ${why}`}`;
@@ -176,7 +178,7 @@ export function matrixLines(
   const rows = [...new Set(cells.map(variantOf))];
   const text = (row: string, scenario: string): string => {
     const cell = cells.find((each) => variantOf(each) === row && each.scenario === scenario);
-    return cell === undefined ? '' : drawn(statesOf(cell));
+    return cell === undefined ? '' : cellText(statesOf(cell));
   };
   const nameWidth = Math.max(...rows.map((row) => row.length));
   const body = rows.map((row) => scenarios.map((scenario) => text(row, scenario)));
@@ -198,12 +200,12 @@ export function matrixLines(
 
 const isOver = (state: RepeatState): boolean => state !== 'pending' && state !== 'running';
 
-function drawn(states: readonly RepeatState[]): string {
-  if (states.length <= mostSigns) return states.map((state) => signs[state]).join('');
+function cellText(states: readonly RepeatState[]): string {
+  if (states.length <= maxSymbols) return states.map((state) => symbols[state]).join('');
   const worst = (['running', 'fail', 'unknown', 'infrastructure', 'pass', 'measured'] as const).find(
     (state) => states.includes(state),
   );
-  return `${signs[worst ?? 'pending']}${states.filter(isOver).length}/${states.length}`;
+  return `${symbols[worst ?? 'pending']}${states.filter(isOver).length}/${states.length}`;
 }
 
 function wrapped(words: readonly string[], width: number): string[] {

@@ -141,7 +141,7 @@ export async function mergeAndPrint(
 ): Promise<number> {
   const { merged, nights } = await mergeNights(asked, outputsOf(context));
   const { copied, present } = merged;
-  tellProblems(context, merged);
+  printMergeProblems(context, merged);
   if (options.json === true)
     printJson(context, { copied, present, nights: nights.map(({ report }) => dataOf(context, report)) });
   else {
@@ -153,7 +153,7 @@ export async function mergeAndPrint(
   return [exitCode.fail, exitCode.unknown].find((code) => codes.includes(code)) ?? exitCode.pass;
 }
 
-function tellProblems(context: CliContext, { joined, setAside }: Merged): void {
+function printMergeProblems(context: CliContext, { joined, setAside }: Merged): void {
   for (const { folder, run, problem } of setAside)
     tell(context, `note: ${shown(context, join(folder, run))} was skipped: ${problem}`);
   for (const { id, cells, leftOut } of joined) {

@@ -25,7 +25,7 @@ export interface Batch extends RequestedLab {
   }[];
 }
 
-interface Wanted {
+interface RunFilter {
   out: string;
   /** Only runs on this stack. */
   stack: string | undefined;
@@ -64,7 +64,7 @@ export function newestSeries<Run extends Series>(runs: readonly Run[]): Run[][] 
 export async function failedBatches(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
-  { out, stack, scenarios, onlyThese, repeat }: Wanted,
+  { out, stack, scenarios, onlyThese, repeat }: RunFilter,
 ): Promise<{ batches: Batch[]; isIncomplete: boolean }> {
   const store = openStore(resolve(context.cwd, out));
   const chosen = stack === undefined ? undefined : await stackFrom(stack, context);
@@ -156,10 +156,10 @@ export function repeatCommand(
   const files = names.filter((name) => /[/\\]|\.[cm]?[jt]s$/.test(name));
   const folder = out === defaultOut ? [] : ['--out', out];
   const lab = name === undefined ? [] : ['--name', name];
-  const mark = maxStall === undefined ? [] : ['--max-stall', maxStall];
+  const maxStallFlag = maxStall === undefined ? [] : ['--max-stall', maxStall];
   return [
     'lab scenario',
-    ...[...files, ...lab, ...folder, ...mark].map(shellQuote),
+    ...[...files, ...lab, ...folder, ...maxStallFlag].map(shellQuote),
     '--failed --keep-failed',
   ].join(' ');
 }

@@ -54,7 +54,7 @@ export async function present(
     );
   }
   const results = resolve(context.cwd, options.out);
-  const isLatest = options.isOnly && (await leadsTo(join(results, latestLink), directory));
+  const isLatest = options.isOnly && (await pointsTo(join(results, latestLink), directory));
   const folder = shown(context, isLatest ? join(results, latestLink) : directory);
   const isDefault = isLatest && options.out === (context.env['LAB_OUT'] ?? defaultOut);
   print(
@@ -63,7 +63,7 @@ export async function present(
   );
 }
 
-async function leadsTo(link: string, directory: string): Promise<boolean> {
+async function pointsTo(link: string, directory: string): Promise<boolean> {
   const [one, other] = await Promise.all(
     [link, directory].map((path) => realpath(path).catch(() => undefined)),
   );

@@ -64,7 +64,7 @@ export function drawProgress({
   const { line } = screen;
 
   /** @param onStep called when a substep begins, which turns the parent step into a section */
-  const inside = (path: readonly string[], onStep: () => void): Progress => ({
+  const progressAt = (path: readonly string[], onStep: () => void): Progress => ({
     note: (text) => {
       line(`${'  '.repeat(path.length)}${paint('dim', printableLines(text))}`);
     },
@@ -74,14 +74,14 @@ export function drawProgress({
       const title = printable(rawTitle);
       const key = [...path, title].join(' > ');
       const expectedMs = durations.expectedMs(key);
-      const margin = '  '.repeat(path.length);
+      const indent = '  '.repeat(path.length);
       const startedMs = nowMs();
-      const row = { text: `${margin}${title}`, startedMs, expectedMs };
+      const row = { text: `${indent}${title}`, startedMs, expectedMs };
       screen.add(row);
       if (isPlain) line(`${row.text}${expectedMs === undefined ? '' : ` (about ${seconds(expectedMs)})`}`);
       try {
         const value = await work(
-          inside([...path, title], () => {
+          progressAt([...path, title], () => {
             isSection = true;
           }),
         );
@@ -89,7 +89,7 @@ export function drawProgress({
         durations.remember(key, tookMs);
         screen.remove(row);
         if (isPlain) line(`${row.text}: done in ${seconds(tookMs)}`);
-        else if (isSection) line(`${margin}${paint('green', '✔')} ${title} ${paint('dim', seconds(tookMs))}`);
+        else if (isSection) line(`${indent}${paint('green', '✔')} ${title} ${paint('dim', seconds(tookMs))}`);
         return value;
       } catch (error) {
         const failed = `failed after ${seconds(nowMs() - startedMs)}`;
@@ -97,7 +97,7 @@ export function drawProgress({
         line(
           isPlain
             ? `${row.text}: ${failed}`
-            : `${margin}${paint('red', '✘')} ${title} ${paint('dim', failed)}`,
+            : `${indent}${paint('red', '✘')} ${title} ${paint('dim', failed)}`,
         );
         throw error;
       }
@@ -105,7 +105,7 @@ export function drawProgress({
   });
 
   return {
-    ...inside([], () => undefined),
+    ...progressAt([], () => undefined),
     aside: screen.aside,
     end: () => {
       screen.end();
@@ -116,7 +116,7 @@ export function drawProgress({
 
 /** Returns progress that fits in one line: it reports the path of each step when the step begins. */
 export function flatSteps(onBegin: (step: string) => void, note: (text: string) => void): Progress {
-  const inside = (path: readonly string[]): Progress => ({
+  const progressAt = (path: readonly string[]): Progress => ({
     note: (text) => {
       note(printableLines(text));
     },
@@ -124,14 +124,14 @@ export function flatSteps(onBegin: (step: string) => void, note: (text: string) 
       const title = printable(rawTitle);
       onBegin([...path, title].join(' › '));
       try {
-        return await work(inside([...path, title]));
+        return await work(progressAt([...path, title]));
       } catch (error) {
         note(`${title}: failed`);
         throw error;
       }
     },
   });
-  return inside([]);
+  return progressAt([]);
 }
 
 function seconds(ms: number): string {

@@ -39,28 +39,28 @@ export function openScreen(
   { stream, style, nowMs }: Required<ScreenOptions>,
   head: () => readonly string[] = () => [],
 ): Screen {
-  const zeroMs = nowMs();
+  const openedMs = nowMs();
   const rows = new Set<Row>();
   let drawnLines = 0;
   let frame = 0;
-  let asides = 0;
+  let hideCount = 0;
   let timer: NodeJS.Timeout | undefined;
 
   /** Truncates a line to the terminal's width. A wrapped line would take two rows, and the next redraw would erase only one. */
   const truncate = (line: string): string =>
     printable(stripVTControlCharacters(line)).slice(0, Math.max(10, (stream.columns ?? 80) - 1));
   const lineOf = ({ text, startedMs, expectedMs }: Row): string => {
-    const margin = /^ */.exec(text)?.[0] ?? '';
+    const indent = /^ */.exec(text)?.[0] ?? '';
     const elapsed = `${((nowMs() - startedMs) / 1000).toFixed(0)} s`;
     const expected = expectedMs === undefined ? '' : ` of about ${(expectedMs / 1000).toFixed(0)} s`;
     const spinner = frames[frame % frames.length] ?? '';
-    return truncate(`${margin}${spinner} ${text.slice(margin.length)} ${elapsed}${expected}`);
+    return truncate(`${indent}${spinner} ${text.slice(indent.length)} ${elapsed}${expected}`);
   };
   /** ECMA-48: CUU moves up, ED 0 clears to the end of the screen. */
   const redraw = (above = ''): void => {
     if (style === 'plain' || (drawnLines === 0 && rows.size === 0 && above === '')) return;
     const back = drawnLines === 0 ? '' : `\u001b[${drawnLines}A\r\u001b[0J`;
-    const shown = asides > 0 ? [] : [...rows].map(lineOf);
+    const shown = hideCount > 0 ? [] : [...rows].map(lineOf);
     const top = shown.length === 0 ? [] : head().map(truncate);
     // Omit the header if it does not fit, because lines that have scrolled off the screen cannot be erased.
     const lines = top.length + shown.length < (stream.rows ?? 24) ? [...top, ...shown] : shown;
@@ -75,7 +75,7 @@ export function openScreen(
   return {
     line: (text) => {
       if (style === 'live') redraw(`${text}\n`);
-      else stream.write(`[+${((nowMs() - zeroMs) / 1000).toFixed(1)} s] ${text}\n`);
+      else stream.write(`[+${((nowMs() - openedMs) / 1000).toFixed(1)} s] ${text}\n`);
     },
     add: (row) => {
       if (style === 'live') timer ??= setInterval(animate, redrawEveryMs).unref();
@@ -84,9 +84,9 @@ export function openScreen(
     },
     remove: (row) => rows.delete(row),
     aside: (work) => {
-      asides += 1;
+      hideCount += 1;
       redraw();
-      return work().finally(() => (asides -= 1));
+      return work().finally(() => (hideCount -= 1));
     },
     end: () => {
       clearInterval(timer);

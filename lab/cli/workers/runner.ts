@@ -51,7 +51,7 @@ export async function withRunner<T>(
   }
 }
 
-interface Asked {
+interface JobOptions {
   jobs?: number | undefined;
   keep?: boolean | undefined;
   keepFailed?: boolean | undefined;
@@ -60,18 +60,22 @@ interface Asked {
 /** Returns the number of parallel runs. Prints a note if that is fewer than the user asked for. */
 export async function jobsOf(
   context: CliContext,
-  asked: Asked,
+  asked: JobOptions,
   spec: LabSpec,
   runs: number,
 ): Promise<number> {
   if (runs === 1 || asked.jobs === 1) return 1;
   const jobs = asked.jobs && Math.min(asked.jobs, runs);
-  const { count, note } = await fitting(context, { ...asked, jobs }, spec);
+  const { count, note } = await jobsThatFit(context, { ...asked, jobs }, spec);
   if (note !== undefined) tell(context, note);
   return Math.min(count, runs);
 }
 
-async function fitting(context: CliContext, { jobs, keep, keepFailed }: Asked, spec: LabSpec): Promise<Jobs> {
+async function jobsThatFit(
+  context: CliContext,
+  { jobs, keep, keepFailed }: JobOptions,
+  spec: LabSpec,
+): Promise<Jobs> {
   const { home, name, provider, stack, edition, settings } = spec;
   if (keep === true || keepFailed === true)
     return reduced(jobs ?? 1, 1, `--keep${keep === true ? '' : '-failed'} needs all runs on one cluster`);

@@ -12,15 +12,15 @@ interface Size {
   jobs: number;
 }
 
-/** Returns the progress display for several runs. With --quiet, or with one run at a time, `usual` is used. */
+/** Returns the progress display for several runs. With --quiet, or with one run at a time, `fallback` is used. */
 export function progressOfRuns(
   context: CliContext,
   options: GlobalOptions,
   size: Size,
-  usual: DrawnProgress,
+  fallback: DrawnProgress,
 ): DrawnProgress {
-  if (size.jobs === 1 || options.quiet === true) return { ...usual, end: () => undefined };
-  usual.note(
+  if (size.jobs === 1 || options.quiet === true) return { ...fallback, end: () => undefined };
+  fallback.note(
     size.runs === Infinity ? `${size.jobs} runs at a time` : `${size.runs} runs, ${size.jobs} at a time`,
   );
   return workersView({ stream: context.stderr, style: styleOf(context, options), ...size });
@@ -45,11 +45,11 @@ export function workersView({
     const done = `${tookMs.length} of ${runs} runs done`;
     if (tookMs.length === 0 || tookMs.length === runs) return done;
     const eachMs = median(tookMs);
-    const freeMs = [...rows].map(({ startedMs }) => Math.max(0, startedMs + eachMs - nowMs()));
-    while (freeMs.length < jobs) freeMs.push(0);
+    const untilFreeMs = [...rows].map(({ startedMs }) => Math.max(0, startedMs + eachMs - nowMs()));
+    while (untilFreeMs.length < jobs) untilFreeMs.push(0);
     for (let left = runs - tookMs.length - rows.size; left > 0; left--)
-      freeMs.push(eachMs + (freeMs.sort((a, b) => b - a).pop() ?? 0));
-    return `${done}, about ${spoken(Math.max(1000, ...freeMs) / 1000)} left`;
+      untilFreeMs.push(eachMs + (untilFreeMs.sort((a, b) => b - a).pop() ?? 0));
+    return `${done}, about ${spoken(Math.max(1000, ...untilFreeMs) / 1000)} left`;
   };
   const screen = openScreen({ stream, style, nowMs }, () => [tally()]);
   const { line } = screen;
