@@ -1,7 +1,7 @@
 import type { ClientResult, NfsLock } from './record.ts';
 
 /** Errors that a web or database client normally gets while the server is down. They count as part of the outage, not as harmful. */
-const ofRequests = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE|EBADMSG)$/;
+const outageErrors = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE|EBADMSG)$/;
 
 interface Circumstances {
   workload?: string | undefined;
@@ -24,7 +24,7 @@ export function harmfulErrors(
       : ['nfs-append', 'smb-append', 'block-append'].includes(workload);
   return Object.fromEntries(
     Object.entries(errors).filter(
-      ([name]) => (onFiles || !ofRequests.test(name)) && !(diskWasFull && name === 'ENOSPC'),
+      ([name]) => (onFiles || !outageErrors.test(name)) && !(diskWasFull && name === 'ENOSPC'),
     ),
   );
 }

@@ -9,7 +9,7 @@ export type Details = Omit<
  * Patterns for notable cluster and kernel log lines. The key of the first match is stored in the event's `shows` field, and the named
  * groups become fields too. Reports can also quote lines that match none of these patterns.
  */
-const signs = {
+const logPatterns = {
   'monitor-failed':
     /Unexpected result \(.*\) was recorded for monitor of (?<resource>[^\s:]+)\S* on (?<server>\S+)/,
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
@@ -48,9 +48,9 @@ const signs = {
 /** The values of `shows` for events that `lab` itself creates. */
 type OwnSign = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow';
 /** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
-export type Sign = keyof typeof signs | OwnSign;
+export type Sign = keyof typeof logPatterns | OwnSign;
 
-const msOf: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
+const msPerUnit: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
 /** Parses a cluster, kernel or DRBD log line into fields of its event, so that no other code has to parse the text. */
 export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 'text'>>(
@@ -65,7 +65,7 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
     return { ...event, drbd: { change, object, ...Object.fromEntries(fields) } };
   }
   if (source !== 'cluster' && source !== 'kernel') return event;
-  const [shows, pattern] = Object.entries(signs).find(([, each]) => each.test(text)) ?? [];
+  const [shows, pattern] = Object.entries(logPatterns).find(([, each]) => each.test(text)) ?? [];
   if (shows === undefined && kind === 'log') return event;
   const action = (/Actions: (\w+)/.exec(text) ??
     /\b(start|stop|promote|demote)(?: operation|$)/.exec(text))?.[1]?.toLowerCase();
@@ -81,7 +81,7 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
     ...(action !== undefined && { action }),
     ...(/timed[ _]out|timer expired|did not complete/i.test(text) && { timedOut: true }),
     ...(time !== undefined && {
-      ms: parts.reduce((ms, [, amount, unit = '']) => ms + Number(amount) * (msOf[unit] ?? 0), 0),
+      ms: parts.reduce((ms, [, amount, unit = '']) => ms + Number(amount) * (msPerUnit[unit] ?? 0), 0),
     }),
   };
 }

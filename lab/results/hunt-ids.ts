@@ -31,7 +31,7 @@ export const Servers = z.object({
 });
 export type Servers = z.infer<typeof Servers>;
 
-const inOldWords: Record<Situation, RegExp> = {
+const legacyPatterns: Record<Situation, RegExp> = {
   whole: /^active \| standby/,
   takeover: /primary/,
   resync: /resyncing/,
@@ -46,7 +46,7 @@ export function withServers<T extends { state: string; servers?: Servers | undef
   stored: T,
 ): T & { servers: Servers } {
   const words = stored.state.replace(/, just before.*/, '');
-  const situations = Situation.options.filter((each) => inOldWords[each].test(words));
+  const situations = Situation.options.filter((each) => legacyPatterns[each].test(words));
   const diskless = roles.filter((_, n) => words.split(' | ')[n]?.includes('no disk'));
   return { ...stored, servers: stored.servers ?? { words, situations, diskless } };
 }

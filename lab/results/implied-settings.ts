@@ -14,7 +14,7 @@ export const impliedSettings: Settings = {
  * Implied settings for one stack only, because other stacks have always stored these settings. Each key is a setting that is unique to the
  * stack, which identifies the stack and its variants.
  */
-const impliedBeside: Readonly<Record<string, Settings>> = {
+const impliedByStack: Readonly<Record<string, Settings>> = {
   nfsserver: {
     'fencing.delay': 0,
     'corosync.bootDelay': false,
@@ -28,7 +28,7 @@ const impliedBeside: Readonly<Record<string, Settings>> = {
 };
 
 function impliedFor(settings: Settings): Settings {
-  const own = Object.entries(impliedBeside).find(([name]) => name in settings)?.[1];
+  const own = Object.entries(impliedByStack).find(([name]) => name in settings)?.[1];
   return { ...impliedSettings, ...own };
 }
 

@@ -52,7 +52,7 @@ function unanswered({ locks, windows }: Pick<RunRecord, 'locks' | 'windows'>): S
   for (const { startMs, endMs, result } of locks?.tries ?? []) {
     const answered = ['refused', 'granted', 'disputed'].includes(result);
     if (current === undefined && (!answered || endMs - startMs > promptMs)) {
-      current = { startMs: beginning(startMs, answeredMs, windows), endMs, open: true };
+      current = { startMs: waitStartMs(startMs, answeredMs, windows), endMs, open: true };
       stretches.push(current);
     }
     if (current !== undefined) Object.assign(current, { endMs, open: !answered });
@@ -64,7 +64,7 @@ function unanswered({ locks, windows }: Pick<RunRecord, 'locks' | 'windows'>): S
 }
 
 /** Returns when a lock wait began. Locks are only requested every 5 s, so the start of an ongoing write stall is used if earlier. */
-function beginning(askedMs: number, answeredMs: number, windows: readonly Window[]): number {
+function waitStartMs(askedMs: number, answeredMs: number, windows: readonly Window[]): number {
   const stalled = windows
     .flatMap(({ stalls }) => stalls)
     .filter(({ startMs, endMs }) => startMs > answeredMs && startMs < askedMs && endMs > askedMs)

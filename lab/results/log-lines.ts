@@ -70,7 +70,7 @@ function anyOf(...patterns: RegExp[]): RegExp {
 }
 
 /** Matches a cluster manager's line, which begins with the program's name or with a severity. */
-const ofManager = /^(?:pacemaker|corosync|heartbeat|ResourceManager|Keepalived|notice|warning|error)/;
+const managerLine = /^(?:pacemaker|corosync|heartbeat|ResourceManager|Keepalived|notice|warning|error)/;
 
 export function reportsTrouble({ text }: Pick<LogLine, 'text'>): boolean {
   return trouble.test(text) && !noise.test(text);
@@ -78,7 +78,7 @@ export function reportsTrouble({ text }: Pick<LogLine, 'text'>): boolean {
 
 /** Returns true if a line is from an agent or a service, whose progress may explain a wait. */
 export function reportsProgress({ source, text }: LogLine): boolean {
-  return source !== 'kernel' && !ofManager.test(text) && !text.startsWith('systemd: ') && !noise.test(text);
+  return source !== 'kernel' && !managerLine.test(text) && !text.startsWith('systemd: ') && !noise.test(text);
 }
 
 /** A log line as reports quote it, to explain a failure or a wait. */
@@ -128,10 +128,10 @@ export function reasonsIn(lines: readonly LogLine[], most: number, resource?: st
     // The agent of another resource says nothing about this one.
     if (resource !== undefined && !isOwn && /^\w+\((?!default\))|_monitor_0@/.test(`${program} ${text}`))
       continue;
-    const ofTrouble = isOwn ? 0 : ofManager.test(line.text) ? 4 : line.source === 'kernel' ? 2 : 1;
+    const troubleRank = isOwn ? 0 : managerLine.test(line.text) ? 4 : line.source === 'kernel' ? 2 : 1;
     const known = found.get(shapeOf(text));
     if (known === undefined)
-      found.set(shapeOf(text), { ...reason, rank: isTrouble ? ofTrouble : isOwn ? 3 : 5 });
+      found.set(shapeOf(text), { ...reason, rank: isTrouble ? troubleRank : isOwn ? 3 : 5 });
     else if (known.node === node && known.program === program) known.times += 1;
   }
   const all = [...found.values()].sort((a, b) => a.rank - b.rank);

@@ -22,8 +22,8 @@ export function nightsOfShards(shards: readonly Night[]): Night[][] {
     for (const other of groups.slice(i + 1)) {
       const [a, b] = [group[0], other[0]];
       const oneId = wholeNightId(a) === wholeNightId(b);
-      const halves = a.shard?.of === b.shard?.of && isUnambiguous([...group, ...other]);
-      if (oneId || halves) ensureFits(a, b);
+      const areComplementary = a.shard?.of === b.shard?.of && isUnambiguous([...group, ...other]);
+      if (oneId || areComplementary) ensureFits(a, b);
     }
   return groups;
 }

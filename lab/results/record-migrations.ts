@@ -38,19 +38,19 @@ export function withNewerFields(json: unknown): unknown {
       blow: null,
       load: null,
     })),
-    raise(3, { locks: null }),
+    bumpVersion(3, { locks: null }),
     migration(4, Version3, ({ load }) => ({ load: load && { ...load, others: null } })),
-    raise(5),
-    raise(6, { lab: null }),
-    raise(7),
+    bumpVersion(5),
+    bumpVersion(6, { lab: null }),
+    bumpVersion(7),
     migration(8, Version7, ({ locks, settings }) => {
       const isNfs = locks === null ? 'nfs.mountOptions' in settings : locks.outcome !== 'none';
       return isNfs ? { unseenLoss: hiddenByCache } : {};
     }),
-    raise(9),
-    raise(10),
-    raise(11),
-    raise(12),
+    bumpVersion(9),
+    bumpVersion(10),
+    bumpVersion(11),
+    bumpVersion(12),
   ];
   return migrations.reduce((record, migrate) => migrate(record), json);
 }
@@ -70,6 +70,6 @@ function migration<T extends object>(
 }
 
 /** Returns the migration to a version that only changes the version number and adds the top-level fields in `added`. */
-function raise(schema: number, added = {}): Migration {
+function bumpVersion(schema: number, added = {}): Migration {
   return migration(schema, z.looseObject({ schema: z.literal(schema - 1) }), () => added);
 }

@@ -66,16 +66,16 @@ function clockOffsets(
   );
   // A text may have been logged more than once. The true offset is the one on which most lines agree.
   const votes = new Map<number, number>();
-  const tenth = ({ offsetMs }: { offsetMs: number }): number => Math.round(offsetMs / 100);
-  for (const pair of pairs.flat()) votes.set(tenth(pair), (votes.get(tenth(pair)) ?? 0) + 1);
-  const support = (pair: { offsetMs: number }): number => votes.get(tenth(pair)) ?? 0;
+  const bucketOf = ({ offsetMs }: { offsetMs: number }): number => Math.round(offsetMs / 100);
+  for (const pair of pairs.flat()) votes.set(bucketOf(pair), (votes.get(bucketOf(pair)) ?? 0) + 1);
+  const support = (pair: { offsetMs: number }): number => votes.get(bucketOf(pair)) ?? 0;
   const anchors = pairs
     .flatMap((each) => each.sort((a, b) => support(b) - support(a)).slice(0, 1))
     .sort((a, b) => support(b) - support(a))
     .filter((pair, n) => n === 0 || support(pair) > 1);
   return ({ node, atMs }) => {
-    const ofNode = anchors.filter((each) => each.node === node);
-    const nearest = highest(ofNode, (each) => -Math.abs(each.atMs - atMs));
+    const nodeAnchors = anchors.filter((each) => each.node === node);
+    const nearest = highest(nodeAnchors, (each) => -Math.abs(each.atMs - atMs));
     return (nearest ?? anchors[0])?.offsetMs ?? NaN;
   };
 }

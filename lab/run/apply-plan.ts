@@ -101,7 +101,7 @@ async function applyWait(
     const { status, stdout } = await exec(command);
     return status === 0 ? stdout : undefined;
   };
-  const look = async (): Promise<Seen<StartError | undefined>> => {
+  const poll = async (): Promise<Seen<StartError | undefined>> => {
     const { status, stdout, stderr } = await exec(step.until);
     if (status === 0) return { done: true, value: undefined };
     if (seen !== stdout + stderr) [seen, sinceMs] = [stdout + stderr, labClock.nowMs()];
@@ -110,7 +110,7 @@ async function applyWait(
       ? { done: false, state: seen }
       : { done: true, value: new StartError(end.reason, seen, end.resource) };
   };
-  const failure = await waitFor(awaited, look, { timeoutMs: step.timeoutMs, everyMs: 300, signal }).catch(
+  const failure = await waitFor(awaited, poll, { timeoutMs: step.timeoutMs, everyMs: 300, signal }).catch(
     (error: unknown) => {
       if (!(error instanceof TimeoutError)) throw error;
       return new StartError(`waited ${step.timeoutMs / 1000} s for ${awaited}`, seen);

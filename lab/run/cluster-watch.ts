@@ -49,7 +49,7 @@ export function watchCluster(
   let resets: string[] = [];
   const looping = (): string | undefined =>
     servers.find((server) => resets.filter((each) => each === server).length >= resetsInLoop);
-  const fold = (event: TimelineEvent): void => {
+  const applyEvent = (event: TimelineEvent): void => {
     const before = state;
     // These events arrive seconds late, possibly after the node was fenced, so replay all events in order of time.
     state =
@@ -67,8 +67,8 @@ export function watchCluster(
     if (event.source === 'lab' && isActivity(event, servers)) resets = [];
     for (const waiter of waiting) waiter.abort();
   };
-  journal.events.forEach(fold);
-  journal.listen(fold);
+  journal.events.forEach(applyEvent);
+  journal.listen(applyEvent);
   const isComplete = (): boolean =>
     waits !== undefined &&
     Object.values(state.servers).some(({ replicas }) => Object.keys(replicas).length > 0) &&

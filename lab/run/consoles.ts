@@ -53,7 +53,7 @@ async function noteEnd(
 }
 
 /** What a kernel prints when it is reset by its watchdog, through sysrq, or by `reboot -f` (as after a failed stop of heartbeat). */
-const lastWords = /softdog: Initiating system reboot|sysrq: Resetting|reboot: Restarting system/;
+const resetMessage = /softdog: Initiating system reboot|sysrq: Resetting|reboot: Restarting system/;
 
 export interface SelfResets {
   /** Returns the reset message of a node if it has reset itself since the previous call. */
@@ -79,7 +79,7 @@ export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfR
   return {
     forget,
     seen: async (node) => {
-      const words = lastWords.exec(await lab.console(node, 2000, fromBytes.get(node)))?.[0];
+      const words = resetMessage.exec(await lab.console(node, 2000, fromBytes.get(node)))?.[0];
       if (words !== undefined) await forget(node);
       return words?.startsWith('reboot') === true && isRebootInjected(node) ? undefined : words;
     },

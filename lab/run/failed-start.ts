@@ -104,7 +104,7 @@ export async function explained(
 }
 
 /** Harmless messages that every cluster logs at its first start. */
-const usual =
+const harmless =
   /^pacemaker-based|^logd|^nfsdcld|^lockd|wfc-timeout|Consider setting|stonith-enabled|STONITH resources|need STONITH|crm_verify -L|mountd is not running|rmtab backup|No Previous generation|waiting for quorum device|\[KNET/;
 
 function quotesOf(lines: readonly LogLine[], resource: string | undefined): string[] {
@@ -114,8 +114,8 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
     lines.findIndex(({ text }) => pattern.exec(text)?.[1] === resource);
   const started = tried(/(?:execution of start operation for |Running \S*\/)(\S+) /);
   const from = started >= 0 ? started : tried(/execution of probe operation for (\S+) /);
-  const telling = lines.filter((line, n) => {
-    if (n < from || !reportsTrouble(line) || usual.test(line.text)) return false;
+  const relevant = lines.filter((line, n) => {
+    if (n < from || !reportsTrouble(line) || harmless.test(line.text)) return false;
     if (/No quorum|Waiting for all cluster members/.test(line.text)) return !hasQuorum;
     // An agent also complains when a probe finds its resource stopped, which is normal, so skip those lines.
     const id = /^\S+\((\S+)\): /.exec(line.text)?.[1] ?? /(\S+)_monitor_0@/.exec(line.text)?.[1];
@@ -128,8 +128,8 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
     return !/Result of probe .*: (?:not running|ok)/.test(result ? result.text : line.text);
   });
   // A cluster manager repeats an agent's error in several forms, so prefer the original message.
-  const last = resource === undefined ? lastWordsOfUnit(telling) : [];
-  const reasons = reasonsIn(last.length > 0 ? last : telling, Infinity, resource);
+  const last = resource === undefined ? lastErrorsOfUnit(relevant) : [];
+  const reasons = reasonsIn(last.length > 0 ? last : relevant, Infinity, resource);
   const hasOwnWords = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
   return reasons
     .filter(({ program }) => !hasOwnWords || !/^(?:pacemaker|corosync)/.test(program))
@@ -139,7 +139,7 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
 }
 
 /** If a unit has failed, returns the errors that its program logged in the second before that. Earlier errors were not fatal. */
-function lastWordsOfUnit(lines: readonly LogLine[]): LogLine[] {
+function lastErrorsOfUnit(lines: readonly LogLine[]): LogLine[] {
   return lines.flatMap((failure) => {
     const [, unit] = /^systemd: (\S+)\.service: Failed with result/.exec(failure.text) ?? [];
     if (unit === undefined) return [];

@@ -36,14 +36,14 @@ export async function startHostLoad(
 ): Promise<{ stop(): Promise<Pick<Load, 'steal' | 'others'>> }> {
   const steal: Load['steal'] = [];
   const others: NonNullable<Load['others']> = [];
-  const moment = async (): Promise<Ticks & { atMs: number }> => {
+  const readTicks = async (): Promise<Ticks & { atMs: number }> => {
     const processes = ticksOf([process.pid, ...((await lab.hostProcesses?.()) ?? [])]);
     const { total, busy, steal: stolen } = processorTimes();
     return { total, idle: total - busy, steal: stolen, own: processes, atMs: journal.nowMs() };
   };
-  let before = await moment();
+  let before = await readTicks();
   const takeSample = async (): Promise<void> => {
-    const now = await moment();
+    const now = await readTicks();
     const stretch = { fromMs: round(before.atMs), toMs: round(now.atMs) };
     const total = now.total - before.total;
     if (total > 0) steal.push({ ...stretch, share: thousandths((now.steal - before.steal) / total) });
@@ -52,13 +52,13 @@ export async function startHostLoad(
     before = now;
   };
   // One measurement at a time. A run does not depend on them, so errors are ignored.
-  let looking: Promise<void> = Promise.resolve();
-  const lookAgain = (): Promise<void> => (looking = looking.then(takeSample).catch(() => undefined));
-  const timer = setInterval(() => void lookAgain(), everyMs);
+  let sampling: Promise<void> = Promise.resolve();
+  const queueSample = (): Promise<void> => (sampling = sampling.then(takeSample).catch(() => undefined));
+  const timer = setInterval(() => void queueSample(), everyMs);
   return {
     stop: async () => {
       clearInterval(timer);
-      await lookAgain();
+      await queueSample();
       return { steal, others: lab.hostProcesses === undefined ? null : others };
     },
   };

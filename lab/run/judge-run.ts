@@ -13,7 +13,7 @@ import { replicasIdentical } from '../checks/replicas-identical.ts';
 import { cameToRest } from '../checks/came-to-rest.ts';
 
 /** The checks that apply to every run, whatever its scenario. */
-const ofEveryRun = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
+const commonChecks = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
  * Returns the record with its checks and verdict.
@@ -26,7 +26,7 @@ export function judgeRun(
   extraResults: readonly CheckResult[] = [],
 ): RunRecord {
   const always = [
-    ...ofEveryRun,
+    ...commonChecks,
     ...('client.command' in record.settings ? [ownClientWorks] : []),
     ...('load' in record.settings ? [loadWorks] : []),
   ];
@@ -50,10 +50,10 @@ export function judgeRun(
     ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
     ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
   ];
-  const ofRun = [...crash, ...own, ...others, ...unrest, ...extraResults].filter(
+  const runResults = [...crash, ...own, ...others, ...unrest, ...extraResults].filter(
     (each) => !isNamedIn(inapplicable, each),
   );
-  const results = [...ofRun, ...judgeServices(record, ofRun)];
+  const results = [...runResults, ...judgeServices(record, runResults)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }
 

@@ -41,7 +41,7 @@ export async function startObservers(
   const booting: Promise<void>[] = [];
   const rejoining = new Map<string, Promise<unknown>>();
   let stopped = false;
-  const over = new AbortController();
+  const stopper = new AbortController();
   const source = lab.network.observer === 'fabric' ? 'fabric' : 'capture';
   // Captures have the time of their guest, so its clock must be known before the first frame.
   if (source === 'capture') await Promise.all(lab.machines.map((machine) => machine.calibrate(8)));
@@ -93,12 +93,12 @@ export async function startObservers(
     );
   };
   /** The console check in progress for each node. All monitors of a node end together, so they share one check. */
-  const looks = new Map<string, Promise<boolean>>();
+  const resetChecks = new Map<string, Promise<boolean>>();
   const hasReset = async (node: string): Promise<boolean> => {
     const words = await resets.seen(node);
     if (words === undefined) return false;
     away.add(node);
-    await lab.reachable(node, bootTimeoutMs, over.signal);
+    await lab.reachable(node, bootTimeoutMs, stopper.signal);
     await resets.note(node, words);
     await observers.rejoin(node);
     return true;
@@ -107,9 +107,9 @@ export async function startObservers(
     journal.note({ source: 'lab', node, kind: 'monitor-ended', text });
   };
   const noteEnd = async ({ node, command }: Monitor, isUnexpected: boolean): Promise<void> => {
-    const look = looks.get(node) ?? hasReset(node).finally(() => looks.delete(node));
-    looks.set(node, look);
-    const isWatched = await look.then(
+    const resetCheck = resetChecks.get(node) ?? hasReset(node).finally(() => resetChecks.delete(node));
+    resetChecks.set(node, resetCheck);
+    const isWatched = await resetCheck.then(
       (reset) => reset || !isUnexpected,
       () => false,
     );
@@ -125,7 +125,7 @@ export async function startObservers(
     try {
       if (!isFaulty || (await lab.powerState(node)) === 'running') await observers.rejoin(node);
     } catch {
-      if (!over.signal.aborted) noteUnwatched(node, 'it did not come back after it was fenced');
+      if (!stopper.signal.aborted) noteUnwatched(node, 'it did not come back after it was fenced');
     }
   };
   let busy: Promise<void> | undefined;
@@ -151,7 +151,7 @@ export async function startObservers(
     // One at a time, so that no monitor is started twice.
     rejoin: (node) => {
       const rejoined = (rejoining.get(node) ?? Promise.resolve()).then(async () => {
-        if (fenced.delete(node)) await lab.reachable(node, bootTimeoutMs, over.signal);
+        if (fenced.delete(node)) await lab.reachable(node, bootTimeoutMs, stopper.signal);
         away.delete(node);
         await watch(node);
       });
@@ -165,7 +165,7 @@ export async function startObservers(
       cancelTimer();
       if (stopped) return;
       stopped = true;
-      over.abort();
+      stopper.abort();
       await Promise.all(booting);
       if (!hurry) {
         await busy;

@@ -96,10 +96,10 @@ function stallOf({ stalls, worst, stallSeconds, phases }: Window, timing: Timing
     last.seconds === null
   )
     return [];
-  const ofClients = phases.filter(({ name }) => isClientPhase(name));
+  const clientPhases = phases.filter(({ name }) => isClientPhase(name));
   const before = phases.filter(({ name }) => !isClientPhase(name));
   if (before.length > 0 && before.every(({ seconds }) => seconds === null)) return [];
-  const clientSeconds = sum(ofClients.map(({ seconds }) => seconds ?? 0));
+  const clientSeconds = sum(clientPhases.map(({ seconds }) => seconds ?? 0));
   return [{ timing, awaySeconds: stallSeconds - clientSeconds, clientSeconds }];
 }
 

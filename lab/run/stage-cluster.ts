@@ -155,7 +155,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
         const options = { timeoutMs: pollTimeoutMs, signal, allowFailure: true };
         return { each, text: (await lab.machine(each).exec(command, options)).stdout.trim() };
       };
-      const lookAtAll = async (): Promise<Seen<{ each: string; text: string }>> => {
+      const pollAll = async (): Promise<Seen<{ each: string; text: string }>> => {
         const seen = await Promise.all(nodes.map(look));
         const found = seen.find((one) => prints.test(one.text));
         return found === undefined
@@ -164,7 +164,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       };
       const awaited = `${what} on ${nodes.join(' or ')}`;
       const { each, text } = await log.step(`wait for ${awaited}`, () =>
-        recovery(waitFor(awaited, lookAtAll, { timeoutMs, everyMs, signal })),
+        recovery(waitFor(awaited, pollAll, { timeoutMs, everyMs, signal })),
       );
       log.note(`${what}: ${text.slice(0, 1000)}`, 'seen', each);
       return text;

@@ -194,8 +194,8 @@ async function withLogs(
     const files = await keepLogs(lab, spec.stack.logFiles);
     failure = await explained(error, files, watch);
     await onFailedLogs?.(files);
-  } catch (lost) {
-    progress.note(`cannot save its logs: ${messageOf(lost)}`);
+  } catch (logError) {
+    progress.note(`cannot save its logs: ${messageOf(logError)}`);
   }
   return failure;
 }

@@ -40,12 +40,13 @@ export function furtherBudget(
   spec: LabSpec,
   events: readonly TimelineEvent[],
 ): Budget {
-  const usual = budgetOf(window, spec);
+  const firstServiceBudget = budgetOf(window, spec);
   const has = (wanted: string, about?: string): boolean =>
     events.some(({ kind, subject }) => kind === wanted && subject === (about ?? subject));
-  if (!has('address-added', service.address) || usual.terms[0]?.name === 'max-stall') return usual;
+  if (!has('address-added', service.address) || firstServiceBudget.terms[0]?.name === 'max-stall')
+    return firstServiceBudget;
   const own = service.budget({ ...window.takeover, cause: has('peer-dead') ? 'node-lost' : 'planned' });
-  return own.seconds > usual.seconds ? own : usual;
+  return own.seconds > firstServiceBudget.seconds ? own : firstServiceBudget;
 }
 
 function withDelay(budget: Budget, heldUpMs: number | undefined): Budget {

@@ -4,7 +4,7 @@ import type { RunningWriter } from '../probe.ts';
 import { pause, waitFor, type Seen } from '../util/wait.ts';
 
 /** A client counts as writing again once this many more of its writes have been acknowledged. */
-const writesAgain = 20;
+const requiredWrites = 20;
 /** A writer counts as on schedule if it is at most this far behind. */
 const caughtUpMs = 500;
 /** The first writes are slow: they open the file, and the caches of a restored machine are cold. */
@@ -27,9 +27,9 @@ export interface Bounds {
 /** Waits until every client has had 20 more writes acknowledged. @throws InfrastructureError if a writer ended */
 export async function writing(writers: readonly RunningWriter[], bounds: Bounds): Promise<void> {
   const before = new Map(writers.map((writer) => [writer.client, writer.acknowledged]));
-  await forAll(writers, `${writesAgain} acknowledged writes from each client`, bounds, (writer) => {
+  await forAll(writers, `${requiredWrites} acknowledged writes from each client`, bounds, (writer) => {
     const writes = writer.acknowledged - (before.get(writer.client) ?? 0);
-    return writes < writesAgain ? String(writes) : undefined;
+    return writes < requiredWrites ? String(writes) : undefined;
   });
 }
 
@@ -43,7 +43,7 @@ export interface Backlog {
 /** Returns true if a writer, at its current speed, will not get back on schedule in the time that is left. */
 export function tooSlow(then: Backlog, now: Backlog, leftMs: number): boolean {
   const watchedMs = now.atMs - then.atMs;
-  if (watchedMs < paceMs || now.acknowledged - then.acknowledged < writesAgain) return false;
+  if (watchedMs < paceMs || now.acknowledged - then.acknowledged < requiredWrites) return false;
   const gainedMs = then.behindMs - now.behindMs;
   return gainedMs <= 0 || (now.behindMs / gainedMs) * watchedMs > leftMs;
 }

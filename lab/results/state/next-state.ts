@@ -14,24 +14,24 @@ type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) =
 /** Returns the state after an event. Never modifies `before`, and returns that same object if the event changes nothing. */
 export function nextState(before: ClusterState, event: TimelineEvent): ClusterState {
   const { kind, node = '', subject = '', source } = event;
-  const [changeNode, other] = [changesToNode[kind], ofSubject[kind]];
-  const isOfVolume = source === 'drbd' || kind === 'promoted' || kind === 'demoted';
-  if (changeNode === undefined && other === undefined && !isOfVolume) return before;
+  const [changeNode, changeSubject] = [changesToNode[kind], changesToSubject[kind]];
+  const isVolumeEvent = source === 'drbd' || kind === 'promoted' || kind === 'demoted';
+  if (changeNode === undefined && changeSubject === undefined && !isVolumeEvent) return before;
   const state = structuredClone(before);
   const named = (name: string): ServerState | undefined =>
     Object.hasOwn(state.servers, name) ? state.servers[name] : undefined;
-  const [server, about] = [named(node), named(subject)];
-  if (server === undefined && about === undefined) return before;
+  const [server, subjectServer] = [named(node), named(subject)];
+  if (server === undefined && subjectServer === undefined) return before;
   // These events show that the monitors are running. Address events count too, because after a boot DRBD reports nothing until the cluster
   // manager starts it.
-  if (server !== undefined && (isOfVolume || (kind.startsWith('address-') && source === 'kernel'))) {
+  if (server !== undefined && (isVolumeEvent || (kind.startsWith('address-') && source === 'kernel'))) {
     // During a `reboot` fault, the event may date from the shutdown: a server still logs after its last network frame.
     if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
-    if (isOfVolume) noteVolume(server, event);
+    if (isVolumeEvent) noteVolume(server, event);
     server.watched = true;
   }
   if (server !== undefined) changeNode?.(server, event, state);
-  if (about !== undefined && about !== server) other?.(about, event, state);
+  if (subjectServer !== undefined && subjectServer !== server) changeSubject?.(subjectServer, event, state);
   noteWhoIsBehind(state, event.atMs);
   return JSON.stringify(state) === JSON.stringify(before) ? before : state;
 }
@@ -54,7 +54,7 @@ const markBusy: Change = (server, { subject = '' }) => {
   server.busy = [...without(server.busy, subject), subject];
   server.started = true;
 };
-const finish: Change = (server, { subject, kind }) => {
+const markFinished: Change = (server, { subject, kind }) => {
   server.busy = without(server.busy, subject);
   server.failed ||= kind === 'resource-failed';
 };
@@ -104,9 +104,9 @@ const changesToNode: Partial<Record<string, Change>> = {
   },
   'resource-starting': markBusy,
   'resource-stopping': markBusy,
-  'resource-started': finish,
-  'resource-stopped': finish,
-  'resource-failed': finish,
+  'resource-started': markFinished,
+  'resource-stopped': markFinished,
+  'resource-failed': markFinished,
   mounted: (server, { subject = '' }) => (server.mounted ||= subject.startsWith('drbd')),
   unmounted: (server, { subject = '' }) =>
     subject.startsWith('drbd') && Object.assign(server, { mounted: false, serves: false }),
@@ -123,7 +123,7 @@ const changesToNode: Partial<Record<string, Change>> = {
 };
 
 /** What an event says about another server, which is its subject. */
-const ofSubject: Partial<Record<string, Change>> = {
+const changesToSubject: Partial<Record<string, Change>> = {
   'peer-dead': (server) => (server.declaredDead = true),
   'peer-active': (server, { node = '' }, { servers }) => {
     Object.assign(server, {

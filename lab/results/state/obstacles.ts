@@ -42,7 +42,7 @@ export function stretchesOf(
     .map(({ toMs }) => toMs);
   const stretches: Stretch[] = [];
   const promoted = new Set<string>();
-  let [isRecovering, isUndone] = [false, false];
+  let [isRecovering, isRolledBack] = [false, false];
   for (const period of periods) {
     const { state, toMs, until } = period;
     // Until its last attempt has failed, the manager waits for fencing, even if the server is back.
@@ -62,23 +62,25 @@ export function stretchesOf(
     const hasPrimary = (each: ClusterState): boolean => serversThat(each, isPrimary).length > 0;
     // Once a primary without data is gone, a normal takeover may follow.
     const isNew =
-      obstacle === undefined ? isUndone : last !== undefined && hasPrimary(last.state) !== hasPrimary(state);
-    const goesOn = last !== undefined && last.obstacle === obstacle && !isNew;
-    if (goesOn) stretches.pop();
+      obstacle === undefined
+        ? isRolledBack
+        : last !== undefined && hasPrimary(last.state) !== hasPrimary(state);
+    const extendsLast = last !== undefined && last.obstacle === obstacle && !isNew;
+    if (extendsLast) stretches.pop();
     stretches.push({
       obstacle,
-      startMs: goesOn ? last.startMs : period.fromMs,
+      startMs: extendsLast ? last.startMs : period.fromMs,
       endMs: toMs,
       state,
       until: until?.event,
     });
-    isUndone = undoes(period, promoted);
+    isRolledBack = rollsBackTakeover(period, promoted);
   }
-  return inHindsight(stretches);
+  return withConfirmedObstacles(stretches);
 }
 
 /** Returns true if a period ends because a server that was promoted during the stall is no longer primary. */
-function undoes({ until }: Period, promoted: Set<string>): boolean {
+function rollsBackTakeover({ until }: Period, promoted: Set<string>): boolean {
   if (until?.event.kind === 'promoted') promoted.add(until.event.node ?? '');
   const lost = Object.entries(until?.state.servers ?? {}).filter(
     ([name, server]) => promoted.has(name) && !isPrimary(server),
@@ -135,11 +137,11 @@ function startupPhase(servers: readonly ServerState[]): PhaseName | undefined {
 }
 
 /** Corrects each obstacle by how its stretch ended, then merges adjacent stretches that now belong together. */
-function inHindsight(stretches: readonly Stretch[]): Stretch[] {
+function withConfirmedObstacles(stretches: readonly Stretch[]): Stretch[] {
   const merged: Stretch[] = [];
   let wasDropped = false;
   for (const stretch of stretches) {
-    const obstacle = awaited(stretch);
+    const obstacle = confirmedObstacle(stretch);
     const last = merged.at(-1);
     const isDropped = obstacle === undefined && stretch.obstacle !== undefined;
     const joins =
@@ -152,7 +154,7 @@ function inHindsight(stretches: readonly Stretch[]): Stretch[] {
 }
 
 /** Returns what the cluster was really waiting for, judging by the event that ended the stretch. */
-function awaited({ obstacle, state, until }: Stretch): PhaseName | undefined {
+function confirmedObstacle({ obstacle, state, until }: Stretch): PhaseName | undefined {
   // A server with old data took over regardless.
   if (obstacle === 'no-data' && until?.kind === 'promoted' && serversThat(state, isPrimary).length === 0)
     return undefined;

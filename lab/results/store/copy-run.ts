@@ -18,12 +18,12 @@ export interface RunFiles {
  */
 export async function filesOfRun(directory: string): Promise<RunFiles> {
   const found: RunFiles = { folders: [], files: [] };
-  const look = async (inside: string): Promise<void> => {
+  const walk = async (inside: string): Promise<void> => {
     for (const entry of await readdir(join(directory, inside), { withFileTypes: true })) {
       const path = join(inside, entry.name);
       if (entry.isDirectory()) {
         found.folders.push(path);
-        await look(path);
+        await walk(path);
       } else if (!entry.isFile())
         throw new UsageError(
           `${join(directory, path)} is neither a file nor a folder`,
@@ -32,7 +32,7 @@ export async function filesOfRun(directory: string): Promise<RunFiles> {
       else if (path !== summaryFile && !path.endsWith('.new')) found.files.push(path);
     }
   };
-  await look('');
+  await walk('');
   return found;
 }
 
@@ -57,17 +57,17 @@ export async function copyRun(
   { folders, files }: RunFiles,
   summary: string | undefined,
 ): Promise<void> {
-  const making = join(into, `${keepingPrefix}${run}-${randomBytes(4).toString('hex')}`);
+  const tempFolder = join(into, `${keepingPrefix}${run}-${randomBytes(4).toString('hex')}`);
   try {
-    await mkdir(making);
-    for (const folder of folders) await mkdir(join(making, folder));
-    for (const file of files) await copyToDisk(join(from, run, file), join(making, file));
-    if (summary !== undefined) await writeFile(join(making, summaryFile), summary);
+    await mkdir(tempFolder);
+    for (const folder of folders) await mkdir(join(tempFolder, folder));
+    for (const file of files) await copyToDisk(join(from, run, file), join(tempFolder, file));
+    if (summary !== undefined) await writeFile(join(tempFolder, summaryFile), summary);
     if (await stat(join(into, run)).catch(() => undefined))
       throw new Error('a run with this id already exists');
-    await renameWhenFree(making, join(into, run));
+    await renameWhenFree(tempFolder, join(into, run));
   } catch (error) {
-    await rm(making, { recursive: true, force: true }).catch(() => undefined);
+    await rm(tempFolder, { recursive: true, force: true }).catch(() => undefined);
     throw new HostError(
       `cannot copy run ${run} to ${into}: ${messageOf(error)}`,
       'run the same command again when the problem is solved; runs that are already copied are skipped',

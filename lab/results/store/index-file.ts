@@ -52,14 +52,14 @@ export async function appendToIndex(folder: string, entries: readonly IndexEntry
   const path = join(folder, indexFile);
   const file = await open(path, 'a+');
   try {
-    const whole = await wholeLength(file);
+    const completeBytes = await completeLength(file);
     // Truncate by path, because Windows cannot truncate through a handle that was opened for appending.
-    if (whole !== (await file.stat()).size) await truncate(path, whole);
+    if (completeBytes !== (await file.stat()).size) await truncate(path, completeBytes);
     try {
       await file.writeFile(linesOf(entries));
       await file.sync();
     } catch (error) {
-      await truncate(path, whole).catch(() => undefined);
+      await truncate(path, completeBytes).catch(() => undefined);
       throw error;
     }
   } finally {
@@ -68,7 +68,7 @@ export async function appendToIndex(folder: string, entries: readonly IndexEntry
 }
 
 /** Returns the end of the last complete line. */
-async function wholeLength(file: FileHandle): Promise<number> {
+async function completeLength(file: FileHandle): Promise<number> {
   let end = (await file.stat()).size;
   const chunk = Buffer.alloc(65_536);
   while (end > 0) {

@@ -116,33 +116,36 @@ function isCopiable(run: string): boolean {
 /** @throws UsageError for shards that do not belong together, or a night that would overwrite another one */
 function mergedNights(
   found: readonly Night[],
-  there: readonly Night[],
+  existing: readonly Night[],
 ): { joined: Night[]; nights: Night[] } {
-  const byId = fullest(found);
+  const byId = mostComplete(found);
   const shards = [...byId.values()].filter(({ shard }) => shard !== null);
-  const joined = fullest(nightsOfShards(shards).map((group) => withEarlierId(joinShards(group), there)));
-  const nights = fullest([...byId.values()].filter(({ shard }) => shard === null));
+  const joined = mostComplete(
+    nightsOfShards(shards).map((group) => withEarlierId(joinShards(group), existing)),
+  );
+  const nights = mostComplete([...byId.values()].filter(({ shard }) => shard === null));
   for (const id of joined.keys())
     if (nights.has(id))
       throw new UsageError(`${id} exists both as a complete night and as shards`, 'merge only one of them');
   const kept = (map: ReadonlyMap<string, Night>): Night[] =>
     [...map.values()].map(
-      (night) => fullest([...there.filter(({ id }) => id === night.id), night]).get(night.id) ?? night,
+      (night) =>
+        mostComplete([...existing.filter(({ id }) => id === night.id), night]).get(night.id) ?? night,
     );
   return { joined: kept(joined), nights: kept(nights) };
 }
 
 /** Keeps the id that the night got when other shards were merged earlier. */
-function withEarlierId(night: Night, there: readonly Night[]): Night {
+function withEarlierId(night: Night, existing: readonly Night[]): Night {
   const runs = new Set(night.attempts.map(({ run }) => run));
-  const before = there.find(
+  const before = existing.find(
     ({ shard, attempts }) => shard === null && attempts.some(({ run }) => runs.has(run)),
   );
   return before === undefined ? night : { ...night, id: before.id };
 }
 
 /** Chooses the most complete state of each night. @throws UsageError if none has all runs of the others */
-function fullest(states: readonly Night[]): Map<string, Night> {
+function mostComplete(states: readonly Night[]): Map<string, Night> {
   const nights = new Map<string, Night>();
   for (const state of states) {
     const other = nights.get(state.id);
@@ -168,10 +171,10 @@ async function distinctRuns(into: string, sources: readonly Source[]): Promise<R
     const other = runs.get(run.id);
     const present = (await stat(join(into, run.id)).catch(() => undefined)) !== undefined;
     const otherFolders = [...(other === undefined ? [] : [other.from]), ...(present ? [into] : [])];
-    for (const rival of otherFolders)
-      if (!(await sameRun(join(run.from, run.id), join(rival, run.id))))
+    for (const otherFolder of otherFolders)
+      if (!(await sameRun(join(run.from, run.id), join(otherFolder, run.id))))
         throw new UsageError(
-          `${join(run.from, run.id)} and ${join(rival, run.id)} are different runs with the same id`,
+          `${join(run.from, run.id)} and ${join(otherFolder, run.id)} are different runs with the same id`,
           'nothing was copied; move one of them to another folder',
         );
     if (other === undefined) runs.set(run.id, { ...run, present });

@@ -54,10 +54,10 @@ export async function withIndexLock<T>(folder: string, purpose: string, work: ()
 /** Reads the index and adds runs that it lacks. */
 async function read(folder: string): Promise<StoreContents> {
   const { entries, damaged } = await readIndex(folder);
-  const looks: Looks = new Map();
-  const found = await reconcile(folder, entries, { trusted: true, looks });
+  const inspected: Looks = new Map();
+  const found = await reconcile(folder, entries, { trusted: true, looks: inspected });
   const stale = found.fresh.length > 0 || (damaged && found.entries.length > 0);
-  return stale ? await bringUpToDate(folder, { trusted: true, looks }) : contentsOf(found);
+  return stale ? await bringUpToDate(folder, { trusted: true, looks: inspected }) : contentsOf(found);
 }
 
 /** Reads every folder again. The order of the runs is preserved. */

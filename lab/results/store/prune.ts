@@ -28,11 +28,11 @@ export async function pruneRuns(
   for (const { id, night } of runs) if (night !== null && !nightsByRun.has(id)) nightsByRun.set(id, night);
   const accepted = await acceptedRuns(folder, new Set(runs.map(({ id }) => id)));
   const chosen = chooseRuns(runs, { accepted, nightOf: nightsByRun }, retention, now);
-  const going = new Set(chosen.remove.map(({ run }) => run));
+  const toDelete = new Set(chosen.remove.map(({ run }) => run));
   const sized = await Promise.all(
     chosen.remove.map(async (each) => ({ ...each, bytes: await sizeOf(join(folder, each.run)) })),
   );
-  const emptied = emptiedNights(nightsByRun, going, new Set(runs.map(({ id }) => id)));
+  const emptied = emptiedNights(nightsByRun, toDelete, new Set(runs.map(({ id }) => id)));
   const pruning: Pruning = {
     remove: sized,
     protected: chosen.protected,
@@ -42,12 +42,12 @@ export async function pruneRuns(
     leftovers: await leftovers(folder, now),
   };
   if (!remove) return pruning;
-  for (const { run } of sized) await removeWhole(folder, folder, run);
-  for (const night of pruning.nights) await removeWhole(folder, join(folder, 'nights'), night);
+  for (const { run } of sized) await removeAtomically(folder, folder, run);
+  for (const night of pruning.nights) await removeAtomically(folder, join(folder, 'nights'), night);
   for (const name of pruning.leftovers) await rm(join(folder, name), { recursive: true, force: true });
-  const staying = entries.filter(({ id }) => !going.has(id));
+  const staying = entries.filter(({ id }) => !toDelete.has(id));
   await writeIndex(folder, staying);
-  if (going.size > 0) await linkLatest(folder, staying.at(-1)?.id);
+  if (toDelete.size > 0) await linkLatest(folder, staying.at(-1)?.id);
   return pruning;
 }
 
@@ -77,13 +77,13 @@ async function acceptedRuns(folder: string, runs: ReadonlySet<string>): Promise<
 /** Nights that lose their last run. A night without any run stays, because its runs may be in another folder. */
 function emptiedNights(
   nightOf: ReadonlyMap<string, string>,
-  going: ReadonlySet<string>,
+  toDelete: ReadonlySet<string>,
   present: ReadonlySet<string>,
 ): ReadonlySet<string> {
   const losing = new Set<string>();
   const staying = new Set<string>();
   for (const [run, night] of nightOf)
-    if (going.has(run)) losing.add(night);
+    if (toDelete.has(run)) losing.add(night);
     else if (present.has(run)) staying.add(night);
   return new Set([...losing].filter((night) => !staying.has(night)));
 }
@@ -102,11 +102,11 @@ async function leftovers(folder: string, now: Date): Promise<string[]> {
 }
 
 /** @throws HostError */
-async function removeWhole(folder: string, parent: string, name: string): Promise<void> {
-  const leaving = join(folder, `${removingPrefix}${name}`);
+async function removeAtomically(folder: string, parent: string, name: string): Promise<void> {
+  const tempName = join(folder, `${removingPrefix}${name}`);
   try {
-    await ifExists(rename(join(parent, name), leaving));
-    await rm(leaving, { recursive: true, force: true });
+    await ifExists(rename(join(parent, name), tempName));
+    await rm(tempName, { recursive: true, force: true });
   } catch (error) {
     throw new HostError(`cannot delete ${join(parent, name)}: ${messageOf(error)}`, undefined, error);
   }

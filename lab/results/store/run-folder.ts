@@ -37,23 +37,23 @@ export async function writeRun(
   record: RunRecord,
   files: ReadonlyMap<string, string>,
 ): Promise<string> {
-  const making = join(folder, `${keepingPrefix}${record.id}`);
+  const tempFolder = join(folder, `${keepingPrefix}${record.id}`);
   const directory = join(folder, record.id);
   let made = false;
   try {
     if (!/^[a-z0-9][\w.-]*$/i.test(record.id)) throw new Error('its id cannot be the name of a folder');
     await makeFolder(folder);
-    await mkdir(making);
+    await mkdir(tempFolder);
     made = true;
     for (const [name, text] of files) {
-      await makeFolder(dirname(join(making, name)));
-      await writeFile(join(making, name), text);
+      await makeFolder(dirname(join(tempFolder, name)));
+      await writeFile(join(tempFolder, name), text);
     }
-    await writeRecord(making, record);
-    await renameWhenFree(making, directory);
+    await writeRecord(tempFolder, record);
+    await renameWhenFree(tempFolder, directory);
     return directory;
   } catch (error) {
-    if (made) await rm(making, { recursive: true, force: true }).catch(() => undefined);
+    if (made) await rm(tempFolder, { recursive: true, force: true }).catch(() => undefined);
     throw new HostError(
       `cannot save run ${record.id} (${resultOf(record)}) in ${folder}: ${messageOf(error)}`,
       'free some disk space, or name another directory with --out',

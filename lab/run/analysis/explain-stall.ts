@@ -108,16 +108,16 @@ function interrupted(phases: readonly Phase[], by: TimelineEvent): Phase[] {
 
 /** Renames a client's phase to `unexplained` if it covers time in which the cluster was not seen to do its part. */
 function withUnexplained(phases: readonly Phase[], state: ClusterState | undefined): Phase[] {
-  const isOfCluster = (name: string): boolean => !isClientPhase(name);
-  const expected = phases.filter(({ name }) => isOfCluster(name)).length;
+  const isClusterPhase = (name: string): boolean => !isClientPhase(name);
+  const expected = phases.filter(({ name }) => isClusterPhase(name)).length;
   const isFaulty = Object.values(state?.servers ?? {}).some(({ faults }) => faults.length > 0);
   return phases.map((phase) => {
     const { name, seconds, observed, startMs, endMs, includes, evidence, uncertaintyMs } = phase;
-    const missed = includes.filter(isOfCluster).length;
+    const missed = includes.filter(isClusterPhase).length;
     const isUnexplained =
       name === 'write'
         ? state !== undefined && !isFaulty && (seconds ?? 0) > unnoticedSeconds
-        : !isOfCluster(name) && (seconds ?? 0) >= 1 && missed > 0 && missed >= Math.min(2, expected);
+        : !isClusterPhase(name) && (seconds ?? 0) >= 1 && missed > 0 && missed >= Math.min(2, expected);
     return isUnexplained
       ? { name: 'unexplained', seconds, observed, startMs, endMs, includes, evidence, uncertaintyMs }
       : phase;

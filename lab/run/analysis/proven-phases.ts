@@ -22,7 +22,7 @@ export function withProvenPhases(record: RunRecord): RunRecord {
     const obstacles = (stall === undefined ? [] : stretchesOf(stall, history))
       .filter(
         ({ obstacle }) =>
-          !['unexplained', ...ofActions].includes(obstacle ?? '') &&
+          !['unexplained', ...actionPhases].includes(obstacle ?? '') &&
           window.phases.every(({ name }) => name !== obstacle),
       )
       .map(({ obstacle: phase, startMs: fromMs, endMs: toMs, until }) => ({
@@ -85,7 +85,7 @@ function inSequence(phase: Phase, n: number, all: readonly Phase[]): Phase {
 }
 
 /** The phases in which the cluster manager runs one action after the other. */
-const ofActions = ['decide', 'release', 'promote', 'mount', 'address', 'serve', 'export'];
+const actionPhases = ['decide', 'release', 'promote', 'mount', 'address', 'serve', 'export'];
 
 function proven(phase: Phase, window: Window, record: RunRecord, history: readonly StateChange[]): Phase[] {
   const { name, startMs, endMs, includes } = phase;
@@ -99,7 +99,7 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   // keepalived reports no actions, and a virtual machine boots after the cluster has started it.
   const reportsActions =
     history.length > 0 && managerOf(record) !== undefined && !within(0, ({ kind }) => kind === 'vm-started');
-  if (ofActions.includes(name) && reportsActions && endMs - startMs - busyMs > 2 * longMs)
+  if (actionPhases.includes(name) && reportsActions && endMs - startMs - busyMs > 2 * longMs)
     return [unexplained];
   if (name === 'release') {
     if (within(Math.min(window.startMs, startMs), ({ kind }) => kind === 'order'))
@@ -128,17 +128,17 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
     return [unexplained];
   // If a command or a repair ended the phase, neither a timer nor the cluster's work explains its length.
   const isEnded = within(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
-  if (isEnded && (ofActions.includes(name) || isClientPhase(name))) return [unexplained];
+  if (isEnded && (actionPhases.includes(name) || isClientPhase(name))) return [unexplained];
   if (name !== 'reconnect') return [phase];
   // While a client's retries get no answer or an error, its own timers are not the cause of the wait.
-  const inVain = within(
+  const failedRetry = within(
     startMs + longMs,
     ({ kind, node, atMs }) => retryKinds.has(kind) && node === window.worst && atMs < endMs - 1000,
   );
   const { error = [], endMs: ends = [] } =
     record.clients.find((each) => each.name === window.worst)?.samples ?? {};
   const failedMs = ends.findLast((ms, n) => ms > startMs + longMs && ms < endMs && isAnswer(error[n]));
-  const untilMs = failedMs ?? inVain?.atMs;
+  const untilMs = failedMs ?? failedRetry?.atMs;
   return untilMs === undefined
     ? [phase]
     : [...part(unexplained, startMs, untilMs), ...part(phase, untilMs, endMs)];

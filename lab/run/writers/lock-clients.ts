@@ -49,7 +49,7 @@ export async function startLockHolder(machine: Machine, path: string, zeroMs: nu
     const answer = parseLockLine(line);
     if (answer === undefined || answer.what === 'T') return;
     const action = {
-      atMs: onRun(machine, answer.endMs, hostMs) - zeroMs,
+      atMs: toHostMs(machine, answer.endMs, hostMs) - zeroMs,
       error: answer.result === '-' ? null : answer.result,
     };
     if (answer.what === 'H') taken = action;
@@ -77,7 +77,7 @@ export async function startLockContender(
   const command = await machine.stream(commandFor('lock-contender', machine, path), (line, hostMs) => {
     const answer = parseLockLine(line);
     if (answer?.what !== 'T') return;
-    const endMs = onRun(machine, answer.endMs, hostMs) - zeroMs;
+    const endMs = toHostMs(machine, answer.endMs, hostMs) - zeroMs;
     tries.push({ startMs: endMs - (answer.endMs - answer.startMs), endMs, result: answer.result });
   });
   const program = programOf(command, zeroMs);
@@ -131,7 +131,7 @@ function commandFor(name: 'lock-holder' | 'lock-contender', machine: Machine, pa
 }
 
 /** Converts a time of the client's clock to host time. Returns the line's arrival time if the clock was not read yet. */
-function onRun(machine: Machine, guestMs: number, hostMs: number): number {
+function toHostMs(machine: Machine, guestMs: number, hostMs: number): number {
   return machine.monotonicClock.toHost(guestMs)?.hostMs ?? hostMs;
 }
 

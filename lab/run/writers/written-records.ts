@@ -59,8 +59,8 @@ export function parseRecords(text: string): FoundRecord[] {
     const client = groups?.['client'];
     if (client === undefined) return [];
     const sequence = Number(groups?.['sequence']);
-    const whole = piece.startsWith(formatRecord(client, sequence));
-    return [{ client, sequence, crc: whole ? crcOf(payloadOf(client, sequence)) : null }];
+    const intact = piece.startsWith(formatRecord(client, sequence));
+    return [{ client, sequence, crc: intact ? crcOf(payloadOf(client, sequence)) : null }];
   });
 }
 
@@ -106,18 +106,18 @@ function compare(
   { client, ledger }: Written,
   text: string,
 ): { records: number; lost: number[]; damaged: number[] } {
-  const whole = new Map<number, string>();
+  const intact = new Map<number, string>();
   const seen = new Set<number>();
   for (const record of parseRecords(text)) {
     if (record.client !== client) continue;
     seen.add(record.sequence);
-    if (record.crc !== null) whole.set(record.sequence, record.crc);
+    if (record.crc !== null) intact.set(record.sequence, record.crc);
   }
   const missing = ledger
-    .filter(({ sequence, crc }) => whole.get(sequence) !== crc.toLowerCase())
+    .filter(({ sequence, crc }) => intact.get(sequence) !== crc.toLowerCase())
     .map(({ sequence }) => sequence);
   return {
-    records: whole.size,
+    records: intact.size,
     lost: missing.filter((sequence) => !seen.has(sequence)),
     damaged: missing.filter((sequence) => seen.has(sequence)),
   };

@@ -75,7 +75,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
 };
 
 /** Events that can make a server give up the service. The return of its peer is matched separately. */
-const motives: Pattern[] = [
+const releaseCauses: Pattern[] = [
   triggers,
   {
     kind: [
@@ -95,15 +95,21 @@ const addressRemoved: Teller = (event, run) => {
   const { node, subject, atMs } = event;
   const holders = serversThat(stateAt(run, atMs), ({ addresses }) => addresses.includes(subject));
   if (!holders.includes(node)) return [];
-  const to = after(run, atMs - 1000, { kind: 'address-added', subject })?.node ?? node;
+  const newHolder = after(run, atMs - 1000, { kind: 'address-added', subject })?.node ?? node;
   // In a failback, the latest cause concerns the server that gets the address back, not the server that releases it.
-  const cause = before(run, atMs, ...motives, (each) => each.kind === 'peer-active' && each.subject !== node);
+  const cause = before(
+    run,
+    atMs,
+    ...releaseCauses,
+    (each) => each.kind === 'peer-active' && each.subject !== node,
+  );
   const affectedServer = cause?.kind === 'peer-active' ? cause.subject : (cause?.server ?? cause?.node);
-  const hadIt = before(run, atMs - 1000, { kind: 'address-added', subject, node: to }) !== undefined;
+  const hadAddressBefore =
+    before(run, atMs - 1000, { kind: 'address-added', subject, node: newHolder }) !== undefined;
   if (
-    to === node ||
-    affectedServer !== to ||
-    !hadIt ||
+    newHolder === node ||
+    affectedServer !== newHolder ||
+    !hadAddressBefore ||
     cause?.kind === 'order' ||
     cause?.kind === 'fault-injected'
   )
@@ -113,10 +119,10 @@ const addressRemoved: Teller = (event, run) => {
     ];
   const setting =
     managerOf(run) === 'pacemaker'
-      ? together(linesWith(run, to), settingsOf(run, namesLike(run, '', '.resource-stickiness')))
+      ? together(linesWith(run, newHolder), settingsOf(run, namesLike(run, '', '.resource-stickiness')))
       : (settingOf(run, ['autoFailback']) ??
-        together('priority, without nopreempt', linesWith(run, 'preempt_delay', to)));
-  const text = `the service moves back to ${to}`;
+        together('priority, without nopreempt', linesWith(run, 'preempt_delay', newHolder)));
+  const text = `the service moves back to ${newHolder}`;
   return [{ text, weight: 'step', setting, stopsService: true, isFailback: true }];
 };
 
@@ -149,7 +155,7 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
   const goneMs = nextMs(run, atMs, { kind: 'address-removed', node });
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
     const toMs = nextMs(run, atMs, { source: ['fabric', 'capture'], node, subject: client });
-    const asks = run.events.filter(
+    const arpRequests = run.events.filter(
       (each) =>
         each.kind === 'address-asked' &&
         each.node === client &&
@@ -157,15 +163,17 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
         each.atMs <= toMs &&
         each.atMs > toMs - 4000,
     );
-    return asks.length > 2 && toMs - atMs > longMs && toMs < goneMs
+    return arpRequests.length > 2 && toMs - atMs > longMs && toMs < goneMs
       ? [{ fromMs: atMs, toMs, because, phase: 'arp', client }]
       : [];
   });
-  const has = { text: `${node} has the address ${subject}`, weight: 'detail' } as const;
+  const addressLine = { text: `${node} has the address ${subject}`, weight: 'detail' } as const;
   const setting = managerOf(run)
     ? 'the ARP options of the agent'
     : (linesWith(run, /garp_/, node) ?? 'garp_master_refresh, garp_master_delay');
-  return waits.length === 0 ? [has] : [has, { text: because, weight: 'trouble', setting, waits }];
+  return waits.length === 0
+    ? [addressLine]
+    : [addressLine, { text: because, weight: 'trouble', setting, waits }];
 };
 
 /** Reports the FAULT state. keepalived only logs the cause if it is a script, so otherwise the other `track_*` lines are cited. */

@@ -44,10 +44,10 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   if (first === undefined) return [];
   const { atMs, shows } = first;
   // Ignore a decision that only concerns a standby, or that repeats the decision that stopped the service.
-  const isNews = isServed(run, atMs)
+  const isRelevant = isServed(run, atMs)
     ? hadService(run, after(run, atMs, { kind: 'resource-stopping' })?.node ?? '', atMs)
     : before(run, atMs - sameMs, { shows, action: 'stop' }, { kind: 'peer-dead' })?.shows !== shows;
-  if (!isNews) return [];
+  if (!isRelevant) return [];
   const toMs = Math.min(...resourcesIn(stops).map((each) => restartedMs(each, atMs, run)));
   const fromMs = Math.max(
     atMs,

@@ -11,19 +11,19 @@ const tellers = new Map<string, Teller>(
   Object.entries({ ...ofServers, ...ofResources, ...ofDecisions, ...ofReplicas, ...ofAddresses }),
 );
 
-type Told = Run & { happenings: Happening[] };
+type RunWithStory = Run & { happenings: Happening[] };
 
 /** Caches the result for each record, because a report asks for it many times. */
-const known = new WeakMap<object, Told>();
+const cache = new WeakMap<object, RunWithStory>();
 
 /** Returns what happened in a run, in order of time, together with the underlying events and state changes. */
-export function happeningsOf(record: RunRecord): Told {
-  const told = known.get(record) ?? tell(record);
-  known.set(record, told);
-  return told;
+export function happeningsOf(record: RunRecord): RunWithStory {
+  const result = cache.get(record) ?? buildStory(record);
+  cache.set(record, result);
+  return result;
 }
 
-function tell(record: RunRecord): Told {
+function buildStory(record: RunRecord): RunWithStory {
   const events = [...record.events, ...(record.logs ?? [])].sort((a, b) => a.atMs - b.atMs);
   const run = { ...record, events, history: historyOf(record) };
   const eventLines = events.flatMap((event) => {

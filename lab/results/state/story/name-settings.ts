@@ -1,14 +1,14 @@
 import type { RunRecord } from '../../record.ts';
 
-type Settled = Pick<RunRecord, 'settings' | 'twin'>;
+type RunSettings = Pick<RunRecord, 'settings' | 'twin'>;
 
 /** Infers the cluster manager from the settings: only Pacemaker (Corosync) has `token`, and only heartbeat has `deadtime`. */
-export function managerOf({ settings }: Settled): 'pacemaker' | 'heartbeat' | undefined {
+export function managerOf({ settings }: RunSettings): 'pacemaker' | 'heartbeat' | undefined {
   return 'token' in settings ? 'pacemaker' : 'deadtime' in settings ? 'heartbeat' : undefined;
 }
 
 /** Returns how long the timers of a cluster can take to detect a dead server, plus a margin; undefined if that is not known. */
-export function detectionMs(settings: Settled['settings']): number | undefined {
+export function detectionMs(settings: RunSettings['settings']): number | undefined {
   const factors = { deadtime: 1000, advert_int: 4000, token: 3, consensus: 1, 'qdevice.sync_timeout': 1 };
   const ms = Object.entries(factors).reduce(
     (all, [name, factor]) => all + factor * Number(settings[name] ?? 0),
@@ -22,7 +22,7 @@ export function detectionMs(settings: Settled['settings']): number | undefined {
  * @param defaultValue shown if the setting is absent, but only for a twin: other stacks may set values that they do not list
  */
 export function settingOf(
-  { settings, twin }: Settled,
+  { settings, twin }: RunSettings,
   names: readonly string[],
   defaultValue?: string,
 ): string | undefined {
@@ -42,15 +42,15 @@ export const together = (...notes: (string | undefined)[]): string | undefined =
   notes.filter(Boolean).join(', ') || undefined;
 
 /** Formats each of the named settings that the run has. */
-export const settingsOf = (run: Settled, names: readonly string[]): string | undefined =>
+export const settingsOf = (run: RunSettings, names: readonly string[]): string | undefined =>
   together(...names.map((name) => settingOf(run, [name])));
 
 /** Returns the names of the settings that begin with `start` and end with `end`. */
-export const namesLike = ({ settings }: Settled, start: string, end: string): string[] =>
+export const namesLike = ({ settings }: RunSettings, start: string, end: string): string[] =>
   Object.keys(settings).filter((name) => name.startsWith(start) && name.endsWith(end));
 
 /** Cites up to three lines of the user's files that contain `word`. Lines from the files of `server` are preferred. */
-export function linesWith({ twin }: Settled, word: RegExp | string, server = ''): string | undefined {
+export function linesWith({ twin }: RunSettings, word: RegExp | string, server = ''): string | undefined {
   const all = (twin?.statements ?? []).filter(({ text }) =>
     typeof word === 'string' ? text.split(/[\s="]+/).includes(word) : word.test(text),
   );
@@ -72,11 +72,11 @@ export function msOf(name: string, value: unknown): number {
 /** Matches the names of timers that can expire without a log message. */
 const silentTimer = /time|delay|dampen|initdead|recheck|limit$|sleep/i;
 /** Matches the timers to exclude: client timers, and timers whose expiry the cluster logs. */
-const otherTimer =
+const excludedTimer =
   /^(?:client\.|op_defaults|deadtime|warntime|timeout$)|fenc|stonith|pcmk_|_timeout$|\.(?:monitor|start|stop|promote|demote)[^.]*\.timeout$/;
 
 /** Names the timers that are as long as a wait. That proves nothing, but it is where an expert would look first. */
-export function timersAsLongAs(run: Settled, waitMs: number, server?: string): string | undefined {
+export function timersAsLongAs(run: RunSettings, waitMs: number, server?: string): string | undefined {
   const fits = ([name = '', value]: readonly [string | undefined, unknown]): boolean => {
     const ms = msOf(name, value);
     return (
@@ -84,7 +84,7 @@ export function timersAsLongAs(run: Settled, waitMs: number, server?: string): s
       waitMs > ms - 1000 &&
       waitMs < ms + Math.max(1500, 0.04 * ms) &&
       silentTimer.test(name) &&
-      !otherTimer.test(name)
+      !excludedTimer.test(name)
     );
   };
   const written = (run.twin?.statements ?? []).flatMap(({ text, file, line }) =>

@@ -34,12 +34,12 @@ const shortestMs = 1000;
 /** The end of a wait may be logged this much later than the first write that succeeds after the wait. */
 const lateMs = 100;
 
-const known = new WeakMap<object, Outage[]>();
+const cache = new WeakMap<object, Outage[]>();
 
 /** Returns the outages of a run in order of time. */
 export function outagesOf(record: RunRecord): Outage[] {
-  const outages = known.get(record) ?? stallsOf(record).map((gap, _, all) => outageOf(gap, all, record));
-  known.set(record, outages);
+  const outages = cache.get(record) ?? stallsOf(record).map((gap, _, all) => outageOf(gap, all, record));
+  cache.set(record, outages);
   return outages;
 }
 
@@ -52,7 +52,7 @@ export function becauseIn(record: RunRecord, fromMs = 0, toMs = Infinity): strin
   return isKnown ? `, because ${longest.causes.join(', and ')}` : '';
 }
 
-const isOfScenario = ({ weight }: Happening): boolean => weight === 'trigger' || weight === 'repair';
+const isScenarioAction = ({ weight }: Happening): boolean => weight === 'trigger' || weight === 'repair';
 
 type Gap = Stall & Pick<Outage, 'client' | 'service'>;
 
@@ -124,7 +124,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     );
   const [fromMs, toMs] = [previous ? borderAfter(previous, gap) : 0, borderAfter(gap, next)];
   // An earlier fault or command may still have an effect.
-  const earlier = run.happenings.filter((each) => each.atMs < fromMs && isOfScenario(each)).slice(-3);
+  const earlier = run.happenings.filter((each) => each.atMs < fromMs && isScenarioAction(each)).slice(-3);
   const isAwaited = ({ waits = [] }: Happening): boolean =>
     waits.some((each) => overlapMs(gap, each.fromMs, each.toMs) > 0 && each.toMs <= endMs);
   const near = run.happenings.filter(
@@ -154,7 +154,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     phases,
     run,
   );
-  const actions = relevant.filter((each) => isOfScenario(each) && each.atMs > startMs - longMs);
+  const actions = relevant.filter((each) => isScenarioAction(each) && each.atMs > startMs - longMs);
   const isInterrupted = actions.some(
     ({ weight, atMs }) => weight === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
   );
@@ -176,23 +176,23 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
 
 /** Returns what the clients waited for, most specific first: from the happenings, the cluster's state, and the phases. */
 function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: readonly Phase[]): Wait[] {
-  const ofState = stretchesOf(gap, run.history).flatMap(({ obstacle = '', startMs, endMs }): Wait[] => {
+  const stateWaits = stretchesOf(gap, run.history).flatMap(({ obstacle = '', startMs, endMs }): Wait[] => {
     const { because } = phaseFacts(obstacle) ?? {};
     return because === undefined ? [] : [{ fromMs: startMs, toMs: endMs, because }];
   });
-  const ofPhases = phases.flatMap(({ name, startMs, endMs }): Wait[] => {
+  const phaseWaits = phases.flatMap(({ name, startMs, endMs }): Wait[] => {
     const { because } = phaseFacts(name) ?? {};
     return because === undefined ? [] : [{ fromMs: startMs ?? 0, toMs: endMs ?? 0, because }];
   });
-  const ofHappenings = run.happenings
+  const happeningWaits = run.happenings
     .flatMap(({ waits = [] }) => waits)
     .filter(({ client = gap.client }) => client === gap.client)
     .sort((a, b) => Number(a.isRough ?? false) - Number(b.isRough ?? false));
   // A wait that outlasted the outage cannot have caused it, so drop such waits.
   return [
-    ...ofHappenings.filter(({ toMs }) => gap.open || toMs <= gap.endMs + lateMs),
-    ...ofState,
-    ...ofPhases,
+    ...happeningWaits.filter(({ toMs }) => gap.open || toMs <= gap.endMs + lateMs),
+    ...stateWaits,
+    ...phaseWaits,
   ].filter(({ fromMs, toMs }) => overlapMs(gap, fromMs, toMs) > 0);
 }
 
@@ -207,7 +207,7 @@ function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait
     .map(({ because }) => because);
   // The initial cause may occur well before the service stops, or may only be logged during the outage.
   const sinceMs =
-    relevant.findLast((each) => isOfScenario(each) && each.atMs < gap.startMs - longMs)?.atMs ?? 0;
+    relevant.findLast((each) => isScenarioAction(each) && each.atMs < gap.startMs - longMs)?.atMs ?? 0;
   const first = relevant.find(
     ({ atMs, stopsService, waits: [wait] = [] }) =>
       stopsService === true &&
@@ -215,8 +215,8 @@ function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait
       Math.min(atMs, wait?.fromMs ?? atMs) < gap.startMs + 1000 &&
       atMs < gap.endMs,
   );
-  const opening = first === undefined ? [] : [first.text];
-  return [...opening.filter((text) => !longest.some((each) => each.startsWith(text))), ...longest];
+  const initialCause = first === undefined ? [] : [first.text];
+  return [...initialCause.filter((text) => !longest.some((each) => each.startsWith(text))), ...longest];
 }
 
 /** Adds the setting that governs each long phase to the story line at the end of the phase, creating the line if necessary. */
@@ -259,14 +259,14 @@ function withLongWaits(
     const restMs =
       lengthMs * shareOf(time, (ms) => !explained.some(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs));
     // A wait that ends with a cluster timer counts as explained, unless an `unexplained` phase in it exceeds the detection time.
-    const isDoubted = phases.some(
+    const exceedsTimers = phases.some(
       (each) =>
         each.name === 'unexplained' &&
         overlapMs(time, each.startMs ?? 0, each.endMs ?? 0) > (detectionMs(run.settings) ?? longMs),
     );
     // The effects of a timer may be logged just before its expiry, so check the next lines too.
     const isTimed =
-      !isDoubted &&
+      !exceedsTimers &&
       inOrder
         .slice(n)
         .some(

@@ -149,7 +149,7 @@ const fenceConfirmed: Teller = ({ subject, atMs }, run) => {
 };
 
 /** Reports that a server crashed, halted or reset itself, or that its Pacemaker exited, and quotes its last log lines. */
-const ended =
+const stoppedItself =
   (words: (node: string) => string): Teller =>
   ({ node, atMs, kind }, run) => {
     if (kind === 'kernel-crashed' && before(run, atMs, { kind, node })) return [];
@@ -196,10 +196,10 @@ export const ofServers: Record<string, Teller> = {
   fenced,
   'fence-failed': fenceFailed,
   'fence-confirmed': fenceConfirmed,
-  'kernel-crashed': ended((node) => `the kernel of ${node} crashes`),
-  'halted-itself': ended((node) => `${node} halts itself`),
-  'reset-itself': ended((node) => `${node} resets itself`),
-  'heard-of-own-fencing': ended((node) => `Pacemaker on ${node} hears of its own fencing, and exits`),
+  'kernel-crashed': stoppedItself((node) => `the kernel of ${node} crashes`),
+  'halted-itself': stoppedItself((node) => `${node} halts itself`),
+  'reset-itself': stoppedItself((node) => `${node} resets itself`),
+  'heard-of-own-fencing': stoppedItself((node) => `Pacemaker on ${node} hears of its own fencing, and exits`),
   'manager-restarting': ({ node, atMs }, run) => [
     {
       text: `heartbeat on ${node} restarts itself`,

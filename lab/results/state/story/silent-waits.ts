@@ -4,7 +4,7 @@ import { before, lastMs, nextMs, quotesOf, stateAt, triggers, work, after } from
 import { longMs, type Happening, type Run } from './happening.ts';
 import { timersAsLongAs, settingOf } from './name-settings.ts';
 
-type Time = Pick<Stall, 'startMs' | 'endMs'>;
+type TimeRange = Pick<Stall, 'startMs' | 'endMs'>;
 
 const refuses = 'refuses connections';
 
@@ -13,7 +13,12 @@ export const isAnswer = (error: string | null | undefined): error is string =>
   typeof error === 'string' && !/^E(?:TIMEDOUT|HOSTUNREACH|NETUNREACH|IO)$/.test(error);
 
 /** Returns what a server did with most requests of a client, e.g. `refuses connections`; undefined if it did not answer. */
-function answersOf(run: Run, server: string, client: string, { startMs, endMs }: Time): string | undefined {
+function answersOf(
+  run: Run,
+  server: string,
+  client: string,
+  { startMs, endMs }: TimeRange,
+): string | undefined {
   const { error = [], endMs: ends = [] } = run.clients.find(({ name }) => name === client)?.samples ?? {};
   const errors = error.filter((_, n) => (ends[n] ?? 0) > startMs && (ends[n] ?? 0) < endMs).sort();
   const commonest = errors[Math.floor(errors.length / 2)];
@@ -30,7 +35,7 @@ function answersOf(run: Run, server: string, client: string, { startMs, endMs }:
 const mostRequests = 15;
 
 /** Returns the machine with a `slow-disk` fault, if its disk was in use throughout the wait and its latency can explain the wait. */
-function slowDiskIn(run: Run, { startMs, endMs }: Time): string | undefined {
+function slowDiskIn(run: Run, { startMs, endMs }: TimeRange): string | undefined {
   const fault = before(run, startMs + 1000, { kind: 'fault-injected', subject: 'slow-disk' });
   if (fault?.node === undefined || !(endMs - startMs <= mostRequests * Number(fault.value))) return undefined;
   const { node, atMs, subject } = fault;
@@ -44,9 +49,9 @@ function slowDiskIn(run: Run, { startMs, endMs }: Time): string | undefined {
 /**
  * Reports a long wait that no other story line explains, with what the servers logged meanwhile. The result has `waits` only if the cluster
  * is idle while the active server rejects the clients or a fault is active.
- * @param restMs the unexplained part of `time`
+ * @param unexplainedMs the unexplained part of `time`
  */
-export function silentWait(run: Run, client: string, time: Time, restMs: number): Happening {
+export function silentWait(run: Run, client: string, time: TimeRange, unexplainedMs: number): Happening {
   const { startMs, endMs } = time;
   // The command or fault that began the wait comes a moment before it, so start quoting earlier.
   const sinceMs = Math.max(startMs - longMs, lastMs(run, startMs, triggers) - 1000);
@@ -59,7 +64,7 @@ export function silentWait(run: Run, client: string, time: Time, restMs: number)
   const isIdle =
     server !== undefined &&
     other === undefined &&
-    nextMs(run, endMs - restMs + (restMs < endMs - startMs ? 1000 : 0), work) > endMs - 1000;
+    nextMs(run, endMs - unexplainedMs + (unexplainedMs < endMs - startMs ? 1000 : 0), work) > endMs - 1000;
   const answers = isIdle ? answersOf(run, server, client, time) : undefined;
   // A fault is the cause if the clients wait for as long as it lasts.
   const fault = after(run, startMs - 1500, { kind: 'fault-injected' });
@@ -88,7 +93,7 @@ export function silentWait(run: Run, client: string, time: Time, restMs: number)
     const text = `each write needs several requests to the slow disk of ${slow}`;
     return { ...line, text, isUnnoticed: true, waits: [{ fromMs: startMs, toMs: endMs, because: text }] };
   }
-  const part = restMs === lengthMs ? '' : `about ${Math.round(restMs / 1000)} s of `;
+  const part = unexplainedMs === lengthMs ? '' : `about ${Math.round(unexplainedMs / 1000)} s of `;
   const state = isIdle ? `, in which ${server} keeps the service` : '';
   const text = `nothing that lab saw explains ${part}the next ${(lengthMs / 1000).toFixed(1)} s${state}`;
   return { ...line, text, setting: timersAsLongAs(run, lengthMs), isUnnoticed: isIdle };
