@@ -13,14 +13,14 @@ export const hasOddName = ({ file, path = file }: Source): boolean => kindByPath
 export const isScript = (source: Source): boolean =>
   ['pcs', 'crmsh'].includes(source.kind) && (hasOddName(source) || nameOf(source).endsWith('.crm'));
 
-/** A file with its usual name comes first, and then one at the top, because copies are kept in folders. */
+/** Sorts files by preference: originals before backups, then usual names before odd ones, then files in higher folders first. */
 export function bestFirst(among: readonly Source[]): Source[] {
   const rank = (each: Source): number => 2 * Number(isCopy.test(each.file)) + Number(hasOddName(each));
   const depth = ({ file }: Source): number => file.split('/').length;
   return among.toSorted((a, b) => rank(a) - rank(b) || (a.kind === b.kind ? depth(a) - depth(b) : 0));
 }
 
-/** Returns the scripts that make up one setup, in the order of their names. If two define the same resource, the one with more resources is used. */
+/** Returns the scripts that make up one setup, in name order. Of two that define the same resource, the one with more resources is used. */
 export function stepsAmong(sources: readonly Source[]): Source[] {
   const [best] = bestFirst(sources);
   if (best === undefined || !isScript(best)) return best === undefined ? [] : [best];
@@ -46,10 +46,10 @@ function folderOf({ file }: Source): string {
     .slice(1);
 }
 
-/** Folders belong to servers if they have the same formats. Files that a server lacks are taken from the other folders. */
+/** Groups files by server: folders with the same file formats are taken to be servers. Missing files are taken from the other folders. */
 export function byServer(sources: readonly Source[]): [string, Source[]][] {
   const formatOf = ({ kind }: Source): Kind => (ofPacemaker.includes(kind) ? 'cib' : kind);
-  // The scripts of one setup can be in several folders, as those of Ansible roles are.
+  // Scripts with different names, and files of Ansible roles, may be parts of one setup, so they do not indicate another server.
   const isCounterpart = (one: Source, other: Source): boolean =>
     formatOf(other) === formatOf(one) &&
     folderOf(other) !== folderOf(one) &&
@@ -67,7 +67,7 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
   if (folders.length > 5)
     throw new UsageError(
       `found the files of ${folders.length} servers or clusters: ${folders.join(', ')}`,
-      oneHint,
+      oneClusterHint,
     );
   return folders.map((folder) => {
     const own = sources.filter((source) => folderOf(source) === folder);
@@ -81,9 +81,9 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
   });
 }
 
-const oneHint = 'give the files of one cluster: in one folder, or in one folder for each server';
+const oneClusterHint = 'give the files of one cluster: in one folder, or in one folder for each server';
 
-/** @throws UsageError if the files are of several clusters, or of a single server */
+/** @throws UsageError if the files describe several clusters, or only a single server */
 export function ensureOneCluster(configurations: readonly Configuration[], isTemplate: boolean): void {
   const lists = configurations.flatMap(nodeLists);
   for (const { name, at } of lists.flat())
@@ -102,11 +102,11 @@ export function ensureOneCluster(configurations: readonly Configuration[], isTem
   const found = clusters.map(
     (nodes) => `${nodes.map(({ name }) => name).join(' and ')} (${nodes[0]?.at.file ?? ''})`,
   );
-  // Within the files of one server, the finding unknown-node reports this.
+  // If there is only one configuration, the finding unknown-node reports the mismatch instead.
   if (clusters.length > 1 && configurations.length > 1)
     throw new UsageError(
       `these are the files of ${clusters.length} different clusters: ${found.join('; ')}`,
-      oneHint,
+      oneClusterHint,
     );
   const names = new Set(
     configurations.flatMap(({ corosync }) => valueOf(corosync?.options, 'totem.cluster_name') ?? []),
@@ -115,12 +115,12 @@ export function ensureOneCluster(configurations: readonly Configuration[], isTem
   if (names.size > 1 || configurations.length > most)
     throw new UsageError(
       `these folders have the files of different clusters: ${configurations.map(({ folder }) => folder).join(', ')}`,
-      oneHint,
+      oneClusterHint,
     );
   const [only, other] = lists
     .flat()
     .filter((node, n, nodes) => nodes.findIndex(({ name }) => name === node.name) === n);
-  const joinsByItself = configurations.some(({ haCf }) => (valueOf(haCf, 'autojoin') ?? 'none') !== 'none');
-  if (only !== undefined && other === undefined && !joinsByItself && !isTemplate)
+  const hasAutojoin = configurations.some(({ haCf }) => (valueOf(haCf, 'autojoin') ?? 'none') !== 'none');
+  if (only !== undefined && other === undefined && !hasAutojoin && !isTemplate)
     throw unreadable(only.at, `a node is missing: found only ${only.name}`, 'name both servers');
 }

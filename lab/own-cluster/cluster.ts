@@ -7,11 +7,11 @@ import type { Collected } from './input/collect.ts';
 import type { Line, Option, Place, Source, UnreadableError } from './source.ts';
 import type { Keepalived } from './formats/keepalived.ts';
 
-/** A user's cluster, as far as the files describe it. Every value knows its file and line. */
+/** A user's cluster, as far as the files describe it. Every value records its file and line. */
 export interface OwnCluster {
   /** One for each server that has files of its own. */
   configurations: [Configuration, ...Configuration[]];
-  /** Values that were never filled in. The sources have made-up values in their place. */
+  /** Values that were never filled in. In the sources, they are replaced by made-up values. */
   placeholders: Line[];
   /** Files, lines and commands that were left out because they cannot be read. */
   unread: UnreadableError[];
@@ -22,16 +22,16 @@ export interface OwnCluster {
   others: Collected['others'];
 }
 
-/** The configuration of one server. A format is undefined if its files were not given. */
+/** The configuration of one server. A property is undefined if the files in that format were not given. */
 export interface Configuration {
-  /** Its folder or archive; empty if all servers have the same files. */
+  /** The server's folder or archive; empty if all servers have the same files. */
   folder: string;
   sources: Source[];
   haCf: Option[] | undefined;
   haresources: ResourceLine[] | undefined;
   corosync: Corosync | undefined;
   cib: Cib | undefined;
-  /** The variables of SBD, and the timeouts on its disk. */
+  /** The variables of SBD, and the timeouts stored on the SBD disk. */
   sbd: Option[];
   keepalived: Keepalived | undefined;
   drbd: Drbd | undefined;
@@ -39,12 +39,12 @@ export interface Configuration {
   nfsConf: Option[];
 }
 
-/** A primitive of Pacemaker, a word of haresources, or a command of keepalived's scripts. */
+/** A Pacemaker primitive, an entry in haresources, or a command in a keepalived script. */
 export interface Resource {
   id: string;
   /** Such as ocf:heartbeat:IPaddr2, systemd:nfs-server, or heartbeat:drbddisk for haresources. */
   agent: string;
-  /** The last part of that. */
+  /** The last component of `agent`, e.g. IPaddr2. */
   type: string;
   params: Option[];
   meta: Option[];

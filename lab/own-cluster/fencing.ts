@@ -9,14 +9,14 @@ import { attribute } from './tools/element.ts';
 /** How a cluster uses SBD. */
 export interface Sbd {
   at: Place;
-  /** None if it has only a watchdog. */
+  /** Empty if SBD uses only a watchdog. */
   disks: string[];
-  /** With disks, the timeout on them counts. Undefined if the files do not show it. */
+  /** The watchdog timeout. With disks, the value stored on the disks applies. Undefined if the files do not show it. */
   watchdog: Option | undefined;
   msgwait: Option | undefined;
 }
 
-/** The default of sbd(8), in seconds. msgwait is twice as long. */
+/** The default watchdog timeout of sbd(8), in seconds. The default msgwait is twice as long. */
 export const usualWatchdogSeconds = 5;
 
 export function isSbdDevice({ type }: Resource): boolean {
@@ -27,30 +27,30 @@ export function isFencingOff({ cib }: Configuration): boolean {
   return isOff(propertyOf(cib?.properties ?? [], 'fencing-enabled')?.value);
 }
 
-/** Returns the property with which Pacemaker relies on a watchdog, if it does. */
+/** Returns the property stonith-watchdog-timeout (or its newer name); undefined if Pacemaker does not rely on a watchdog. */
 export function watchdogWaitOf({ cib }: Configuration): Option | undefined {
   const option = propertyOf(cib?.properties ?? [], 'fencing-watchdog-timeout');
   return option === undefined || secondsOf(option.value) === 0 ? undefined : option;
 }
 
-/** Returns undefined if the servers do not run SBD. Pacemaker itself sets have-watchdog, so only its live configuration shows that. */
+/** Returns undefined if the servers do not run SBD. Pacemaker sets have-watchdog at run time, so only a live CIB has that property. */
 export function sbdOf(configuration: Configuration): Sbd | undefined {
   const { cib, sbd } = configuration;
   const devices = resourcesOf(configuration, 'fence').filter(isSbdDevice);
   const detected = optionOf(cib?.properties, 'have-watchdog');
-  const sign =
+  const evidence =
     devices[0] ??
     (detected === undefined
       ? (watchdogWaitOf(configuration) ?? optionOf(sbd, 'SBD_DEVICE'))
       : isOn(detected.value)
         ? detected
         : undefined);
-  if (cib === undefined || sign === undefined) return undefined;
+  if (cib === undefined || evidence === undefined) return undefined;
   const named = valueOf(sbd, 'SBD_DEVICE') ?? valueOf(devices[0]?.params, 'devices', 'sbd_device');
   const disks =
     named?.split(/[;,\s]+/).filter((each) => each !== '') ?? devices.slice(0, 1).map(() => '/dev/lab/sbd');
   return {
-    at: sign.at,
+    at: evidence.at,
     disks,
     watchdog: optionOf(sbd, disks.length > 0 ? 'watchdog' : 'SBD_WATCHDOG_TIMEOUT'),
     msgwait: optionOf(sbd, 'msgwait'),
@@ -71,14 +71,14 @@ export function quorumDeviceOf({
   );
 }
 
-/** Devices that are for tests, or that cannot switch off a server that hangs. */
+/** Returns true for fence devices that are meant for tests, or that cannot switch off a server that hangs. */
 export function isMakeshift(type: string): boolean {
   return /^(?:null|suicide|(?:external\/|fence_)?ssh|fence_dummy|fence_kdump|external\/kdumpcheck)$/.test(
     type,
   );
 }
 
-/** Returns the devices that Pacemaker can use against a node, as far as their parameters and bans show. */
+/** Returns the devices with which Pacemaker can fence a node, judging by their parameters and location bans. */
 export function devicesAgainst(configuration: Configuration, node: string, nodes: string[]): Resource[] {
   const others = nodes.filter((each) => each !== node);
   const bans = locationsOf(configuration).filter((each) => attribute(each, 'score') === '-INFINITY');
@@ -87,10 +87,10 @@ export function devicesAgainst(configuration: Configuration, node: string, nodes
       valueOf(params, name)
         ?.toLowerCase()
         .match(/(?<=^|[\s,;])[^\s,;:=]+/g) ?? [];
-    const ofPacemaker = ['pcmk_host_list', 'pcmk_host_map'].flatMap(hostsIn);
+    const pacemakerHosts = ['pcmk_host_list', 'pcmk_host_map'].flatMap(hostsIn);
     // Only the plugins of cluster-glue have these parameters.
-    const ofPlugin = type.startsWith('fence_') ? [] : ['hostlist', 'hostname'].flatMap(hostsIn);
-    const named = [ofPacemaker, ofPlugin].find(({ length }) => length > 0);
+    const pluginHosts = type.startsWith('fence_') ? [] : ['hostlist', 'hostname'].flatMap(hostsIn);
+    const named = [pacemakerHosts, pluginHosts].find(({ length }) => length > 0);
     const isListed =
       (valueOf(params, 'pcmk_host_check') ?? 'static-list') !== 'static-list' ||
       (named?.some((each) => each === node.toLowerCase() || isMadeUp(each)) ?? true);

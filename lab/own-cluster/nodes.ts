@@ -27,15 +27,18 @@ export function nodeLists({ drbd, haCf, corosync, cib }: Configuration): NamedNo
     .filter((nodes) => nodes.length > 0 && !nodes.some(({ name }) => isMadeUp(name)));
 }
 
-/** Returns the nodes as the cluster manager calls them; none if its files do not say. */
+/** Returns the nodes with the names that the cluster manager uses; none if its files list no nodes. */
 export function membersNamed({ haCf, corosync, cib }: Configuration): NamedNode[] {
-  const ofCorosync = corosyncNodes(corosync);
-  const ofPacemaker = (cib?.nodes ?? []).map((node) => ({
+  const corosyncMembers = corosyncNodes(corosync);
+  const pacemakerMembers = (cib?.nodes ?? []).map((node) => ({
     ...node,
-    addresses: [...node.addresses, ...(ofCorosync.find(({ name }) => name === node.name)?.addresses ?? [])],
+    addresses: [
+      ...node.addresses,
+      ...(corosyncMembers.find(({ name }) => name === node.name)?.addresses ?? []),
+    ],
   }));
-  const ofHeartbeat = wordsOf(haCf, 'node').map(({ value, at }) => ({ name: value, addresses: [], at }));
-  const lists = [ofPacemaker, ofCorosync, ofHeartbeat].map((nodes) =>
+  const heartbeatMembers = wordsOf(haCf, 'node').map(({ value, at }) => ({ name: value, addresses: [], at }));
+  const lists = [pacemakerMembers, corosyncMembers, heartbeatMembers].map((nodes) =>
     nodes.filter(({ name }) => name !== '' && isIP(name) === 0),
   );
   return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
@@ -49,17 +52,17 @@ export function corosyncNodes(corosync: Configuration['corosync']): NamedNode[] 
   });
 }
 
-/** Returns the first address of each node of Corosync. It may be a name, and is all that some lists have. */
+/** Returns the ring0_addr of each Corosync node. It may be a host name, and some node lists identify their nodes in no other way. */
 export function ringAddresses({ corosync }: Configuration): string[] {
   return sectionsOf(corosync, 'nodelist.node').flatMap(({ options }) => valueOf(options, 'ring0_addr') ?? []);
 }
 
-/** Tells whether a host of DRBD is one of these nodes. */
+/** Returns true if a DRBD host is one of these nodes. */
 export function isAmong(members: readonly NamedNode[], { name, address, at }: Host): boolean {
   return members.some((each) => isSameMachine(each, { name, addresses: [address], at }));
 }
 
-/** The name of a node in the cluster need not be its host name. */
+/** Compares addresses as well as names, because a node's name in the cluster may differ from its host name. */
 export function isSameMachine(one: NamedNode, other: NamedNode): boolean {
   return (
     isSameNode(one.name, other.name) ||
@@ -73,7 +76,7 @@ export function shortName(host: string): string {
   return host.toLowerCase().replace(/\..*/, '');
 }
 
-/** Tells whether two names mean one machine. Its name on a further network often has a suffix, such as alpha-ring0. */
+/** Returns true if two names refer to the same machine. A name on an additional network often has a suffix, such as alpha-ring0. */
 export function isSameNode(one: string, other: string): boolean {
   const [a, b] = [shortName(one), shortName(other)];
   return a === b || a.startsWith(`${b}-`) || b.startsWith(`${a}-`);

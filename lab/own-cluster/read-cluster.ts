@@ -96,10 +96,10 @@ async function readConfiguration(
     for (const source of among.filter((each) => !chosen.includes(each))) {
       unused.add(source);
       if (first === undefined || chosen.some(({ text }) => text === source.text)) continue;
-      const isOpen =
+      const isAmbiguous =
         (source.kind === first.kind && hasOddName(first)) || (isScript(source) && isScript(first));
-      // Nothing says which of the two is in use.
-      (isOpen ? report.unchecked : skipped).push({
+      // If it is unclear which of the two files is in use, report this file as unchecked rather than skipped.
+      (isAmbiguous ? report.unchecked : skipped).push({
         text: `${first.file} is read instead of this file`,
         at: startOf(source.file),
       });
@@ -116,14 +116,14 @@ async function readConfiguration(
       return undefined;
     }
   };
-  const one = <T>(kind: Kind, read: (source: Source) => T): Promise<T | undefined> => {
+  const readBest = <T>(kind: Kind, read: (source: Source) => T): Promise<T | undefined> => {
     const source = best(all(kind));
     return attempt(() => source && read(source));
   };
   const [pacemaker, ...later] = only(stepsAmong(ofPacemaker.flatMap(all)), ofPacemaker.flatMap(all));
   for (const name of new Set(all('drbd').map(nameOf)))
     best(all('drbd').filter((each) => nameOf(each) === name));
-  /** If drbdadm refuses a file, tries again without it, because the others may be fine. */
+  /** Reads the DRBD files. If drbdadm refuses a file, tries again without that file, because the others may be fine. */
   const readReplication = async (): Promise<Drbd | undefined> => {
     const sources = all('drbd').toSorted((a, b) => Number(hasOddName(a)) - Number(hasOddName(b)));
     if (sources.length === 0) return undefined;
@@ -131,7 +131,7 @@ async function readConfiguration(
       const drbd = await readDrbd(sources, tools);
       for (const { text, at } of drbd.missing) {
         const reason = `the included file ${text} is missing`;
-        // Mostly it is global_common.conf as the package has it, so a twin can do without it.
+        // The missing file is usually the package's unchanged global_common.conf, so a twin can be built without it.
         if (drbd.resources.length > 0) report.unchecked.push({ text: asSentence(reason).slice(0, -1), at });
         else unread.push(unreadable(at, reason, 'copy it from the server'));
       }
@@ -149,11 +149,13 @@ async function readConfiguration(
     }
   };
   const plain = {
-    haCf: await one('ha.cf', readHaCf),
-    haresources: await one('haresources', readHaresources),
-    corosync: await one('corosync', readCorosync),
+    haCf: await readBest('ha.cf', readHaCf),
+    haresources: await readBest('haresources', readHaresources),
+    corosync: await readBest('corosync', readCorosync),
     sbd: all('sbd').flatMap(readSbd),
-    keepalived: await one('keepalived', (source) => readKeepalived(source, all('copied'), all('fstab')[0])),
+    keepalived: await readBest('keepalived', (source) =>
+      readKeepalived(source, all('copied'), all('fstab')[0]),
+    ),
     exports: (await attempt(() => all('exports').flatMap(readExports))) ?? [],
     nfsConf: (await attempt(() => readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped))) ?? [],
   };

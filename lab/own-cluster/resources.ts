@@ -27,7 +27,7 @@ const kinds = {
 };
 export type ResourceKind = keyof typeof kinds | 'fence' | 'other';
 
-/** What clients talk to. */
+/** The kinds of resources that clients connect to. */
 export const serviceKinds: readonly ResourceKind[] = [
   'nfs',
   'export',
@@ -56,7 +56,7 @@ export function managerOf(
   return keepalived?.instances.length ? 'keepalived' : undefined;
 }
 
-/** Returns what heartbeat or keepalived start together. */
+/** Returns the lists of resources that heartbeat or keepalived start together: the lines of haresources, or the VRRP instances. */
 export function resourceLinesOf(configuration: Configuration): ResourceLine[] {
   const manager = managerOf(configuration);
   if (manager === 'heartbeat') return configuration.haresources ?? [];
@@ -73,20 +73,20 @@ export function resourcesOf(configuration: Configuration, ...wanted: ResourceKin
 /** How the resources of a configuration depend on each other. It is cached, because large configurations would be slow. */
 interface Links {
   members: Map<string, Resource[]>;
-  /** What starts directly before each. */
+  /** For each resource, the resources that start directly before it. */
   before: Map<Resource, Resource[]>;
-  /** What is directly tied to each. */
+  /** For each resource, the resources that are directly colocated with it. */
   beside: Map<Resource, Resource[]>;
   together: Map<Resource, Resource[]>;
 }
 
-const known = new WeakMap<Configuration, Links>();
+const linksCache = new WeakMap<Configuration, Links>();
 
 function linksOf(configuration: Configuration): Links {
-  const made = known.get(configuration);
+  const made = linksCache.get(configuration);
   if (made !== undefined) return made;
   const links: Links = { members: new Map(), before: new Map(), beside: new Map(), together: new Map() };
-  known.set(configuration, links);
+  linksCache.set(configuration, links);
   const { members, before, beside } = links;
   const add = <K>(map: Map<K, Resource[]>, key: K, value: Resource | undefined): void => {
     if (!map.has(key)) map.set(key, []);
@@ -141,7 +141,7 @@ export function startedBefore(configuration: Configuration, resource: Resource):
   return reachable(resource, linksOf(configuration).before);
 }
 
-/** Returns the resource and those that move with it, in the order of their start. */
+/** Returns the resource and all resources that move with it, in start order. */
 export function movingWith(configuration: Configuration, resource: Resource): Resource[] {
   const { beside, together } = linksOf(configuration);
   if (!together.has(resource)) {
@@ -158,7 +158,7 @@ export function movingWith(configuration: Configuration, resource: Resource): Re
 
 /** Returns the exports of /etc/exports and of the agent exportfs. */
 export function exportsOf(configuration: Configuration): Export[] {
-  const ofAgents = resourcesOf(configuration, 'export').flatMap(({ params, at }) => {
+  const agentExports = resourcesOf(configuration, 'export').flatMap(({ params, at }) => {
     const words = (name: string): string[] =>
       (valueOf(params, name) ?? '').split(/\s+/).filter((word) => word !== '');
     const options = [
@@ -169,7 +169,7 @@ export function exportsOf(configuration: Configuration): Export[] {
       words('clientspec').map((clients) => ({ directory, clients, options, at })),
     );
   });
-  return [...ofAgents, ...configuration.exports];
+  return [...agentExports, ...configuration.exports];
 }
 
 /** Returns the interval of each monitor in seconds, with its role. */
@@ -183,7 +183,7 @@ export function monitorsOf({ operations }: Resource): { seconds: number; role: s
     .filter(({ seconds }) => seconds !== 0);
 }
 
-/** Returns a meta attribute: its own, that of its group or clone, or the default. */
+/** Returns a meta attribute from the resource itself, or else from its group or clone, or else from the defaults. */
 export function metaOf({ cib }: Configuration, resource: Resource, name: string): Option | undefined {
   const inherited = resource.parents.toReversed().flatMap(({ meta }) => meta);
   return optionOf([...(cib?.defaults ?? []), ...inherited, ...resource.meta], name);
@@ -202,7 +202,7 @@ export function locationsOf({ cib }: Configuration): Element[] {
   return descendantsOf(cib?.configuration, 'rsc_location');
 }
 
-/** Returns the resource in the files of DRBD that a resource of the cluster manager promotes. */
+/** Returns the DRBD resource that the cluster manager's resource `disk` promotes. */
 export function drbdResourceOf({ drbd }: Configuration, disk: Resource): DrbdResource | undefined {
   return drbd?.resources.find(({ name }) => name === valueOf(disk.params, 'drbd_resource'));
 }

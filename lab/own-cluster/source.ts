@@ -1,17 +1,17 @@
 import { UsageError } from '../util/errors.ts';
 import type { Kind } from './input/file-kinds.ts';
 
-/** A file of the user: with \n as line ending, and with its secrets replaced. */
+/** One of the user's files, with \n as line ending, and with its secrets replaced. */
 export interface Source {
-  /** Below the folder or archive that was given. */
+  /** The path relative to the folder or archive that was given. */
   file: string;
-  /** Where a script writes this text. `file` is then the script, and all its other lines are empty. */
+  /** Set only for a here-document: the file that it writes. `file` is then the script, and the script's other lines are empty in `text`. */
   path?: string;
   kind: Kind;
   text: string;
 }
 
-/** Where something is written. Lines count from 1. */
+/** A position in the user's files. Lines count from 1. */
 export interface Place {
   file: string;
   line: number;
@@ -57,7 +57,7 @@ export function statementsOf(source: Pick<Source, 'file' | 'text'> | Line[], cle
   return statements.filter(({ text }) => text !== '');
 }
 
-/** Returns the last option with one of these names, which is the one that counts. */
+/** Returns the last option with one of these names, because a later option overrides an earlier one. */
 export function optionOf(options: readonly Option[] | undefined, ...names: string[]): Option | undefined {
   return options?.findLast(({ name }) => names.includes(name));
 }
@@ -74,13 +74,13 @@ export function isOff(value: string | undefined): boolean {
   return /^(?:off|no?|false|0)$/i.test(value ?? '');
 }
 
-/** Reads a time of heartbeat or Pacemaker, such as 500ms, 10 or 2min; NaN if it is none. */
+/** Parses a time of heartbeat or Pacemaker, such as 500ms, 10 or 2min; NaN if the value is not a time. */
 export function secondsOf(value: string): number {
   const [, amount, unit = 's'] = /^([\d.]+)\s*(ms|s|m|h)?(?:ec|in|r)?$/.exec(value.toLowerCase()) ?? [];
   return (Number(amount) * ({ ms: 1, m: 60_000, h: 3_600_000 }[unit] ?? 1000)) / 1000;
 }
 
-/** Returns a pattern that matches this name, but no longer one. */
+/** Returns a pattern that matches this name as a whole word. */
 export function wordPattern(name: string): string {
   return `(?<![\\w.-])${name.replace(/[^\w-]/g, '\\$&')}(?![\\w.-])`;
 }
@@ -89,7 +89,7 @@ export function placeText({ file, line }: Place): string {
   return `${file}:${line}`;
 }
 
-/** A file has something that its program would refuse, or that `lab` cannot read. */
+/** A file contains something that the cluster software would refuse, or that `lab` cannot read. */
 export class UnreadableError extends UsageError {
   readonly at: Place;
   readonly reason: string;

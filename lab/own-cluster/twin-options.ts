@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { strictShape } from '../util/strict-schema.ts';
 
-/** `twin` in lab.yaml: what the files of a cluster cannot say. */
+/** The section `twin` in lab.yaml: settings that cannot be derived from the cluster's files. */
 export const TwinOptions = strictShape({
   address: z
     .ipv4()

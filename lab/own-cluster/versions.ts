@@ -39,8 +39,8 @@ export function drbdVersionsOf(configuration: Configuration): string[] {
   return [installed.startsWith('9') ? '9' : '8.4'];
 }
 
-/** Tells whether the files show that the user's release of a program is older than this one. */
+/** Returns true if the files show that the user's release of a program is older than `release`. */
 export function isOlderThan(configuration: Configuration, software: Software, release: string): boolean {
-  const own = valueOf(versionsOf(configuration), software);
-  return own !== undefined && own.localeCompare(release, 'en', { numeric: true }) < 0;
+  const installed = valueOf(versionsOf(configuration), software);
+  return installed !== undefined && installed.localeCompare(release, 'en', { numeric: true }) < 0;
 }

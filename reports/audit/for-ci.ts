@@ -3,13 +3,13 @@ import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 
 type Place = Pick<AuditFinding, 'file' | 'line'>;
 
-/** Returns where a place is in the user's repository. */
+/** Converts a place in the audited files to a place in the user's repository. */
 export type Locate = (at: Place) => Place;
 
 const textOf = ({ message, consequence, remedy }: AuditFinding): string =>
   `${message} ${consequence} ${remedy}`;
 
-/** Stand-ins are not problems in the user's files. Accepted findings are left out too, because GitHub ignores the suppressions of SARIF. */
+/** Returns false for stand-ins, which are not problems in the user's files, and accepted findings (GitHub ignores SARIF suppressions). */
 export const isOpen = ({ id, accepted }: AuditFinding): boolean =>
   id !== 'stand-in' && accepted === undefined;
 

@@ -19,7 +19,7 @@ import { sum } from '../../lab/results/figures.ts';
 
 export interface ComparedNight {
   night: Night;
-  /** Its runs, in the order of the store. */
+  /** The runs of the night, in the order in which they are stored. */
   runs: readonly RunSummary[];
 }
 
@@ -36,12 +36,12 @@ export interface CellComparison {
   /** null if that night does not have the cell. */
   a: CellSide | null;
   b: CellSide | null;
-  /** Medians. */
+  /** The median stall in each night. */
   stall: SecondsPair;
-  /** Difference as a share of a. */
+  /** The difference between the stalls, as a fraction of the stall in night a. */
   share: number | null;
   phases: PhaseChange[];
-  /** The phase that differs most; null without a known difference. */
+  /** The phase that differs most; null if no difference is known. */
   mostChanged: string | null;
   errors: RunComparison['errors'];
   settings: Difference[];

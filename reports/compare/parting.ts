@@ -5,7 +5,7 @@ import type { RunRecord } from '../../lab/results/record.ts';
 /** The first difference between two runs in virtual time. */
 export interface Parting {
   atMs: number;
-  /** What happened next in each; null if nothing did. */
+  /** The next event in each run; null if the run had no more events. */
   a: string | null;
   b: string | null;
 }
@@ -14,16 +14,18 @@ type Event = RunRecord['events'][number];
 
 /**
  * Compares what happened in two runs of the same experiment, to the microsecond.
- * @returns `identical`, or the first difference; null if a run was not in virtual time, because only there can two runs be identical
+ * @returns `identical`, or the first difference; null unless both runs were in virtual time, because only such runs can be identical
  */
 export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical' | Parting | null {
   if (a?.accelerator !== 'virtual' || b?.accelerator !== 'virtual') return null;
   const mayBeSame = a.scenario === b.scenario || [a.scenario, b.scenario].includes(tryName);
   if (a.stack !== b.stack || !mayBeSame) return null;
   if (digestOf(a) === digestOf(b)) return 'identical';
-  const [ofA, ofB] = [a, b].map((run) => observedIn(run).map((event) => ({ event, key: eventKey(event) })));
+  const [eventsA, eventsB] = [a, b].map((run) =>
+    observedIn(run).map((event) => ({ event, key: eventKey(event) })),
+  );
   for (let i = 0; ; i++) {
-    const [one, other] = [ofA?.[i], ofB?.[i]];
+    const [one, other] = [eventsA?.[i], eventsB?.[i]];
     if (one === undefined && other === undefined) break;
     if (one?.key === other?.key) continue;
     const times = [one, other].flatMap((each) => each?.event.atMs ?? []);

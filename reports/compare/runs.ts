@@ -37,7 +37,7 @@ export interface WindowComparison {
   stall: SecondsPair;
   clients: ({ client: string } & SecondsPair)[];
   phases: PhaseChange[];
-  /** The predicted band, if there was one. */
+  /** The predicted range of the stall in each run; null if there was no prediction. */
   predicted: { a: Band | null; b: Band | null };
 }
 
@@ -120,10 +120,10 @@ interface KnownWindow extends Pick<Window, 'name' | 'stallSeconds' | 'stalls'> {
 }
 
 function windowsOf(a: ComparedRun, b: ComparedRun, comparable: boolean): WindowComparison[] {
-  const [ofA, ofB] = [knownWindows(a, b), knownWindows(b, a)];
-  const names = [...new Set([...ofA, ...ofB].map(({ name }) => name))];
+  const [windowsA, windowsB] = [knownWindows(a, b), knownWindows(b, a)];
+  const names = [...new Set([...windowsA, ...windowsB].map(({ name }) => name))];
   return names.map((name) => {
-    const [inA, inB] = [ofA, ofB].map((windows) => windows.find((window) => window.name === name));
+    const [inA, inB] = [windowsA, windowsB].map((windows) => windows.find((window) => window.name === name));
     const clients = [
       ...new Set([...(inA?.stalls ?? []), ...(inB?.stalls ?? [])].map(({ client }) => client)),
     ];
@@ -154,7 +154,7 @@ function knownWindows({ summary, record }: ComparedRun, other: ComparedRun): Kno
     }));
   if (summary.stallSeconds === null && summary.phases.length === 0) return [];
   const first = {
-    // A summary does not name its first window.
+    // A summary does not name its first window, so the name is taken from the other run.
     name: other.record?.windows[0]?.name ?? 'first window',
     stallSeconds: summary.stallSeconds,
     stalls: [],

@@ -20,11 +20,11 @@ import {
 export function renderComparison(comparison: RunComparison | NightComparison, options: Layout): string {
   const { width, paint } = screenOf(options);
   return paragraphs(
-    comparison.kind === 'runs' ? ofRuns(comparison, width, paint) : ofNights(comparison, width, paint),
+    comparison.kind === 'runs' ? runBlocks(comparison, width, paint) : nightBlocks(comparison, width, paint),
   );
 }
 
-function ofRuns(comparison: RunComparison, width: number, paint: Paint): string[][] {
+function runBlocks(comparison: RunComparison, width: number, paint: Paint): string[][] {
   const { a, b, windows, errors, settings, versions } = comparison;
   const errorRows = errors.map((each) => [each.error, String(each.a), String(each.b)]);
   return [
@@ -66,8 +66,8 @@ export function partingLines(
 }
 
 function windowLines({ name, stall, clients, phases, predicted }: WindowComparison, paint: Paint): string[] {
-  const band = (of: WindowComparison['predicted']['a']): string =>
-    of === null ? '-' : `${of.fromSeconds.toFixed(1)}-${of.toSeconds.toFixed(1)} s`;
+  const band = (range: WindowComparison['predicted']['a']): string =>
+    range === null ? '-' : `${range.fromSeconds.toFixed(1)}-${range.toSeconds.toFixed(1)} s`;
   const [head = '', first = '', ...rest] = alignedWithNotes([
     [name, 'A', 'B', 'change', ''],
     ['stall', ...pairCells(stall), ''],
@@ -93,13 +93,13 @@ function pairCells({ a, b, difference }: SecondsPair): string[] {
   return [seconds(a), seconds(b), difference === null ? '-' : signedSeconds(difference)];
 }
 
-/** Aligned columns; the last one is a text, and left-aligned. */
+/** Aligns columns like `aligned`, except that the last column is left-aligned text. */
 function alignedWithNotes(rows: readonly (readonly string[])[]): string[] {
   const figures = aligned(rows.map((row) => [...row.slice(0, -1), '|']));
   return figures.map((line, i) => `${line.slice(0, -1)}${printable(rows[i]?.at(-1) ?? '')}`.trimEnd());
 }
 
-/** Acknowledged writes and locks that clients lost. */
+/** Returns a table of the acknowledged writes and the locks that clients lost. */
 function clientLines({ a, b }: RunComparison): string[] {
   const count = (value: number | null): string => (value === null ? 'not checked' : String(value));
   return aligned([
@@ -130,7 +130,7 @@ function differenceText({ name, a, b }: Difference): string {
   return `${name}: ${value(a)} -> ${value(b)}`;
 }
 
-function ofNights(comparison: NightComparison, width: number, paint: Paint): string[][] {
+function nightBlocks(comparison: NightComparison, width: number, paint: Paint): string[][] {
   const { a, b, cells } = comparison;
   const side = (name: string, { night, hostClass, provider }: NightComparison['a']): string[] =>
     hanging(`${name}  `, `${night}, ${provider}, ${hostClass}`, width);

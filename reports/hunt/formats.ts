@@ -82,8 +82,8 @@ export function huntJunit(hunt: Hunt): string {
     const problem: Problem = { kind: 'failure', type: each.harm.kind, message: each.harm.message, text };
     return { name: headlineOf(each.harm), classname: hunt.name, time: 0, problem };
   });
-  const whole = { name: 'lab hunt', time: hunt.seconds };
-  return renderJunit(whole, [{ ...whole, cases: [search, ...findings] }]);
+  const totals = { name: 'lab hunt', time: hunt.seconds };
+  return renderJunit(totals, [{ ...totals, cases: [search, ...findings] }]);
 }
 
 function errorOf(hunt: Hunt): Problem | undefined {

@@ -59,7 +59,7 @@ const situations: readonly [string, Situation][] = [
   ['while both servers are down', 'both-down'],
 ];
 
-/** Returns what the search has not done or not counted, so that "no finding" is not mistaken for proof. */
+/** Returns what the hunt has not tried or not counted, so that "no finding" is not mistaken for proof. */
 export function gapsOf({ tries, actions }: Hunt): string[] {
   const taken = tries.filter(({ outcome }) => !outcome.isMissed && outcome.doubt === undefined);
   const unused = actions.filter(

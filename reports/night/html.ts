@@ -39,7 +39,7 @@ function header({ report: { night, judgement } }: NightView): Html {
   }</p></header>`;
 }
 
-/** `took 7 h 12 min`. The length is unknown if the clock was set back during the night. */
+/** Returns e.g. `took 7 h 12 min`. The length is unknown if the clock was set back during the night. */
 function lengthOf({ startedAt, endedAt }: Night): string {
   if (endedAt === null) return 'unfinished';
   const seconds = (Date.parse(endedAt) - Date.parse(startedAt)) / 1000;
@@ -69,8 +69,8 @@ function figure(name: string, value: number, note: string, tone: 'fail' | 'unkno
 }
 
 /**
- * Renders the table of stacks and scenarios. On a narrow screen each stack becomes a list. The roles are explicit because some
- * browsers drop those of a table that is laid out as blocks.
+ * Renders the table of stacks and scenarios. On a narrow screen each stack becomes a list. The ARIA roles are explicit because some
+ * browsers drop the implicit roles of a table that is laid out as blocks.
  */
 function matrixSection(view: NightView): Html {
   const rows = view.rows.map(
@@ -154,7 +154,7 @@ function gapSection({ gaps }: NightView): Html {
 ${table('Not measured', ['Cell or record', 'Runs', 'What happened', 'Why'], rows, { stacked: true })}</section>`;
 }
 
-/** All cells with their figures and runs. A cell that is described above links there. */
+/** Renders all cells with their figures and runs. A cell that has its own section above links to that section. */
 function cellSection(view: NightView): Html {
   const described = new Set([...view.regressed, ...view.noticed]);
   const { cells } = view;

@@ -37,7 +37,7 @@ export const NightDocument = z.object({
           summary: RunSummary.nullable(),
         }),
       ),
-      /** Ids of the accepted runs that it was compared with, oldest first. */
+      /** Ids of the accepted runs that the cell was compared with, oldest first. */
       history: z.array(z.string()),
       /** The last nights, oldest first, this one last. */
       trend: z.array(

@@ -51,7 +51,7 @@ function caseOf(cell: CellView): TestCase {
   };
 }
 
-/** A cell that fails as often as before passes: a night only looks for regressions. */
+/** A cell that fails as often as before counts as passed, because a night only looks for regressions. */
 function problemOf(cell: CellView): Problem | undefined {
   const { verdict } = cell.judged;
   if (verdict === 'regressed') return failureOf(cell);
@@ -78,7 +78,7 @@ function errorOf(cell: CellView): Problem {
   return { kind: 'error', type, message, text: lines.join('\n') || message };
 }
 
-/** Details of the cell, whatever its verdict. */
+/** Returns the details of a cell for <system-out>, whatever its verdict. */
 function outLines(cell: CellView): string[] {
   const runs = cell.measured.length;
   return [

@@ -14,7 +14,7 @@ import {
   type NightView,
 } from './view.ts';
 
-/** GitHub accepts 1 MiB for a job summary. */
+/** Limits each section, because GitHub accepts at most 1 MiB for a job summary. */
 const mostLines = 200;
 
 /** Renders a night as the summary of a CI job, in GitHub's Markdown. */

@@ -2,7 +2,7 @@ import type { PhaseSummary, RunSummary } from '../../lab/results/run-summary.ts'
 import { distributionOf, thousandths } from '../../lab/util/statistics.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
-/** Returns each phase of the first window in order: its median where its end was observed, and the setting that governs it in the last run. */
+/** Returns the first window's phases in order, each with its median over the runs that observed its end, and the last run's setting. */
 export function phaseMedians(runs: readonly Pick<RunSummary, 'phases'>[]): PhaseSummary[] {
   const all = runs.flatMap(({ phases }) => phases);
   return [...groupBy(all, ({ name }) => name)].map(([name, own]) => ({
@@ -16,9 +16,9 @@ export interface PhaseChange {
   name: string;
   beforeSeconds: number | null;
   nowSeconds: number | null;
-  /** null if one of them is unknown. */
+  /** null if either time is unknown, or if the hosts are not comparable. */
   differenceSeconds: number | null;
-  /** `deadtime=10`, or `deadtime=10, now deadtime=30` if it has changed. */
+  /** The setting that determines the phase's length: `deadtime=10`, or `deadtime=10, now deadtime=30` if it has changed. */
   governedBy: string | null;
 }
 
@@ -30,10 +30,10 @@ export function phaseChanges(
 ): PhaseChange[] {
   const names = [...new Set([...now, ...before].map(({ name }) => name))];
   return names.map((name) => {
-    const was = before.find((phase) => phase.name === name);
-    const is = now.find((phase) => phase.name === name);
-    const beforeSeconds = was?.seconds ?? null;
-    const nowSeconds = is?.seconds ?? null;
+    const phaseBefore = before.find((phase) => phase.name === name);
+    const phaseNow = now.find((phase) => phase.name === name);
+    const beforeSeconds = phaseBefore?.seconds ?? null;
+    const nowSeconds = phaseNow?.seconds ?? null;
     return {
       name,
       beforeSeconds,
@@ -42,7 +42,7 @@ export function phaseChanges(
         beforeSeconds === null || nowSeconds === null || !comparable
           ? null
           : thousandths(nowSeconds - beforeSeconds),
-      governedBy: governor(was?.governedBy ?? null, is?.governedBy ?? null),
+      governedBy: governor(phaseBefore?.governedBy ?? null, phaseNow?.governedBy ?? null),
     };
   });
 }

@@ -14,18 +14,18 @@ export interface RunView {
   attempt: Attempt;
   /** null if the record is missing or unreadable. */
   summary: RunSummary | null;
-  /** `unknown` for an infrastructure failure, whatever the checks say, and without a record. */
+  /** Always `unknown` after an infrastructure failure, whatever the checks say, and if there is no record. */
   verdict: Verdict;
-  /** Its own page, relative to the page of the night; null if there is none. */
+  /** The run's page, relative to the page of the night; null if there is none. */
   page: string | null;
 }
 
 /** What the reports show of a cell. */
 export interface CellView {
-  /** `cell-3`: for links within a page. Keys of cells never become part of markup. */
+  /** An anchor for links within a page, e.g. `cell-3`. It is generated, so that a cell's key never becomes part of the markup. */
   id: string;
   cell: NightCell;
-  /** Stack, edition and label, as in the key. */
+  /** The row of the matrix: stack, edition and label, as in the cell's key. */
   row: string;
   judged: CellJudgement;
   /** Regressions first. */
@@ -59,10 +59,10 @@ export interface NightView {
   scenarios: readonly string[];
   cells: readonly CellView[];
   regressed: readonly CellView[];
-  /** Cells that did not regress, with an improvement or a notice. */
+  /** Cells that did not regress, but have an improvement or a notice. */
   noticed: readonly CellView[];
   gaps: readonly Gap[];
-  /** Settings, packages and providers that differ from the accepted history; those that affect the most cells come first. */
+  /** Settings, packages and providers that differ from the accepted history; the change that affects the most cells comes first. */
   changes: readonly { change: string; cells: readonly CellView[] }[];
 }
 
@@ -189,7 +189,7 @@ function notJudged(cell: string): CellJudgement {
   };
 }
 
-/** A verdict as a word, and as a sign that needs no colour. */
+/** A verdict as a word, and as a symbol that can be read without colour. */
 type VerdictWord = Record<'word' | 'sign', string>;
 
 export const cellWords: Readonly<Record<CellJudgement['verdict'], VerdictWord>> = {

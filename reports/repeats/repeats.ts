@@ -14,7 +14,7 @@ export interface RepeatSummary {
   settings: RunRecord['settings'];
   runs: string[];
   verdicts: Record<Verdict, number>;
-  /** Infrastructure failures, which are also counted as unknown. */
+  /** The number of infrastructure failures, which are also counted as unknown. */
   broken: number;
   /** Seeds of the timing of the faults. */
   seeds: number[];
@@ -23,11 +23,11 @@ export interface RepeatSummary {
 
 export interface WindowSummary {
   name: string;
-  /** Of runs with the verdict pass or fail; null if none had a stall. */
+  /** The stalls of the runs with the verdict pass or fail; null if none had a stall. */
   stallSeconds: Distribution | null;
-  /** Stalls that had not ended when the run did. */
+  /** The number of stalls that had not ended by the end of the run. */
   open: number;
-  /** Runs outside the prediction. */
+  /** The number of runs whose stall was outside the prediction. */
   surprising: number;
   phases: { name: string; seconds: Distribution | null; unobserved: number }[];
 }

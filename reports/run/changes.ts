@@ -23,9 +23,9 @@ import { changedLines } from '../../lab/results/twin-facts.ts';
 export interface Change {
   /** Label of the phase that it shortens. */
   phase: string;
-  /** What the phase took, in all windows together. */
+  /** The duration of the phase, summed over all windows. */
   seconds: number;
-  /** The setting that governs it, as `deadtime=10`. */
+  /** The setting that determines the phase's length, e.g. `deadtime=10`. */
   governedBy: string | null;
   change: string;
   /** Why clients waited. */
@@ -34,15 +34,15 @@ export interface Change {
   source: string;
   /** The change as options of `lab scenario`; null if no value is known that would help. */
   option: string | null;
-  /** Name of the setting, its value, and the better one; null as above. */
+  /** The name of the setting, its current value, and the better value; null if no value is known that would help. */
   setting: string | null;
   from: string | null;
   to: string | null;
-  /** How much shorter the longest stall of its window would have been; 0 if only file locks gain, null if not known. */
+  /** How much shorter the longest stall in `window` would have been; 0 if only file locks benefit, null if not known. */
   savesSeconds: number | null;
   /** How much shorter the time without new file locks would have been. */
   savesLockSeconds: number;
-  /** The window with that stall; null if only file locks gain. */
+  /** The window whose stall would be shorter; null if only file locks benefit. */
   window: string | null;
   /** The runs that tested this advice; null if none did. */
   trial: Trial | null;
@@ -100,7 +100,7 @@ type Changeable = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 
   clients?: readonly Pick<ClientResult, 'errors'>[];
 };
 
-/** Returns the change that prevents failed writes. It need not shorten the stall. */
+/** Returns the change that prevents failed writes, even if it does not shorten the stall. */
 function errorChanges({ clients = [], settings, windows }: Changeable): Change[] {
   const tuning = clients.some(({ errors }) => 'EACCES' in errors) ? addressLast(settings) : undefined;
   const phase = windows.flatMap(({ phases }) => phases).find(({ name }) => name === 'export');
@@ -123,7 +123,7 @@ function phasesOf(window: Window): Phase[] {
   return isUndivided(window) ? [] : window.phases.filter(({ seconds }) => (seconds ?? 0) > 0);
 }
 
-/** The gain of a quicker takeover cannot be estimated if the takeover did not succeed. */
+/** Returns true if the takeover did not succeed. The gain of a quicker takeover then cannot be estimated. */
 function isInterrupted({ phases }: Window): boolean {
   return phases.some(({ name }) =>
     ['no-server', 'server-boot', 'no-data', 'no-quorum', 'fence-failed'].includes(name),
@@ -141,7 +141,7 @@ function isNoticeable({ name, seconds }: Phase, window: Window): boolean {
   return (seconds ?? 0) >= Math.max(leastGainSeconds, 0.05 * (window.stallSeconds ?? 0));
 }
 
-/** Advice on these settings is calculated here, because older records have none, or store advice that is wrong. */
+/** Returns true for a setting whose advice is calculated here. Advice in the record is ignored: in older records it is missing or wrong. */
 const isTimer = ({ setting = '' }: Phase): boolean =>
   ['deadtime', 'token', 'autoFailback', 'fencing'].includes(setting);
 
@@ -150,15 +150,15 @@ interface Gain {
   savesSeconds: number;
 }
 
-/** `shouldSaveSeconds` is the gain if only the timer counted, and not the retries of the client. */
+/** `shouldSaveSeconds` is the gain that the shorter timer would give if the client retried immediately. */
 type PossibleGain = Gain & { shouldSaveSeconds: number };
 
-/** Smaller gains are no reason to change a cluster. */
+/** A smaller gain is not worth a change to a cluster. */
 const leastGainSeconds = 0.5;
 
-/** Returns the setting that shortens the stall by way of this phase; undefined if none does. */
+/** Returns the setting that shortens the stall by shortening this phase; undefined if there is none. */
 function gainOf(phase: Phase, window: Window, record: Changeable): Gain | undefined {
-  // A stall that has not ended could have lasted for any time.
+  // No gain can be estimated for a stall that has not ended, because its real length is unknown.
   if (stillOpen(window) || isInterrupted(window)) return undefined;
   const gains = gainsOf(phase, window, record).filter(({ savesSeconds }) => savesSeconds >= leastGainSeconds);
   // The first gain has the least risk, but may save far less than expected if the client does not retry sooner.
@@ -182,10 +182,11 @@ function gainsOf(phase: Phase, window: Window, { settings, events }: Changeable)
     return tuning === undefined ? [] : [{ tuning, savesSeconds: stallSeconds, shouldSaveSeconds: 0 }];
   }
   const repeated = phase.name === 'reconnect' ? soonerRepeated(settings) : undefined;
-  // The client waited for all of timeo.
+  // A shorter timeo helps only if the client waited for the full timeo.
   if (repeated === undefined || Math.abs(stallSeconds - repeated.timeoSeconds) > 2) return [];
-  const again = repeated.repeatedAfterSeconds.find((at) => at > stallSeconds - seconds) ?? stallSeconds;
-  return [{ tuning: repeated, savesSeconds: stallSeconds - again, shouldSaveSeconds: 0 }];
+  const retrySeconds =
+    repeated.repeatedAfterSeconds.find((at) => at > stallSeconds - seconds) ?? stallSeconds;
+  return [{ tuning: repeated, savesSeconds: stallSeconds - retrySeconds, shouldSaveSeconds: 0 }];
 }
 
 function aboutPhase({ name, seconds, governedBy }: Phase): Pick<Change, 'phase' | 'seconds' | 'governedBy'> {
@@ -203,7 +204,7 @@ const untuned = {
   trial: null,
 };
 
-/** @param window the window whose stall becomes shorter; null if only file locks gain */
+/** @param window the window whose stall becomes shorter; null if only file locks benefit */
 function tuned({ tuning, savesSeconds }: Gain, phase: Phase, window: string | null): Change {
   const { setting, from, to, set, reason, risk, source } = tuning;
   return {
@@ -223,7 +224,7 @@ function tuned({ tuning, savesSeconds }: Gain, phase: Phase, window: string | nu
   };
 }
 
-/** What shortens the time without new file locks: no second start of the NFS server, and shorter grace periods. */
+/** Returns changes that shorten the time without new file locks: no second start of the NFS server, and shorter grace periods. */
 function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Changeable): Change[] {
   const secondsOf = (name: string): number => phases.find((phase) => phase.name === name)?.seconds ?? 0;
   const changes: Change[] = [];
@@ -239,7 +240,7 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Chang
   const [longest] = graces.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
   const shorter = shorterGrace(settings);
   add(shorter, longest, sum(graces.map((grace) => Math.max(0, (grace.seconds ?? 0) - Number(shorter?.to)))));
-  // With a newer NFS, locks are back as soon as writes are.
+  // With a newer NFS version, locking resumes as soon as writing does.
   add(
     newerNfs(settings),
     longest,

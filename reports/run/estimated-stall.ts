@@ -16,8 +16,8 @@ export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']
     .sort((a, b) => a - b);
 }
 
-/** Moments between two heartbeats for which the stall is calculated. */
-const moments = 20;
+/** The estimate is averaged over this many failure times, spread evenly between two heartbeats. */
+const sampleCount = 20;
 /** First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c, XS_TCP_INIT_REEST_TO). */
 const refusedSeconds = 3;
 
@@ -33,13 +33,13 @@ export function savedByDetection(
   events: RunRecord['events'],
 ): number {
   const stallSeconds = window.stallSeconds ?? 0;
-  // Any time beyond the present timeout passed while the server still answered, for example with a hanging disk.
+  // Time beyond the current timeout is not detection: the server was still answering, for example with a hanging disk.
   const detectSeconds = Math.min(detect.seconds ?? 0, presentSeconds);
   const reconnect = window.phases.findLast(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;
   const retries = isClientTimer(reconnect) ? retriesIn(window, events) : [];
   const startMs = window.stalls.find(({ client }) => client === window.worst)?.startMs ?? window.startMs;
-  // The stall began after the fault, with the first write that was due.
+  // The stall began some time after the fault, when the next write was due.
   const lateSeconds = Math.min(Math.max(0, startMs - window.startMs) / 1000, leastSeconds);
   const servedSeconds = stallSeconds - clientSeconds - detectSeconds;
   const address = window.phases.findIndex(({ name }) => name === 'address');
@@ -54,9 +54,9 @@ export function savedByDetection(
     while (tried < back) tried += refusedSeconds;
     return tried;
   };
-  const stalls = Array.from({ length: moments }, (_, i) => {
-    const detected = leastSeconds + ((i + 0.5) / moments) * (mostSeconds - leastSeconds) - lateSeconds;
+  const stalls = Array.from({ length: sampleCount }, (_, i) => {
+    const detected = leastSeconds + ((i + 0.5) / sampleCount) * (mostSeconds - leastSeconds) - lateSeconds;
     return Math.min(stallSeconds, stallFor(Math.min(detected, detectSeconds)));
   });
-  return stallSeconds - sum(stalls) / moments;
+  return stallSeconds - sum(stalls) / sampleCount;
 }

@@ -15,7 +15,7 @@ import { exactSeconds, moment, aboutSeconds, capitalised } from '../shared/figur
 import { blamelessSentence, openChecks, shownVerdict, stillOpen, verdictSentence } from './verdict.ts';
 import { counted } from '../../lab/util/counted.ts';
 
-/** A run in sentences, from its record alone. It has unescaped text from guests, so escape it before showing it. */
+/** A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it before showing it. */
 export interface Explanation {
   run: string;
   startedAt: string;
@@ -30,19 +30,19 @@ export interface Explanation {
   conditions: string[];
   /** Observations over the whole run, such as who held the service or a lock. */
   throughout: string[];
-  /** The story of each outage that was no clean takeover. */
+  /** The story (timeline of events) of each outage that was not a clean takeover. */
   outages: Story[];
-  /** The findings of the audit whose harm the run shows. */
+  /** The audit findings that the run has confirmed. */
   findings: ConfirmedFinding[];
   windows: ExplainedWindow[];
   /** The longest time in which no client could lock a file; null if every request was answered promptly. */
   locking: { seconds: number; open: boolean; parts: ExplainedPart[] } | null;
-  /** What could be changed to shorten the stalls, longest phase first. */
+  /** What could be changed to shorten the stalls, most effective first. */
   changes: Change[];
   ungoverned: Ungoverned;
   /** How to prevent two active servers, or a takeover with old data; empty if neither happened. */
   prevention: string;
-  /** Settings that people often blame, and that played no part. */
+  /** Settings that people often blame, but that had no effect on this run. */
   ineffective: { setting: string; value: string; why: string }[];
 }
 
@@ -50,14 +50,14 @@ export interface ExplainedWindow {
   name: string;
   title: string;
   stallSeconds: number | null;
-  /** When the stall began, after the window did. */
+  /** Seconds from the start of the window to the start of the stall. */
   beganAfterSeconds: number | null;
   /** The longest stall, and the client that had it. */
   lead: string;
   parts: ExplainedPart[];
-  /** What the scenario did meanwhile and what went wrong, if that was more than the title says. */
+  /** What the scenario did during the stall and what went wrong; empty for a clean takeover. */
   faults: { afterSeconds: number; text: string }[];
-  /** For how much of the stall no server could have served safely; empty if one always could. */
+  /** A sentence on how long no server could have served safely during the stall; empty if that was less than a second. */
   blameless: string;
   isUnexpected: boolean;
   /** These are lists of sentences, which may be empty. */
@@ -99,7 +99,7 @@ export function explain(record: RunRecord): Explanation {
   };
 }
 
-/** A client waits for `timeo` only if the lost server had received its request. */
+/** Returns `timeo` if it had no effect on the stall. A client waits for `timeo` only if the failed server had received its request. */
 function ineffectiveIn(record: RunRecord): Explanation['ineffective'] {
   if (changesOf(record).some(({ setting }) => setting === 'timeo')) return [];
   const failovers = record.windows.filter(({ phases }) =>
@@ -152,7 +152,7 @@ function leadOf(window: Window, stall: Window['stalls'][number] | undefined): st
     : `${stall.client} stalled longest: ${length}, from ${moment(stall.startMs)} to ${moment(stall.endMs)}.`;
 }
 
-/** The modelled hardware of virtual time. */
+/** Describes the hardware that was modelled, for a run in virtual time. */
 function hardwareOf({ accelerator, host }: RunRecord): string[] {
   if (accelerator !== 'virtual' || host['mips'] === undefined) return [];
   return [
@@ -182,12 +182,13 @@ function adviceSentences(record: Pick<RunRecord, 'windows' | 'settings' | 'locks
   });
 }
 
-/** Late heartbeats while nothing was broken: a sign that a shorter timer would be too short. */
+/** Reports heartbeats that were late while nothing was broken. They suggest that a shorter timer would cause false failovers. */
 export function lateHeartbeats({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): string[] {
-  // A silence is reported at its end, when the fault may be over. After a command or a fencing, a server may be down without a fault.
+  // Count only heartbeats before the first operator command, fencing or crash, after which a server may be down without a fault.
   const untilMs = events.find(({ kind }) =>
     /^(?:order|fenced|reset-itself|halted-itself|kernel-crashed)$/.test(kind),
   )?.atMs;
+  // A late heartbeat is logged on arrival, when the fault may be healed, so its whole delay (`ms`) is compared with each fault.
   const late = events.filter(
     ({ kind, atMs, ms = 0 }) =>
       kind === 'peer-late' &&

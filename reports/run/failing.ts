@@ -1,10 +1,10 @@
 import type { ClientResult } from '../../lab/results/record.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
-/** Errors that follow each other within this time count as one period: the client got errors, and did not wait. */
+/** Errors that follow each other within this time count as one period. */
 const togetherMs = 1000;
 
-/** A time in which a client got errors instead of waiting, from the first one to the last. */
+/** A period in which a client got errors instead of blocking, from the first error to the last. */
 export interface ErrorStretch {
   error: string;
   fromMs: number;
@@ -12,7 +12,7 @@ export interface ErrorStretch {
   operations: number;
 }
 
-/** Periods of each kind of error, ordered by the first error of each kind: kinds can alternate. */
+/** Returns the periods of errors, grouped by kind of error. Periods of different kinds can overlap. */
 export function errorStretchesOf({ samples }: Pick<ClientResult, 'samples'>): ErrorStretch[] {
   const failures = samples.error
     .flatMap((error, i) => (error === null ? [] : { error, endMs: samples.endMs[i] ?? 0 }))

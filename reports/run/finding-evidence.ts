@@ -7,10 +7,10 @@ import { historyOf, periodsOf, promotesOldData } from '../../lab/results/state/h
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 
 const crashes = ['power-off', 'halt', 'reset'];
-/** A working cluster acts on what it has seen within this time. */
-const decidesMs = 10_000;
+/** A working cluster reacts to a failure within this time of detecting it. */
+const reactionMs = 10_000;
 
-/** Returns what a run shows, in the terms that findings predict. */
+/** Extracts the facts from a run that are needed to confirm audit findings. `split` is the first period with two DRBD primaries. */
 export function factsOf(record: RunRecord) {
   const { events, faults, tenures, clients, windows } = record;
   const history = historyOf(record);
@@ -26,7 +26,7 @@ export function factsOf(record: RunRecord) {
       (state.servers[taker]?.joining === 'alone' ||
         (event.kind === 'replication-connected' && event.node === taker)),
   )?.state.servers[taker]?.joining;
-  // Further services have addresses of their own.
+  // Each service has its own address, so only periods of the same address (`subject`) are compared.
   const addresses = held('address');
   const moves = addresses.flatMap((to, n) => {
     const from = addresses.slice(0, n).findLast(({ subject }) => subject === to.subject);
@@ -39,39 +39,39 @@ export function factsOf(record: RunRecord) {
   return {
     ...{ record, history, all, held, split, isLost, moves, sole, during, crashed },
     isFenced: all('fence-asked', 'fence-failed', 'fenced', 'fence-confirmed').length > 0,
-    /** A server took over with old data, and writes were lost. `isAlone`: it had not seen its peer since its boot. */
+    /** Set if a server took over with old data, and writes were lost. `isAlone` is true if it had not seen its peer since booting. */
     stale: stale && { node: taker, server: stale.before.servers[taker], isAlone: isAlone === 'alone' },
-    /** The only fault took the active server down, and no other one got its address. */
+    /** True if the only fault took the active server down, and no other server took over its address. */
     isStranded:
       addresses.some((each) => each.node === crashed && each.fromMs < fromMs) &&
       !moves.some(({ to }) => to.fromMs < toMs),
-    /** The events in the stories that the cluster did not react to. */
+    /** The events during outages that the cluster did not react to. */
     unnoticed: outagesOf(record).flatMap(({ story }) => story.filter(({ isUnnoticed }) => isUnnoticed)),
     isBlocked: all('resource-failed', 'takeover-failed', 'fence-failed', 'quorum-lost').length > 0,
-    /** For how long the clients waited while the only fault lasted. */
+    /** How long the clients waited while the only fault was in effect. */
     stalledMs: Math.min(toMs - fromMs, 1000 * (windows[0]?.stallSeconds ?? 0)),
   };
 }
 type Facts = ReturnType<typeof factsOf>;
 
-/** Returns the harm as a clause if the run shows it, and the finding is its cause. */
+/** Returns a clause that describes the harm, if the run shows that harm and the finding is its cause. */
 type Evidence = (facts: Facts, about: readonly string[]) => string | false | undefined;
 
 const has = ({ record }: Facts, id: FindingId): boolean =>
   record.twin?.findings?.some((each) => each.id === id) === true;
 
-/** The files are not to blame for what a setting of the run has changed. */
+/** Returns true if the run overrode such a setting with `--set`. The user's files are then not to blame for its effect. */
 const isChanged = ({ record }: Facts, settings: RegExp): boolean =>
   record.twin?.set?.some((each) => settings.test(each)) === true;
 
 export const lostByCrash = (
   { isLost, split, stale, record: { faults } }: Facts,
-  ...beside: string[]
+  ...otherFaults: string[]
 ): boolean =>
   isLost &&
   (split ?? stale) === undefined &&
   faults.some(({ name }) => crashes.includes(name)) &&
-  faults.every(({ name }) => [...crashes, ...beside].includes(name));
+  faults.every(({ name }) => [...crashes, ...otherFaults].includes(name));
 
 const tookOverStale: Evidence = ({ stale }) =>
   stale?.isAlone === false && `${stale.node} took over with old data`;
@@ -96,21 +96,21 @@ const lockLost: Evidence = ({ record: { locks, faults }, moves, split }) =>
   moves.some(({ to }) => to.fromMs < (locks.lostMs ?? 0)) &&
   'a file lock was lost at the failover';
 
-/** With several services, nothing shows whose daemon has ended. */
+/** Requires a single service, because with several services the record does not show which daemon ended. */
 const staysDown: Evidence = ({ record, sole, stalledMs, during, unnoticed }, about) =>
   about.length > 0 &&
   record.clients.every(({ service }) => service === undefined) &&
   (unnoticed.some(({ isRefusing }) => isRefusing) ||
     (sole?.name === 'kill-daemon' &&
-      stalledMs > 6 * decidesMs &&
+      stalledMs > 6 * reactionMs &&
       during('peer-dead', 'token-lost', 'became-master', 'resource-starting', 'resource-failed').length ===
         0)) &&
   'nothing restarted the service';
 
-/** Returns the address of a server that had no data for a while, because another one kept it. */
+/** Returns a period in which one server had the service address while another server stayed DRBD primary. */
 function addressWithoutData({ held, split }: Facts): HoldingPeriod | undefined {
   const holders = ({ fromMs }: HoldingPeriod, of: HoldingPeriod['of']): string[] =>
-    held(of).flatMap((each) => (each.fromMs <= fromMs && each.toMs > fromMs + decidesMs ? each.node : []));
+    held(of).flatMap((each) => (each.fromMs <= fromMs && each.toMs > fromMs + reactionMs ? each.node : []));
   return held('address').find(
     (each) =>
       split === undefined &&
@@ -119,7 +119,7 @@ function addressWithoutData({ held, split }: Facts): HoldingPeriod | undefined {
   );
 }
 
-/** How a run confirms each finding. Those not listed keep a twin from starting, or their cause is not in the twin. */
+/** How a run confirms each finding. Findings that are not listed keep a twin from starting, or have a cause that the twin lacks. */
 export const evidence: Partial<Record<FindingId, Evidence>> = {
   'no-fencing': (facts, about) =>
     facts.split !== undefined
@@ -150,7 +150,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     'the servers lost each other when one link failed',
   'clients-unwatched': ({ record, sole, unnoticed, stalledMs, during }) =>
     (record.scenario === 'service-cable-cut' || (sole?.name === 'link-cut' && unnoticed.length > 0)) &&
-    stalledMs > decidesMs &&
+    stalledMs > reactionMs &&
     during('peer-dead', 'resource-stopping', 'address-added').length === 0 &&
     'the service stayed on a server that the clients could not reach',
   'two-primaries': ({ split, all }) =>
@@ -161,7 +161,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     lostByCrash(facts) &&
     typeof facts.record.locks?.holder === 'string' &&
     'the export acknowledges writes before they are on the disk',
-  // With an async export too, nothing shows which of the two lost the writes. That export loses them in any case.
+  // Not confirmed if there is also an async export, because that export alone would have lost the writes.
   'async-replication': (facts, about) =>
     about.includes('A') &&
     lostByCrash(facts, 'delay', 'rate', 'port-cut', 'link-cut') &&
@@ -169,7 +169,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     'DRBD acknowledges writes before its peer has them',
   'stale-takeover': tookOverStale,
   'handler-never-called': tookOverStale,
-  // DRBD needs no force to promote a replica that does not know that it is old.
+  // Only a disk marked Outdated or Inconsistent proves this finding, because DRBD promotes other old replicas without force.
   'forced-promotion': ({ stale }) =>
     Object.values(stale?.server?.replicas ?? {}).some(({ volumes }) =>
       Object.values(volumes).some(({ disk }) => disk === 'Outdated' || disk === 'Inconsistent'),
@@ -185,7 +185,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     all('halted-itself').length === 0 &&
     periodsOf(history, 0, record.durationMs).some(
       ({ fromMs, toMs, state }) =>
-        toMs - fromMs > decidesMs &&
+        toMs - fromMs > reactionMs &&
         serversThat(state, ({ replicas }) =>
           Object.values(replicas).some((each) => each.primary && !reachesData(each)),
         ).length > 0,
@@ -224,12 +224,12 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     isStranded &&
     !isBlocked &&
     about.includes(crashed) &&
-    (during('peer-dead', 'fenced', 'fence-confirmed').at(-1)?.atMs ?? Infinity) + decidesMs <
+    (during('peer-dead', 'fenced', 'fence-confirmed').at(-1)?.atMs ?? Infinity) + reactionMs <
       (sole?.injectedMs ?? 0) + stalledMs &&
     `no other server took over from ${crashed}`,
   'storage-follows-service': ({ record, moves, isBlocked, stalledMs }) =>
     record.scenario === 'planned-switchover' &&
-    stalledMs > decidesMs &&
+    stalledMs > reactionMs &&
     moves.length === 0 &&
     !isBlocked &&
     'the service stopped instead of moving',
@@ -265,7 +265,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
       .filter(({ subject }) => subject === id)
       .some(
         ({ kind, atMs }, n, each) =>
-          kind === 'resource-stopping' && (each[n + 1]?.atMs ?? 0) - atMs >= decidesMs,
+          kind === 'resource-stopping' && (each[n + 1]?.atMs ?? 0) - atMs >= reactionMs,
       ) &&
     `${id ?? ''} waited for the lease when it stopped`,
   'state-stays-behind': lockLost,
@@ -274,7 +274,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
   'address-before-export': ({ record, all }, about) =>
     record.clients.some(({ samples: { error, endMs } }) => {
       const failedMs = endMs[error.findIndex((each) => each === 'ESTALE' || each === 'EACCES')] ?? 0;
-      // The first events of a run only report the state of each server.
+      // Events in the first second are ignored, because they only report the initial state of each server.
       const last = all('address-added', 'resource-started', 'resource-stopping').findLast(
         ({ kind, subject = '', atMs }) =>
           atMs > 1000 && atMs < failedMs && (kind === 'address-added' || about.includes(subject)),

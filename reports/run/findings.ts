@@ -6,7 +6,7 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { hanging } from '../shared/terminal-text.ts';
 import { evidence, factsOf } from './finding-evidence.ts';
 
-/** A finding of the audit whose harm the run shows. */
+/** An audit finding that the run has confirmed by showing the predicted harm. */
 export interface ConfirmedFinding {
   id: string;
   /** E.g. `crm.txt:7`. */
@@ -15,7 +15,7 @@ export interface ConfirmedFinding {
   harm: string;
   message: string;
   remedy: string;
-  /** Repeats the run with the remedies of all confirmed findings. Only the last finding that `--set` can remedy has it. */
+  /** A command that repeats the run with the remedies of all confirmed findings. Set only on the last finding that `--set` can remedy. */
   tryIt?: string;
 }
 
@@ -41,7 +41,7 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
   }));
 }
 
-/** The command comes last, and is not wrapped, so that it can be copied. */
+/** Renders findings for a terminal. The "Try it" command comes last, and is not wrapped, so that it can be copied. */
 export function findingLines(found: readonly ConfirmedFinding[], width: number): string[] {
   const indent = ' '.repeat(Math.max(0, ...found.map(({ place }) => printable(place).length)) + 2);
   return [
@@ -53,7 +53,7 @@ export function findingLines(found: readonly ConfirmedFinding[], width: number):
   ];
 }
 
-/** How to prevent two active servers, or a takeover with old data; empty if neither happened, or if a finding says it. */
+/** Says how to prevent two active servers, or a takeover with old data; empty if neither happened, or if a finding has that remedy. */
 export function preventionSentence(record: RunRecord): string {
   const { twin, settings } = record;
   const { split, isFenced, stale } = factsOf(record);

@@ -35,7 +35,7 @@ ${circumstances(record)}
   });
 }
 
-/** What happened, every check that did not pass, which run it was, and what to know before reading the figures. */
+/** Renders the summary, every check that did not pass, the details of the run, and what to know before reading the figures. */
 function header(record: RunRecord): Html {
   const verdict = shownVerdict(record);
   const detail = brokenDetail(record);

@@ -6,20 +6,20 @@ export const unattributed = 'not attributed';
 
 /** One piece of a stall as it is drawn. */
 export interface PhasePart {
-  /** From 1, the same in bar and legend. */
+  /** Counts from 1. The bar and the legend show the same number. */
   number: number;
   name: string;
   label: string;
-  /** Whole milliseconds; the parts of a stall add up to it. null: not observed, the time is inside another part. */
+  /** Whole milliseconds; the parts add up to the stall. null if the end was not observed, in which case another part includes the time. */
   ms: number | null;
-  /** Whole milliseconds from the beginning of the stall to its end; null where that was not observed. */
+  /** Whole milliseconds from the beginning of the stall to the end of this part; null if that end was not observed. */
   endsAfterMs: number | null;
   /** Share of the stall, 0 to 1. */
   share: number;
   observed: boolean;
   /** For an unobserved phase, the label of the phase that includes its time. */
   insideOf: string | undefined;
-  /** Labels of unobserved phases whose time is in this one. */
+  /** Labels of the unobserved phases whose time is included in this part. */
   includes: readonly string[];
   evidence: string;
   uncertaintyMs: number;

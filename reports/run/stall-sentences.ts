@@ -10,7 +10,7 @@ const stallChecks = ['stall-within-budget', 'stall-when-owed'];
 export const isTooLong = ({ checks }: RunRecord): boolean =>
   checks.some(({ name, verdict }) => verdict === 'fail' && stallChecks.includes(name));
 
-/** Returns the outage that a report is mainly about: the longest one that broke its limit, or else the longest. */
+/** Returns the outage that a report is mainly about: the longest one that exceeded its limit, or else the longest. */
 export function mainOutage(record: RunRecord): Outage | undefined {
   const rank = (outage: Outage): number => Number(isOverLimit(outage, record));
   return outagesOf(record).toSorted((a, b) => rank(b) - rank(a) || b.seconds - a.seconds)[0];
@@ -35,9 +35,9 @@ export function stallSentences(record: RunRecord): string[] {
     return ['Writes stall for less than a second.'];
   }
   const length = ({ open, seconds }: Outage): string => `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
-  const clauses = (those: readonly Outage[]): string =>
-    listed(those.slice(0, 3).map((each, n) => length(each) + occasionOf(each, those[n - 1], record))) +
-    (those.length > 3 ? `, and ${counted(those.length - 3, 'more time')}` : '');
+  const clauses = (toList: readonly Outage[]): string =>
+    listed(toList.slice(0, 3).map((each, n) => length(each) + occasionOf(each, toList[n - 1], record))) +
+    (toList.length > 3 ? `, and ${counted(toList.length - 3, 'more time')}` : '');
   if (outages.every(({ isClean }) => isClean) && !isTooLong(record))
     return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
   const others = outages.filter((each) => each !== main);
@@ -52,7 +52,7 @@ export function stallSentences(record: RunRecord): string[] {
   ];
 }
 
-/** Returns ` when nfs01 is halted`. The title of a window is used only if it is a clause about a machine. */
+/** Returns a clause such as ` when nfs01 is halted`. The title of a window is used only if it is a clause about a machine. */
 function occasionOf(
   { windows: [window], trigger, startMs, story, isClean }: Outage,
   previous: Outage | undefined,
@@ -84,12 +84,14 @@ function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): str
 export function limitSentence(record: RunRecord): string {
   const main = mainOutage(record);
   const budget = main === undefined ? worstOf(record.windows)?.budget : budgetOf(main, record);
-  const [isBudget, isOwed] = stallChecks.map((check) => record.checks.some(({ name }) => name === check));
+  const [hasBudgetCheck, hasStallWhenOwedCheck] = stallChecks.map((check) =>
+    record.checks.some(({ name }) => name === check),
+  );
   if (record.windows.length === 0) return '';
-  if (budget?.terms[0]?.name === 'max-stall' && (isBudget === true || isOwed === true))
-    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${isBudget === true ? '' : ', while a server can serve'}.`;
-  if (isBudget !== true)
-    return `This scenario has no limit for a stall${isOwed === true ? '; --max-stall sets one' : '; add the check stallWithinBudget for one'}.`;
+  if (budget?.terms[0]?.name === 'max-stall' && (hasBudgetCheck === true || hasStallWhenOwedCheck === true))
+    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${hasBudgetCheck === true ? '' : ', while a server can serve'}.`;
+  if (hasBudgetCheck !== true)
+    return `This scenario has no limit for a stall${hasStallWhenOwedCheck === true ? '; --max-stall sets one' : '; add the check stallWithinBudget for one'}.`;
   if (budget === undefined) return 'Outside the windows of the scenario, the limit for a stall is 5 s.';
   const source =
     budget.terms[0]?.name === 'no takeover'

@@ -8,12 +8,12 @@ import { moment, shortSeconds } from '../shared/figures.ts';
 import { hanging, type Paint } from '../shared/terminal-text.ts';
 import { isTooLong, mainOutage } from './stall-sentences.ts';
 
-/** The story of an outage as reports show it. */
+/** The story of an outage: its timeline of events, as reports show it. */
 export interface Story {
   title: string;
   /** The length of the outage; 0 for problems in a run without an outage. */
   seconds: number;
-  /** The names of the windows that measured it. */
+  /** The names of the windows that measured the outage. */
   windows: string[];
   /** True for the story that matters most. */
   isMain: boolean;
@@ -21,10 +21,10 @@ export interface Story {
 }
 
 export interface StoryRow {
-  /** Seconds since the last acknowledged write; negative for what came before. */
+  /** Seconds since the last acknowledged write; negative for earlier events. */
   at: number;
   event: string;
-  /** The timer or setting behind it; may be empty. */
+  /** The timer or setting behind the event; may be empty. */
   note: string;
   /** What the software logged, or the operator's command. */
   quotes?: string[];
@@ -60,7 +60,10 @@ export function storiesOf(record: RunRecord): Story[] {
   });
 }
 
-/** An event that occurs three times or more gets one row with a count, and each line of a log is quoted once. A command is always shown. */
+/**
+ * Builds the rows of a story. An event that occurs three times or more gets one row with a count. Each log line is quoted only once, but a
+ * command is always shown.
+ */
 export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] {
   const seen = new Set<string>();
   const isNew = (text: string): boolean => seen.size < seen.add(shapeOf(text)).size;
@@ -84,10 +87,10 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
   });
 }
 
-/** A note moves below its event where there is less room. */
+/** If less room than this is left beside an event, its note moves to the next line. */
 const leastNoteWidth = 40;
 
-/** Renders rows with their times, notes and quotes. @param wraps false cuts a quote to one line */
+/** Renders rows with their times, notes and quotes. @param wraps if false, each quote is cut to one line */
 export function timelineLines(
   rows: readonly StoryRow[],
   width: number,
@@ -120,7 +123,7 @@ export function timelineLines(
   });
 }
 
-/** Renders a story in about `most` lines. It leaves out what matters least, and says so. */
+/** Renders a story in about `most` lines, by leaving out the least important rows. If that is not enough, it refers to `lab explain`. */
 export function storyLines({ title, rows }: Story, most: number, width: number, paint: Paint): string[] {
   const isKept = (weights: string) => (row: StoryRow, n: number) =>
     n === rows.length - 1 ||

@@ -23,7 +23,7 @@ import { storiesOf, storyLines } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
 import { brokenDetail, lockWaitSentence, openChecks, shownVerdict, verdictSentences } from './verdict.ts';
 
-/** With the four lines that follow it, a failed run fits on a screen of 30 lines. */
+/** The target height of the report. With the four lines that are printed after it, a failed run fits on a screen of 30 lines. */
 const screenLines = 26;
 
 /** Renders a run for a terminal: what happened, the clients, and the phases of the longest stall. */
@@ -156,7 +156,7 @@ function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
   ];
 }
 
-/** The setting that governs a phase, and the phases before it whose ends were not observed. */
+/** Names the setting that determines a phase's length, and the unobserved earlier phases whose time it includes. */
 function noteOf({ governedBy, includes }: PhasePart): string {
   const included = includes.length === 0 ? [] : [`includes ${listed(includes)}`];
   return [...(governedBy === undefined ? [] : [governedBy]), ...included].join('; ');

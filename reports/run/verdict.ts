@@ -51,12 +51,13 @@ export function verdictSentences(record: RunRecord): string[] {
   const incidents = incidentSentences(record, [...harms, ...stalls].join(' '));
   const check = leadingCheck(record);
   const main = mainOutage(record);
-  // If only a lock was lost, begin with the stall, whose sentence gives the cause.
-  const isLesser = harms.join() === sentence(lostLock) && main?.isClean === false && main.causes.length > 0;
-  const isStallFirst = (harms.length === 0 || isLesser) && check === undefined;
+  // If only a lock was lost, begin with the stall, because the sentence about the stall gives the cause.
+  const isOnlyLockLost =
+    harms.join() === sentence(lostLock) && main?.isClean === false && main.causes.length > 0;
+  const isStallFirst = (harms.length === 0 || isOnlyLockLost) && check === undefined;
   const unchecked = uncheckedSentence(record);
   const isFailed = record.verdict === 'fail';
-  const applications = record.checks.filter(isOfApplication);
+  const applications = record.checks.filter(isApplicationCheck);
   const leading = applications.filter(
     ({ verdict }) => verdict !== 'pass' && harms.length === 0 && check === undefined && !isTooLong(record),
   );
@@ -78,22 +79,22 @@ export function verdictSentences(record: RunRecord): string[] {
 
 const lostLock = 'a file lock was lost';
 
-/** The summary always has the whole message of these checks. */
-const isOfApplication = ({ name }: CheckResult): boolean =>
+/** Returns true for a check of the user's own client or load. The summary always includes the whole message of such a check. */
+const isApplicationCheck = ({ name }: CheckResult): boolean =>
   name === 'own-client-works' || name === 'load-works';
 
-/** The names of machines and programs keep their case. */
+/** Turns a clause into a sentence. Only common first words are capitalised, so that names of machines and programs keep their case. */
 const sentence = (clause: string): string =>
   `${clause.replace(/^(?:the|an?|both|fencing|writes|no|your) /, capitalised)}.`;
 
 /** Returns the failed check that a summary begins with, if neither a stall nor a loss explains the verdict. */
 function leadingCheck(record: RunRecord): CheckResult | undefined {
   if (record.broken !== null || isTooLong(record) || harmSentences(record).length > 0) return undefined;
-  const failed = record.checks.filter((each) => each.verdict === 'fail' && !isOfApplication(each));
+  const failed = record.checks.filter((each) => each.verdict === 'fail' && !isApplicationCheck(each));
   return failed.find(({ name }) => name === 'no-failed-operation') ?? failed[0];
 }
 
-/** Returns the checks that did not pass, and whether the summary has said why. */
+/** Returns the checks that did not pass. `isTold` is true if the summary already explains the result of that check. */
 export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean })[] {
   const explained = new Map([
     ['stall-within-budget', outagesOf(record).some((each) => isOverLimit(each, record))],
@@ -104,7 +105,7 @@ export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean 
   ]);
   const isTold = (check: CheckResult): boolean =>
     record.broken === null
-      ? explained.get(check.name) === true || isOfApplication(check)
+      ? explained.get(check.name) === true || isApplicationCheck(check)
       : check.verdict === 'unknown';
   return record.checks
     .filter(({ verdict }) => verdict !== 'pass')
@@ -113,9 +114,9 @@ export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean 
 }
 
 /** Reports the serious events, and the first problem if no other sentence gives a cause. */
-function incidentSentences(record: RunRecord, said: string): string[] {
+function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
   const needsFirst =
-    (record.verdict !== 'pass' && said === '') ||
+    (record.verdict !== 'pass' && summarySoFar === '') ||
     leadingCheck(record) !== undefined ||
     mainOutage(record) === undefined;
   const texts = happeningsOf(record)
@@ -123,7 +124,7 @@ function incidentSentences(record: RunRecord, said: string): string[] {
     .filter(({ weight }, n) => weight === 'serious' || (n === 0 && needsFirst))
     .map(({ text }) => text);
   return [...new Set(texts)]
-    .filter((text) => !said.includes(text))
+    .filter((text) => !summarySoFar.includes(text))
     .slice(0, 2)
     .map(sentence);
 }
@@ -180,19 +181,19 @@ const failsByFailback = (record: RunRecord): boolean =>
     (each) => isOverLimit(each, record) && each.story.some(({ isFailback }) => isFailback),
   );
 
-/** Says for how much of a stall the cluster is not to blame; empty if that is no noticeable part. */
+/** Says for how long during a stall no server could have served safely, which is not the cluster's fault; empty if under a second. */
 export function blamelessSentence(window: Window | undefined, record: Pick<RunRecord, 'events'>): string {
   const stall = window?.stalls.find(({ client }) => client === window.worst);
   const seconds = stall === undefined ? 0 : secondsWithoutSafeServer(historyOf(record), stall);
   return seconds < 1 ? '' : `For ${shortSeconds(seconds)} of it, no server could have served safely.`;
 }
 
-/** The other lines of the reason why a run broke, such as the end of a console. */
+/** Returns the lines after the first one of an infrastructure failure's message, such as the last lines of a console log. */
 export function brokenDetail(record: RunRecord): string[] {
   return (record.broken ?? '').split('\n').slice(1);
 }
 
-/** True when the clients had not written again when the window ended. */
+/** Returns true if the client with the longest stall had not resumed writing when the window ended. */
 export function stillOpen(window: Window): boolean {
   return window.stalls.some((stall) => stall.client === window.worst && stall.open);
 }
@@ -202,9 +203,9 @@ export function lockWaitSentence(record: RunRecord): string {
   const wait = longestLockWait(record);
   if (wait === undefined || wait.seconds <= (worstOf(record.windows)?.stallSeconds ?? 0) + 1) return '';
   const graces = wait.phases.filter(({ name }) => name.startsWith('lock-grace'));
-  const isMost = sum(graces.map(({ seconds }) => seconds ?? 0)) > wait.seconds / 2;
+  const isMostlyGrace = sum(graces.map(({ seconds }) => seconds ?? 0)) > wait.seconds / 2;
   const settings = graces.map(({ governedBy = '' }) => governedBy).toSorted((a, b) => b.length - a.length)[0];
-  const why = isMost ? `, most of it the grace period of the NFS server (${settings ?? ''})` : '';
+  const why = isMostlyGrace ? `, most of it the grace period of the NFS server (${settings ?? ''})` : '';
   return `File locks were unavailable for ${wait.open ? 'at least ' : ''}${shortSeconds(wait.seconds)}${why}.`;
 }
 
@@ -225,7 +226,7 @@ function splitSeconds({ tenures }: RunRecord): number {
   return Math.max(0, ...splits.map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
 }
 
-/** Why acknowledged writes may be lost without being counted; empty if all were read back. */
+/** Says why lost writes may have gone undetected; empty if all acknowledged writes were read back. */
 function uncheckedSentence(record: RunRecord): string {
   if (record.twin?.writes === false) return 'These clients only send requests; no data was checked.';
   const clients = record.clients.filter(({ acknowledged }) => acknowledged > 0);
@@ -234,7 +235,7 @@ function uncheckedSentence(record: RunRecord): string {
   if (unread.length > 0)
     return `The data was not checked: the writes of ${listed(unread.map(({ name }) => name))} could not be read back.`;
   const [why] = [...clients.flatMap((client) => whyUnchecked(client) ?? []), ...unreadReplicas(record)];
-  // What a failed command printed is in the message of the check.
+  // Leave out the output of a failed command, because the message of the check already has it.
   return why === undefined ? '' : `The data was not fully checked: ${why.split(': ')[0] ?? ''}.`;
 }
 

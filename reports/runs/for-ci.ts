@@ -50,7 +50,7 @@ function timeOf(runs: readonly ListedRun[]): string {
   return (sum(runs.map(({ record }) => record.durationMs)) / 1000).toFixed(3);
 }
 
-/** GitLab wants each name once in a suite, so repeated scenarios are numbered. */
+/** GitLab requires unique test names within a suite, so repeated scenarios are numbered. */
 function caseOf(run: ListedRun, i: number, all: readonly ListedRun[]): TestCase {
   const { record, page } = run;
   const same = all.filter((each) => each.record.scenario === record.scenario);
@@ -77,7 +77,7 @@ function problemOf(record: ListedRun['record']): Problem | undefined {
   return { kind, type, message, text: reasons.join('\n') || message };
 }
 
-/** GitHub accepts 1 MiB for a job summary. */
+/** Limits the table, because GitHub accepts at most 1 MiB for a job summary. */
 const mostRuns = 500;
 
 /** Renders runs as the summary of a CI job, in GitHub's Markdown. */

@@ -6,7 +6,7 @@ import { countVerdicts } from '../run/verdict.ts';
 /** A run in a report of several runs. */
 export interface ListedRun {
   record: RunRecord;
-  /** Path of its own page, from the folder of the report. */
+  /** The path of the run's page, relative to the folder of the report. */
   page: string;
 }
 

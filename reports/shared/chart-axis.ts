@@ -1,7 +1,7 @@
 /** Round distances between the ticks of a time axis, in seconds. */
 const timeSteps = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400];
 
-/** Ticks from 0 to the end of the run, at most `most` steps; milliseconds. */
+/** Returns the ticks in milliseconds from 0 to `endMs`, with at most `most` steps. */
 export function timeTicks(endMs: number, most: number): number[] {
   const last = timeSteps.at(-1) ?? 1;
   const step = 1000 * (timeSteps.find((seconds) => endMs / (seconds * 1000) <= most) ?? last);
@@ -19,7 +19,7 @@ export function timeLabel(ms: number, stepMs: number): string {
     : `${minutes}:${String(Math.round(seconds)).padStart(2, '0')}`;
 }
 
-/** A log axis over whole decades; values below it lie on its lower end. */
+/** A log axis over whole decades. Values below its range are placed at its lower end. */
 export interface LogAxis {
   /** Powers of ten of milliseconds, from low to high. */
   readonly decades: readonly number[];
@@ -27,7 +27,7 @@ export interface LogAxis {
   position(value: number): number;
 }
 
-/** An axis that holds the given latencies (milliseconds), never below 0.1 ms, never less than two decades. */
+/** Returns an axis that covers the given latencies (in ms). It starts at 0.1 ms or above, and spans at least two decades. */
 export function logAxis(values: readonly number[]): LogAxis {
   const exponents = (values.length === 0 ? [1, 100] : values).map((ms) => Math.log10(Math.max(ms, 0.1)));
   const first = Math.max(-1, Math.floor(exponents.reduce((a, b) => Math.min(a, b))));

@@ -27,7 +27,7 @@ export function latency(ms: number): string {
   return `${ms < 9.95 ? ms.toFixed(1) : ms.toFixed(0)} ms`;
 }
 
-/** A moment of the run: `0:05.031`, `12:00.000`; before its zero with a minus sign. */
+/** Formats a time since the start of the run: `0:05.031`, `12:00.000`. Times before the start get a minus sign. */
 export function moment(ms: number): string {
   const total = Math.round(Math.abs(ms));
   const minutes = Math.floor(total / 60_000);
@@ -35,7 +35,7 @@ export function moment(ms: number): string {
   return `${ms < 0 ? '-' : ''}${minutes}:${seconds}`;
 }
 
-/** Whole percent, but never 100 for less than all and never 0 for more than nothing. */
+/** Rounds to a whole percentage, but shows 100 % only for exactly 1, and 0 % only for exactly 0. */
 export function percent(fraction: number): string {
   const rounded = Math.round(fraction * 100);
   if (rounded === 100 && fraction < 1) return '99 %';
@@ -46,9 +46,9 @@ export function percent(fraction: number): string {
 
 /** `+28 %`, `-5 %`, `±0 %`. */
 export function signedPercent(share: number): string {
-  const whole = Math.round(share * 100);
-  if (whole === 0) return '±0 %';
-  return `${whole > 0 ? '+' : '-'}${Math.abs(whole)} %`;
+  const rounded = Math.round(share * 100);
+  if (rounded === 0) return '±0 %';
+  return `${rounded > 0 ? '+' : '-'}${Math.abs(rounded)} %`;
 }
 
 /** `+16.1 s`, `-240 ms`, `±0 s`. */

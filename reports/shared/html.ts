@@ -8,7 +8,7 @@ export interface Html {
 /** A value in a template. Text is escaped; null, undefined and false are left out. */
 export type Content = Html | string | number | null | undefined | false | readonly Content[];
 
-/** A template of markup; every value in it is escaped unless it is markup itself. Attributes need their quotes. */
+/** A template tag for markup. Every value is escaped unless it is markup itself. Attribute values must be quoted in the template. */
 export function h(strings: TemplateStringsArray, ...values: readonly Content[]): Html {
   const text = strings.map((string, i) => string + render(values[i])).join('');
   return { [markup]: text };
@@ -23,7 +23,7 @@ export function htmlText(html: Html): string {
   return html[markup];
 }
 
-/** JSON for the inside of a `<script type="application/json">`: no `<`, no line separators of JavaScript. */
+/** Returns JSON that is safe inside `<script type="application/json">`: `<`, `>`, `&` and JavaScript's line separators are escaped. */
 export function inlineJson(value: unknown): Html {
   return raw(JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, jsonEscape));
 }
@@ -49,7 +49,7 @@ const entities: Readonly<Record<string, string>> = {
   '`': '&#96;',
 };
 
-/** Escapes text for content and quoted attributes; characters that control a terminal or the direction become `�`. */
+/** Escapes text for content and quoted attributes. Control characters and bidirectional controls become `�`. */
 function escape(text: string): string {
   return text
     .replace(/(?![\n\t])\p{Cc}|\p{Bidi_Control}/gu, '\ufffd')

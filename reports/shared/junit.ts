@@ -22,16 +22,16 @@ export type Problem =
   | { kind: 'skipped'; text: string };
 
 /**
- * Renders JUnit XML. Uses only what Jenkins (junit-4 to junit-10 of its xunit plugin) and GitLab both accept: no attributes of
- * `skipped`, no properties of a case, and details as text, because GitLab does not show `message`.
+ * Renders JUnit XML. Uses only what Jenkins (junit-4 to junit-10 of its xunit plugin) and GitLab both accept: no attributes on `skipped`,
+ * and no properties on a test case. Details go into the element's text, because GitLab does not show `message`.
  */
-export function renderJunit(whole: Timed, suites: readonly TestSuite[]): string {
+export function renderJunit(overall: Timed, suites: readonly TestSuite[]): string {
   const cases = suites.flatMap((suite) => suite.cases);
-  const root = element('testsuites', totals(whole, cases), suites.map(suiteElement));
+  const root = element('testsuites', totals(overall, cases), suites.map(suiteElement));
   return `<?xml version="1.0" encoding="UTF-8"?>\n${root.join('\n')}\n`;
 }
 
-/** GitLab would attach a file for `[[ATTACHMENT|file]]` in the output of a test, so that is broken up. */
+/** Inserts a space into `[[`, because GitLab would attach a file for `[[ATTACHMENT|file]]` in the output of a test. */
 export function withoutAttachments(text: string): string {
   return text.replaceAll('[[', '[ [');
 }

@@ -6,8 +6,8 @@ export function tableLine(cells: readonly string[]): string {
 }
 
 /**
- * Escapes text from outside so that it stays plain text. Punctuation of Markdown gets a backslash; angle brackets and `&` become
- * entities. A zero-width space breaks what GitHub would turn into links: `@name`, `#12`, `www.`, `http://`.
+ * Escapes untrusted text so that it stays plain text. Markdown punctuation gets a backslash; angle brackets and `&` become entities. A
+ * zero-width space breaks what GitHub would turn into links: `@name`, `#12`, `www.`, `http://`.
  */
 export function plain(text: string): string {
   return printable(text)

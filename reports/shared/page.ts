@@ -25,9 +25,9 @@ ${body}
 }
 
 /**
- * A table that scrolls sideways where it does not fit. The first cell of each row is its heading.
- * @param look.numeric columns of numbers, from 0
- * @param look.stacked for name, verdict and a long text, which moves below them on a narrow screen
+ * Renders a table that scrolls sideways if it does not fit. The first cell of each row is its heading.
+ * @param look.numeric the indexes of the columns that hold numbers
+ * @param look.stacked on a narrow screen, move the last column, a long text, below the other columns
  */
 export function table(
   label: string,
@@ -56,7 +56,7 @@ export function fold(title: string, body: Html): Html {
   return h`<details open><summary><h3>${title}</h3></summary>${body}</details>`;
 }
 
-/** Shows a verdict as a word and a sign, so that it can be read without its colour. */
+/** Shows a verdict as a word and a symbol, so that it can be read without its colour. */
 export function badge(className: string, { word, sign }: { word: string; sign: string }): Html {
   return h`<span class="badge ${className}"><span aria-hidden="true">${sign}</span> ${word}</span>`;
 }
@@ -70,7 +70,7 @@ export function relativeUrl(path: string): string {
   return `./${path.split('/').map(encodeURIComponent).join('/')}`;
 }
 
-/** Keeps the name of the fault, and a number and its unit, on one line each. */
+/** Prevents line breaks between a number and its unit, and within `name`, the name of a fault. */
 export function unbroken(sentence: string, name?: string): Content {
   const text = sentence.replace(/(\d) (?=(?:s|ms)\b|%)/g, '$1\u00a0');
   if (name === undefined || name === '') return text;

@@ -52,20 +52,20 @@ export function wrap(text: string, width: number): string[] {
 
 const noBreakSpace = '\u00a0';
 
-/** Keeps a number and its unit on one line, and an option and its value. */
+/** Prevents line breaks between a number and its unit, and between an option and its value. */
 function unitsKept(text: string): string {
   return text
     .replace(/(\d) (?=(?:s|ms|%)(?:\W|$))/g, `$1${noBreakSpace}`)
     .replace(/(--(?:set|stack)) (?=\S)/g, `$1${noBreakSpace}`);
 }
 
-/** A text beside a first column: the lines after the first are indented below its beginning. */
+/** Wraps a text with a hanging indent: the first line starts with `lead`, and the other lines are indented by its length. */
 export function hanging(lead: string, text: string, width: number): string[] {
   const indent = ' '.repeat(lead.length);
   return wrap(text, Math.max(20, width - lead.length)).map((line, i) => (i === 0 ? lead : indent) + line);
 }
 
-/** Columns as wide as their widest cell, two spaces apart; the first one left, the others right-aligned. */
+/** Aligns rows in columns, two spaces apart. The first column is left-aligned, and the others are right-aligned. */
 export function aligned(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map((row) => row.map(printable));
   const widths = (cells[0] ?? []).map((_, i) => Math.max(...cells.map((row) => (row[i] ?? '').length)));

@@ -66,7 +66,7 @@ function brokenSection(cells: readonly SweptCell[]): Html {
   return h`<section aria-labelledby="broken"><h2 id="broken">Infrastructure failures</h2>${table('Infrastructure failures', ['Combination', 'Why'], rows)}</section>`;
 }
 
-/** Half the width of a bar that shows a band. */
+/** Half the width of the bar that shows a predicted range. */
 const halfBar = 11;
 
 interface Point {
@@ -102,7 +102,7 @@ function sweepCharts(sweep: Sweep, window: string): Html[] {
   return [...series].map(([key, own]) => chart(key, axis.name, own, topOf(points), values));
 }
 
-/** All charts of a window have one scale, so that they can be compared. */
+/** Returns the top of the y axis. All charts of a window share it, so that they can be compared. */
 function topOf(points: readonly Point[]): number {
   const seconds = points.flatMap(({ window }) => [
     ...window.measured.map((each) => each.seconds),
@@ -123,10 +123,10 @@ function chart(
   const x = (at: number): string => (at * chartWidth).toFixed(1);
   const y = (seconds: number): string => ((1 - seconds / top) * chartHeight).toFixed(2);
   const levels = timeTicks(top * 1000, 5).map((ms) => ms / 1000);
-  const line = (of: (point: Point) => number | null | undefined): string =>
+  const line = (secondsOf: (point: Point) => number | null | undefined): string =>
     points
       .flatMap((point) => {
-        const seconds = of(point);
+        const seconds = secondsOf(point);
         return seconds === null || seconds === undefined ? [] : [`${x(point.x)} ${y(seconds)}`];
       })
       .map((place, i) => `${i === 0 ? 'M' : 'L'}${place}`)

@@ -53,7 +53,7 @@ export function sweepTitle({ axes }: Pick<Sweep, 'axes'>): string {
     : `Stall by ${axes.map((axis) => axis.name).join(' and ')}`;
 }
 
-/** @throws UsageError without records, or if they are of different stacks or scenarios */
+/** @throws UsageError if there are no records, or if they are from different stacks or scenarios */
 export function sweepOf(records: readonly RunRecord[]): Sweep {
   const first = records[0];
   if (first === undefined) throw new UsageError('the sweep has no runs');

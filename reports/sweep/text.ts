@@ -36,7 +36,7 @@ function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string
   return [paint('bold', printable(name)), paint('dim', headLine), ...lines];
 }
 
-/** Median, worst, spread, floor, prediction and band. `none` replaces a missing figure; `to` joins the ends of the band. */
+/** Returns the cells for median, worst, spread, minimum, prediction and range. `none` marks a missing figure; `to` joins a range. */
 export function figureCells(
   window: SweptWindow | undefined,
   { none, to }: { none: string; to: string },

@@ -17,12 +17,12 @@ export function withAccepted(
   findings: readonly AuditFinding[],
   entries: (Acceptance & { at: Place })[],
 ): AuditFinding[] {
-  const fits = ({ id, file, line }: Acceptance, each: AuditFinding): boolean =>
+  const matches = ({ id, file, line }: Acceptance, each: AuditFinding): boolean =>
     each.id === id && (file ?? each.file) === each.file && (line ?? each.line) === each.line;
-  const unused = entries.filter((entry) => !findings.some((each) => fits(entry, each)));
+  const unused = entries.filter((entry) => !findings.some((each) => matches(entry, each)));
   return [
     ...findings.map((each) => {
-      const accepted = entries.find((entry) => fits(entry, each))?.reason;
+      const accepted = entries.find((entry) => matches(entry, each))?.reason;
       return accepted === undefined ? each : { ...each, accepted };
     }),
     ...unused.map(({ id, at }) =>

@@ -2,7 +2,7 @@ export interface Entry {
   finds: string;
   /** The scenario that shows the consequence in a twin. */
   scenario?: string;
-  /** Where the behaviour is documented, or the program that is asked. */
+  /** Where the behaviour is documented, or the program that lab runs to detect it. */
   source?: string;
 }
 

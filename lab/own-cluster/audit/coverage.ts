@@ -12,10 +12,10 @@ import { deviceOf, isDrbdDevice, replicatedName, selfReplicating } from './needs
 import { groupBy } from '../../util/group-by.ts';
 import { basename } from 'node:path/posix';
 
-const collect = `Add the missing files; ${collectHint}.`;
+const addFilesRemedy = `Add the missing files; ${collectHint}.`;
 const checkByHand = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
 
-function gap({ text, at }: Line, remedy = collect): AuditFinding {
+function gap({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
   return finding('not-checked', 'warning', at, {
     message: asSentence(text),
     consequence: 'A fault there would go unnoticed.',
@@ -39,13 +39,13 @@ export function unreadParts({ unread, unchecked, placeholders }: OwnCluster): Au
   ];
 }
 
-/** Returns the parts of a cluster that its files leave out. */
+/** Returns a finding for each part of the cluster that is missing from the user's files. */
 export function missingParts(configuration: Configuration, { rehearsals }: Answers): AuditFinding[] {
   const { haCf, corosync, cib, drbd, keepalived, sources } = configuration;
   const manager = managerOf(configuration);
   const resources = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
   const at = startOf(cib?.source.file ?? resources[0]?.at.file ?? sources[0]?.file ?? '.');
-  const ofManager =
+  const managerFiles =
     corosync !== undefined || startsPacemaker(haCf)
       ? 'the configuration of Pacemaker'
       : haCf === undefined
@@ -61,17 +61,19 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
           : undefined;
     return name === undefined || name === 'all' ? [] : { name, at: each.at };
   });
-  const undefinedOne = uses.find(({ name }) => drbd?.resources.some((each) => each.name === name) !== true);
+  const undefinedResource = uses.find(
+    ({ name }) => drbd?.resources.some((each) => each.name === name) !== true,
+  );
   const [unused] =
     resources.length === 0 || uses.length + resourcesOf(configuration, 'drbd').length > 0
       ? []
       : (drbd?.resources ?? []);
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
   const [nfs] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
-  // A host name shows that lab collect was used, which has already looked for the files of each pattern without braces.
+  // Only `lab collect` provides a host name. It has already copied the files that match each include pattern without braces.
   const isCollected = sources.some(({ kind }) => kind === 'hostname');
   const lines: (Line | false)[] = [
-    manager === undefined && { text: `Nothing says what the cluster runs: ${ofManager} is missing`, at },
+    manager === undefined && { text: `Nothing says what the cluster runs: ${managerFiles} is missing`, at },
     manager !== undefined &&
       resources.length === 0 && { text: 'These files have no resource that serves clients', at },
     manager === 'heartbeat' &&
@@ -83,9 +85,9 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
       corosync === undefined &&
       haCf === undefined &&
       !isSetUpByPcs && { text: 'corosync.conf is missing, so quorum and links are unknown', at },
-    undefinedOne !== undefined && {
-      text: `No file of DRBD that could be read defines ${undefinedOne.name}`,
-      at: undefinedOne.at,
+    undefinedResource !== undefined && {
+      text: `No file of DRBD that could be read defines ${undefinedResource.name}`,
+      at: undefinedResource.at,
     },
     unused !== undefined && {
       text: `Nothing in these files promotes or uses the DRBD resource ${unused.name}`,
@@ -110,7 +112,7 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
       .filter((each) => manager === 'keepalived' && deviceOf(each) === undefined)
       .map((each) => ({ text: `/etc/fstab is missing, or does not have ${each.id}`, at: each.at })),
   ];
-  const ownData = selfReplicating(configuration).map(({ id, at: place }) =>
+  const selfReplicatingGaps = selfReplicating(configuration).map(({ id, at: place }) =>
     gap({ text: `lab does not check how ${id} replicates its data`, at: place }, checkByHand),
   );
   const unanswered = (cib?.unanswered ?? []).map(({ id, at: place }) =>
@@ -122,7 +124,11 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
       'If this host was busy, run the audit again.',
     ),
   );
-  return [...lines.flatMap((each) => (each === false ? [] : gap(each))), ...ownData, ...unanswered];
+  return [
+    ...lines.flatMap((each) => (each === false ? [] : gap(each))),
+    ...selfReplicatingGaps,
+    ...unanswered,
+  ];
 }
 
 export function notRead(cluster: OwnCluster): AuditFinding[] {
@@ -139,14 +145,14 @@ export function notRead(cluster: OwnCluster): AuditFinding[] {
 }
 
 export function serversDiffer({ configurations: [first, ...further] }: OwnCluster): AuditFinding[] {
-  // These lines name the server itself or its peer.
-  const shared = (source: Source): Line[] =>
+  // Ignore the lines that name the server itself or its peer, because they are expected to differ.
+  const comparableLines = (source: Source): Line[] =>
     statementsOf(source)
       .filter(({ text }) => !/^(?:ucast|bindnetaddr|stonith)/i.test(text))
       .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }));
   const onlyIn = (one: Source, other: Source): AuditFinding[] => {
-    const known = new Set(shared(other).map(({ text }) => text));
-    return shared(one)
+    const known = new Set(comparableLines(other).map(({ text }) => text));
+    return comparableLines(one)
       .filter(({ text }) => !known.has(text))
       .map(({ text, at }) =>
         finding('servers-differ', 'warning', at, {

@@ -36,7 +36,7 @@ export const earlyAcknowledgement: Rule = (configuration) => [
   ...optionSets(configuration).flatMap((options, n) => {
     const protocol = optionOf(options, 'protocol');
     if (protocol === undefined || !/^[AB]$/i.test(protocol.value)) return [];
-    // It is the usual choice for a distant replica, which is no node of the cluster.
+    // Protocols A and B are the usual choice for a remote replica outside the cluster, so that case is only a warning.
     const { hosts = [] } = configuration.drbd?.resources[n] ?? {};
     const isSure = configuration.keepalived !== undefined || areNodes(configuration, hosts);
     return finding('async-replication', seriousIf(isSure), protocol.at, {
@@ -61,7 +61,7 @@ export const earlyAcknowledgement: Rule = (configuration) => [
   }),
 ];
 
-/** Data that the other server never gets. */
+/** Finds data that never reaches the other server. */
 export const notReplicated: Rule = (configuration) => [
   ...bypassesDrbd(configuration),
   ...oneReplica(configuration),
@@ -85,11 +85,11 @@ function bypassesDrbd(configuration: Configuration): AuditFinding[] {
 
 function oneReplica(configuration: Configuration): AuditFinding[] {
   return resourcesOf(configuration, 'drbd').flatMap((disk) => {
-    const most = metaOf(configuration, disk, 'clone-max');
+    const cloneMax = metaOf(configuration, disk, 'clone-max');
     const { hosts = [] } = drbdResourceOf(configuration, disk) ?? {};
-    // One instance is right if its peer is at another site.
-    if (most?.value !== '1' || hosts.length < 2 || !areNodes(configuration, hosts)) return [];
-    return finding('not-replicated', 'serious', most.at, {
+    // clone-max=1 is correct if the DRBD peer is at another site.
+    if (cloneMax?.value !== '1' || hosts.length < 2 || !areNodes(configuration, hosts)) return [];
+    return finding('not-replicated', 'serious', cloneMax.at, {
       message: `${disk.id} has clone-max=1, so DRBD runs on only one server.`,
       consequence: 'The other server gets no write. It cannot take over, or does so with old data.',
       remedy: `Set clone-max=${hosts.length}.`,
@@ -97,7 +97,7 @@ function oneReplica(configuration: Configuration): AuditFinding[] {
   });
 }
 
-/** Only a warning, because the files do not show links and the mounts of fstab. */
+/** Finds data outside the cluster's mounts. This is only a warning, because the files do not show symbolic links or fstab mounts. */
 function outsideMounts(configuration: Configuration): AuditFinding[] {
   const all = resourcesOf(configuration);
   const mounts = resourcesOf(configuration, 'filesystem').flatMap(
@@ -111,7 +111,7 @@ function outsideMounts(configuration: Configuration): AuditFinding[] {
       .filter((each) => !isCloned(each) && !isPromotable(each))
       .flatMap(({ params }) => optionOf(params, 'datadir', 'pgdata') ?? []),
   ];
-  // The root of NFSv4 may be above the mounts.
+  // The NFSv4 root may be a parent directory of the mounts, so a path above a mount is accepted too.
   const moves = (path: string): boolean => moving.some((each) => isBelow(path, each) || isBelow(each, path));
   return folders
     .filter(({ value }) => value.startsWith('/') && !moves(value))

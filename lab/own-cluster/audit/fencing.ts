@@ -19,7 +19,7 @@ import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, mayKeepData } from './needs.ts';
 import { quorumOf } from './replication.ts';
 
-/** Returns how severe a split brain is for this cluster, and why. That does not depend on its manager. */
+/** Returns how severe a split brain is for this cluster, and why. The result does not depend on the cluster manager. */
 function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severity' | 'consequence'> {
   const { resources: replicated = [] } = configuration.drbd ?? {};
   const all = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
@@ -33,7 +33,7 @@ function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severit
   return { severity: seriousIf(isGrave), consequence: `When the servers lose each other, both ${harm}.` };
 }
 
-/** Returns the nodes that no other one can fence, although the cluster relies on it. */
+/** Returns the nodes that no other node can fence, although the cluster relies on fencing. */
 export function unfenceable(configuration: Configuration): string[] {
   const { cib, haCf = [] } = configuration;
   const nodes = membersNamed(configuration).flatMap(({ name }) => (isMadeUp(name) ? [] : name));
@@ -41,25 +41,32 @@ export function unfenceable(configuration: Configuration): string[] {
     return nodes.length < 2 || watchdogWaitOf(configuration) !== undefined
       ? []
       : nodes.filter((node) => devicesAgainst(configuration, node, nodes).length === 0);
-  const users = haCf.flatMap(({ name, value }) => {
+  const fencingHosts = haCf.flatMap(({ name, value }) => {
     const [from = '', type = ''] = (name === 'stonith' ? `* ${value}` : value).toLowerCase().split(' ');
     return /^stonith(?:_host)?$/.test(name) && !isMakeshift(type) ? from : [];
   });
   return nodes.filter(
     (node) =>
-      !users.includes('*') && !nodes.some((other) => other !== node && users.includes(other.toLowerCase())),
+      !fencingHosts.includes('*') &&
+      !nodes.some((other) => other !== node && fencingHosts.includes(other.toLowerCase())),
   );
 }
 
 export const noFencing: Rule = (configuration, { rehearsals }) => {
   const { cib, haCf } = configuration;
   const { severity, consequence } = splitBrainOf(configuration);
-  const split = (at: Place, message: string, remedy: string, more?: { set: string[] }): AuditFinding =>
-    finding('no-fencing', severity, at, { message, consequence, remedy, ...more });
+  const splitBrainFinding = (
+    at: Place,
+    message: string,
+    remedy: string,
+    more?: { set: string[] },
+  ): AuditFinding => finding('no-fencing', severity, at, { message, consequence, remedy, ...more });
   const [data] = resourcesOf(configuration).filter((each) => kindOf(each) === 'drbd' || deviceOf(each));
-  const replaceIt = 'Use Pacemaker with a fence device, or accept the risk in lab.yaml.';
+  const usePacemaker = 'Use Pacemaker with a fence device, or accept the risk in lab.yaml.';
   if (managerOf(configuration) === 'keepalived')
-    return data ? split(data.at, `keepalived moves ${data.id} without fencing.`, replaceIt) : [];
+    return data
+      ? splitBrainFinding(data.at, `keepalived moves ${data.id} without fencing.`, usePacemaker)
+      : [];
   const about = unfenceable(configuration);
   const unfenced = `No real device can fence ${about.join(' and ')}.`;
   const realDevice =
@@ -67,44 +74,45 @@ export const noFencing: Rule = (configuration, { rehearsals }) => {
   if (cib === undefined) {
     const [[node], device] = [wordsOf(haCf, 'node'), optionOf(haCf, 'stonith', 'stonith_host')];
     if (node === undefined || startsPacemaker(haCf) || about.length === 0) return [];
-    const addOne =
+    const addDevice =
       'Add stonith_host for each server. Until then, send heartbeats over two independent paths.';
     return device === undefined
-      ? split(node.at, 'heartbeat has no fence device.', addOne)
-      : split(device.at, unfenced, realDevice);
+      ? splitBrainFinding(node.at, 'heartbeat has no fence device.', addDevice)
+      : splitBrainFinding(device.at, unfenced, realDevice);
   }
   const enabled = propertyOf(cib.properties, 'fencing-enabled');
   const remedy = `Configure a fence device for each server, and set ${enabled?.name ?? 'stonith-enabled'}=true.`;
   const at = enabled?.at ?? { file: cib.source.file, line: 1 };
   if (enabled !== undefined && isOff(enabled.value))
-    return split(at, `Fencing is off (${enabled.name}=${enabled.value}).`, remedy, {
+    return splitBrainFinding(at, `Fencing is off (${enabled.name}=${enabled.value}).`, remedy, {
       set: [`property.${enabled.name}=true`],
     });
   const [device] = resourcesOf(configuration, 'fence');
-  const stuck = (words: Parameters<typeof finding>[3]): AuditFinding =>
+  const blockedFinding = (words: Parameters<typeof finding>[3]): AuditFinding =>
     finding('no-fencing', seriousIf(!cib.isPartial), device?.at ?? at, words);
   // 'pcs resource config' never shows fence devices.
   if (device === undefined && cib.source.kind === 'pcs-config' && cib.isPartial) return [];
   if (device === undefined && watchdogWaitOf(configuration) === undefined)
-    return stuck({
+    return blockedFinding({
       message: 'Fencing is on, but there is no fence device.',
       consequence: 'If this is the whole configuration, Pacemaker starts no resource.',
       remedy,
     });
   const waits = 'When it fails, the others wait for its fencing, and nothing takes over.';
-  if (about.length > 0) return stuck({ message: unfenced, consequence: waits, remedy: realDevice, about });
-  const spared = rehearsals?.each.find(
+  if (about.length > 0)
+    return blockedFinding({ message: unfenced, consequence: waits, remedy: realDevice, about });
+  const takeoverWithoutFencing = rehearsals?.each.find(
     ({ isFenced, loss }) => !isFenced && loss.some(({ resource }) => !resource.agent.startsWith('stonith:')),
   );
-  if (spared === undefined) return [];
-  const message = `Pacemaker would take over from ${spared.node} without fencing it.`;
-  return split(at, message, 'Look for a rule that switches fencing off.');
+  if (takeoverWithoutFencing === undefined) return [];
+  const message = `Pacemaker would take over from ${takeoverWithoutFencing.node} without fencing it.`;
+  return splitBrainFinding(at, message, 'Look for a rule that switches fencing off.');
 };
 
 const usesFencing = (configuration: Configuration): boolean =>
   configuration.cib !== undefined && !isFencingOff(configuration);
 
-/** A management controller switches only its own server. Only a warning, because people replace addresses before they share files. */
+/** Finds servers that are fenced through the same BMC. This is only a warning, because people often mask addresses in shared files. */
 export const sameController: Rule = (configuration) => {
   const nodes = usesFencing(configuration) ? membersNamed(configuration).map(({ name }) => name) : [];
   const owners = new Map<string, string>();
@@ -113,8 +121,9 @@ export const sameController: Rule = (configuration) => {
       .filter(({ type }) => /^(?:fence_(?:ipmilan(?:plus)?|ilo\d?|idrac|imm)|external\/ipmi)$/.test(type))
       .flatMap(({ params }) => {
         const address = optionOf(params, 'ip', 'ipaddr');
-        const aim = valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname');
-        if (address === undefined || aim === undefined || [address.value, aim].some(isMadeUp)) return [];
+        const targets = valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname');
+        if (address === undefined || targets === undefined || [address.value, targets].some(isMadeUp))
+          return [];
         const controller = [address.value, valueOf(params, 'ipport'), valueOf(params, 'target')].join();
         const owner = owners.get(controller) ?? node;
         owners.set(controller, owner);
@@ -151,16 +160,16 @@ export const skipsFencing: Rule = (configuration) =>
 export const fenceRace: Rule = (configuration) => {
   const [devices, { cib }] = [resourcesOf(configuration, 'fence'), configuration];
   const real = devices.filter(({ type }) => !isMakeshift(type));
-  // One device may fence both servers. Fencing by disk reservation cannot race, because only one server wins.
+  // One device may fence both servers. Devices that use disk reservations are left out: only one server can win, so there is no race.
   const [shared] =
     unfenceable(configuration).length > 0 ? [] : real.filter(({ type }) => !/scsi|mpath/.test(type));
   const second = real[1] ?? shared;
-  const bothAct = isOn(valueOf(configuration.corosync?.options, 'quorum.two_node'));
+  const isTwoNode = isOn(valueOf(configuration.corosync?.options, 'quorum.two_node'));
   const hasDelay = [...devices.flatMap(({ params }) => params), ...(cib?.properties ?? [])].some(
     ({ name, value }) =>
       /^(?:delay|pcmk_delay_\w+|priority-fencing-delay)$/.test(name) && /[1-9]/.test(value),
   );
-  if (second === undefined || !bothAct || hasDelay) return [];
+  if (second === undefined || !isTwoNode || hasDelay) return [];
   if (!usesFencing(configuration) || quorumDeviceOf(configuration)) return [];
   const delay = real.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
   return finding('fence-race', 'warning', second.at, {
@@ -178,10 +187,10 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
   const isFixed = (release: string): boolean => isKnown && !isOlderThan(configuration, 'Pacemaker', release);
   const nodes = membersNamed(configuration).map(({ name }) => name);
   return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
-    const own = optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout');
-    const timeout = own ?? propertyOf(properties, 'fencing-timeout');
+    const deviceTimeout = optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout');
+    const timeout = deviceTimeout ?? propertyOf(properties, 'fencing-timeout');
     const seconds = secondsOf(timeout?.value ?? '60');
-    // Pacemaker waits a fifth longer for the whole operation than for the agent.
+    // Pacemaker's timeout for the whole fencing operation is 20 % longer than the timeout for the agent.
     const delays = [
       { option: optionOf(params, 'delay'), most: seconds, before: '' },
       { option: type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined, most: seconds, before: '' },
@@ -201,7 +210,7 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
               devicesAgainst(configuration, node, nodes).some((each) => each.id === id),
             ),
             set: [
-              `${own ? id : 'property'}.${timeout?.name ?? 'stonith-timeout'}=${secondsOf(option.value) + 60}s`,
+              `${deviceTimeout ? id : 'property'}.${timeout?.name ?? 'stonith-timeout'}=${secondsOf(option.value) + 60}s`,
             ],
           })
         : [],
@@ -211,12 +220,13 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
 
 export const watchdogWithoutSbd: Rule = (configuration) => {
   const wait = watchdogWaitOf(configuration);
-  const own = optionOf(configuration.sbd, 'SBD_WATCHDOG_TIMEOUT');
+  const sbdTimeout = optionOf(configuration.sbd, 'SBD_WATCHDOG_TIMEOUT');
   const hasSbd = sbdOf(configuration) !== undefined;
-  if (wait === undefined || (hasSbd && !(secondsOf(wait.value) < secondsOf(own?.value ?? '0')))) return [];
+  if (wait === undefined || (hasSbd && !(secondsOf(wait.value) < secondsOf(sbdTimeout?.value ?? '0'))))
+    return [];
   return finding('watchdog-without-sbd', 'serious', wait.at, {
     message: hasSbd
-      ? `${wait.name}=${wait.value} is shorter than SBD_WATCHDOG_TIMEOUT=${own?.value ?? ''}.`
+      ? `${wait.name}=${wait.value} is shorter than SBD_WATCHDOG_TIMEOUT=${sbdTimeout?.value ?? ''}.`
       : `${wait.name} is set, but Pacemaker has found no SBD (have-watchdog is false).`,
     consequence: `Pacemaker shuts down on each server ${hasSbd ? 'with this timeout' : 'without SBD'}.`,
     remedy: hasSbd

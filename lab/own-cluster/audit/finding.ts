@@ -5,8 +5,9 @@ import type { Answers } from './ask/answers.ts';
 import type { FindingId } from './catalogue.ts';
 
 /**
- * `serious`: nothing runs, nothing takes over, or writes are lost, whatever the manager. If that depends on something that the files do not
- * show, the finding names it, and is less severe. `warning`: clients or operators will notice. `note`: good to know.
+ * `serious`: nothing runs, nothing takes over, or writes are lost, with any cluster manager. If the harm depends on something that the
+ * files do not show, the finding states that condition and has a lower severity. `warning`: clients or operators will notice. `note`: for
+ * information only.
  */
 export const severities = ['serious', 'warning', 'note'] as const;
 
@@ -20,13 +21,13 @@ export interface AuditFinding extends Place {
   remedy: string;
   /** The command that shows the consequence in the twin. */
   command?: string;
-  /** The twin leaves out the cause, so it would pass. This is not printed. */
+  /** True if the twin does not reproduce the cause, so a run on the twin would pass. This is not printed. */
   isLostInTwin?: boolean;
-  /** The servers, resources or values that a run must show to confirm it. This is not printed. */
+  /** The servers, resources or values that a run must show to confirm the finding. This is not printed. */
   about?: string[];
-  /** The remedy as arguments of `--set` for the twin, the decisive one first. This is not printed. */
+  /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
   set?: string[];
-  /** The reason that lab.yaml gives. Such a finding does not count for the exit code. */
+  /** The reason for which lab.yaml accepts the finding. An accepted finding does not affect the exit code. */
   accepted?: string;
 }
 

@@ -14,7 +14,7 @@ export const forcedPromotion: Rule = (configuration) =>
       }),
     );
 
-/** A check with a weight only changes the priority, which a standby with nopreempt ignores. Some checks stop keepalived themselves. */
+/** A weighted check only changes the priority, which a standby with nopreempt ignores. Checks that stop keepalived are not reported. */
 export const weightWithoutPreemption: Rule = ({ keepalived }) =>
   (keepalived?.instances ?? [])
     .filter(({ options }) => optionOf(options, 'nopreempt') && valueOf(options, 'state') !== 'MASTER')

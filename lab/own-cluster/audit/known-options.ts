@@ -1,4 +1,7 @@
-/** Names that no tool lists. From Pacemaker Explained 1.1 to 3.0, corosync.conf(5), votequorum(5), corosync-qdevice(8) and ha.cf(5). */
+/**
+ * Option names that no tool can list. Sources: Pacemaker Explained 1.1 to 3.0, corosync.conf(5), votequorum(5), corosync-qdevice(8),
+ * ha.cf(5).
+ */
 
 export const words = (text: string): string[] => text.trim().split(/\s+/);
 

@@ -10,15 +10,15 @@ export const unknownNode: Rule = (configuration) => {
   const nodes = wordsOf(haCf, 'node').map(({ value }) => value.toLowerCase());
   const members = membersNamed(configuration);
   if ([...members.map(({ name }) => name), ...haresources.map(({ node }) => node)].some(isMadeUp)) return [];
-  const ofCorosync = corosyncNodes(corosync).map(({ name }) => name);
+  const corosyncNames = corosyncNodes(corosync).map(({ name }) => name);
   const replicas = (drbd?.resources ?? []).flatMap(({ hosts }) => hosts);
-  const own = sources.find(({ kind }) => kind === 'hostname');
-  const hostName = own?.text.replace(/#.*/g, '').trim() ?? '';
-  // DRBD 9 ignores capitals, and a domain that only one of the names has.
+  const hostNameFile = sources.find(({ kind }) => kind === 'hostname');
+  const hostName = hostNameFile?.text.replace(/#.*/g, '').trim() ?? '';
+  // DRBD 9 compares host names case-insensitively, and ignores the domain if only one of the two names has a domain.
   const plain = (name: string, other: string) => (other.includes('.') ? name.toLowerCase() : shortName(name));
-  const fitsIn9 = replicas.some(({ name }) => plain(name, hostName) === plain(hostName, name));
-  const isSpared = fitsIn9 && drbdVersionsOf(configuration).includes('9');
-  const ofDrbd = isSpared && !drbdVersionsOf(configuration).includes('8.4') ? [] : replicas;
+  const matchesInDrbd9 = replicas.some(({ name }) => plain(name, hostName) === plain(hostName, name));
+  const mayBeAcceptedByDrbd9 = matchesInDrbd9 && drbdVersionsOf(configuration).includes('9');
+  const drbdHosts = mayBeAcceptedByDrbd9 && !drbdVersionsOf(configuration).includes('8.4') ? [] : replicas;
   const hasHostNames = haCf !== undefined || replicas.some((host) => isAmong(members, host));
   const remedy = 'Use the names that uname -n prints, in all files.';
   return [
@@ -31,23 +31,23 @@ export const unknownNode: Rule = (configuration) => {
           remedy,
         }),
       ),
-    ...(ofCorosync.length < 2 ? [] : (cib?.nodes ?? []))
-      .filter(({ name }) => !ofCorosync.some((each) => isSameNode(each, name)))
+    ...(corosyncNames.length < 2 ? [] : (cib?.nodes ?? []))
+      .filter(({ name }) => !corosyncNames.some((each) => isSameNode(each, name)))
       .map(({ name, at }, _, unknown) =>
-        // A node that has left for good may still be listed.
+        // A node that was removed permanently may still be listed, so this is serious only if all nodes are unknown.
         finding('unknown-node', unknown.length === cib?.nodes.length ? 'serious' : 'warning', at, {
-          message: `Pacemaker has the node ${name}, but Corosync has only ${ofCorosync.join(' and ')}.`,
+          message: `Pacemaker has the node ${name}, but Corosync has only ${corosyncNames.join(' and ')}.`,
           consequence:
             'This node never joins, and the constraints and fence devices that name it have no effect.',
           remedy,
         }),
       ),
-    // A third host of DRBD may be a tiebreaker outside of the cluster.
+    // Only resources with two hosts are checked, because a third DRBD host may be a tiebreaker outside the cluster.
     ...(members.length === 0 ? [] : (drbd?.resources ?? []))
       .flatMap(({ hosts }) => (hosts.length === 2 ? hosts : []))
       .filter((host) => host.name !== '' && !isMadeUp(host.name) && !isAmong(members, host))
       .map(({ name, at }) =>
-        // The nodes of Corosync need not have their host names.
+        // Corosync's node names may differ from the host names, so this is serious only if the cluster is known to use host names.
         finding('unknown-node', seriousIf(hasHostNames), at, {
           message: `DRBD replicates to ${name}, but the cluster has only ${members.map((each) => each.name).join(' and ')}.`,
           consequence:
@@ -57,11 +57,16 @@ export const unknownNode: Rule = (configuration) => {
       ),
     ...[
       { program: 'heartbeat', names: nodes, own: hostName.toLowerCase(), isSure: true },
-      { program: 'DRBD', names: ofDrbd.map(({ name }) => name), own: hostName, isSure: !isSpared },
+      {
+        program: 'DRBD',
+        names: drbdHosts.map(({ name }) => name),
+        own: hostName,
+        isSure: !mayBeAcceptedByDrbd9,
+      },
     ]
       .filter(({ names, own: name }) => !names.includes(name) && names.some((each) => isSameNode(each, name)))
       .map(({ program, names, isSure }) =>
-        finding('unknown-node', seriousIf(isSure), startOf(own?.file), {
+        finding('unknown-node', seriousIf(isSure), startOf(hostNameFile?.file), {
           message: `The host name is ${hostName}, but ${program} knows only ${[...new Set(names)].join(' and ')}.`,
           consequence: `${isSure ? '' : 'Unless it has version 9, '}${program} does not find this server in its file, and does not start.`,
           remedy,

@@ -12,7 +12,7 @@ import {
 import { valueOf } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
 
-/** A resource only works where one of these runs. */
+/** A dependency of a resource: it works only on a node that runs one of the resources in `anyOf`. */
 export interface Need {
   anyOf: Resource[];
   /** True if the parameters of the resource show this need; otherwise it is only likely. */
@@ -32,11 +32,11 @@ export function isUnknownStorage({ type }: Resource): boolean {
   return /^(?:zfs|Raid1|mdraid|crypt|iscsi|rbd|.*\.mount)$/i.test(type);
 }
 
-/** Agents for networks, locks, monitoring and notices, and the part of an iSCSI target that has no disk. */
+/** Matches agents that store no data: those for networking, locks, monitoring and notifications, and iSCSI targets (but not their LUNs). */
 export const withoutData =
   /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
 
-/** Returns true if a resource may store data. A web server only does so on a file system, which is a resource of its own. */
+/** Returns true if a resource may store data. Web servers do not count, because their file system is a separate resource. */
 export function mayKeepData(resource: Resource): boolean {
   return (
     !['address', 'ping', 'fence', 'apache', 'nginx'].includes(kindOf(resource)) &&
@@ -44,7 +44,7 @@ export function mayKeepData(resource: Resource): boolean {
   );
 }
 
-/** Returns the services with roles, and the databases without any storage of the cluster. They have to replicate their data themselves. */
+/** Returns the services that must replicate their own data: promotable ones, and databases if the cluster manages no storage. */
 export function selfReplicating(configuration: Configuration): Resource[] {
   const all = resourcesOf(configuration).filter((each) => kindOf(each) !== 'drbd' && mayKeepData(each));
   const hasStorage = all.some((each) => kindOf(each) === 'filesystem' || isUnknownStorage(each));
@@ -52,7 +52,7 @@ export function selfReplicating(configuration: Configuration): Resource[] {
   return all.filter((each) => isPromotable(each) || (!hasStorage && database.test(each.type)));
 }
 
-/** A volume group may have a name such as drbdvg. */
+/** Returns true for the path of a DRBD device. The prefix /dev/drbd is not enough, because a volume group may be named e.g. drbdvg. */
 export function isDrbdDevice(path = ''): boolean {
   return /^\/dev\/drbd(?:[\d_][^/]*$|\/by-)/.test(path);
 }
@@ -64,7 +64,7 @@ export function deviceOf(resource: Resource): string | undefined {
     : undefined;
 }
 
-/** Returns the name of the resource of DRBD that has this device, as far as the files show. */
+/** Returns the name of the DRBD resource that provides this device; undefined if the files do not show it. */
 export function replicatedName(configuration: Configuration, device = ''): string | undefined {
   const minor = minorOf(configuration, device);
   const owner = configuration.drbd?.resources.find(({ hosts }) =>
@@ -73,7 +73,7 @@ export function replicatedName(configuration: Configuration, device = ''): strin
   return owner?.name ?? /^\/dev\/drbd\/by-res\/([^/]+)/.exec(device)?.[1];
 }
 
-/** Returns what each resource needs for its data. It follows from their parameters, not from any constraint. */
+/** Returns the storage resources that each resource depends on. They are derived from its parameters, not from constraints. */
 export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
   const all = resourcesOf(configuration);
   const [disks = [], groups = [], mounts = []] = (['drbd', 'volumes', 'filesystem'] as const).map((kind) =>
@@ -82,7 +82,7 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
   const directory = ({ params }: Resource): string => valueOf(params, 'directory') ?? '/';
   const disksUnder = (device = ''): Resource[] => {
     const name = replicatedName(configuration, device);
-    // drbddisk without an argument promotes all.
+    // drbddisk without an argument promotes all DRBD resources.
     return disks.filter(({ params }) =>
       name === undefined
         ? isDrbdDevice(device)
@@ -99,7 +99,7 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
   const used = new Set(
     all.map(deviceOf).flatMap((device) => [...disksUnder(device), ...groupsUnder(device)]),
   );
-  const spare = disks.filter((each) => !used.has(each));
+  const unusedDisks = disks.filter((each) => !used.has(each));
   const needs = (resource: Resource): Need[] => {
     const [kind, device] = [kindOf(resource), deviceOf(resource)];
     if (kind === 'drbd' || kind === 'fence' || isPromotable(resource)) return [];
@@ -109,7 +109,7 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
       ...(resource.params.length > 0 ? [] : (usualFolders[kind] ?? [])),
       ...(kind === 'nfs' ? configuration.exports.map((each) => each.directory) : []),
     ];
-    const above = mounts.filter(
+    const parentMounts = mounts.filter(
       (each) =>
         directory(each) !== '/' &&
         !(kind === 'filesystem' && directory(each) === directory(resource)) &&
@@ -118,14 +118,14 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
     const sure = [
       disksUnder(device),
       groupsUnder(device),
-      kind === 'volumes' && used.has(resource) ? spare : [],
-      ...groupBy(above, directory).values(),
+      kind === 'volumes' && used.has(resource) ? unusedDisks : [],
+      ...groupBy(parentMounts, directory).values(),
     ].filter(({ length }) => length > 0);
     if (sure.length > 0) return sure.map((anyOf) => ({ anyOf, isSure: true }));
     const usesMounts = serviceKinds.includes(kind) && kind !== 'export' && kind !== 'target';
-    const ofService = usesMounts ? mounts.filter((each) => !isCloned(each)) : [];
-    const ofDevice = /^(?:\/dev\/|-[LU]|LABEL|UUID)/.test(device ?? '') ? spare : [];
-    const likely = device === undefined ? ofService : ofDevice;
+    const likelyMounts = usesMounts ? mounts.filter((each) => !isCloned(each)) : [];
+    const likelyDisks = /^(?:\/dev\/|-[LU]|LABEL|UUID)/.test(device ?? '') ? unusedDisks : [];
+    const likely = device === undefined ? likelyMounts : likelyDisks;
     return likely.length === 0 ? [] : [{ anyOf: likely, isSure: false }];
   };
   return new Map(all.map((each) => [each, needs(each)]));

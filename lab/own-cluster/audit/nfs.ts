@@ -59,7 +59,7 @@ export const stateStaysBehind: Rule = (configuration) => {
   ];
 };
 
-/** Only a note, because the files do not show the version of the clients, and may lack a drop-in of systemd that sets the scope. */
+/** Only a note, because the files do not show the clients' NFS version, and may lack a systemd drop-in that sets the scope. */
 export const serverScope: Rule = (configuration) =>
   resourcesOf(configuration, 'nfs')
     .filter(
@@ -83,7 +83,7 @@ export const serverScope: Rule = (configuration) =>
       }),
     );
 
-/** Returns the settings that put the state of an NFS server on its file system, if its agent can do that. */
+/** Returns the settings that put an NFS server's state on the file system that moves with it; none if its agent cannot do that. */
 function sharedState(configuration: Configuration, server: Resource): string[] {
   const { id, agent, params } = server;
   const mount = movingWith(configuration, server).find((each) => kindOf(each) === 'filesystem');
@@ -107,19 +107,19 @@ function movesState(configuration: Configuration, infoFolder: string | undefined
     ),
     valueOf(configuration.nfsConf, 'nfsdcld.storagedir', 'statd.state-directory-path'),
   ].flatMap((folder) => folder ?? []);
-  // An excerpt without its file system does not show where the folder is.
+  // If the files have no file system resource, assume that any folder outside /var/lib/nfs moves with the service.
   if (mounts.length === 0) return chosen.some((folder) => !isBelow(folder, '/var/lib/nfs'));
   return [...chosen, '/var/lib/nfs'].some((folder) => mounts.some((mount) => isBelow(folder, mount)));
 }
 
-/** Only the agent exportfs adds exports while the server runs. Those of /etc/exports are there before it answers. */
+/** Checks only the agent exportfs, which adds exports to a running server. /etc/exports is loaded before the server answers. */
 export const addressBeforeExport: Rule = (configuration, answers) => {
   const start =
     startsOf(configuration, answers).find((each) =>
       each.some(({ resource }) => kindOf(resource) === 'export'),
     ) ?? [];
   const waits = new Map(start.map(({ resource, waitsFor }) => [resource, waitsFor]));
-  const isFor = (action: string, { params }: Resource): boolean =>
+  const isNfsPortAction = (action: string, { params }: Resource): boolean =>
     valueOf(params, 'action') === action &&
     (valueOf(params, 'portno') ?? '').split(',').some((range) => {
       const [low = NaN, high = low] = range.replace(/^nfs$/, '2049').split(/[:-]/).map(Number);
@@ -129,20 +129,20 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
     resourcesOf(configuration, 'export').map((each) => movingWith(configuration, each)),
   );
   return [...services].flatMap((group) => {
-    const [addresses = [], exports = [], gates = []] = (['address', 'export', 'portblock'] as const).map(
+    const [addresses = [], exports = [], portblocks = []] = (['address', 'export', 'portblock'] as const).map(
       (kind) => group.filter((each) => kindOf(each) === kind && waits.has(each)),
     );
-    const lateFor = (opener: Resource): Resource | undefined =>
-      exports.find((each) => waits.get(opener)?.has(each) !== true);
+    const exportNotAwaitedBy = (resource: Resource): Resource | undefined =>
+      exports.find((each) => waits.get(resource)?.has(each) !== true);
     if (
-      gates.some((each) => isFor('block', each)) &&
-      gates.some((each) => isFor('unblock', each) && lateFor(each) === undefined)
+      portblocks.some((each) => isNfsPortAction('block', each)) &&
+      portblocks.some((each) => isNfsPortAction('unblock', each) && exportNotAwaitedBy(each) === undefined)
     )
       return [];
-    // If one address waits, NFS probably does not use the others.
-    const hasSafeOne = addresses.some((each) => lateFor(each) === undefined);
+    // If one address waits for the exports, NFS clients probably do not use the other addresses.
+    const hasSafeOne = addresses.some((each) => exportNotAwaitedBy(each) === undefined);
     return addresses.flatMap((address) => {
-      const late = lateFor(address);
+      const late = exportNotAwaitedBy(address);
       if (late === undefined) return [];
       const severity = hasSafeOne ? 'note' : certainly(configuration, answers);
       return finding('address-before-export', severity, (address.parents[0] ?? address).at, {

@@ -7,7 +7,7 @@ import { activationsIn, startOfLines, type Activation } from './ask/transition.t
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { isUnknownStorage, needsOf, withoutData } from './needs.ts';
 
-/** Returns the ways in which the manager may start the whole cluster. */
+/** Returns the ways in which the cluster manager may start the whole cluster. */
 export function startsOf(configuration: Configuration, { rehearsals }: Answers): Activation[][] {
   return configuration.cib === undefined
     ? [activationsIn(configuration, startOfLines(configuration))]
@@ -21,7 +21,7 @@ export function certainly({ cib }: Configuration, { rehearsals }: Answers): Audi
 
 export const notTiedToData: Rule = (configuration, answers) => {
   const needs = needsOf(configuration);
-  const faults = startsOf(configuration, answers).flatMap((start) =>
+  const problems = startsOf(configuration, answers).flatMap((start) =>
     start.flatMap(({ resource, node, waitsFor }) =>
       (needs.get(resource) ?? []).flatMap(({ anyOf, isSure }) => {
         const here = anyOf.filter((data) =>
@@ -33,9 +33,9 @@ export const notTiedToData: Rule = (configuration, answers) => {
       }),
     ),
   );
-  // One finding for each group, about its worst fault.
+  // Report one finding for each group, about the group's worst problem.
   const worst = new Map(
-    faults
+    problems
       .toReversed()
       .sort((a, b) => Number(a.isSure) - Number(b.isSure) || Number(a.isApart) - Number(b.isApart))
       .map((each) => [outermostOf(each.resource).id, each]),
@@ -82,7 +82,7 @@ export const unknownNeeds: Rule = (configuration, answers) => {
     ['other', ...serviceKinds].includes(kindOf(each)) &&
     // The finding not-replicated reports such exports.
     (kindOf(each) !== 'export' || mounts.length === 0);
-  const loose = startsOf(configuration, answers).flatMap((start) =>
+  const untied = startsOf(configuration, answers).flatMap((start) =>
     start.flatMap(({ resource, node, waitsFor }) => {
       if (!mayHaveData(resource)) return [];
       const data = isUnknownStorage(resource) ? disks.filter((each) => kindOf(each) === 'drbd') : forServices;
@@ -91,7 +91,7 @@ export const unknownNeeds: Rule = (configuration, answers) => {
       return isTied || started.length === 0 ? [] : { resource, data };
     }),
   );
-  return [...new Map(loose.toReversed().map((each) => [outermostOf(each.resource).id, each])).values()].map(
+  return [...new Map(untied.toReversed().map((each) => [outermostOf(each.resource).id, each])).values()].map(
     ({ resource, data }) =>
       finding('not-checked', 'warning', resource.at, {
         message: `${resource.id} can start without ${listed(data.map(({ id }) => id))}, and lab does not know where ${resource.type} keeps its data.`,
@@ -110,7 +110,7 @@ export const addressElsewhere: Rule = (configuration, answers) => {
     const services = start.filter(serves);
     const addresses = start.filter(({ resource }) => kindOf(resource) === 'address' && !isCloned(resource));
     const runs = new Set(start.map(({ resource }) => resource));
-    // If a part of its service does not start at all, the finding no-takeover says so.
+    // Skip an address if a part of its service does not start at all; the finding no-takeover reports that case.
     const stray = addresses.filter(
       ({ resource, node }) =>
         services.every((each) => each.node !== node) &&

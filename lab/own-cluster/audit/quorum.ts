@@ -6,7 +6,7 @@ import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
-/** Counts the votes; undefined without the quorum section of Corosync 2 or 3. */
+/** Counts the votes; undefined if corosync.conf has no quorum section (Corosync 2 or 3). `heavy` is a node with at least half the votes. */
 export function votesOf(configuration: Configuration) {
   const { corosync } = configuration;
   const [quorum] = sectionsOf(corosync, 'quorum');
@@ -38,7 +38,7 @@ export const votes: Rule = (configuration) => {
   const ignores = valueOf(cib?.properties, 'no-quorum-policy') === 'ignore';
   if (expected !== undefined && Number(expected.value) !== total)
     found.push(
-      // pcs cluster setup writes its own corosync.conf.
+      // `pcs cluster setup` writes a new corosync.conf, so with such a script this is only a warning.
       finding('votes', seriousIf(cib?.source.kind !== 'pcs' || cib.nodes.length === 0), expected.at, {
         message: `expected_votes is ${expected.value}, but there are ${total} votes.`,
         consequence:
@@ -46,7 +46,7 @@ export const votes: Rule = (configuration) => {
         remedy: 'List all nodes in nodelist, and remove expected_votes.',
       }),
     );
-  // With a quorum device, Corosync itself refuses it.
+  // With a quorum device, Corosync itself rejects two_node, and the finding `rejected` reports that.
   if (twoNode !== undefined && total > 2 && ofDevice === 0)
     found.push(
       finding('votes', 'serious', twoNode.at, {
@@ -79,7 +79,7 @@ export const votes: Rule = (configuration) => {
   return found;
 };
 
-/** Two nodes with heartbeat or Corosync 1 have to ignore quorum. If two_node is off, the finding `votes` reports it. */
+/** Clusters with two votes and without two_node are skipped: heartbeat and Corosync 1 must ignore quorum, and `votes` reports the rest. */
 export const ignoresQuorum: Rule = (configuration) => {
   const policy = optionOf(configuration.cib?.properties, 'no-quorum-policy');
   const counted = votesOf(configuration);
@@ -111,8 +111,8 @@ export function linksOf({ haCf, corosync }: Configuration): number | undefined {
 export const oneLink: Rule = (configuration) => {
   const { haCf, corosync } = configuration;
   const options = [...(haCf ?? []), ...(corosync?.options ?? [])].toReversed();
-  const ofCorosync = ['nodelist.node.ring0_addr', 'totem.interface.bindnetaddr'];
-  const link = optionOf(options, 'bcast', 'ucast', 'mcast', 'serial', ...ofCorosync);
+  const corosyncLinkOptions = ['nodelist.node.ring0_addr', 'totem.interface.bindnetaddr'];
+  const link = optionOf(options, 'bcast', 'ucast', 'mcast', 'serial', ...corosyncLinkOptions);
   if (link === undefined || linksOf(configuration) !== 1 || /^(?:bond|team)/.test(link.value)) return [];
   const isFenced =
     managerOf(configuration) === 'heartbeat'
@@ -125,7 +125,7 @@ export const oneLink: Rule = (configuration) => {
   });
 };
 
-/** Only a note, because the files seldom show whether that link is a bond. */
+/** Only a note, because the files seldom show whether the link to the clients is a bond. */
 export const clientsUnwatched: Rule = (configuration) => {
   const [address] = resourcesOf(configuration, 'address');
   const isWatched =

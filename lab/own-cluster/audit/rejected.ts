@@ -6,15 +6,15 @@ import { isOlderThan, versionsOf } from '../versions.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { neverPromoted, runsTwice } from './storage.ts';
 
-/** crm_verify is from Pacemaker 2.1. If the user has another major release, its errors only count as not checked. */
+/** lab runs crm_verify from Pacemaker 2.1. If the user has another major release, the errors are reported as `not-checked`. */
 export const rejectedByPacemaker: Rule = (configuration) => {
   const { cib } = configuration;
-  const own = valueOf(versionsOf(configuration), 'Pacemaker');
+  const userVersion = valueOf(versionsOf(configuration), 'Pacemaker');
   const hasPolicy =
     valueOf(cib?.properties, 'no-quorum-policy') === 'fence' &&
     !isOlderThan(configuration, 'Pacemaker', '2.1.9');
   const hasOldClass = cib?.resources.some(({ agent }) => agent.startsWith('heartbeat:')) === true;
-  const isSure = cib?.isPartial === false && (own?.startsWith('2.') ?? !hasOldClass);
+  const isSure = cib?.isPartial === false && (userVersion?.startsWith('2.') ?? !hasOldClass);
   return (cib?.errors ?? [])
     .filter(({ text }) => !(hasPolicy && text.includes('no-quorum-policy')))
     .map(({ text, at }) =>
@@ -29,20 +29,24 @@ export const rejectedByPacemaker: Rule = (configuration) => {
 export const rejectedByAgent: Rule = (configuration, answers) => {
   const { cib } = configuration;
   const versions = versionsOf(configuration);
-  const own = valueOf(versions, 'resource-agents');
-  // These rules have clearer messages for the same mistakes.
+  const userVersion = valueOf(versions, 'resource-agents');
+  // Skip what `runsTwice` and `neverPromoted` report, because they have clearer messages for the same mistakes.
   const reported = [...runsTwice(configuration, answers), ...neverPromoted(configuration)].map(placeText);
   return (cib?.refusals ?? []).flatMap(({ id, said, since }) => {
     const [resource] = membersOf(configuration, id);
     if (resource === undefined || reported.includes(placeText(outermostOf(resource).at))) return [];
     const { type, params, at } = resource;
     const isOld = isOlderThan(configuration, 'resource-agents', since ?? '4');
-    if (params.some(({ value }) => isMadeUp(value)) || (since !== undefined && own !== undefined && !isOld))
+    if (
+      params.some(({ value }) => isMadeUp(value)) ||
+      (since !== undefined && userVersion !== undefined && !isOld)
+    )
       return [];
     const message = `${type} refuses ${id}: ${said.replace(/[.!]$/, '')}.`;
-    // Red Hat and SUSE add changes of later releases to their agents.
-    const isOfDebian = own === '4.12.0' || (isOld && /Debian|Ubuntu/.test(valueOf(versions, 'system') ?? ''));
-    if (since !== undefined && !isOfDebian)
+    // Red Hat and SUSE backport changes to their agents, so the version number is reliable only for Debian and Ubuntu.
+    const hasDebianAgents =
+      userVersion === '4.12.0' || (isOld && /Debian|Ubuntu/.test(valueOf(versions, 'system') ?? ''));
+    if (since !== undefined && !hasDebianAgents)
       return finding('rejected', 'warning', at, {
         message,
         consequence: `It does not start unless your agent is that of resource-agents ${since} or later.`,
@@ -61,13 +65,13 @@ export const rejectedByAgent: Rule = (configuration, answers) => {
 };
 
 /** Errors that only occur because the sandbox has neither the key nor the addresses of the servers. */
-const ofServer = /authkey|local host|No valid (?:name|address)|local node|bindnet|No interfaces/i;
+const sandboxOnlyErrors = /authkey|local host|No valid (?:name|address)|local node|bindnet|No interfaces/i;
 
 export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) => {
   const { corosync, sources } = configuration;
   const source = sources.find(({ kind }) => kind === 'corosync');
   const [quorum] = sectionsOf(corosync, 'quorum');
-  const [, ofQuorum] = /for reason 'configuration error: (.*?)!?'/.exec(corosyncSaid) ?? [];
+  const [, quorumError] = /for reason 'configuration error: (.*?)!?'/.exec(corosyncSaid) ?? [];
   const refusal = (severity: 'serious' | 'note', at: Place, reason: string, remedy: string): AuditFinding =>
     finding('rejected', severity, at, {
       message: `Corosync reports: ${reason.replace(/\.?\s*$/, '')}.`,
@@ -77,10 +81,10 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
           : 'Corosync 3 does not start with this file; older releases may.',
       remedy,
     });
-  // Corosync 2 refuses the same quorum options.
-  if (quorum !== undefined && ofQuorum !== undefined) {
-    const { at } = quorum.options.find(({ name }) => ofQuorum.includes(name)) ?? quorum;
-    return refusal('serious', at, ofQuorum, "See votequorum(5); 'corosync -t' does not notice this.");
+  // Corosync 2 refuses the same quorum options, so this is serious with any version.
+  if (quorum !== undefined && quorumError !== undefined) {
+    const { at } = quorum.options.find(({ name }) => quorumError.includes(name)) ?? quorum;
+    return refusal('serious', at, quorumError, "See votequorum(5); 'corosync -t' does not notice this.");
   }
   const [, line, reason] =
     /parser? error(?: in config)?: (?:\/tmp\/corosync\.conf:(\d+): )?(.*)/.exec(corosyncSaid) ?? [];
@@ -88,20 +92,20 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
   if (
     source === undefined ||
     reason === undefined ||
-    ofServer.test(reason) ||
+    sandboxOnlyErrors.test(reason) ||
     corosync?.stray.some(({ at }) => at.line === Number(line)) === true
   )
     return [];
   const text = linesOf(source)[Number(line) - 1]?.text ?? '';
-  const own = valueOf(versionsOf(configuration), 'Corosync');
+  const userVersion = valueOf(versionsOf(configuration), 'Corosync');
   const is3 =
-    own?.startsWith('3') ??
+    userVersion?.startsWith('3') ??
     corosync?.options.some(({ name, value }) => /knet|linknumber/.test(`${name} ${value}`));
-  // Corosync 2 refuses such a number too.
+  // An invalid integer is certain to fail with Corosync 2 as well; other errors are certain only with Corosync 3.
   const isSure =
     !/unknown-\d|198\.18\.255/.test(source.text) &&
-    (reason.includes('expected to be integer') ? own?.startsWith('1') !== true : is3 === true);
-  if (!isSure && own !== undefined) return [];
+    (reason.includes('expected to be integer') ? userVersion?.startsWith('1') !== true : is3 === true);
+  if (!isSure && userVersion !== undefined) return [];
   const remedy = text.includes('#')
     ? 'Give the comment a line of its own.'
     : "Correct it; 'corosync -t' tests the file.";

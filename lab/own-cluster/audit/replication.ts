@@ -4,7 +4,7 @@ import { optionOf, valueOf, type Option } from '../source.ts';
 import { drbdVersionsOf, versionsOf } from '../versions.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
-/** The options of each resource; those of `common` if no resource was given. */
+/** Returns the options of each DRBD resource, or the options of `common` if the files have no resource. */
 export function optionSets({ drbd }: Configuration): Option[][] {
   if (drbd === undefined) return [];
   return drbd.resources.length === 0 ? [drbd.common] : drbd.resources.map(({ options }) => options);
@@ -31,8 +31,8 @@ export const protection: Rule = (configuration) =>
     const settable = (setting: string): string[] =>
       configuration.cib === undefined ? [] : [`drbd.${setting}`];
     const set = settable('fencing=resource-only');
-    // An included file that was not given may have the missing option.
-    const isWhole = configuration.drbd?.missing.length === 0;
+    // A missing include file may contain the option, so the findings are serious only if all files are present.
+    const hasAllFiles = configuration.drbd?.missing.length === 0;
     if (quorum !== undefined && quorum.value !== '1' && resource?.hosts.length === 2)
       return finding('quorum-of-two', 'serious', quorum.at, {
         message: `${resource.name} needs quorum, and has only two replicas.`,
@@ -40,7 +40,7 @@ export const protection: Rule = (configuration) =>
         remedy: 'Add a third node without a disk, or use a fencing policy instead.',
       });
     if (policy !== undefined && handler === undefined)
-      return finding('policy-without-handler', seriousIf(isWhole), policy.at, {
+      return finding('policy-without-handler', seriousIf(hasAllFiles), policy.at, {
         message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler.`,
         consequence:
           'It cannot make sure that a lost peer is out of date, so it refuses the promotion or holds all writes.',
@@ -51,15 +51,20 @@ export const protection: Rule = (configuration) =>
         ),
       });
     if (policy === undefined && handler !== undefined)
-      return finding('handler-never-called', quorum === undefined ? seriousIf(isWhole) : 'note', handler.at, {
-        message: 'DRBD has a fence-peer handler, but no fencing policy, so it never calls it.',
-        consequence: quorum === undefined ? consequence : 'Its quorum protects the data without it.',
-        remedy: quorum === undefined ? `Add ${addPolicy}.` : 'Remove the handler.',
-        set,
-      });
-    // keepalived has no handler, and no-fencing says so.
+      return finding(
+        'handler-never-called',
+        quorum === undefined ? seriousIf(hasAllFiles) : 'note',
+        handler.at,
+        {
+          message: 'DRBD has a fence-peer handler, but no fencing policy, so it never calls it.',
+          consequence: quorum === undefined ? consequence : 'Its quorum protects the data without it.',
+          remedy: quorum === undefined ? `Add ${addPolicy}.` : 'Remove the handler.',
+          set,
+        },
+      );
+    // There is no fence-peer handler for keepalived; the finding no-fencing covers that case.
     if (resource === undefined || (policy ?? quorum) !== undefined || manager === 'keepalived') return [];
-    return finding('stale-takeover', seriousIf(isWhole && manager !== undefined), resource.at, {
+    return finding('stale-takeover', seriousIf(hasAllFiles && manager !== undefined), resource.at, {
       message: `${resource.name} has neither a fencing policy nor quorum.`,
       consequence: `If replication fails first, ${consequence.toLowerCase()}`,
       remedy: `Add ${addPolicy}. Use the handler ${script}.`,
@@ -113,7 +118,7 @@ export const handlerOfOtherVersion: Rule = (configuration) => {
       const [meant, other] = nine === undefined ? ['8.4', '9'] : ['9', '8.4'];
       if (script === undefined || !possible.includes(other)) return [];
       const isSure = possible.length === 1;
-      // With DRBD 8.4, the script for 9 does set its constraint when replication is cut.
+      // Only a warning with DRBD 8.4, because the script for DRBD 9 still sets its constraint when replication is cut.
       const severity = !isSure ? 'note' : other === '8.4' ? 'warning' : 'serious';
       return finding('handler-of-other-version', severity, at, {
         message: `${script} is for DRBD ${meant}, ${isSure ? `but these files are for DRBD ${other}` : 'and these files do not say which version you run'}.`,

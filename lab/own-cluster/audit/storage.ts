@@ -27,13 +27,13 @@ export const twoPrimaries: Rule = (configuration) =>
     const name = configuration.drbd?.resources[n]?.name;
     const needs = needsOf(configuration);
     const under = (each: Resource): Resource[] => (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
-    const isOnIt = (mount: Resource): boolean => {
+    const isOnThisResource = (mount: Resource): boolean => {
       if (minorOf(configuration, deviceOf(mount)) !== undefined)
         return name === undefined || replicatedName(configuration, deviceOf(mount)) === name;
       const below = under(mount).flatMap((one) => (kindOf(one) === 'volumes' ? [one, ...under(one)] : one));
       return below.some(({ params }) => valueOf(params, 'drbd_resource') === name);
     };
-    const mounts = resourcesOf(configuration, 'filesystem').filter(isOnIt);
+    const mounts = resourcesOf(configuration, 'filesystem').filter(isOnThisResource);
     const single = mounts.find(({ params }) => !clusterFileSystems.includes(valueOf(params, 'fstype') ?? ''));
     if (single === undefined && mounts.length > 0) return [];
     return finding('two-primaries', single === undefined ? 'warning' : 'serious', allowed.at, {
@@ -57,12 +57,12 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
       isDrbdDevice(deviceOf(each)) &&
       !needs.get(each)?.some(({ anyOf }) => anyOf.some((one) => disks.includes(one))),
   );
-  const isWhole = configuration.cib?.isPartial !== true;
+  const isCibComplete = configuration.cib?.isPartial !== true;
   return [
     ...disks
       .filter((each) => each.agent.startsWith('ocf:') && !isPromotable(each))
       .map((resource) =>
-        finding('never-promoted', seriousIf(isWhole), outermostOf(resource).at, {
+        finding('never-promoted', seriousIf(isCibComplete), outermostOf(resource).at, {
           message: `${resource.id} is ${isCloned(resource) ? 'a plain clone' : 'not a promotable clone'}.`,
           consequence: 'Pacemaker never makes DRBD primary, so nothing that waits for it starts.',
           remedy:
@@ -70,7 +70,7 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
         }),
       ),
     ...(versions.includes('8.4') ? unpromoted : []).map((each) =>
-      finding('never-promoted', seriousIf(has84 && isWhole), each.at, {
+      finding('never-promoted', seriousIf(has84 && isCibComplete), each.at, {
         message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
         consequence: 'Unless DRBD has version 9, which promotes itself, the start fails.',
         remedy:
@@ -98,14 +98,19 @@ export const withoutNotify: Rule = (configuration) =>
 
 export const promotedTwice: Rule = (configuration) =>
   resourcesOf(configuration, 'drbd').flatMap((disk) => {
-    const most = metaOf(configuration, disk, 'promoted-max') ?? metaOf(configuration, disk, 'master-max');
-    const own = drbdResourceOf(configuration, disk);
-    if (most?.value !== '2' || own === undefined || isOn(valueOf(own.options, 'allow-two-primaries')))
+    const promotedMax =
+      metaOf(configuration, disk, 'promoted-max') ?? metaOf(configuration, disk, 'master-max');
+    const drbdResource = drbdResourceOf(configuration, disk);
+    if (
+      promotedMax?.value !== '2' ||
+      drbdResource === undefined ||
+      isOn(valueOf(drbdResource.options, 'allow-two-primaries'))
+    )
       return [];
-    return finding('two-primaries', 'warning', most.at, {
+    return finding('two-primaries', 'warning', promotedMax.at, {
       message: `Pacemaker promotes ${disk.id} on two servers, but DRBD allows one primary.`,
       consequence: 'The second promotion fails while the replicas are connected.',
-      remedy: `Set ${most.name}=1.`,
+      remedy: `Set ${promotedMax.name}=1.`,
     });
   });
 
@@ -115,14 +120,14 @@ const timesIn = (start: readonly Activation[], one: Resource): number =>
 export const runsTwice = (configuration: Configuration, { rehearsals }: Answers): AuditFinding[] =>
   resourcesOf(configuration, 'address', 'filesystem')
     .filter((each) => isCloned(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')
-    // A constraint can tie a clone to one node.
+    // Skip a clone that starts only once in the simulation, because a constraint ties it to one node.
     .filter((each) => rehearsals?.each.some(({ start }) => timesIn(start, each) > 1) ?? true)
     .filter((each) =>
       kindOf(each) === 'filesystem'
         ? /^(?:ext\d|xfs|btrfs)$/.test(valueOf(each.params, 'fstype') ?? '') &&
           !/(?:^|,)(?:ro|bind)(?:,|$)/.test(valueOf(each.params, 'options') ?? '')
         : each.type.startsWith('IPaddr') &&
-          // CLUSTERIP shares an address on purpose, and so do the real servers of LVS.
+          // Skip CLUSTERIP and the real servers of LVS, which share an address on purpose.
           !isOn(metaOf(configuration, each, 'globally-unique')?.value) &&
           valueOf(each.params, 'nic') !== 'lo',
     )

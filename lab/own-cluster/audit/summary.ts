@@ -26,7 +26,7 @@ const idsOf = (resources: readonly Resource[]): string =>
     6,
   );
 
-/** Returns what was understood of a cluster, for its owner to check. */
+/** Returns a summary of the cluster as lab has understood it, so that the user can check it. */
 export function understood(configuration: Configuration, { rehearsals }: Answers): Row[] {
   const manager = managerOf(configuration);
   const nodes =
@@ -55,11 +55,11 @@ function quorumText(configuration: Configuration): string {
   const policy = valueOf(configuration.cib?.properties, 'no-quorum-policy');
   const manager = managerOf(configuration);
   if (manager === 'heartbeat' || manager === 'keepalived') return 'none';
-  const ofPcs = configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0;
-  const withoutFile = ofPcs ? 'as pcs cluster setup makes it' : unknown;
-  const unsaid = configuration.corosync === undefined ? withoutFile : 'no section in corosync.conf';
+  const isSetUpByPcs = configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0;
+  const withoutFile = isSetUpByPcs ? 'as pcs cluster setup makes it' : unknown;
+  const withoutVotes = configuration.corosync === undefined ? withoutFile : 'no section in corosync.conf';
   return [
-    votes === undefined ? unsaid : Number.isNaN(votes.total) ? unknown : counted(votes.total, 'vote'),
+    votes === undefined ? withoutVotes : Number.isNaN(votes.total) ? unknown : counted(votes.total, 'vote'),
     votes?.ofDevice && `${votes.ofDevice === 1 ? 'one' : votes.ofDevice} from a quorum device`,
     votes?.twoNode && 'two_node',
     votes?.tieBreaker && 'auto_tie_breaker',
@@ -108,7 +108,7 @@ function replicationTexts(configuration: Configuration): string[] {
   return texts.length > 0 ? atMost(texts) : [mentions ? 'DRBD, without its files' : 'none in these files'];
 }
 
-/** Each line has the resources that move together, in the order in which they start. */
+/** Returns a line for each set of resources that move together, listed in their start order. */
 function serviceTexts(configuration: Configuration, start: readonly Activation[]): string[] {
   const rank = new Map(start.map(({ resource }, n) => [resource, n]));
   const clones = resourcesOf(configuration).filter((each) => isCloned(each) && kindOf(each) !== 'fence');
@@ -130,13 +130,13 @@ function atMost(texts: readonly string[]): string[] {
   return texts.length <= 8 ? [...texts] : [...texts.slice(0, 7), `and ${texts.length - 7} more`];
 }
 
-/** Returns what Pacemaker's scheduler would do after each failure. It takes for granted that quorum, fencing and the agents work. */
+/** Returns what Pacemaker's scheduler would do after each failure, assuming that quorum, fencing and the agents work. */
 export function consequences(
   configuration: Configuration,
   { rehearsals }: Answers,
   findings: readonly AuditFinding[],
 ): Row[] {
-  // The scheduler was given a device, so that it starts anything at all.
+  // The simulation adds a dummy fence device. If the real cluster needs a device and has none, the results would mislead.
   const lacksDevice =
     resourcesOf(configuration, 'fence').length === 0 && watchdogWaitOf(configuration) === undefined;
   if ((lacksDevice && !isFencingOff(configuration)) || findings.some(keepsFromStarting)) return [];

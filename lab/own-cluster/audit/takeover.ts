@@ -30,7 +30,7 @@ const moves = (resource: Resource): boolean =>
 const resourcesIn = (activations: readonly Activation[]): Resource[] =>
   [...new Set(activations.map(({ resource }) => resource))].filter(moves);
 
-/** Returns what ran on the failed node: what another one has taken over, what is down, and what later moves back. */
+/** Returns what happens to the failed node's resources: which ones are taken over, which stay down, and which later move back. */
 export function outcomeOf({ node, start, loss, comeback }: Rehearsal): {
   moved: Activation[];
   down: Resource[];
@@ -58,7 +58,7 @@ export const noTakeover: Rule = (configuration, answers) => {
   const started = new Set(rehearsals.flatMap(({ start, loss }) => resourcesIn([...start, ...loss])));
   const lacking = ({ start }: Rehearsal): Resource[] =>
     [...started].filter((one) => !start.some(({ resource }) => resource === one));
-  // If a node runs everything once the others are gone, it only lacked a resource because another node had it.
+  // A node that runs everything once the others have failed lacked a resource only because another node was running it.
   const copesAlone = (holder: Rehearsal): boolean =>
     lacking(holder).every((one) =>
       rehearsals.some(({ loss }) =>
@@ -81,8 +81,8 @@ export const noTakeover: Rule = (configuration, answers) => {
       })),
   ];
   const reported = new Set<Resource>();
-  return troubles.flatMap(({ down: every, when, isMild, failed }) => {
-    const down = every.filter((each) => !reported.has(each));
+  return troubles.flatMap(({ down: allDown, when, isMild, failed }) => {
+    const down = allDown.filter((each) => !reported.has(each));
     const [first] = down;
     if (first === undefined) return [];
     for (const each of down) reported.add(each);
@@ -112,7 +112,7 @@ export const noTakeover: Rule = (configuration, answers) => {
   });
 };
 
-/** Returns the likely reason why resources do not start, because the scheduler gives none. */
+/** Guesses why resources do not start, because the scheduler gives no reason. `isMeant` is true if they were stopped on purpose. */
 function causeOf(
   configuration: Configuration,
   down: readonly Resource[],

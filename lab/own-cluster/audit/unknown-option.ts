@@ -12,7 +12,7 @@ import {
 } from './known-options.ts';
 import { isMadeUp } from '../input/placeholders.ts';
 
-/** Other versions have other options, and people may add their own, so a name counts only if it is close to a known one. */
+/** Reports only names that are close to a known option, because other versions have other options, and users may add their own. */
 export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
   const resources = cib?.resources ?? [];
   const keys = [

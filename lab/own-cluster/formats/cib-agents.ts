@@ -3,11 +3,11 @@ import type { Resource } from '../cluster.ts';
 import { valueOf } from '../source.ts';
 import type { Tools } from '../tools/sandbox.ts';
 
-/** What the OCF agents of Debian 12 say about the resources. */
+/** The results of validating the resources with the OCF agents of Debian 12. */
 export interface AgentAnswers {
-  /** The parameters of each agent; null if the image does not have it. */
+  /** The parameters of each agent; null if the agent is not installed in the sandbox. */
   knownParams: Record<string, string[] | null>;
-  /** `since` is the release of resource-agents that accepts the parameters, if a later one does. */
+  /** The agents' error messages. If a later release of resource-agents accepts the parameters, `since` is that release. */
   refusals: { id: string; said: string; since?: string }[];
   /** The resources whose agent did not answer in time. */
   unanswered: Resource[];
@@ -22,7 +22,7 @@ const Answer = z.object({
 /** These agents can validate their parameters without a real server. */
 const needsNoServer = /^ocf:(?:linbit:drbd|heartbeat:(?:IPaddr2|Filesystem|exportfs|portblock|iSCSI\w+))$/;
 
-/** Debian 13 does not need this parameter, so the agent is asked with it and without it. */
+/** Only older agents require this parameter (Debian 13 does not), so the resource is validated both with and without it. */
 const optional = { agent: 'ocf:heartbeat:exportfs', values: { fsid: '1' }, since: '4.13' };
 
 export async function askAgents(
@@ -46,9 +46,9 @@ export async function askAgents(
       questions.some((each, n) => each.id === id && refusals[n] === false),
     ),
     refusals: resources.flatMap(({ id }) => {
-      const [always, asItIs] = refusals.filter((_, n) => questions[n]?.id === id);
-      if (typeof always === 'string') return { id, said: always };
-      return typeof asItIs === 'string' ? { id, said: asItIs, since: optional.since } : [];
+      const [errorWithDefaults, errorAsWritten] = refusals.filter((_, n) => questions[n]?.id === id);
+      if (typeof errorWithDefaults === 'string') return { id, said: errorWithDefaults };
+      return typeof errorAsWritten === 'string' ? { id, said: errorAsWritten, since: optional.since } : [];
     }),
   };
 }
@@ -76,7 +76,7 @@ function valuesOf({ type, params, parents }: Resource, nodes: number): Record<st
   };
 }
 
-/** The sandbox has none of the exported folders, and only later agents know SCST. */
+/** Replaces values that would fail only in the sandbox: the exported folders do not exist, and its agents are too old to know SCST. */
 function inSandbox(parameter: string, value: string): string {
   if (parameter === 'exportfs.directory') return value.replace(/\S+/g, '/tmp');
   return parameter.endsWith('.implementation') && value === 'scst' ? 'lio-t' : value;

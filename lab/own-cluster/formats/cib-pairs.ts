@@ -2,7 +2,7 @@ import type { Option, Place } from '../source.ts';
 import { attribute, childrenOf, type Element } from '../tools/element.ts';
 import type { CibPlaces } from './cib-places.ts';
 
-/** The properties that Pacemaker 3.0.2 renamed, with their older names. If both are set, the newer one counts. */
+/** The properties that Pacemaker 3.0.2 renamed, with their older names. If both are set, the newer name takes precedence. */
 export const olderNames: ReadonlyMap<string, string> = new Map([
   ['fencing-enabled', 'stonith-enabled'],
   ['fencing-action', 'stonith-action'],
@@ -18,7 +18,7 @@ export function propertyOf(properties: readonly Option[], newerName: string): Op
   return named(newerName) ?? named(olderNames.get(newerName));
 }
 
-/** Returns the sets of names and values in the order in which Pacemaker reads them. One with a rule comes last: it may not apply. */
+/** Returns the attribute sets in Pacemaker's order of precedence. A set with a rule comes last, because it may not apply. */
 export function setsOf(parent: Element | undefined, tag: string): Element[] {
   const rankOf = (set: Element): number => {
     if (childrenOf(set, 'rule').length > 0) return -2e6;
@@ -28,7 +28,7 @@ export function setsOf(parent: Element | undefined, tag: string): Element[] {
   return childrenOf(parent, tag).toSorted((a, b) => rankOf(b) - rankOf(a));
 }
 
-/** Returns the value that counts for each name, which is the first. */
+/** Returns the effective value for each name, which is the first one in order of precedence. */
 export function pairsOf(parent: Element | undefined, tag: string, places: CibPlaces, from?: Place): Option[] {
   const found = new Map<string, Option>();
   for (const { attributes } of setsOf(parent, tag).flatMap((set) => childrenOf(set, 'nvpair'))) {

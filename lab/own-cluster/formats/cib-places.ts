@@ -1,12 +1,12 @@
 import { linesOf, wordPattern, type Line, type Place, type Source } from '../source.ts';
 
-/** Finds the lines of a configuration of Pacemaker in the user's text. The tools that read it keep no line numbers. */
+/** Finds where the parts of a Pacemaker configuration are in the user's files. The tools that parse it keep no line numbers. */
 export interface CibPlaces {
-  /** Where an id is defined; or else the first line with all of these words, since pcs invents ids. */
+  /** Returns the line that defines an id, or else the first line with all of `words`, because pcs generates some ids. */
   ofId(id: string, ...words: string[]): Place;
-  /** The first line with this option, from a place on. */
+  /** Returns the first line with this option, at or after `from`. */
   ofOption(name: string, value: string, from?: Place): Place;
-  /** The line that has the most words of a message; rare words count more. */
+  /** Returns the line that shares the most words with a message; rare words count more. */
   ofMessage(message: string): Place;
 }
 
@@ -20,7 +20,7 @@ export function cibPlaces(sources: readonly Source[]): CibPlaces {
       if (!byWord.has(word)) byWord.set(word, []);
       byWord.get(word)?.push(line);
     }
-  /** Only the lines with the rarest word are searched, so that the time does not grow with the square of the size. */
+  /** Searches only the lines that contain the rarest word, to avoid quadratic run time. */
   const matching = (words: readonly string[], ...patterns: string[]): Line[] => {
     const [rarest = lines] = words
       .flatMap(wordsOf)
@@ -46,8 +46,9 @@ export function cibPlaces(sources: readonly Source[]): CibPlaces {
       start,
     ofMessage: (message) => {
       const scores = new Map<Line, number>();
-      for (const having of wordsOf(message).map((word) => byWord.get(word) ?? []))
-        for (const line of having) scores.set(line, (scores.get(line) ?? 0) + 1 / having.length);
+      for (const linesWithWord of wordsOf(message).map((word) => byWord.get(word) ?? []))
+        for (const line of linesWithWord)
+          scores.set(line, (scores.get(line) ?? 0) + 1 / linesWithWord.length);
       return [...scores].sort(([, a], [, b]) => b - a)[0]?.[0].at ?? start;
     },
   };

@@ -23,9 +23,9 @@ import { readPcsConfig } from './pcs-config.ts';
 
 /** The configuration of Pacemaker. */
 export interface Cib extends AgentAnswers {
-  /** The first of its files. */
+  /** The first file of this configuration. */
   source: Source;
-  /** A part was not read or is uncertain, so a missing entry proves nothing. */
+  /** True if a part was not read or is uncertain, so a missing entry proves nothing. */
   isPartial: boolean;
   configuration: Element;
   nodes: { name: string; addresses: string[]; at: Place }[];
@@ -34,7 +34,7 @@ export interface Cib extends AgentAnswers {
   operationDefaults: Option[];
   resources: Resource[];
   constraints: Constraint[];
-  /** What crm_verify calls errors. */
+  /** The errors that crm_verify reports. */
   errors: Line[];
   knownProperties: string[];
 }
@@ -67,12 +67,12 @@ const Answer = z.union([
   }),
 ]);
 
-/** With more, pcs and the scheduler would need minutes. */
+/** With more resources, pcs and the scheduler would take minutes. */
 const mostResources = 250;
 
 /**
- * Reads XML with cibadmin, text with crmsh, and scripts with pcs. Several files are of one kind, and are read as one.
- * @param report gets the commands that were left out
+ * Reads XML with cibadmin, text with crmsh, and scripts with pcs. All sources must be of the same kind, and are read as one text.
+ * @param report collects the commands that were left out
  */
 export async function readCib(
   [source, ...further]: readonly [Source, ...Source[]],
@@ -138,9 +138,9 @@ export async function readCib(
       constraintsOf(each, childrenOf(section('tags'), 'tag'), places),
     ),
     errors: [...new Set([...answer.verified.matchAll(/\berror ?: +(.*)/g)].map(([, cause = '']) => cause))]
-      // The finding no-fencing reports these.
+      // Errors about STONITH are left to the finding no-fencing.
       .filter((cause) => !cause.includes('STONITH'))
-      // The first violation of the schema causes the others.
+      // Keep only the first schema violation, because it causes the others.
       .slice(0, answer.verified.includes('schema validation') ? 1 : undefined)
       .map((cause) => ({ text: cause, at: places.ofMessage(cause) })),
     ...(await askAgents(resources, nodes.length, tools)),
@@ -182,7 +182,7 @@ function resourcesIn(
   });
 }
 
-/** Leaves out constraints that keep resources apart. */
+/** Returns a constraint as pairs of leader and follower; none if it has a negative score, which keeps resources apart. */
 function constraintsOf(constraint: Element, tags: readonly Element[], places: CibPlaces): Constraint[] {
   if (attribute(constraint, 'score').startsWith('-')) return [];
   const kind = constraint.tag === 'rsc_order' ? 'order' : 'colocation';

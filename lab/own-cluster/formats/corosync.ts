@@ -5,7 +5,7 @@ export interface Corosync {
   options: Option[];
   /** Each section with its own options, which have their plain names. */
   sections: Section[];
-  /** Lines that are no option. Corosync 1 and 2 skip them, Corosync 3 does not start. */
+  /** Lines that are not options. Corosync 1 and 2 skip them; Corosync 3 does not start. */
   stray: Line[];
 }
 

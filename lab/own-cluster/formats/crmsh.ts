@@ -16,8 +16,8 @@ const session = new RegExp(`${prompt}.*`);
 const onlyInteractive = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 
 /**
- * Turns commands for a shell, or for crm -f, into the text that crm configure show prints. Every line keeps its number.
- * @returns also the commands of other programs, which are left out
+ * Converts a shell script, or a script for `crm -f`, to the format of `crm configure show`. Every line keeps its number.
+ * @returns the converted source, and in `foreign` the commands of other programs, which are left out
  */
 export function plainCrmsh(source: Source): { source: Source; foreign: Line[] } {
   const statements = statementsOf(source);
@@ -42,31 +42,31 @@ export function plainCrmsh(source: Source): { source: Source; foreign: Line[] } 
   return { source: { ...source, text: lines.join('\n') }, foreign };
 }
 
-/** Returns the statements of plain texts, each as one word. */
+/** Returns the statements of sources that `plainCrmsh` has converted. `words` has one element: the whole statement. */
 export function crmshCommands(sources: readonly Source[]): { words: string[]; at: Place }[] {
-  // crmsh has words such as #uname, so only a whole line is a comment.
+  // crmsh has words such as #uname, so # starts a comment only at the beginning of a line.
   const uncommented = (line: string): string => (/^\s*#(?!uname|kind|id\b)/.test(line) ? '' : line);
   const statements: Line[] = [];
   for (const statement of sources.flatMap((source) => statementsOf(source, uncommented))) {
     const last = statements.at(-1);
-    // Mail programs and web pages break long lines.
+    // Rejoin long lines that a mail program or web page has wrapped.
     if (last !== undefined && /^(?:[\w$-]+=|(?:params|meta|op)\s)/.test(statement.text))
       last.text += ` ${statement.text}`;
     else statements.push(statement);
   }
-  return statements.map(({ text, at }) => ({ words: [text.replace(operation, withOwnFirst)], at }));
+  return statements.map(({ text, at }) => ({ words: [text.replace(operation, withAgentOptionsLast)], at }));
 }
 
 const operation = /(\sop\s+\w+)((?:\s+[\w-]+=(?:"[^"]*"|\S+))+)/g;
 
-/** Older releases took the options of an operation in any order. Now the options for the agent, such as depth, must come last. */
-function withOwnFirst(_: string, head: string, options: string): string {
+/** Moves an operation's options for the agent, such as depth, to the end. Current crmsh requires this order; older releases did not. */
+function withAgentOptionsLast(_: string, head: string, options: string): string {
   const isForAgent = (option: string): number => Number(/^(?:depth|OCF_\w+)=/.test(option));
   const all = options.match(/[\w-]+=(?:"[^"]*"|\S+)/g) ?? [];
   return [head, ...all.toSorted((a, b) => isForAgent(a) - isForAgent(b))].join(' ');
 }
 
-/** Returns a line of a script as crmsh receives it. `opener` is the line that began its here-document, if it is in one. */
+/** Returns a script's line as crmsh receives it after shell expansion. `opener` starts the enclosing here-document, if any. */
 function afterShell(line: string, opener: Line | undefined, variables: ReadonlyMap<string, string>): string {
   if (opener !== undefined && quotedDelimiter.test(opener.text)) return line;
   const expand = opener === undefined ? expandInCommand : expandInText;

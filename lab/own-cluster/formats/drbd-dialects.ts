@@ -9,8 +9,8 @@ interface Statement {
 
 const sections = ['disk', 'net', 'options', 'handlers', 'startup'];
 
-/** Where DRBD 8.4 and 9 have the options of the section `syncer`; the others are in `disk`. */
-const ofSyncer = {
+/** The sections to which DRBD 8.4 and 9 have moved the options of `syncer`. Options not listed here have moved to `disk`. */
+const movedFromSyncer = {
   net: ['verify-alg', 'csums-alg', 'use-rle'],
   options: ['cpu-mask', 'on-no-data-accessible'],
 };
@@ -20,21 +20,23 @@ const renamedInSyncer = new Map([
 ]);
 
 /**
- * What only DRBD 9 knows, but changes nothing for two replicas that a cluster manager promotes. The policies for a lost quorum
- * act only with `quorum`, which is not among them unless it is off.
+ * Matches options that only DRBD 9 knows, and that can be dropped for two replicas that a cluster manager promotes. The policies for a lost
+ * quorum can be dropped because they have no effect without `quorum`, and `quorum` itself matches only if it is off.
  */
 const harmless =
   /^(?:node-id|auto-promote(?:-timeout)?|on-no-quorum|quorum-minimum-redundancy|peer-ack-\w+|twopc-[\w-]+|max-peers) |^(?:quorum off|transport tcp|tls no|bitmap yes)$/;
 
-/** Returns the lines without the section `syncer`, which current releases of drbdadm accept for DRBD 9, and Debian's does not. */
+/** Moves the options out of the section `syncer`. Current releases of drbdadm accept it for DRBD 9, but Debian's release does not. */
 export function withoutSyncer(lines: readonly Line[]): Line[] {
-  return printed(rewritten(parsed(lines), (inner) => merged(inner.flatMap(ofSection('syncer', fromSyncer)))));
+  return printed(
+    rewritten(parsed(lines), (inner) => merged(inner.flatMap(splitSection('syncer', fromSyncer)))),
+  );
 }
 
-/** Returns a configuration of DRBD 9 in the spelling of 8.4. What 8.4 cannot do stays, so that its drbdadm refuses it. */
+/** Translates a DRBD 9 configuration to the syntax of 8.4. Features that 8.4 lacks are left in, so that drbdadm 8.4 refuses them. */
 export function spelledFor84(lines: readonly Line[]): Line[] {
   const translate = (inner: Statement[]): Statement[] =>
-    merged(withoutConnections(inner).flatMap(ofSection('net', fencingToDisk))).flatMap((each) => {
+    merged(withoutConnections(inner).flatMap(splitSection('net', fencingToDisk))).flatMap((each) => {
       if (harmless.test(each.words.join(' ').replaceAll('"', ''))) return [];
       return {
         ...each,
@@ -44,7 +46,7 @@ export function spelledFor84(lines: readonly Line[]): Line[] {
   return printed(rewritten(parsed(withoutSyncer(lines)), translate));
 }
 
-/** Returns the lines with these sections in every resource, e.g. `net { timeout 30; }`. */
+/** Returns the lines with the sections in `text`, e.g. `net { timeout 30; }`, added to every resource. */
 export function withSections(lines: readonly Line[], text: string): Line[] {
   const extended = (resource: Statement): Statement => ({
     ...resource,
@@ -68,7 +70,7 @@ function parsed(lines: readonly Line[]): Statement[] {
   return top;
 }
 
-/** Each statement has a line of its own, which keeps its place in the user's files. */
+/** Prints one statement per line. Each line records where its statement is in the user's files. */
 function printed(statements: readonly Statement[], indent = ''): Line[] {
   return statements.flatMap(({ words, inner, at }) =>
     inner === undefined
@@ -88,8 +90,8 @@ function rewritten(statements: Statement[], change: (inner: Statement[]) => Stat
   );
 }
 
-/** Replaces a section by one for each of its options. */
-const ofSection =
+/** Returns a function that splits the section `name` into one section per option. `move` chooses the new section of each option. */
+const splitSection =
   (name: string, move: (option: Statement) => [section: string, option: Statement]) =>
   (statement: Statement): Statement[] =>
     statement.words[0] !== name || statement.inner === undefined
@@ -99,7 +101,7 @@ const ofSection =
           .map(([section, option]) => ({ words: [section], inner: [option], at: option.at }));
 
 function fromSyncer({ words: [name = '', ...value], at }: Statement): [string, Statement] {
-  const section = Object.entries(ofSyncer).find(([, names]) => names.includes(name))?.[0] ?? 'disk';
+  const section = Object.entries(movedFromSyncer).find(([, names]) => names.includes(name))?.[0] ?? 'disk';
   return [section, { words: [renamedInSyncer.get(name) ?? name, ...value], at }];
 }
 
@@ -107,7 +109,7 @@ function fencingToDisk(option: Statement): [string, Statement] {
   return [option.words[0] === 'fencing' ? 'disk' : 'net', option];
 }
 
-/** drbdadm allows each section once. Of two options with one name, the later one counts. */
+/** Merges sections with the same name, because drbdadm allows each section only once. If an option is repeated, the last one wins. */
 function merged(statements: readonly Statement[]): Statement[] {
   const isSection = ({ words: [name = ''], inner }: Statement): boolean =>
     inner !== undefined && sections.includes(name);
@@ -119,7 +121,7 @@ function merged(statements: readonly Statement[]): Statement[] {
   });
 }
 
-/** Moves the addresses of the only connection to the hosts, and its options to the resource. */
+/** If a resource has exactly one connection, moves its addresses to the `on` sections, and its options to the resource. */
 function withoutConnections(statements: readonly Statement[]): Statement[] {
   const named = (among: readonly Statement[], pattern: RegExp): Statement[] =>
     among.filter(({ words: [name = ''] }) => pattern.test(name));

@@ -6,15 +6,15 @@ export const drbdConf = '/etc/drbd.conf';
 export interface DrbdFiles {
   /** All files as one text, in the order in which DRBD reads them. */
   lines: Line[];
-  /** By their path on a server. */
+  /** The files, keyed by their path on a server. */
   files: Map<string, Source>;
-  /** The names that are included and were not given. */
+  /** The included files that are not among the sources. */
   missing: Line[];
 }
 
 /**
- * Follows the includes of drbd.conf. Without that file, all others count as included.
- * @throws UsageError for a loop
+ * Follows the includes of drbd.conf. If drbd.conf was not given, all files count as included.
+ * @throws UsageError for an include loop
  */
 export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
   const missing: Line[] = [];
@@ -24,7 +24,7 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
     files.set(path, source);
     const through = [...chain, source];
     return linesOf(source).flatMap(({ text, at }) =>
-      // Odd parts are the patterns of includes.
+      // After the split, the parts with an odd index are the include patterns.
       uncommented(text)
         .split(/\binclude\s*"?([^";\s]+)"?\s*;/)
         .flatMap((part, n) => {
@@ -55,7 +55,7 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
   return { lines, files, missing };
 }
 
-/** People copy the files into one folder, so a file elsewhere matches if the pattern's own folder has no match. */
+/** Returns the files that match an include pattern. If its folder has none, any folder counts, because users often flatten the tree. */
 function matching(pattern: string, sources: readonly Source[]): Source[] {
   const name = basename(pattern).replace(/[^\w-]/g, (each) =>
     each === '*' ? '.*' : each === '?' ? '.' : `\\${each}`,
@@ -63,7 +63,7 @@ function matching(pattern: string, sources: readonly Source[]): Source[] {
   const inFolder = sources.filter(
     ({ file, path = file }) => basename(dirname(path)) === basename(dirname(pattern)),
   );
-  const named = (those: readonly Source[]): Source[] =>
-    those.filter((each) => new RegExp(`^${name}$`).test(nameOf(each)));
+  const named = (candidates: readonly Source[]): Source[] =>
+    candidates.filter((each) => new RegExp(`^${name}$`).test(nameOf(each)));
   return named(inFolder).length > 0 ? named(inFolder) : named(sources);
 }

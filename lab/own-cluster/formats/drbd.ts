@@ -18,7 +18,7 @@ export interface Drbd extends DrbdFiles {
   versions: ('8.4' | '9')[];
   /** The first line that version 8.4 refuses, if any. */
   onlyIn9?: Line;
-  /** The first line that 8.4 refuses even after translation to its syntax, because it lacks that feature. */
+  /** The first line that 8.4 refuses even after translation to 8.4 syntax, because the feature exists only in DRBD 9. */
   needs9?: Line;
   common: Option[];
   resources: DrbdResource[];
@@ -26,7 +26,7 @@ export interface Drbd extends DrbdFiles {
 
 export interface DrbdResource {
   name: string;
-  /** Options and handlers of all sections, after those of `common`. */
+  /** The options and handlers of `common`, followed by those of all sections of this resource. */
   options: Option[];
   hosts: { name: string; address: string; port: number; volumes: Volume[]; at: Place }[];
   at: Place;
@@ -44,7 +44,7 @@ export interface Volume {
 const Dump = z.object({ config: Element.optional(), error: z.string().default('') });
 const Answer = z.object({ '8.4': Dump, '9': Dump });
 
-/** drbdadm reads nothing without a resource. */
+/** The name of a dummy resource. It is added if the files have no resource, because drbdadm would otherwise read nothing. */
 const filler = 'lab-filler';
 /** drbdadm prints the current names of options, but the files may use these older ones. */
 const olderNames = new Map([
@@ -62,7 +62,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   if (hasSyncer) answer['9'] = (await askDrbdadm(withoutSyncer(lines), tools))['9'];
   const config = answer['8.4'].config ?? answer['9'].config;
   if (config === undefined) {
-    // The version that got further is the one for which the files were written.
+    // Report the error of the version that parsed further, because the files were probably written for that version.
     const reached = ({ at }: Line): number => lines.findIndex((each) => placeText(each.at) === placeText(at));
     const [older, newer] = [answer['8.4'].refusal, answer['9'].refusal];
     const { text, at } = reached(newer) > reached(older) ? newer : older;
@@ -73,22 +73,23 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     );
   }
   const translated = is84 ? answer['8.4'] : (await askDrbdadm(spelledFor84(lines), tools))['8.4'];
-  const from = (pattern: string, among: Line[]): Line[] => {
+  const linesFrom = (pattern: string, among: Line[]): Line[] => {
     const index = among.findIndex(({ text }) => new RegExp(pattern).test(text));
     return among.slice(Math.max(0, index));
   };
   const placeOf = (name: string, among: Line[]): Place =>
-    from(`${wordPattern(name)}|${wordPattern(olderNames.get(name) ?? `no-${name}`)}`, among)[0]?.at ?? start;
+    linesFrom(`${wordPattern(name)}|${wordPattern(olderNames.get(name) ?? `no-${name}`)}`, among)[0]?.at ??
+    start;
   const optionsOf = (parent: Element | undefined, among: Line[]): Option[] =>
     descendantsOf(parent, 'option').map(({ attributes: { name = '', value = 'yes' } }) => ({
       name,
       value,
       at: placeOf(name, among),
     }));
-  const common = optionsOf(childrenOf(config, 'common')[0], from(wordPattern('common'), lines));
+  const common = optionsOf(childrenOf(config, 'common')[0], linesFrom(wordPattern('common'), lines));
   const resources = childrenOf(config, 'resource').map((resource) => {
     const name = attribute(resource, 'name');
-    const own = from(`resource\\s*"?${wordPattern(name)}`, lines);
+    const own = linesFrom(`resource\\s*"?${wordPattern(name)}`, lines);
     const ends = childrenOf(resource, 'connection').flatMap((each) => descendantsOf(each, 'host'));
     const addressOf = (host: Element): Element | undefined => {
       const end = ends.find((each) => attribute(each, 'name') === attribute(host, 'name'));
@@ -99,7 +100,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
       address: addressOf(host)?.text ?? '',
       port: Number(attribute(addressOf(host), 'port')),
       volumes: childrenOf(host, 'volume').map(volumeOf),
-      at: from(`(?<!-)on\\s*"?${wordPattern(attribute(host, 'name'))}`, own)[0]?.at ?? start,
+      at: linesFrom(`(?<!-)on\\s*"?${wordPattern(attribute(host, 'name'))}`, own)[0]?.at ?? start,
     }));
     return { name, hosts, options: [...common, ...optionsOf(resource, own)], at: own[0]?.at ?? start };
   });
@@ -115,7 +116,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   };
 }
 
-/** What one version of drbdadm has read, or else the line that it refuses. */
+/** The configuration as one version of drbdadm has parsed it, or else the line that this version refuses. */
 interface Reading {
   config: Element | undefined;
   refusal: Line;

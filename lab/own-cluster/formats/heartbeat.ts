@@ -33,7 +33,7 @@ export function wordsOf(haCf: readonly Option[] | undefined, ...names: string[])
     .flatMap((option) => option.value.split(' ').map((value) => ({ ...option, value })));
 }
 
-/** Tells whether heartbeat leaves the resources to Pacemaker. */
+/** Returns true if heartbeat leaves the resources to Pacemaker. */
 export function startsPacemaker(haCf: readonly Option[] | undefined): boolean {
   const value = valueOf(haCf, 'crm', 'pacemaker');
   return isOn(value) || value?.toLowerCase() === 'respawn';
@@ -73,7 +73,7 @@ function resourceOf(word: string, at: Place): Resource {
   return { id: word, agent: `heartbeat:${type}`, type, params, meta: [], operations: [], parents: [], at };
 }
 
-/** address/mask/interface/broadcast, of which all but the first may be left out. */
+/** Parses address/mask/interface/broadcast. Only the address is required. */
 function addressArguments(text: string): (readonly [string, string])[] {
   const nameOf = (part: string): string =>
     /^\d+$|^255\./.test(part) ? 'cidr_netmask' : isIPv4(part) ? 'broadcast' : 'nic';

@@ -5,7 +5,7 @@ type Text = Pick<Source, 'file' | 'text'>;
 
 export const include = /^\s*include[rmwba]?\s+"?([^"\s]+)/;
 
-/** Returns the lines of keepalived.conf with those of the files that it includes. An include that finds no file stays. */
+/** Returns the lines of keepalived.conf with its includes expanded. An include that matches no file is left in place. */
 export function joinKeepalived(root: Text, among: readonly Text[], chain: readonly Text[] = [root]): Line[] {
   return linesOf(chain.at(-1) ?? root).flatMap((line) => {
     const [, pattern] = include.exec(line.text) ?? [];
@@ -14,7 +14,7 @@ export function joinKeepalived(root: Text, among: readonly Text[], chain: readon
       ? join(dirname(root.file), relative('/etc/keepalived', pattern))
       : join(dirname(line.at.file), pattern);
     const wanted = new RegExp(
-      `^${path.replace(/[^\w/-]/g, (sign) => ({ '*': '[^/]*', '?': '[^/]' })[sign] ?? `\\${sign}`)}$`,
+      `^${path.replace(/[^\w/-]/g, (character) => ({ '*': '[^/]*', '?': '[^/]' })[character] ?? `\\${character}`)}$`,
     );
     const found = among.filter(({ file }) => wanted.test(file) && !chain.some((each) => each.file === file));
     return found.length === 0 ? line : found.flatMap((each) => joinKeepalived(root, among, [...chain, each]));

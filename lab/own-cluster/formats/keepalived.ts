@@ -17,18 +17,18 @@ import { expandInCommand } from '../input/shell-scripts.ts';
 
 export interface Keepalived {
   source: Source;
-  /** Its lines, with those of the included files. */
+  /** The lines of keepalived.conf, with its includes expanded. */
   lines: Line[];
   instances: Instance[];
   /** Each vrrp_script. */
   checks: { name: string; options: Option[] }[];
-  /** The scripts that it calls, with their paths on the servers. `source` is undefined if one is not among the files. */
+  /** The scripts that keepalived calls, with their paths on the servers. `source` is undefined if a script is not among the files. */
   scripts: (Line & { source: Source | undefined })[];
 }
 
 /** A vrrp_instance. Its resources are its addresses, and what its scripts promote, mount and start. */
 export interface Instance extends ResourceLine {
-  /** With the entries of its blocks, such as unicast_peer. */
+  /** The instance's options, including the entries of nested blocks such as unicast_peer. */
   options: Option[];
 }
 
@@ -36,17 +36,17 @@ interface Block extends Option {
   children: Block[];
 }
 
-/** Programs of the system, as opposed to the user's scripts. */
-const ofSystem = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;
+/** Matches the paths of system programs, as opposed to the user's scripts. */
+const systemProgramPath = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;
 
-/** @param copied the user's scripts, and the files that it may include */
+/** @param copied the user's scripts, and the files that keepalived.conf may include */
 export function readKeepalived(source: Source, copied: readonly Source[], fstab?: Source): Keepalived {
   const lines = joinKeepalived(source, copied);
   const blocks = blocksOf(lines);
   const scriptOf = ({ value, at }: Option): Keepalived['scripts'] => {
     const [path = ''] = value.split(' ');
     const found = copied.find(({ file }) => basename(file) === basename(path));
-    return path.startsWith('/') && (found !== undefined || !ofSystem.test(path))
+    return path.startsWith('/') && (found !== undefined || !systemProgramPath.test(path))
       ? [{ text: path, at, source: found }]
       : [];
   };
@@ -78,19 +78,19 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
   return { source, lines, instances, checks, scripts: scripts.flatMap(scriptOf) };
 }
 
-/** Returns the checks of an instance that only change its priority. `text` is the command with its script, if that was given. */
+/** Returns an instance's checks that have a weight, and so only change its priority. `text` is the command plus the script's content. */
 export function weightedChecks(
   keepalived: Keepalived | undefined,
-  ofInstance: readonly Option[] = [],
+  instanceOptions: readonly Option[] = [],
 ): (Line & { name: string; weight: number; isMissing: boolean })[] {
-  return ofInstance
+  return instanceOptions
     .filter(({ name }) => name.startsWith('track_'))
     .flatMap(({ value, at }) => {
-      const [name = '', , own] = value.split(' ');
+      const [name = '', , instanceWeight] = value.split(' ');
       const check = keepalived?.checks.find((each) => each.name === name)?.options;
       const command = optionOf(check, 'script');
       const script = keepalived?.scripts.find((each) => each.at === command?.at);
-      const weight = Number(own ?? valueOf(check, 'weight') ?? 0);
+      const weight = Number(instanceWeight ?? valueOf(check, 'weight') ?? 0);
       const text = `${command?.value ?? ''}\n${script?.source?.text ?? ''}`;
       return weight === 0
         ? []
@@ -154,7 +154,7 @@ function mountOf(command: string, fstab: Source | undefined): Record<string, str
   return { directory, device, fstype };
 }
 
-/** The commands are only read, so a branch that is never taken counts too. */
+/** Returns the resources that commands promote, mount or start. The commands are not run, so a branch that is never taken counts too. */
 function resourcesIn(commands: readonly Line[], fstab: Source | undefined): Resource[] {
   const variables = new Map<string, string>();
   const found = commands.flatMap(({ text: written, at }) => {

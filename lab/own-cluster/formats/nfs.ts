@@ -9,7 +9,7 @@ import {
   type Source,
 } from '../source.ts';
 
-/** A directory for one kind of clients, from /etc/exports or from the agent exportfs. */
+/** A directory exported to one client specification, from /etc/exports or from the agent exportfs. */
 export interface Export {
   directory: string;
   clients: string;
@@ -38,10 +38,10 @@ export function readExports(source: Source): Export[] {
 }
 
 /**
- * Reads nfs.conf(5). Options are named with their section, such as nfsd.grace-time. A value `$NAME` comes from the section
- * `environment`; without one, the option is not set.
- * @param included files that `include` may name
- * @param skipped gets the includes whose file is missing
+ * Reads nfs.conf(5). Option names include their section, e.g. nfsd.grace-time. A value `$NAME` is looked up in the section `environment`;
+ * if it is not defined there, the option is not set.
+ * @param included the files that `include` may name
+ * @param skipped collects the includes whose file is missing
  */
 export function readNfsConf(
   sources: readonly Source[],

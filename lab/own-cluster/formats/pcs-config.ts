@@ -2,11 +2,12 @@ import { linesOf, startOf, type Line, type Source } from '../source.ts';
 import { element, xmlOf, type Element } from '../tools/element.ts';
 import { constraintsIn, flat, type Entry, type Reading } from './pcs-constraints.ts';
 
-const ofOperation = /^(?:interval|timeout|role|enabled|on-fail|start-delay|interval-origin|record-pending)$/;
+const operationAttribute =
+  /^(?:interval|timeout|role|enabled|on-fail|start-delay|interval-origin|record-pending)$/;
 
 /**
- * Turns the output of `pcs config` (0.9 to 0.12) into a configuration of Pacemaker.
- * @returns also the lines that it does not understand, or that do not show everything
+ * Converts the output of `pcs config` (0.9 to 0.12) to a Pacemaker configuration.
+ * @returns the XML, and in `skipped` the lines that lab does not understand or in which pcs omits information
  */
 export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } {
   const top = entriesOf(source);
@@ -48,7 +49,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
       )
       .flatMap((each) => {
         const pairs = Object.entries(pairsIn([{ text: each.replace(/^[\w-]+:/, '') }]));
-        const own = Object.fromEntries(pairs.filter(([name]) => ofOperation.test(name)));
+        const own = Object.fromEntries(pairs.filter(([name]) => operationAttribute.test(name)));
         const depth = pairs.flatMap(([name, value]) =>
           name === 'OCF_CHECK_LEVEL' ? made('instance_attributes', {}, made('nvpair', { name, value })) : [],
         );
@@ -60,7 +61,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
   const levels = section(/^Fencing Levels:/).flatMap(({ text, below }) => {
     const [, kind, target = ''] = /^\w+(?: \((\w+)\))?: (.*)/.exec(text) ?? [];
     const [name, value] = target.split('=');
-    const aim =
+    const targetAttributes =
       kind === 'regexp'
         ? { 'target-pattern': target }
         : value === undefined
@@ -68,7 +69,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
           : { 'target-attribute': name, 'target-value': value };
     return below.map((level) => {
       const [, index, devices] = /^Level (\d+)(?: -|:) (.*?)(?: \(id.*)?$/.exec(level.text) ?? [];
-      return made('fencing-level', { ...aim, index, devices: devices?.replaceAll(' ', ',') });
+      return made('fencing-level', { ...targetAttributes, index, devices: devices?.replaceAll(' ', ',') });
     });
   });
   const tags = section(/^Tags:/)
@@ -110,7 +111,7 @@ function entriesOf(source: Source): Entry[] {
   return top;
 }
 
-/** pcs 0.9 and 0.10 print properties and defaults as `name: value`. */
+/** Reads `name=value` pairs, and also `name: value`, which pcs 0.9 and 0.10 print for properties and defaults. */
 function pairsIn(lines: readonly Pick<Line, 'text'>[]): Record<string, string> {
   const pairs = lines.flatMap(({ text }) => [
     ...text.matchAll(/([\w.-]+)=(?:"([^"]*)"|(\S*))|^([a-z][\w-]+): (.+)$/g),

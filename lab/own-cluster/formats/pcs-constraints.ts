@@ -10,13 +10,13 @@ export function flat(entry: Entry): Entry[] {
   return [entry, ...entry.below.flatMap(flat)];
 }
 
-/** What the readers of one output share. */
+/** The helpers that are shared by the functions that parse one output of `pcs config`. */
 export interface Reading {
   /** Returns the entries below all titles that match. */
   section: (title: RegExp) => Entry[];
   /** Makes an element with an id, and with the attributes that have a value. */
   made: (tag: string, attributes: Record<string, string | undefined>, ...children: Element[]) => Element;
-  /** Reports what the output leaves open. */
+  /** Reports an entry that lab cannot read, or in which pcs omits information. */
   skip: (text: string, entry: Entry) => void;
 }
 
@@ -24,7 +24,7 @@ const optionNames =
   `id score kind symmetrical require-all sequential action role rsc-role with-rsc-role node-attribute
   resource-discovery boolean-op score-attribute influence`.split(/\s+/);
 
-/** Depending on its release, pcs writes `(name:value)`, `(name: value)` or `name=value`, and 0 or 1 for a truth value. */
+/** Reads options. Depending on its release, pcs writes `(name:value)`, `(name: value)` or `name=value`, and 0 or 1 for a boolean. */
 function optionsIn(text: string): Record<string, string> {
   const pairs = [
     ...text.replace('non-symmetrical', 'symmetrical=0').matchAll(/([\w-]+)(?:(?<=\([\w-]+): ?|=)([^\s)]+)/g),
@@ -41,7 +41,7 @@ function optionsIn(text: string): Record<string, string> {
   );
 }
 
-/** Returns an entry with its options, in the words of releases before 0.11.6. */
+/** Returns an entry and its options as one line, in the format of pcs before 0.11.6. */
 function wordsOf({ text, below }: Entry): string {
   return [text, ...below.filter((each) => each.below.length === 0).map((each) => each.text)]
     .join(' ')
@@ -50,9 +50,9 @@ function wordsOf({ text, below }: Entry): string {
 
 /** Returns the constraints in the output of `pcs config`, in the layouts of 0.9 to 0.12. */
 export function constraintsIn(reading: Reading): Element[] {
-  const read = (title: RegExp, one: (entry: Entry) => Element[]): Element[] =>
+  const read = (title: RegExp, readEntry: (entry: Entry) => Element[]): Element[] =>
     reading.section(title).flatMap((entry) => {
-      const found = one(entry);
+      const found = readEntry(entry);
       if (found.length === 0) reading.skip('lab does not read this constraint in the output of pcs', entry);
       return found;
     });

@@ -4,7 +4,7 @@ import { expandInCommand } from '../input/shell-scripts.ts';
 
 /** A shell script with commands of pcs. It is never run; only the arguments of pcs are taken from it. */
 export interface PcsScript {
-  /** Those that change the CIB, as pcs 0.11 spells them. */
+  /** The commands that change the CIB, in the syntax of pcs 0.11. */
   commands: { words: string[]; at: Place }[];
   /** From `pcs cluster setup`. */
   nodes: { name: string; addresses: string[]; at: Place }[];
@@ -64,16 +64,16 @@ function inCurrentSyntax(words: string[]): string[] {
     return /^[\w.-]+$/.test(resource)
       ? [noun, 'promotable', resource, clone, ...rest]
       : [noun, 'promotable', clone, `${clone}-master`, ...words.slice(3)];
-  // pcs 0.9 needed no 'with'.
+  // pcs 0.9 did not require the keyword 'with'.
   if (verb === 'colocation' && clone === 'add' && !words.includes('with'))
     return [noun, verb, clone, resource, 'with', ...rest];
   const renamed = words.flatMap((word) => {
-    // Older releases accepted an empty value.
+    // Drop an empty value, which only older releases accepted.
     if (verb === 'create' && /^\w+=$/.test(word)) return [];
     if (word === '--master') return ['promotable', `${clone}-master`];
     return word === '--clone' ? 'clone' : word;
   });
-  // Unknown agents and options are for the audit to report.
+  // --force makes pcs accept unknown agents and options, so that the audit can report them.
   return ['create', 'update', 'set'].includes(verb) ? [...renamed, '--force'] : renamed;
 }
 

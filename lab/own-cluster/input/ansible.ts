@@ -1,6 +1,6 @@
 import { LineCounter, isMap, isScalar, isSeq, parse, parseDocument, visit } from 'yaml';
 
-/** The plain values of a role's own variables. */
+/** The scalar values of an Ansible role's variables. */
 export type Variables = ReadonlyMap<string, string>;
 
 export const isTaskFile = (file: string, text: string): boolean =>
@@ -37,7 +37,7 @@ export function filledIn(text: string, variables: Variables): string {
   return once(once(text));
 }
 
-/** Returns the commands of the tasks as a script, each in the line that it has in the file. A loop over a known list is written out. */
+/** Returns the tasks' commands as a script in which each command keeps its line number. A loop over a known list is unrolled. */
 export function scriptOfTasks(text: string, variables: Variables): string {
   const lineCounter = new LineCounter();
   const lines = text.split('\n').map(() => '');
@@ -64,7 +64,7 @@ export function scriptOfTasks(text: string, variables: Variables): string {
   return lines.join('\n');
 }
 
-/** Returns the variable `item` for each turn of a loop. */
+/** Returns the variable `item` for each iteration of a loop. */
 function itemsOf(loop: unknown, variables: Variables): Variables[] {
   const name = /^\{\{\s*([\w.]+)\s*\}\}$/.exec(typeof loop === 'string' ? loop : '')?.[1] ?? 'loop';
   const values = isSeq(loop) ? plainValues(loop.toJSON(), name) : [...variables];

@@ -21,16 +21,16 @@ import { partsOf, typedIn, type Part } from './shell-scripts.ts';
 
 export interface Collected {
   sources: Source[];
-  /** Files that are no configuration of a cluster, with what they are where that is known. */
+  /** Files that are not cluster configuration. `content` describes the file, e.g. 'a log'; it is empty if the type is unknown. */
   others: { file: string; content: string }[];
-  /** What matters, and cannot be checked from these files. */
+  /** Parts of the configuration that affect the cluster, but that lab cannot check from these files. */
   unchecked: Line[];
-  /** Files with the name of a configuration, but without its text. */
+  /** Files that are named like a configuration file, but are empty, binary, or a broken link. */
   unread: UnreadableError[];
 }
 
 const limits = { files: 200_000, fileMib: 8, totalMib: 256 };
-const ofNfsState = /(?:^|\/)var\/lib\/nfs$/;
+const nfsStatePath = /(?:^|\/)var\/lib\/nfs$/;
 const mib = 1024 * 1024;
 
 const targetOf = (file: string, link: string): string => posix.join(posix.dirname(file), link);
@@ -41,7 +41,7 @@ export const collectHint = "'lab collect <host>...' copies the files from the se
 
 /**
  * Reads the files of a cluster from a folder, an archive or a single file.
- * @throws UsageError if there are none, or too many
+ * @throws UsageError if there are no configuration files, or too many files
  */
 export async function collect(path: string): Promise<Collected> {
   const { texts, links } = await readTexts(path);
@@ -81,7 +81,7 @@ export async function collect(path: string): Promise<Collected> {
     const sources =
       isText && (named !== undefined || !isReport) ? sourcesIn(file, text, variables, called) : [];
     const content = otherContent(file, text);
-    if (link !== undefined && ofNfsState.test(file))
+    if (link !== undefined && nfsStatePath.test(file))
       collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
     else if (content === ofReactor) collected.unchecked.push({ text: reactorManages, at });
     else if (sources.length === 0) collected.others.push({ file, content });
@@ -108,7 +108,10 @@ export async function collect(path: string): Promise<Collected> {
   );
 }
 
-/** Returns a file as a source, or the files that it writes if it is a script. @param called the names of the files that keepalived calls or includes */
+/**
+ * Returns a file as a source. For a script, also returns the files that it writes.
+ * @param called the names of the files that keepalived calls or includes
+ */
 function sourcesIn(
   file: string,
   written: string,
@@ -124,9 +127,9 @@ function sourcesIn(
     return [{ file, kind: 'copied', text: withoutSecrets(text) }];
   if (isNeverRead(file)) return [];
   const parts = kindOf(file, '') === 'copied' ? [{ text }] : partsOf(text);
-  return parts.flatMap((whole: Part) => {
-    const isSession = whole.path === undefined && kindOf(file, whole.text) === undefined;
-    const part = isSession ? { text: typedIn(whole.text) } : whole;
+  return parts.flatMap((original: Part) => {
+    const isSession = original.path === undefined && kindOf(file, original.text) === undefined;
+    const part = isSession ? { text: typedIn(original.text) } : original;
     const kind =
       parts.length > 1 && part.text.trim() === '' ? undefined : kindOf(part.path ?? file, part.text);
     if (kind === undefined || (kind === 'copied' && part.path !== undefined)) return [];
@@ -143,7 +146,7 @@ export function othersInWords({ others }: Pick<Collected, 'others'>): string[] {
   return others.map(({ file, content }) => (content === '' ? file : `${file} (${content})`));
 }
 
-/** A file that was not opened has no text. */
+/** Reads the texts and symbolic links below a path. The text of a file that was not opened is undefined. */
 async function readTexts(
   path: string,
 ): Promise<{ texts: Map<string, string | undefined>; links: Map<string, string> }> {
@@ -167,14 +170,14 @@ async function readTexts(
     texts.set(file, content === undefined ? undefined : decoded(content));
     if (link !== undefined) links.set(file, link);
   }
-  // Git and unzip write the target of a link into a file where links are not possible, and lab collect always does.
+  // Treat a file that contains only a link target as a link. `lab collect` stores links this way; Git and unzip do so as a fallback.
   for (const [file, text = ''] of texts)
-    if (ofNfsState.test(file) ? text !== '' : /^\S*\/\S+$/.test(text) && texts.has(targetOf(file, text)))
+    if (nfsStatePath.test(file) ? text !== '' : /^\S*\/\S+$/.test(text) && texts.has(targetOf(file, text)))
       links.set(file, text.trim());
   return { texts, links };
 }
 
-/** Old files have comments in Latin-1, and text from a web page has no-break spaces. */
+/** Decodes a file. Falls back to Latin-1 for old files, and replaces the no-break spaces of text copied from a web page. */
 function decoded(bytes: Buffer): string {
   const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
   return (text.includes('\ufffd') ? bytes.toString('latin1') : text)

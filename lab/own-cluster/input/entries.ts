@@ -7,19 +7,19 @@ import { execa } from 'execa';
 import { extract } from 'tar-stream';
 import { HostError, LabError, UsageError, messageOf } from '../../util/errors.ts';
 
-/** A file of a folder or an archive. Archives are read as streams; nothing of them is written to a disk. */
+/** A file in a folder or an archive. Archives are read as streams, and are never extracted to disk. */
 export interface Entry {
   file: string;
   bytes: number;
   /** Target of a symbolic link. */
   link?: string;
-  /** Absent if it is no regular file. Works only until the next entry is asked for. */
+  /** Absent unless this is a regular file. It must be called before the next entry is requested. */
   read?: () => Promise<Buffer>;
 }
 
 const archiveName = /\.(?:tar(?:\.\w+)?|t[gbx]z2?)$/i;
 const unpackers = { '1f8b': 'gzip', '425a68': 'bzip2', fd377a58: 'xz', '28b52ffd': 'zstd' };
-const ofOtherTools = ['.git', '.lab', 'lab-results', 'node_modules'];
+const ignoredFolders = ['.git', '.lab', 'lab-results', 'node_modules'];
 
 /** Lists a folder with the archives in it, an archive, or a single file. */
 export async function* entriesOf(path: string): AsyncGenerator<Entry> {
@@ -35,11 +35,11 @@ async function* inFolder(root: string, below: string): AsyncGenerator<Entry> {
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const file = posix.join(below, entry.name);
     const path = join(root, file);
-    if (ofOtherTools.includes(entry.name)) continue;
+    if (ignoredFolders.includes(entry.name)) continue;
     if (entry.isDirectory()) yield* inFolder(root, file);
     else if (entry.isFile() && archiveName.test(file)) yield* inArchive(path, file);
     else if (!entry.isSymbolicLink()) yield await fileEntry(path, file);
-    // A link that was copied from a server would lead to a file of this host.
+    // Do not follow links: a link that was copied from a server would point to a file on this host.
     else yield { file, bytes: 0, link: await readlink(path) };
   }
 }

@@ -1,10 +1,11 @@
 import { basename } from 'node:path/posix';
 
-/** `copied`: goes to the twin as it is. `versions`: lists the installed packages. */
+/** The kind of a file. `copied` files are copied to the twin unchanged. `versions` files list the installed packages. */
 export type Kind = (typeof byPath)[number][1] | 'pcs' | 'pcs-config' | 'copied' | 'nfs-state';
 
-/** The best source of Pacemaker's configuration comes first. */
+/** The kinds of files that hold Pacemaker's configuration, the most reliable first. */
 export const ofPacemaker: readonly Kind[] = ['cib', 'crmsh', 'pcs-config', 'pcs'];
+/** The kinds of files that define a cluster. The input must have at least one such file. */
 export const ofCluster = [...ofPacemaker, 'ha.cf', 'haresources', 'corosync', 'keepalived', 'drbd'];
 
 const byPath = [
@@ -26,7 +27,7 @@ const byPath = [
   [/\/(?:sysinfo\.txt|installed-rpms|installed-debs|packages\.txt|proc\/drbd|os-release)$/, 'versions'],
 ] as const;
 
-/** Own agents, handlers and units, and the targets of tgt. */
+/** Matches the files that are copied to the twin: the user's own agents, handlers and units, and the configuration of tgt. */
 const copied =
   /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt|keepalived))\/|\/etc\/systemd\/system\/(?:[^/]+\.service|nfs-server\.service\.d\/[^/]+\.conf)$/;
 
@@ -53,7 +54,7 @@ const byContent: readonly (readonly [RegExp, Kind])[] = [
 const neverOpened =
   /\/(?:authkeys?|debian\.cnf|readme[^/]*|shellfuncs|harc|messages|syslog|ha-log|ha-debug)$|\/rc\.d\/|\.(?:md|html|log|key|pem|deb|ts|raw|sig|bak|old|orig|example|dpkg-\w+|rpm\w*)$|~$|\/\.[^/]*$/;
 
-/** What a sosreport or a crm report has. Such a report holds thousands of files, of which only those with known names count. */
+/** Matches a path that identifies a sosreport or crm report. Such a report has thousands of files, so only known file names are used. */
 export const ofReport = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
 
 export const isNeverRead = (file: string): boolean => neverOpened.test(`/${file.toLowerCase()}`);
@@ -63,12 +64,12 @@ export function kindByPath(file: string): Kind | undefined {
   return neverOpened.test(path) ? undefined : byPath.find(([pattern]) => pattern.test(path))?.[1];
 }
 
-/** Tells whether a file could be of any use, before it is opened. */
+/** Returns true if a file may be useful, judging only by its path. */
 export function isCandidate(file: string): boolean {
   const path = `/${file.toLowerCase()}`;
   return (
     kindByPath(file) !== undefined ||
-    // The list of packages of a sosreport is a link to one of these.
+    // The package list of a sosreport is a link to a file in one of these folders.
     /\/sos_commands\/(?:rpm|dpkg)\//.test(path) ||
     /\.md$|\/readme[^/]*$/.test(path) ||
     !(neverOpened.test(path) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
@@ -85,7 +86,7 @@ export function kindOf(file: string, text: string): Kind | undefined {
   return byContent.find(([pattern]) => pattern.test(text))?.[1];
 }
 
-/** Says what a file is that is no configuration of a cluster. */
+/** Describes a file that is not cluster configuration, e.g. 'a log'; empty if its type is unknown. */
 export function otherContent(file: string, text: string | undefined): string {
   if (/log|messages|journal|ha-debug/i.test(basename(file))) return 'a log';
   if (/authkey|\.(?:key|pem)$/.test(file)) return 'a secret';
@@ -100,4 +101,5 @@ export function otherContent(file: string, text: string | undefined): string {
     : '';
 }
 
+/** The description that `otherContent` returns for a configuration file of drbd-reactor. */
 export const ofReactor = 'a promoter of drbd-reactor';

@@ -1,14 +1,14 @@
 import { linesOf, uncommented, type Line, type Source } from '../source.ts';
 import { ofCluster } from './file-kinds.ts';
 
-const everywhere =
+const templateMarker =
   /\{\{[^}]*\}\}|\{%.*?%\}|<%[^%]*%>|%[A-Z]\w{2,}%|@[A-Z][A-Z\d_]{2,}@|\b(?=[\d.]*[xy])(?:(?:\d{1,3}|[xy]{1,3})\.){3}(?:\d{1,3}|[xy]{1,3})\b|\b(?:change_?me|replace_?me|your[_-]\w+)\b/i;
 const inBrackets = /<[A-Za-z][\w .-]{0,60}>/;
-/** crmsh has words such as $id=. */
+/** Matches a shell variable, but not a crmsh keyword such as $id=. */
 const variable = /\$\{[^}]*\}|\$[A-Za-z_][\w-]*(?![\w=-])/;
 const mostInLine = 50;
 
-/** Tells whether a name stands for a placeholder. */
+/** Returns true if a name contains a value from `madeUpValue`, which has replaced a placeholder. */
 export function isMadeUp(name: string): boolean {
   return /unknown-\d|^198\.18\.255\./.test(name);
 }
@@ -17,7 +17,7 @@ export function withoutMadeUp(text: string): string {
   return text.replace(/unknown-\d+|198\.18\.255\.\d+/g, '?');
 }
 
-/** Returns a value that fits where a placeholder stands, so that the rest of its file can be read. Equal placeholders get equal values. */
+/** Returns a valid value to replace a placeholder, so that the rest of the file can be parsed. Equal placeholders get equal values. */
 export function madeUpValue(placeholder: string, before: string): string {
   const letters = Array.from(placeholder.replace(/\s/g, ''));
   const n = 1 + (letters.reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 65_521, 0) % 250);
@@ -47,18 +47,18 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
   const placeholders: Line[] = [];
   if (![...ofCluster, 'exports'].includes(kind) || kind === 'pcs-config') return { source, placeholders };
   const find = (text: string): string | undefined => {
-    const said = uncommented(text);
-    // A quoted text with a space is a command, which may use variables. Scripts of pcs set their own, and so does keepalived.
+    const code = uncommented(text);
+    // Ignore quoted text with a space: it is a command, which may use variables. pcs scripts and keepalived also define variables.
     const plain =
-      kind === 'cib' ? '' : said.replace(/"[^"]*"/g, (quoted) => (quoted.includes(' ') ? '' : quoted));
-    return (everywhere.exec(said) ??
+      kind === 'cib' ? '' : code.replace(/"[^"]*"/g, (quoted) => (quoted.includes(' ') ? '' : quoted));
+    return (templateMarker.exec(code) ??
       inBrackets.exec(plain) ??
       (kind === 'pcs' || kind === 'keepalived' ? null : variable.exec(plain)))?.[0];
   };
   const lines = linesOf(source).map(({ text: written, at }) => {
     // In a script, only the commands of pcs count.
     if (kind === 'pcs' && !/\bpcs\b|^\s*\w+=|^\s/.test(written)) return written;
-    // crmsh prints XML for anything that its own syntax cannot express.
+    // Skip XML tags, which look like placeholders. crmsh prints XML for anything that its own syntax cannot express.
     if (kind === 'crmsh' && /^\s*(?:xml\s+)?<\/?[a-z][\w-]*(?:>|\s+[\w-]+=")/.test(written)) return written;
     let text = written;
     for (let found = find(text), n = 0; found !== undefined && n < mostInLine; found = find(text), n++) {

@@ -19,10 +19,10 @@ export interface Access {
   signal: AbortSignal;
 }
 
-/** This leaves time to type a password. */
+/** Long enough for the user to type an ssh password. */
 const timeoutMs = 120_000;
 
-/** Returns the name of a server's folder. @throws UsageError if ssh could take the destination for something else */
+/** Returns the name of a server's folder. @throws UsageError unless the destination has the form host or user@host */
 export function folderOfServer(destination: string): string {
   const [, host] = /^(?:\w[\w.@-]*@)?(\w[\w.:-]*)$/.exec(destination) ?? [];
   if (host === undefined)
@@ -34,8 +34,8 @@ export function folderOfServer(destination: string): string {
 }
 
 /**
- * Reads the files of a cluster from one of its servers, with the user's own ssh. It changes nothing there.
- * @throws HostError if ssh fails or a file may not be read; InfrastructureError if the answer is incomplete
+ * Reads the files of a cluster from one of its servers, with the user's own ssh. Nothing on the server is changed.
+ * @throws HostError if ssh fails or permission to read a file is denied; InfrastructureError if the answer is incomplete
  */
 export async function readServer(destination: string, { sudo, env, signal }: Access): Promise<ServerFile[]> {
   const input = guestProgram(new URL('read-server.sh', import.meta.url));
@@ -46,7 +46,7 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
       `ssh ${destination} ${end.how}: ${lastLines(end.stderr, 3)}`,
       `check that 'ssh ${destination} ${sudo ? 'sudo -n ' : ''}true' works`,
     );
-  // What comes first is from the login, e.g. a greeting.
+  // Any output before the first NUL comes from the login, e.g. a banner, and is ignored.
   const parts = [...end.stdout.matchAll(/\0([a-z]+) ([^\0]*)\0([^\0]*)/g)].map(
     ([, kind, path = '', text = '']) => ({ kind, path: normalize(path), text }),
   );
@@ -60,9 +60,9 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
     path.split('/').every((name) => /^[^\p{Cc}\\]+$/u.test(name) && !/^\.\.?$/.test(name));
   if (parts.pop()?.kind !== 'end' || !parts.every(isPlain))
     throw new InfrastructureError(`the answer of ${destination} is incomplete or damaged`, 'try again');
-  // A file may be included twice.
-  return [...new Map(parts.map(({ path, text }) => [path, text]))].map(([path, own]) => {
-    const [text, lines] = [withoutSecrets(own), own.split('\n')];
+  // The Map removes duplicates, because a file may be included twice.
+  return [...new Map(parts.map(({ path, text }) => [path, text]))].map(([path, original]) => {
+    const [text, lines] = [withoutSecrets(original), original.split('\n')];
     return { path, text, replaced: text.split('\n').flatMap((line, n) => (line === lines[n] ? [] : n + 1)) };
   });
 }

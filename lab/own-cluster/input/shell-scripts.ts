@@ -1,7 +1,7 @@
-/** The variables that a script has set so far. Others stay in the text, and count as placeholders. */
+/** The variables that a script has set so far. Unknown variables stay in the text, and count as placeholders. */
 type Variables = ReadonlyMap<string, string>;
 
-/** Expands variables as the shell does in a here-document, where only a backslash prevents it. */
+/** Expands variables as the shell does in a here-document, where only a backslash prevents expansion. */
 export function expandInText(text: string, variables: Variables): string {
   return text.replace(
     /\\.|\$\{(\w+)\}|\$(\w+)/g,
@@ -9,7 +9,7 @@ export function expandInText(text: string, variables: Variables): string {
   );
 }
 
-/** Expands variables as the shell does in a command, where single quotes prevent it too. */
+/** Expands variables as the shell does in a command, where single quotes also prevent expansion. */
 export function expandInCommand(command: string, variables: Variables): string {
   return command.replace(/"[^"]*"|'[^']*'|[^"']+/g, (part) =>
     part.startsWith("'") ? part : expandInText(part, variables),
@@ -18,7 +18,7 @@ export function expandInCommand(command: string, variables: Variables): string {
 
 /** A part of a script. Its lines keep the numbers that they have in the script. */
 export interface Part {
-  /** Where the script writes it; absent for the script itself. */
+  /** The file to which the script writes this text; absent for the script itself. */
   path?: string;
   text: string;
 }
@@ -55,7 +55,7 @@ export function partsOf(script: string): Part[] {
 /** Matches the prompt of a shell, such as `[root@oak ~]# ` or `root@oak:~# `. */
 export const prompt = String.raw`^[ \t]*(?:\[[\w.-]+@[^\]\n]*\][#$]|[\w.-]+(?:@[\w.-]+)?:[~/]\S* ?[#$]|\$)(?: +|$)`;
 
-/** Returns only what was typed in a copy of a terminal. Every line keeps its number. */
+/** Returns only the typed commands from a transcript of a terminal session. Every line keeps its number. */
 export function typedIn(session: string): string {
   const start = new RegExp(prompt);
   let continues = false;

@@ -23,7 +23,7 @@ export function childrenOf(parent: Element | undefined, ...tags: string[]): Elem
   return (parent?.children ?? []).filter(({ tag }) => tags.includes(tag));
 }
 
-/** In the order of the document. */
+/** Returns the descendants with one of these tags, in document order. */
 export function descendantsOf(parent: Element | undefined, ...tags: string[]): Element[] {
   return (parent?.children ?? []).flatMap((child) => [
     ...(tags.includes(child.tag) ? [child] : []),
@@ -31,12 +31,12 @@ export function descendantsOf(parent: Element | undefined, ...tags: string[]): E
   ]);
 }
 
-/** Empty if it is absent. */
-export function attribute(of: Element | undefined, name: string): string {
-  return of?.attributes[name] ?? '';
+/** Returns the value of an attribute; empty if the attribute is absent. */
+export function attribute(owner: Element | undefined, name: string): string {
+  return owner?.attributes[name] ?? '';
 }
 
-/** Leaves out the text of elements, which a CIB does not have. */
+/** Serialises an element. Text content is left out, because a CIB has none. */
 export function xmlOf({ tag, attributes, children }: Element, indent = ''): string {
   const escaped = (value: string): string =>
     value.replace(/[<>&"\n\t]/g, (each) => `&#${each.charCodeAt(0)};`);

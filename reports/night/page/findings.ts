@@ -147,7 +147,7 @@ function sumOf(changes: readonly PhaseChange[], side: Side): number {
   return sum(changes.map((change) => change[side] ?? 0));
 }
 
-/** Dots that would be closer than this are drawn above each other. */
+/** Dots that would be closer than this are stacked vertically. */
 const leastDistance = 16;
 const lanes = 5;
 

@@ -3,7 +3,7 @@ import type { Window } from '../../../lab/results/record.ts';
 import { sum } from '../../../lab/results/figures.ts';
 import { listed, percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
 
-/** Compares the stall with its budget, and each group of phases with its terms of the budget. */
+/** Compares the stall with its budget, and each group of phases with the terms of the budget that cover those phases. */
 export function budgetSentences(window: Window): string[] {
   const { stallSeconds, budget } = window;
   if (stallSeconds === null) return [];
@@ -12,8 +12,8 @@ export function budgetSentences(window: Window): string[] {
     rest >= 0
       ? `used ${percent(stallSeconds / budget.seconds)} of that`
       : `was ${shortSeconds(-rest)} longer`;
-  const whole = `The settings allow a stall of up to ${roundSeconds(budget.seconds)}; this one ${used}.`;
-  return [whole, ...groupsOf(window).map((group) => groupSentence(group, window))];
+  const overall = `The settings allow a stall of up to ${roundSeconds(budget.seconds)}; this one ${used}.`;
+  return [overall, ...groupsOf(window).map((group) => groupSentence(group, window))];
 }
 
 interface Group {
@@ -21,7 +21,7 @@ interface Group {
   terms: Window['budget']['terms'];
 }
 
-/** The budget cannot separate phases that share a term, so they are compared with all terms that any of them has. */
+/** Groups the phases that share a term of the budget. The budget cannot separate such phases, so each group is compared as a whole. */
 function groupsOf(window: Window): Group[] {
   let groups: Group[] = [];
   for (const term of window.budget.terms) {

@@ -67,7 +67,7 @@ function apart(ms: number): string {
   return `${shortSeconds(Math.abs(ms) / 1000)} ${ms < 0 ? 'earlier' : 'later'}`;
 }
 
-/** Says when writes failed instead of hanging, because an application reacts differently to an error. */
+/** Reports the writes that failed instead of blocking, because an application reacts differently to an error. */
 export function errorSentences(window: Window, clients: readonly ClientResult[]): string[] {
   const failures = clients.flatMap(({ name, samples }) =>
     samples.error.flatMap((error, n) => {
@@ -83,7 +83,7 @@ export function errorSentences(window: Window, clients: readonly ClientResult[])
   });
 }
 
-/** Shares below this are usual on a shared host. */
+/** A smaller share of lost CPU time is normal on a shared host, and is not reported. */
 const notableShare = 0.05;
 
 /** Reports the processes that got no CPU time during a stall, because the cluster did not cause that delay. */

@@ -15,17 +15,17 @@ export interface ExplainedPart {
   seconds: number | null;
   /** Seconds from the beginning of the stall to the end of this part; null when that was not observed. */
   endsAfterSeconds: number | null;
-  /** What ended it, as `the file system is mounted`. */
+  /** The event that ended this part, e.g. `the file system is mounted`. */
   event: string;
   governedBy: string | null;
-  /** What its length depends on, or how it came about; empty where nothing is known. */
+  /** What the length of this part depends on, or what caused it; empty if nothing is known. */
   note: string;
   sentence: string;
   /** What was observed, by whom, and how precisely; empty if nothing was observed. */
   evidence: string;
 }
 
-/** The stall part by part, in order; the seconds of the observed ones add up to it. */
+/** Returns the parts of the stall in order. The seconds of the observed parts add up to the stall. */
 export function partsOf(window: Window, { faults, events }: RunRecord): ExplainedPart[] {
   if (window.stallSeconds === null || window.stallSeconds === 0) return [];
   const parts = phaseParts(window);
@@ -75,7 +75,9 @@ function noteOf({ name, governedBy }: PhasePart): string {
   return name === 'detect' ? `${governedBy}, counted from the last heartbeat` : governedBy;
 }
 
-/** True for a stall without phases, because the service was not expected to move. Older records call it `reconnect`. */
+/**
+ * True for a stall without phases, because the service was not expected to move. Its only phase is `write` (formerly `reconnect`).
+ */
 export function isUndivided({ phases }: Pick<Window, 'phases'>): boolean {
   return phases.length === 1 && ['write', 'reconnect'].includes(phases[0]?.name ?? '');
 }
@@ -83,7 +85,7 @@ export function isUndivided({ phases }: Pick<Window, 'phases'>): boolean {
 /** A write this quick needs no explanation. */
 export const ordinaryWriteSeconds = 0.1;
 
-/** A clause that names the faults that lasted from the beginning of the stall to its end. */
+/** Returns a clause that names the faults that were in effect during the whole stall. */
 function causeOf({ stalls, worst }: Window, faults: RunRecord['faults']): string {
   const stall = stalls.find(({ client }) => client === worst);
   const lasting = faults.filter(

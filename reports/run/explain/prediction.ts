@@ -3,11 +3,11 @@ import { shortSeconds } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/counted.ts';
 import { ordinaryWriteSeconds } from './parts.ts';
 
-/** How a stall compares with its prediction. */
+/** How a stall compares with its prediction. The floor is the shortest stall that the timers allow; the band is the expected range. */
 export type Standing =
   'not predicted' | 'below the floor' | 'below the band' | 'within the band' | 'above the band' | 'open';
 
-/** A stall that is still open has a minimum length only, so it can be above the band but never below or within it. */
+/** For a stall that has not ended, only a minimum length is known, so it can be above the band but never below or within it. */
 export function standingOf({ prediction, stallSeconds, stalls, worst }: Window): Standing {
   if (prediction === null || stallSeconds === null || stallSeconds < ordinaryWriteSeconds)
     return 'not predicted';
@@ -19,7 +19,7 @@ export function standingOf({ prediction, stallSeconds, stalls, worst }: Window):
   return stallSeconds < band.fromSeconds ? 'below the band' : 'within the band';
 }
 
-/** True when a stall differs from its prediction. No check fails because of that. */
+/** True if a stall differs from its prediction. This never makes a check fail. */
 export function isSurprising(window: Window): boolean {
   return isUnexpected(standingOf(window));
 }

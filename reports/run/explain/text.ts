@@ -68,12 +68,12 @@ function indented(sentences: readonly string[], width: number): string[] {
   return sentences.flatMap((sentence) => hanging('  ', sentence, width));
 }
 
-/** A stall that began later than this is not the immediate effect of what opened its window. */
+/** A stall that began later than this is not an immediate effect of the event that started its window. */
 const immediateSeconds = 1;
 
 /**
- * A timeline from the beginning of the stall to the next write, then whatever was unusual.
- * @param hasStory the story of an outage already covers this window
+ * Renders a timeline from the beginning of the stall to the next write, followed by anything unusual.
+ * @param hasStory true if the story of an outage already covers this window
  */
 function windowLines(window: ExplainedWindow, hasStory: boolean, screen: ExplainScreen): string[] {
   const { name, title, stallSeconds, beganAfterSeconds, lead, parts, errors, host, prediction } = window;
@@ -111,9 +111,9 @@ function rowsOf(parts: readonly ExplainedPart[], withEvidence: boolean): StoryRo
 
 function changeLines(explanation: Explanation, width: number): string[] {
   const { changes, ineffective, prevention } = explanation;
-  const ofStalls = changes.filter(({ savesSeconds }) => savesSeconds !== 0);
+  const stallChanges = changes.filter(({ savesSeconds }) => savesSeconds !== 0);
   const named = [
-    ...ofStalls.map((change) =>
+    ...stallChanges.map((change) =>
       change.setting === null
         ? { name: change.phase, value: '', effect: `${change.change}. ${caveats(change)}` }
         : {
@@ -129,8 +129,8 @@ function changeLines(explanation: Explanation, width: number): string[] {
   const valueWidth = widest(named.map(({ value }) => printable(value)));
   const lead = (name: string, value: string): string =>
     `  ${printable(name).padEnd(nameWidth)}  ${printable(value).padEnd(valueWidth)}  `;
-  const edits = ofStalls.flatMap(({ lines = [] }) => lines.map((line) => `Change ${line}`));
-  const [option] = ofStalls.flatMap((change) => change.option ?? []);
+  const edits = stallChanges.flatMap(({ lines = [] }) => lines.map((line) => `Change ${line}`));
+  const [option] = stallChanges.flatMap((change) => change.option ?? []);
   const tryIt =
     option === undefined ? [] : [`Try it: repeat the run with ${option} added, then run lab compare`];
   return [

@@ -2,14 +2,14 @@ import type { RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
 import { listed, moment, shortSeconds } from '../../shared/figures.ts';
 import { overlapsOf } from '../../../lab/results/overlaps.ts';
 
-/** The names of what a server can hold. */
+/** Titles for the things that only one server should hold at a time. */
 const titles = {
   address: 'Service address',
   announcement: 'Service address in ARP',
   service: 'Answers to clients',
   replica: 'DRBD primary',
 } as const;
-/** The order in which they are reported. */
+/** The things that a server can hold, in the order in which they are reported. */
 export const holdingKinds = ['address', 'announcement', 'service', 'replica'] as const;
 
 /** Completes the sentence "Both servers ...". */
@@ -36,7 +36,7 @@ function holderSentences({ tenures, durationMs }: RunRecord): string[] {
   const overlaps = overlapsOf(tenures);
   const watched = holdingKinds.filter((of) => tenures.some((period) => period.of === of));
   if (watched.length === 0) return [];
-  // ARP repeats what the frames show, unless two servers announce the address.
+  // ARP announcements add nothing to the row for the address, so they are shown only if two servers announce it at once.
   const shown = watched.filter((of) => of !== 'announcement' || overlaps.some((each) => each.of === of));
   return [
     ...shown.map((of) => {

@@ -9,10 +9,10 @@ import { h, type Content, type Html } from '../../shared/html.ts';
 import { stallIn } from '../stall-sentences.ts';
 import { fold, table, verdictBadge } from '../../shared/page.ts';
 
-/** Further rows of the table of failed writes are only counted. */
+/** The table of failed writes shows at most this many rows, followed by the number of omitted rows. */
 const mostStretches = 40;
 
-/** The checks that passed. The head of the page has the others. */
+/** Renders the checks that passed. The header of the page lists the other checks. */
 export function checkSection({ checks }: RunRecord): Html {
   const passed = checks.filter(({ verdict }) => verdict === 'pass');
   if (checks.length > 0 && passed.length === 0) return h``;

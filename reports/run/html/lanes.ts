@@ -13,7 +13,7 @@ interface Span {
   fromMs: number;
   toMs: number;
   text: string;
-  /** The start of its tooltip; `text` by default. */
+  /** The start of the span's tooltip; `text` by default. */
   about?: string;
   className: string;
 }
@@ -36,7 +36,7 @@ function spanLane(label: string, spans: readonly Span[], endMs: number): Content
   return spans.length > 0 && lane(label, drawn);
 }
 
-/** What was done to the lab: faults from injection to healing, and the windows that are measured. */
+/** Renders two rows of a chart: the faults from injection to healing, and the measured windows. */
 export function runLanes(record: RunRecord, endMs: number): Content {
   const faults = record.faults.flatMap(({ name, node, injectedMs, healedMs }) => {
     const text = `${name} ${node}${healedMs === null ? ', not healed' : ''}`;
@@ -87,10 +87,10 @@ export function failingLane(client: ClientResult, endMs: number): Content {
   return spanLane('errors', failing, endMs);
 }
 
-/** The labels of what a server can hold. */
+/** Short labels for the things that only one server should hold at a time. */
 const labels = { address: 'address', announcement: 'ARP', service: 'answers', replica: 'Primary' } as const;
 
-/** Who held the service: a row for each kind and node. ARP repeats the address, unless two servers announce it. */
+/** Renders a row for each node and each thing that it held. The ARP rows are shown only if two servers announced the address at once. */
 function holderLanes(periods: readonly HoldingPeriod[], endMs: number): Content {
   return holdingKinds.map((of) => {
     const own = periods.filter((period) => period.of === of);
@@ -104,7 +104,7 @@ function holderLanes(periods: readonly HoldingPeriod[], endMs: number): Content 
   });
 }
 
-/** When two servers were active at once: a row for each kind, nothing where it never happened. */
+/** Renders a row for each thing, such as the address, that two servers held at the same time. */
 export function overlapLanes(periods: readonly HoldingPeriod[], endMs: number): Content {
   return holdingKinds.map((of) => {
     const both = overlapsOf(periods.filter((period) => period.of === of)).map((overlap) => ({
@@ -128,7 +128,7 @@ export function axisLane(endMs: number): Html {
   return lane('', marks, 'axis');
 }
 
-/** The end of the last operation or window. The run continues after that, to read back writes and check locks. */
+/** Returns when the last operation or window ended. The run itself lasts longer, to read back writes and check locks. */
 export function writesEndMs({ clients, windows }: RunRecord): number {
   let endMs = 0;
   for (const client of clients) for (const ms of client.samples.endMs) endMs = Math.max(endMs, ms);

@@ -10,7 +10,7 @@ import { chartHeight, chartWidth } from '../../shared/page.ts';
 /** The most operations that are drawn for a client. If there are more, only the extremes are kept. */
 const mostPoints = 2400;
 
-/** Latency of each client over the run on a log axis, one panel per client, with what happened on the same axis of time. */
+/** Renders a panel for each client with its write latency on a log axis, and the faults and server states on the same time axis. */
 export function latencySection(record: RunRecord): Html {
   const endMs = writesEndMs(record);
   const drawn = record.clients.map((client): Series => {
@@ -19,7 +19,7 @@ export function latencySection(record: RunRecord): Html {
   });
   if (endMs <= 0 || drawn.every(({ all }) => all.length === 0)) return h``;
   const axis = logAxis(drawn.flatMap(({ all }) => all.map((point) => point.latencyMs)));
-  const thin = drawn.some(({ all, points }) => points.length < all.length);
+  const isThinned = drawn.some(({ all, points }) => points.length < all.length);
   const hover = drawn.map(({ client, points }) => ({
     client: client.name,
     dueMs: points.map((point) => Math.round(point.dueMs)),
@@ -37,13 +37,13 @@ ${axisLane(endMs)}
 </div>
 <output class="readout" id="readout" hidden></output>
 <figcaption>Each dot is a write: when it was due, and how long it took to be acknowledged.${
-    thin ? ' Of many writes at a time, the slowest and the fastest are drawn.' : ''
+    isThinned ? ' Of many writes at a time, the slowest and the fastest are drawn.' : ''
   }</figcaption>
 </figure>
 <script type="application/json" id="chart-data">${inlineJson({ endMs, clients: hover })}</script></section>`;
 }
 
-/** The operations of a client; `points` are those that are drawn. */
+/** The operations of a client. `points` is the subset of `all` that is drawn. */
 interface Series {
   client: ClientResult;
   all: Point[];
@@ -88,7 +88,7 @@ function percentOf(ms: number, endMs: number): string {
   return `${((Math.min(Math.max(ms, 0), endMs) / endMs) * 100).toFixed(3)}%`;
 }
 
-/** The panel in words. */
+/** Describes a panel in words, for screen readers. */
 function summary(client: ClientResult, points: readonly Point[]): string {
   const good = points.filter((point) => point.error === null);
   const failed = points.length - good.length;

@@ -17,8 +17,8 @@ export function pointsOf(samples: Samples): Point[] {
 }
 
 /**
- * Reduces the points without changing the look of the chart. If there are more than `most`, the run is divided into intervals.
- * Each keeps its fastest and its slowest operation, and the slowest one with each kind of error.
+ * Reduces the points without changing the look of the chart. If there are more than `most`, the run is divided into intervals. Each
+ * interval keeps its fastest and its slowest operation, and the slowest operation with each kind of error.
  */
 export function thinned(points: readonly Point[], most: number): Point[] {
   if (points.length <= most) return [...points];

@@ -11,7 +11,7 @@ import { h, type Html } from '../../shared/html.ts';
 import { storiesOf } from '../story.ts';
 import { table, unbroken } from '../../shared/page.ts';
 
-/** The stall of each window: a bar cut into phases, what ended each of them and which setting governs it. */
+/** Renders the stall of each window as a bar divided into phases, with the event that ended each phase and the setting behind it. */
 export function stallSections(record: RunRecord): Html {
   const { windows } = record;
   if (windows.length === 0) return h``;
@@ -64,7 +64,7 @@ function bar(parts: readonly PhasePart[], seconds: number, id: string): Html {
   )}</div></div>`;
 }
 
-/** Class that colours a part; what was not observed is hatched. */
+/** Returns the CSS class that colours a part. Parts that were not observed are hatched. */
 function colourOf(part: PhasePart): string {
   return part.observed ? `p${phaseColour(part.name)}` : 'unseen';
 }
@@ -110,7 +110,7 @@ function legendRow(part: PhasePart): Html {
 <td class="governed">${part.governedBy !== undefined && h`<code>${part.governedBy}</code>`}</td></tr>`;
 }
 
-/** What else was seen during the stall: on the network, of other clients, and on the host. */
+/** Renders what else was observed during the stall: the other clients, errors, the network, and the host. */
 function observations(window: Window, record: RunRecord): Html {
   const sentences = [
     ...clientSentences(window, record.clients),
@@ -124,7 +124,7 @@ function observations(window: Window, record: RunRecord): Html {
   )}</ul></details>`;
 }
 
-/** The story of each outage that was no clean takeover. */
+/** Renders the story (timeline of events) of each outage that was not a clean takeover. */
 export function storySection(record: RunRecord): Html {
   const stories = storiesOf(record).map(({ title, rows }) => {
     const cells = rows.map(({ at, event, note, quotes = [] }) => [

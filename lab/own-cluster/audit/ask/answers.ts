@@ -3,23 +3,23 @@ import type { Configuration } from '../../cluster.ts';
 import type { Tools } from '../../tools/sandbox.ts';
 import { rehearse, type Rehearsals } from './scheduler.ts';
 
-/** What the cluster's own programs say about a configuration. */
+/** What Pacemaker and Corosync report when they are run on a configuration in the sandbox. */
 export interface Answers {
-  /** Of Pacemaker; absent without it. */
+  /** The results of crm_simulate; absent if the cluster does not use Pacemaker. */
   rehearsals?: Rehearsals;
-  /** What Corosync prints when it tests its file, and when it starts with its quorum options. */
+  /** The output of Corosync when it tests corosync.conf, and when it starts with the quorum options of that file. */
   corosyncSaid?: string;
 }
 
 export async function answersOn(configuration: Configuration, tools: Tools): Promise<Answers> {
   const { cib, corosync, sources } = configuration;
   const text = corosync && sources.find(({ kind }) => kind === 'corosync')?.text;
-  const [rehearsals, judged] = await Promise.all([
+  const [rehearsals, corosyncAnswer] = await Promise.all([
     cib && rehearse(configuration, cib, tools),
     text === undefined ? { said: '' } : tools('ask-corosync.py', { text }),
   ]);
   return {
     ...(rehearsals && { rehearsals }),
-    corosyncSaid: z.object({ said: z.string() }).parse(judged).said,
+    corosyncSaid: z.object({ said: z.string() }).parse(corosyncAnswer).said,
   };
 }

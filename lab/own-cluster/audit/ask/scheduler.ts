@@ -14,10 +14,10 @@ import type { Tools } from '../../tools/sandbox.ts';
 import { doubtAbout, holdersOf, nodesToSimulate, stagedCib } from './staging.ts';
 import { Transition, activationsIn, type Activation } from './transition.ts';
 
-/** The cluster starts while only one node has current data. The others catch up, and then this node fails and returns. */
+/** One simulation: the cluster starts while only `node` has current data, the other nodes catch up, then `node` fails and returns. */
 export interface Rehearsal {
   node: string;
-  /** This node has a replica, or the data is on a shared disk. */
+  /** True if this node has a replica, or if the data is on a shared disk. */
   isHolder: boolean;
   start: Activation[];
   loss: Activation[];
@@ -27,11 +27,11 @@ export interface Rehearsal {
 
 export interface Rehearsals {
   each: Rehearsal[];
-  /** Further starts, in which the resources of DRBD have their current data on different nodes. */
+  /** Additional simulated starts, in which different DRBD resources have their current data on different nodes. */
   mixed: Activation[][];
-  /** One resource of each service, and where it is started after it has failed; nowhere if `to` is undefined. */
+  /** One resource of each service, with its node before and after it fails. `to` is undefined if it is not restarted. */
   failures: { resource: Resource; from: string; to: string | undefined }[];
-  /** Why the answers may not hold on the servers. */
+  /** Why the simulation may not match the real servers; undefined if no such reason is known. */
   doubt: string | undefined;
 }
 
@@ -54,7 +54,7 @@ export async function rehearse(configuration: Configuration, cib: Cib, tools: To
   const nodes = nodesToSimulate(configuration);
   const disks = resourcesOf(configuration, 'drbd');
   const holders = disks.map((disk) => holdersOf(configuration, disk, nodes));
-  const watched = servicesOf(configuration).flatMap((resource) =>
+  const monitored = servicesOf(configuration).flatMap((resource) =>
     monitorsOf(resource)
       .slice(0, 1)
       .map(({ seconds }) => ({ resource, id: resource.id, intervalMs: 1000 * seconds })),
@@ -64,7 +64,7 @@ export async function rehearse(configuration: Configuration, cib: Cib, tools: To
   const first = nodes.findIndex(isHolder);
   const question = (node: string, currentOn: (disk: number) => string | undefined) => {
     const current = new Map(disks.map((disk, n) => [disk, currentOn(n)]));
-    const failures = node === nodes[first] ? watched.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
+    const failures = node === nodes[first] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
     return { node, configuration: stagedCib(configuration, cib, nodes, node, current), failures };
   };
   const questions = [
@@ -85,7 +85,7 @@ export async function rehearse(configuration: Configuration, cib: Cib, tools: To
     comeback: comeback.flatMap(active),
   }));
   const restarts = active(answers[first]?.failure ?? []);
-  const failures = watched.flatMap(({ resource }) => {
+  const failures = monitored.flatMap(({ resource }) => {
     const nodeIn = (among: readonly Activation[] = []): string | undefined =>
       among.find((one) => one.resource === resource)?.node;
     const from = nodeIn(each[first]?.start);
@@ -99,7 +99,7 @@ export async function rehearse(configuration: Configuration, cib: Cib, tools: To
   };
 }
 
-/** Returns one resource of each service: what clients talk to, or else the last one that lab does not know. */
+/** Returns one resource for each service: the resource that clients connect to, or else the last resource of an unknown kind. */
 export function servicesOf(configuration: Configuration): Resource[] {
   const single = resourcesOf(configuration).filter((each) => !isCloned(each) && !isPromotable(each));
   return [...new Set(single.map((each) => movingWith(configuration, each)))].flatMap((group) => {

@@ -15,31 +15,31 @@ import {
 import { isOn, valueOf } from '../../source.ts';
 import { attribute, childrenOf, descendantsOf, element, xmlOf, type Element } from '../../tools/element.ts';
 
-/** If the cluster manager lists no nodes, they are taken from DRBD or from the constraints. */
+/** Returns the names of the nodes. If the cluster manager lists none, they are taken from DRBD or from the constraints. */
 export function nodesToSimulate(configuration: Configuration): string[] {
   const members = membersNamed(configuration).map(({ name }) => name);
   const mentioned = descendantsOf(configuration.cib?.configuration, 'rsc_location', 'expression').flatMap(
     ({ attributes: { node, attribute: name, value } }) => (name === '#uname' ? value : node) ?? [],
   );
-  const ofDrbd = nodeLists(configuration)[0]?.map(({ name }) => name) ?? [];
+  const drbdHosts = nodeLists(configuration)[0]?.map(({ name }) => name) ?? [];
   const known = [
     members,
-    mentioned.every((name) => ofDrbd.includes(name)) ? ofDrbd : [],
+    mentioned.every((name) => drbdHosts.includes(name)) ? drbdHosts : [],
     mentioned.length === 0 ? ringAddresses(configuration) : [],
   ].find(({ length }) => length > 1) ?? [...new Set([...members, ...mentioned])];
   return [...known, ...['server1', 'server2'].slice(known.length)];
 }
 
-/** Returns the nodes with a replica of this resource of DRBD. If its files do not show them, those without a ban. */
+/** Returns the nodes with a replica of this DRBD resource. If the DRBD files do not show them, returns the nodes where it is not banned. */
 export function holdersOf(configuration: Configuration, disk: Resource, nodes: readonly string[]): string[] {
   const hosts = drbdResourceOf(configuration, disk)?.hosts ?? [];
   const members = membersNamed(configuration);
   const withDisk = hosts.filter(({ volumes }) => volumes.some((each) => each.disk !== 'none'));
-  const own = nodes.filter((name) => {
+  const replicaNodes = nodes.filter((name) => {
     const node = members.find((each) => each.name === name) ?? { name, addresses: [], at: disk.at };
     return withDisk.some((host) => isAmong([node], host));
   });
-  if (own.length > 1) return own;
+  if (replicaNodes.length > 1) return replicaNodes;
   const banned = locationsOf(configuration)
     .filter(
       (each) =>
@@ -47,11 +47,11 @@ export function holdersOf(configuration: Configuration, disk: Resource, nodes: r
         membersOf(configuration, attribute(each, 'rsc')).includes(disk),
     )
     .map((each) => attribute(each, 'node'));
-  const free = nodes.filter((node) => !banned.includes(node));
-  return free.length > 1 ? free : [...nodes];
+  const allowed = nodes.filter((node) => !banned.includes(node));
+  return allowed.length > 1 ? allowed : [...nodes];
 }
 
-/** Returns the attributes that agents give a healthy node. */
+/** Returns the node attributes that the resource agents would set on a healthy node. */
 function attributesOfAgents(configuration: Configuration): Record<string, string> {
   return Object.fromEntries(
     resourcesOf(configuration).flatMap((resource): [string, string][] => {
@@ -66,6 +66,7 @@ function attributesOfAgents(configuration: Configuration): Record<string, string
   );
 }
 
+/** Returns why the simulation may not match the real servers; undefined if no such reason is known. */
 export function doubtAbout(configuration: Configuration, cib: Cib): string | undefined {
   const namesIn = (section: string, tag: string, name: string): string[] =>
     descendantsOf(childrenOf(cib.configuration, section)[0], tag).map((each) => attribute(each, name));
@@ -83,7 +84,7 @@ export function doubtAbout(configuration: Configuration, cib: Cib): string | und
   return undefined;
 }
 
-/** A stacked resource of DRBD runs where its address is, on one node of each site. */
+/** Returns true for a stacked DRBD resource, which is colocated with an address and runs on one node of each site. */
 function isStacked(configuration: Configuration, cib: Cib, disk: Resource): boolean {
   return cib.constraints.some(
     ({ kind, leader, follower, hasRole }) =>
@@ -95,9 +96,9 @@ function isStacked(configuration: Configuration, cib: Cib, disk: Resource): bool
 }
 
 /**
- * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with what the agents would add. At the start, resources that are
- * not tied to the data prefer other nodes, so that a missing constraint cannot go unnoticed by chance.
- * @param currentOn for each resource of DRBD, the only node with current data; undefined if all have it
+ * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with the attributes that the agents would set. At the start,
+ * resources that are not tied to the data are made to prefer other nodes, so that a missing constraint cannot go unnoticed by chance.
+ * @param currentOn for each DRBD resource, the only node with current data; undefined if all nodes have current data
  */
 export function stagedCib(
   configuration: Configuration,
@@ -142,14 +143,16 @@ export function stagedCib(
     (each) => !isCloned(each) && !isPromotable(each) && kindOf(each) !== 'fence',
   );
   const topOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
-  const ofKind = (...kinds: string[]): Resource | undefined =>
+  const firstWithKind = (...kinds: string[]): Resource | undefined =>
     single.find((each) => kinds.includes(kindOf(each)));
   const anchor =
-    ofKind('drbd') ??
+    firstWithKind('drbd') ??
     (currentOn.size > 0
       ? undefined
-      : (ofKind('volumes', 'filesystem') ?? single.find((each) => kindOf(each) !== 'address') ?? single[0]));
-  // In an asymmetric cluster, a preference would also be a permission.
+      : (firstWithKind('volumes', 'filesystem') ??
+        single.find((each) => kindOf(each) !== 'address') ??
+        single[0]));
+  // In an asymmetric cluster, a location preference would also allow the resource to run on that node, so none is added.
   if (node !== '' && isOn(valueOf(cib.properties, 'symmetric-cluster') ?? 'true'))
     for (const [top, each] of new Map(single.map((one) => [topOf(one), one])))
       if (top === topOf(anchor)) locate('lab-first', each, node, '100000');
@@ -161,10 +164,10 @@ export function stagedCib(
       pair.attributes['name'] = isReplaced ? `lab-${name}` : (olderNames.get(name) ?? name);
     if (name === 'no-quorum-policy' && value === 'fence') pair.attributes['value'] = 'suicide';
   }
-  // No agent runs, and the scheduler refuses the classes that it no longer has.
+  // The scheduler refuses the obsolete class `heartbeat`. No agent runs in a simulation, so another class can replace it.
   for (const { attributes } of descendantsOf(staged, 'primitive', 'template'))
     if (attributes['class'] === 'heartbeat') attributes['class'] = 'lsb';
-  // Without a device the scheduler would start nothing. Another rule checks whether fencing works.
+  // Without a fence device the scheduler would start nothing, so add a dummy. The rule `noFencing` checks the real devices.
   if (resourcesOf(configuration, 'fence').length === 0)
     section('resources').children.push(
       element('primitive', { id: 'lab-fence', class: 'stonith', type: 'fence_lab' }),

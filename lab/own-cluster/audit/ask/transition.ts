@@ -18,7 +18,7 @@ export type Transition = z.infer<typeof Transition>;
 export interface Activation {
   resource: Resource;
   node: string;
-  /** The resources that it waits for, directly or indirectly. */
+  /** The resources that must be active first, directly or indirectly. */
   waitsFor: ReadonlySet<Resource>;
 }
 
@@ -45,7 +45,7 @@ export function activationsIn(configuration: Configuration, transition: Transiti
     .sort((a, b) => a.waitsFor.size - b.waitsFor.size);
 }
 
-/** Returns how heartbeat or keepalived start their resources: on each node one after the other. */
+/** Returns the start actions of heartbeat or keepalived, which start the resources of each node one after the other. */
 export function startOfLines(configuration: Configuration): Transition {
   const last = new Map<string, string>();
   return resourceLinesOf(configuration).flatMap(({ node, resources }, line) =>
