@@ -28,7 +28,7 @@ import { agentMonitorCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
 /** The default resync rate of DRBD in MiB/s, as the status in the article shows it (1,720 K/sec). */
-const ownResyncMib = 1.6;
+const defaultResyncMib = 1.6;
 
 const stack = stackOf({
   name: 'pacemaker-centos7',
@@ -89,7 +89,7 @@ function cluster(values: Settings): ClusterModel {
         numberSetting(values, 'nfsserver.monitorDelay') +
         bootDelaySeconds(values),
     }),
-    volumes: [volumeOf(layout, 'cluster', values, ownResyncMib)],
+    volumes: [volumeOf(layout, 'cluster', values, defaultResyncMib)],
     services: [
       {
         ...nfs,

@@ -135,7 +135,7 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
   const serial = hasSerialLine(settings);
   const options = textSetting(settings, 'filesystem.options');
   const [one, ...others] = serviceAddresses;
-  const inPlace = (address: string): string => `${address}/24/${nic}`;
+  const withPrefixAndNic = (address: string): string => `${address}/24/${nic}`;
   return {
     title: 'heartbeat',
     articleSection: section.heartbeat,
@@ -147,8 +147,8 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
       authKeysStep(servers, secrets),
       haResourcesStep(
         [
-          [inPlace(one)],
-          ...others.map((address) => ['IPaddr', inPlace(address)]),
+          [withPrefixAndNic(one)],
+          ...others.map((address) => ['IPaddr', withPrefixAndNic(address)]),
           ['drbddisk', resource],
           ['Filesystem', device, mountPoint, 'ext4', ...(options === '' ? [] : [options])],
           ['apache2'],

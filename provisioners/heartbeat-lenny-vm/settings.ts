@@ -17,14 +17,14 @@ import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.
 /** The space for the disk image of the virtual machine, plus the overhead of the file system that holds the image. */
 const smallestDeviceMib = 48;
 
-const notGiven =
+const defaultNote =
   ' The article does not set it; the value is the default of heartbeat (init_config in heartbeat/config.c).';
 
 /** Defaults of heartbeat 2, which the article uses. */
 export const heartbeatDefaults = { keepalive: 1, warntime: 0, deadtime: 30, initdead: 30 } as const;
 
 export const settings: readonly Setting[] = [
-  ...timeSettings(heartbeatDefaults, notGiven),
+  ...timeSettings(heartbeatDefaults, defaultNote),
   autoFailbackSetting(true),
   {
     name: 'vm.autostart',

@@ -29,12 +29,12 @@ export async function compareReplicas(
     `dd if="$(drbdadm sh-ll-dev ${nameOf(volume)})" bs=1M count=$((512 * sectors)) iflag=direct,count_bytes status=none | cksum`,
     'cat /proc/drbd',
   ].join('\n');
-  const ends = await Promise.allSettled(
+  const results = await Promise.allSettled(
     serverNames(lab, volume).map(
       async (node) => (await lab.machine(node).exec(command, { timeoutMs, signal })).stdout,
     ),
   );
-  const printed = ends.map((end) => (end.status === 'fulfilled' ? end.value : ''));
+  const printed = results.map((end) => (end.status === 'fulfilled' ? end.value : ''));
   return haveOneChecksum(printed, volume.minor)
     ? { method: 'a checksum of each whole disk', identical: true, found: '0 KiB out of sync' }
     : await verify(lab, server, volume, signal);

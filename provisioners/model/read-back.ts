@@ -24,8 +24,8 @@ export async function readBack(
     const own = volumes.filter(
       ({ minor }) => (services.find(({ minors }) => minors.includes(minor)) ?? services[0]) === service,
     );
-    const its = writers.filter(({ client }) => service.clientNames?.includes(client) ?? true);
-    all.push(await readService(service, own, usedBy(service, lab), its, signal));
+    const serviceWriters = writers.filter(({ client }) => service.clientNames?.includes(client) ?? true);
+    all.push(await readService(service, own, usedBy(service, lab), serviceWriters, signal));
   }
   const unread = all.flatMap((each) => each.unread ?? []);
   const compared = all.map(({ replicas }) => replicas);

@@ -65,7 +65,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     redundant: (lab) => (volumes.length > 0 ? redundant(lab, volumes) : allMembers(lab, manager)),
     monitors: (lab, settings) => monitorsOf(cluster(settings), lab),
     workload: (settings) => cluster(settings).services[0].clients.workload,
-    ...(services.length > 1 && { services: (settings: Settings) => measured(cluster(settings)) }),
+    ...(services.length > 1 && { services: (settings: Settings) => measuredServices(cluster(settings)) }),
     detectionMs: (settings) => cluster(settings).manager.detectionMs,
     heartbeatIntervalMs: (settings) => cluster(settings).manager.heartbeatIntervalMs,
     failsBack: (settings) => cluster(settings).manager.failsBack,
@@ -89,7 +89,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
   };
 }
 
-function measured(model: ClusterModel): MeasuredService[] {
+function measuredServices(model: ClusterModel): MeasuredService[] {
   return model.services.map((service) => ({
     title: service.title,
     address: service.addresses[0],

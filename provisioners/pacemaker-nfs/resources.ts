@@ -27,7 +27,7 @@ export function cibOf(settings: Settings): string {
     },
     defaults: { 'resource-stickiness': '100', 'migration-threshold': '3', 'failure-timeout': '600s' },
     resources: [drbdMaster, service, clone('ping-clone', ping)],
-    constraints: [nearClients],
+    constraints: [connectivityConstraint],
   });
 }
 
@@ -77,7 +77,7 @@ const ping = primitive('ping', 'ocf:pacemaker:ping', {
   operations: actions(5),
 });
 
-const nearClients = locationRule(
+const connectivityConstraint = locationRule(
   'drbd-master-by-pingd',
   'drbd-master',
   { role: 'Promoted', 'score-attribute': 'pingd' },

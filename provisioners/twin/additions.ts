@@ -30,11 +30,11 @@ const known = new WeakMap<Configuration, Setting[]>();
 
 /** Returns a setting for each option that the cluster software supports but the user's files do not set. */
 export function additionsOf(configuration: Configuration): Setting[] {
-  if (!known.has(configuration)) known.set(configuration, lackingIn(configuration));
+  if (!known.has(configuration)) known.set(configuration, unsetOptionsOf(configuration));
   return known.get(configuration) ?? [];
 }
 
-function lackingIn(configuration: Configuration): Setting[] {
+function unsetOptionsOf(configuration: Configuration): Setting[] {
   const { cib, corosync, drbd, keepalived } = configuration;
   const lacking = (prefix: string, names: readonly string[], written?: readonly Option[]): string[] =>
     names
@@ -42,7 +42,7 @@ function lackingIn(configuration: Configuration): Setting[] {
       // Settings are stored in records, so options that hold secrets are excluded.
       .filter((name) => withoutSecrets(`${name}=x`) === `${name}=x`)
       .map((name) => prefix + name);
-  const ofResource = (resource: Resource): string[] => {
+  const resourceSettingNames = (resource: Resource): string[] => {
     const { id, agent, params, meta, operations, parents } = resource;
     const kind = kindOf(resource);
     const usual = words(
@@ -52,11 +52,11 @@ function lackingIn(configuration: Configuration): Setting[] {
       ...operations.map((each) => operationName(id, valueOf(each, 'name'), valueOf(each, 'role'))),
       ...usual.map((name) => operationName(id, name)),
     ];
-    const ofFence = words('delay pcmk_delay_base pcmk_delay_max pcmk_reboot_timeout pcmk_off_timeout');
+    const fenceParams = words('delay pcmk_delay_base pcmk_delay_max pcmk_reboot_timeout pcmk_off_timeout');
     // Agents of the kind `other` get no settings, because the twin replaces them and drops their parameters.
-    const ofAgent = kind === 'other' ? [] : (cib?.knownParams[agent] ?? []);
+    const agentParams = kind === 'other' ? [] : (cib?.knownParams[agent] ?? []);
     return [
-      ...lacking(`${id}.`, kind === 'fence' ? ofFence : ofAgent, params),
+      ...lacking(`${id}.`, kind === 'fence' ? fenceParams : agentParams, params),
       ...[{ id, meta }, ...parents].flatMap((each) => lacking(`${each.id}.`, metaAttributes, each.meta)),
       ...actions.flatMap((each) =>
         lacking(`${each}.`, ['timeout', 'on-fail', ...(each.includes('.monitor') ? ['interval'] : [])]),
@@ -67,7 +67,7 @@ function lackingIn(configuration: Configuration): Setting[] {
   const names = new Set([
     ...lacking('property.', cib?.knownProperties ?? [], cib?.properties),
     ...(cib === undefined ? [] : [...lacking('rsc_defaults.', metaAttributes), ...corosyncSections.totem]),
-    ...(cib?.resources ?? []).flatMap(ofResource),
+    ...(cib?.resources ?? []).flatMap(resourceSettingNames),
     ...(optionOf(corosync?.options, 'quorum.provider') === undefined ? [] : corosyncSections.quorum),
     ...(drbd?.resources[0] === undefined ? [] : lacking('drbd.', Object.values(drbdSections).flat())),
     ...(vrrp === undefined ? [] : lacking('', words('nopreempt preempt_delay advert_int'), vrrp.options)),
@@ -91,5 +91,5 @@ export function addedValues(configuration: Configuration, settings: Settings): [
 }
 
 /** Commas are rejected, because they separate the values of a sweep. */
-const single = word.refine((value) => !String(value).includes(','), 'expected one value');
-const schemaOf = (name: string): Setting['schema'] => (name.endsWith('options') ? word : single);
+const singleValue = word.refine((value) => !String(value).includes(','), 'expected one value');
+const schemaOf = (name: string): Setting['schema'] => (name.endsWith('options') ? word : singleValue);

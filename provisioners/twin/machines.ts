@@ -108,7 +108,7 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
   ];
   const scripts = [
     ...clients.map(({ address, source }, n) => [
-      ...renamed(['eth1']),
+      ...renameNicCommands(['eth1']),
       ...up('eth1', first.prefix, [address]),
       ...[...(n === 0 ? networks.pinged : []), ...(source === undefined ? [] : [source])].map(
         (each) => `ip address replace ${each}/32 dev eth1`,
@@ -119,7 +119,7 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
       // hostname(1) refuses an underscore. The file is written only once, because a later boot may find the disk full.
       `echo ${servers[s]?.host ?? name} >/proc/sys/kernel/hostname`,
       '[ "$(uname -n)" = "$(cat /etc/hostname)" ] || uname -n >/etc/hostname',
-      ...renamed(networks.all.map(({ nic }) => nic)),
+      ...renameNicCommands(networks.all.map(({ nic }) => nic)),
       ...networks.all.flatMap(({ nic, prefix, aliases }, n) =>
         up(nic, prefix, [addresses[n] ?? '', ...(aliases[s] ?? [])]),
       ),
@@ -156,7 +156,7 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
 }
 
 /** Returns commands that rename the network cards. This takes two steps, because a new name may be the old name of another card. */
-function renamed(nics: readonly string[]): string[] {
+function renameNicCommands(nics: readonly string[]): string[] {
   return [
     `for n in $(seq 0 ${nics.length}); do`,
     '  for _ in $(seq 300); do [ -e "/sys/class/net/eth$n" ] && break; sleep 0.1; done',

@@ -44,16 +44,16 @@ const managementAddress = '10.0.2.15';
 
 export function networksOf(input: Input, servers: Servers, service: Resource): Networks {
   const hints = networkHints(input, servers, service);
-  const addressesIn = (those: readonly Hint[]): string[] =>
-    those
+  const addressesIn = (someHints: readonly Hint[]): string[] =>
+    someHints
       .flatMap(({ address, ofPeer, ofServers = [] }) => [address, ofPeer, ...ofServers])
       .map((each = '') => resolved(input, each))
       .filter((each) => isIPv4(each));
   const targets = pingTargets(input);
-  const voter = quorumDeviceOf(input.configuration)?.host ?? [];
+  const quorumHost = quorumDeviceOf(input.configuration)?.host ?? [];
   const taken = new Set([
     ...addressesIn(hints),
-    ...[targets, voter].flat().map(({ value }) => resolved(input, value)),
+    ...[targets, quorumHost].flat().map(({ value }) => resolved(input, value)),
   ]);
   if (taken.has(managementAddress))
     throw new NoTwinError(
@@ -122,11 +122,12 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
   if (first === undefined || all.length > 9)
     throw new NoTwinError(input.start, `the files name ${all.length} networks`, 'a twin has up to 9');
   const helpers = helpersOf(input, servers, all, hosts, take);
-  const another = (): string => take(first.addresses[0] ?? '', first.prefix);
+  const takeClientNetworkAddress = (): string => take(first.addresses[0] ?? '', first.prefix);
   for (const [s, { host, member, node }] of servers.entries())
     for (const name of [host, member, node]) if (!hosts.has(name)) hosts.set(name, first.addresses[s] ?? '');
   const pinged = targets.flatMap(({ value, at }) => {
-    if (!isIPv4(value) && !hosts.has(value)) hosts.set(plainWord(value, 'the name', at), another());
+    if (!isIPv4(value) && !hosts.has(value))
+      hosts.set(plainWord(value, 'the name', at), takeClientNetworkAddress());
     const address = hosts.get(value) ?? value;
     if (
       [...all, ...helpers].some(({ addresses }) => addresses.includes(address)) ||
@@ -136,12 +137,16 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
     input.standIn(at, `The first client answers the pings to ${value}.`);
     return [address];
   });
-  const address = hints.find(({ use }) => use === 'service')?.address ?? another();
+  const address = hints.find(({ use }) => use === 'service')?.address ?? takeClientNetworkAddress();
   return {
     all: [first, ...further],
     heartbeat: all.filter(({ uses }) => uses.includes('heartbeat')),
     service: address,
-    clients: [another(), another(), ...resourcesOf(input.configuration, 'address').slice(1, 4).map(another)],
+    clients: [
+      takeClientNetworkAddress(),
+      takeClientNetworkAddress(),
+      ...resourcesOf(input.configuration, 'address').slice(1, 4).map(takeClientNetworkAddress),
+    ],
     helpers,
     pinged: [...new Set(pinged)],
     hosts,
@@ -195,11 +200,13 @@ function grouped(
     .filter((group) => addressesIn(group).length > 0)
     .sort((a, b) => Number(has(b, 'service')) - Number(has(a, 'service')));
   // A heartbeat link with only a card or host names joins a network that has no heartbeats yet. Clients mostly use the first card.
-  for (const vague of groups.filter((group) => addressesIn(group).length === 0)) {
-    const free = known.filter((group) => !has(group, 'heartbeat') && !(isNamed(group) && isNamed(vague)));
-    const chosen = (vague[0]?.nic ?? '0').endsWith('0') ? free[0] : free.at(-1);
-    if (chosen === undefined) known.push(vague);
-    else chosen.push(...vague);
+  for (const withoutAddresses of groups.filter((group) => addressesIn(group).length === 0)) {
+    const free = known.filter(
+      (group) => !has(group, 'heartbeat') && !(isNamed(group) && isNamed(withoutAddresses)),
+    );
+    const chosen = (withoutAddresses[0]?.nic ?? '0').endsWith('0') ? free[0] : free.at(-1);
+    if (chosen === undefined) known.push(withoutAddresses);
+    else chosen.push(...withoutAddresses);
   }
   for (const group of known) {
     const [one, ...others] = group.filter(({ nic }) => nic !== undefined);

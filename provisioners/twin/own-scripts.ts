@@ -65,15 +65,15 @@ function isProvided(input: Input, resource: Resource): boolean {
 }
 
 /** The programs of the image that units and scripts commonly start. */
-const ofImage =
+const imagePrograms =
   words(`sh bash dash env perl python3 true false sleep echo test touch rm mkdir cp mv ln cat chown chmod kill logger
   date mount umount ip socat systemctl exportfs drbdadm nice timeout start-stop-daemon`);
 
 /** Matches the program that a unit runs, or that an init script names as its daemon. */
-const started =
+const startedProgramPattern =
   /^\s*(?:Exec(?:Start|StartPre)=[-@+!:]*|(?:DAEMON|daemon|exec|prog)=["']?|.*--exec\s+)([\w./+-]+)/;
 /** Matches programs below /opt, /home and /usr/local, including scripts that are passed to an interpreter. */
-const ofUser =
+const userProgramPattern =
   /(?<![\w$}./-])\/(?:opt|home|usr\/local)\/(?:[\w./+-]*\.(?:sh|py|pl|jar)|(?:[\w./+-]+\/)?s?bin\/[\w.+-]+)(?![\w./])/g;
 
 /** Returns the first program that a unit or a script needs, and that neither the image nor the files have. */
@@ -87,12 +87,12 @@ function missingProgramOf(
   return linesOf(script)
     .map(({ text }) => uncommented(text))
     .flatMap((text) => [
-      ...(started.exec(text)?.slice(1) ?? []).filter((path) => isUnit || path.startsWith('/')),
-      ...(text.match(ofUser) ?? []),
+      ...(startedProgramPattern.exec(text)?.slice(1) ?? []).filter((path) => isUnit || path.startsWith('/')),
+      ...(text.match(userProgramPattern) ?? []),
     ])
     .find(
       (path) =>
-        !(/^(?:(?:\/usr)?\/s?bin\/)?[^/]+$/.test(path) && ofImage.includes(basename(path))) &&
+        !(/^(?:(?:\/usr)?\/s?bin\/)?[^/]+$/.test(path) && imagePrograms.includes(basename(path))) &&
         !(path.startsWith('/usr/local/') && sources.some(({ file }) => `/${file}`.endsWith(path))),
     );
 }

@@ -21,7 +21,7 @@ export interface Server {
 export type Servers = readonly [Server, Server, ...Server[]];
 
 /** With more servers, a run would need too much memory and time. */
-const mostServers = 5;
+const maxServers = 5;
 
 export function serversOf({ configurations }: OwnCluster, input: Input): Servers {
   const { configuration } = input;
@@ -68,7 +68,7 @@ function hostNames({ configuration, start, standIn }: Input): string[] {
   const [most, rule] =
     configuration.cib === undefined
       ? [2, 'only twins with Pacemaker have more than two servers']
-      : [mostServers, `a twin has two to ${mostServers} servers`];
+      : [maxServers, `a twin has two to ${maxServers} servers`];
   for (const list of [...lists, entries])
     if (list[0] !== undefined && (list.length < 2 || list.length > most))
       throw new NoTwinError(

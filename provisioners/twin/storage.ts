@@ -168,7 +168,7 @@ function sharedDevicesOf({ configuration }: Input, used: readonly Pick<Device, '
 
 function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' | 'user'>[]): Device[] {
   const taken = new Set(used.map(({ path }) => minorOf(configuration, path)));
-  const under = new Map<string, number>();
+  const minorByGroup = new Map<string, number>();
   return used.map(({ path, user }, n) => {
     const direct = minorOf(configuration, path);
     if (direct !== undefined) return { path, user, minor: direct };
@@ -181,7 +181,7 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
     const candidates = (configuration.drbd?.resources ?? [])
       .filter((each) => names.includes(each.name))
       .flatMap(minorsOf);
-    const minor = under.get(group) ?? candidates.find((each) => !taken.has(each));
+    const minor = minorByGroup.get(group) ?? candidates.find((each) => !taken.has(each));
     if (logical === undefined || minor === undefined)
       throw new NoTwinError(
         user.at,
@@ -189,7 +189,7 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
         'add the files of DRBD, or name the device /dev/drbd<number>',
       );
     taken.add(minor);
-    under.set(group, minor);
+    minorByGroup.set(group, minor);
     return { path, user, minor, logical };
   });
 }

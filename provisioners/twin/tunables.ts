@@ -37,12 +37,12 @@ export const structural =
 export function tunablesOf(configuration: Configuration): Tunable[] {
   const all = [
     ...{
-      heartbeat: [ofHeartbeat],
-      keepalived: [ofKeepalived],
-      pacemaker: [ofCorosync, ofQuorumDevice, ofPacemaker, ofFencing],
+      heartbeat: [heartbeatTunables],
+      keepalived: [keepalivedTunables],
+      pacemaker: [corosyncTunables, quorumDeviceTunables, pacemakerTunables, fencingTunables],
     }[managerOf(configuration) ?? 'pacemaker'].flatMap((of) => of(configuration)),
-    ...(resourcesOf(configuration, 'nfs', 'export').length > 0 ? ofNfs(configuration) : []),
-    ...ofDrbd(configuration),
+    ...(resourcesOf(configuration, 'nfs', 'export').length > 0 ? nfsTunables(configuration) : []),
+    ...drbdTunables(configuration),
   ];
   return all.filter(({ setting }, n) => all.findIndex((each) => each.setting.name === setting.name) === n);
 }
@@ -82,7 +82,7 @@ function plain(name: string, description: string, ...written: Option[]): Tunable
 }
 
 /** The defaults are those of heartbeat 3. */
-function ofHeartbeat({ haCf }: Configuration): Tunable[] {
+function heartbeatTunables({ haCf }: Configuration): Tunable[] {
   const timeOf = (name: string, otherwise: number): number =>
     secondsOf(valueOf(haCf, name) ?? String(otherwise));
   const failback = optionOf(haCf, 'auto_failback');
@@ -102,23 +102,23 @@ function ofHeartbeat({ haCf }: Configuration): Tunable[] {
   ];
 }
 
-function ofKeepalived({ keepalived }: Configuration): Tunable[] {
+function keepalivedTunables({ keepalived }: Configuration): Tunable[] {
   const written = (keepalived?.instances ?? []).flatMap(
     ({ options }) => optionOf(options, 'advert_int') ?? [],
   );
-  const ofChecks = (keepalived?.checks ?? []).flatMap(({ name, options }) =>
+  const checkTunables = (keepalived?.checks ?? []).flatMap(({ name, options }) =>
     options
       .filter((each) => ['interval', 'timeout', 'fall', 'rise'].includes(each.name))
       .flatMap((each) => plain(`${name}.${each.name}`, 'An option of a vrrp_script.', each)),
   );
   const description = 'Seconds between two advertisements of VRRP; the standby takes over after three.';
-  return [...plain('advert_int', description, ...written), ...ofChecks];
+  return [...plain('advert_int', description, ...written), ...checkTunables];
 }
 
 /** The default token timeout since Corosync 3.1. */
 export const defaultTokenMs = 3000;
 
-function ofCorosync(configuration: Configuration): Tunable[] {
+function corosyncTunables(configuration: Configuration): Tunable[] {
   const tokenMs = isOlderThan(configuration, 'Corosync', '3.1') ? 1000 : defaultTokenMs;
   const options = corosyncOptions(configuration, /^(?:totem|quorum)\.\w+$/);
   const consensus = optionOf(options, 'consensus');
@@ -136,7 +136,7 @@ function ofCorosync(configuration: Configuration): Tunable[] {
 /** The defaults of corosync-qdevice(8). */
 export const quorumDeviceDefaults = { timeout: 10_000, sync_timeout: 30_000 };
 
-function ofQuorumDevice(configuration: Configuration): Tunable[] {
+function quorumDeviceTunables(configuration: Configuration): Tunable[] {
   const names = /^quorum\.device\.(?:(?:sync_)?timeout|net\.(?:algorithm|tie_breaker))$/;
   const options = corosyncOptions(configuration, names);
   const description = 'An option of the quorum device.';
@@ -149,10 +149,10 @@ function ofQuorumDevice(configuration: Configuration): Tunable[] {
   ];
 }
 
-function ofFencing(configuration: Configuration): Tunable[] {
+function fencingTunables(configuration: Configuration): Tunable[] {
   const sbd = sbdOf(configuration);
   const switches = resourcesOf(configuration, 'fence').filter((each) => !isSbdDevice(each));
-  const ofSwitch = [
+  const powerSwitchTunables = [
     seconds('fence.actSeconds', 'How long a fence device takes to cut the power.', 0),
     seconds('fence.answerSeconds', 'How much later it answers.', 0),
     tunable({
@@ -162,14 +162,14 @@ function ofFencing(configuration: Configuration): Tunable[] {
       schema: oneOf('none', 'all', ...switches.map(({ id }) => id)),
     }),
   ];
-  if (sbd === undefined) return ofSwitch;
+  if (sbd === undefined) return powerSwitchTunables;
   const msgwait = 2 * Number(sbd.watchdog?.value ?? usualWatchdogSeconds);
   const resets = 'A server resets itself if SBD does not feed the watchdog for this long.';
   const isFenced = 'After this time, a server counts as fenced; it should be twice the watchdog timeout.';
   return [
     seconds('sbd.watchdogTimeout', resets, usualWatchdogSeconds, sbd.watchdog),
     ...(sbd.disks.length === 0 ? [] : [seconds('sbd.msgwait', isFenced, msgwait, sbd.msgwait)]),
-    ...(switches.length === 0 ? [] : ofSwitch),
+    ...(switches.length === 0 ? [] : powerSwitchTunables),
   ];
 }
 
@@ -178,7 +178,7 @@ export function operationName(resource: string, name = '', role = ''): string {
   return `${resource}.${name}${role === '' ? '' : `-${role}`}`;
 }
 
-function ofPacemaker({ cib }: Configuration): Tunable[] {
+function pacemakerTunables({ cib }: Configuration): Tunable[] {
   const all = (owner: string, description: string, options: readonly Option[] = []): Tunable[] =>
     options.flatMap((each) => plain(`${owner}.${each.name}`, description, each));
   const timeout = {
@@ -211,7 +211,7 @@ function ofPacemaker({ cib }: Configuration): Tunable[] {
   ];
 }
 
-function ofNfs(configuration: Configuration): Tunable[] {
+function nfsTunables(configuration: Configuration): Tunable[] {
   const args = resourcesOf(configuration, 'nfs').flatMap(
     ({ params }) => optionOf(params, 'nfsd_args') ?? [],
   )[0];
@@ -227,7 +227,7 @@ function ofNfs(configuration: Configuration): Tunable[] {
   });
 }
 
-function ofDrbd({ drbd }: Configuration): Tunable[] {
+function drbdTunables({ drbd }: Configuration): Tunable[] {
   const written = (drbd?.lines ?? [])
     .flatMap(({ text, at }) =>
       [...text.matchAll(/(?<=^|[{;])\s*([a-z][\w-]+)\s+"?(\w[\w-]*)"?\s*(?=;)/g)].map(

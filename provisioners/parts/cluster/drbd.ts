@@ -55,15 +55,15 @@ export function parseProcDrbd(text: string, minor: number): DrbdState | undefine
 export function drbdProblems(state: DrbdState | undefined, server: string, peer: string): string[] {
   if (state === undefined) return [`DRBD is not running on ${server}`];
   const { connection, disk, peerDisk } = state;
-  const ofDisk = (name: string, found: string): string[] => {
+  const diskProblems = (name: string, found: string): string[] => {
     if (found === 'UpToDate') return [];
     return ['Diskless', 'Failed'].includes(found)
       ? [`${name} has no disk`]
       : [`the replica of ${name} is not up to date (${found})`];
   };
   if (state.peerRole === 'Unknown')
-    return [...ofDisk(server, disk), `DRBD on ${server} is not connected to ${peer} (${connection})`];
-  const disks = [...ofDisk(server, disk), ...ofDisk(peer, peerDisk)].sort();
+    return [...diskProblems(server, disk), `DRBD on ${server} is not connected to ${peer} (${connection})`];
+  const disks = [...diskProblems(server, disk), ...diskProblems(peer, peerDisk)].sort();
   return disks.length > 0 || connection === 'Connected'
     ? disks
     : [`DRBD on ${server} is still in ${connection}`];

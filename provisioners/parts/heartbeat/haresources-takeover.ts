@@ -32,7 +32,7 @@ const heldUpSeconds = { emulated: 10, accelerated: 3 };
 
 /** Returns the first phases of a takeover: the other server is declared dead, or releases its resources. */
 export function takeoverBegins({ cause, from, to, restarts }: Takeover, settings: Settings): PhaseMarker[] {
-  if (restarts === true) return restartsFirst(to, numberSetting(settings, 'deadtime'));
+  if (restarts === true) return restartPhases(to, numberSetting(settings, 'deadtime'));
   return cause === 'node-lost'
     ? [phase('detect', { on: to, about: from, settings, shorten: fasterDetection(settings) })]
     : [
@@ -45,7 +45,7 @@ export function takeoverBegins({ cause, from, to, restarts }: Takeover, settings
  * When a partition ends, both servers release all resources. heartbeat then sleeps for deadtime plus a second and restarts itself: "make
  * sure they notice we're dead" (restart_heartbeat in heartbeat.c of 3.0.6).
  */
-function restartsFirst(node: string, deadtime: number): PhaseMarker[] {
+function restartPhases(node: string, deadtime: number): PhaseMarker[] {
   return [
     phase('held-up', { on: node, ends: [['shutdown-begun']] }),
     phase('release', { on: node, ends: [['manager-restarting']] }),

@@ -31,11 +31,11 @@ export const howtoLayout = {
 
 const { device, exported, mountPoint, network, recordsFolder, resource, service } = howtoLayout;
 
-const leftOut = ' The article does not set it; the period edition writes it only if you change it.';
+const notInArticleNote = ' The article does not set it; the period edition writes it only if you change it.';
 
 export const heartbeatSettings: readonly Setting[] = [
   ...timeSettings({ keepalive: 2, deadtime: 10 }),
-  ...timeSettings({ warntime: 0, initdead: 30 }, leftOut),
+  ...timeSettings({ warntime: 0, initdead: 30 }, notInArticleNote),
   autoFailbackSetting(
     true,
     ' The period edition does not write the value on, which is the default of that heartbeat release.',

@@ -101,7 +101,7 @@ export function initiatorTerms(
   { noopInterval, noopTimeout, loginTimeout }: InitiatorTimes,
   emulated: boolean,
 ): Budget['terms'] {
-  const noticed = noopInterval + noopTimeout;
+  const detectionSeconds = noopInterval + noopTimeout;
   const host = emulated ? 'emulated' : 'accelerated';
   const terms = [
     noopInterval === 0
@@ -112,7 +112,7 @@ export function initiatorTerms(
         }
       : {
           name: 'pings of the clients',
-          seconds: Math.max(0, noticed - awaySeconds),
+          seconds: Math.max(0, detectionSeconds - awaySeconds),
           from: `noopInterval=${noopInterval} and noopTimeout=${noopTimeout}, less the outage: only then does a client notice that its connection is dead`,
         },
     {

@@ -26,9 +26,9 @@ export function mountRespondsStep(layout: { clientMountPoint: string; recordsFol
 /** First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c, XS_TCP_INIT_REEST_TO). */
 const refusedSeconds = 3;
 /** TCP's maximum retransmission timeout (TCP_RTO_MAX). */
-const slowestAttemptSeconds = 120;
+const maxRtoSeconds = 120;
 /** TCP's initial retransmission timeout: 0.2 s (TCP_RTO_MIN) plus the round-trip time. No run has shown more than 0.23 s. */
-const firstPauseSeconds = { least: 0.2, most: 0.235 };
+const initialRtoSeconds = { least: 0.2, most: 0.235 };
 /**
  * Time allowed for reconnecting after a server releases the service and closes its connections. Clients retry every 3 s, and took up to 6
  * s.
@@ -131,7 +131,7 @@ function retransmission(awaySeconds: number, { options, state }: NfsMount): Budg
   const reconnects = givesUpSeconds < awaySeconds;
   const backoffSeconds = Math.min(
     reconnects ? awaySeconds - givesUpSeconds : awaySeconds,
-    slowestAttemptSeconds,
+    maxRtoSeconds,
     latestRetrySeconds(awaySeconds) - awaySeconds,
   );
   if (silentSeconds - awaySeconds > backoffSeconds)
@@ -156,9 +156,9 @@ function retransmission(awaySeconds: number, { options, state }: NfsMount): Budg
 
 /** Returns the latest time of a client's next TCP retransmission, counted from the start of the outage. The timeout doubles each time. */
 function latestRetrySeconds(awaySeconds: number): number {
-  let pauses = 1;
-  while (pauses * firstPauseSeconds.least < awaySeconds) pauses = 2 * pauses + 1;
-  return pauses * firstPauseSeconds.most;
+  let rtoMultiple = 1;
+  while (rtoMultiple * initialRtoSeconds.least < awaySeconds) rtoMultiple = 2 * rtoMultiple + 1;
+  return rtoMultiple * initialRtoSeconds.most;
 }
 
 function graceTerms({ graceSeconds }: ClientState, reconnectSeconds: number): Budget['terms'] {

@@ -12,7 +12,7 @@ export interface NfsTimeouts {
 /** Defaults over TCP (nfs(5)). */
 const tcpDefaults = { timeo: 600, retrans: 2 };
 /** Linux silently caps timeo at this value (NFS_MAX_TCP_TIMEOUT). */
-const mostTimeo = 6000;
+const maxTimeo = 6000;
 /** Debian 12 sets CONFIG_NFS_DISABLE_UDP_SUPPORT, which exists since Linux 5.6. */
 const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the budget of a takeover is that of TCP';
 /** Options of the separate mount and lock protocols, which NFSv4 does not have. */
@@ -42,16 +42,18 @@ export function brokenMountOptions(mountOptions: string, version: string): strin
   const names = [...options.keys()];
   const broken = (rule: string): string =>
     `nfs.mountOptions=${mountOptions} and NFS ${version} contradict each other: ${rule}`;
-  const foreign = (list: readonly string[]): string[] => names.filter((name) => list.includes(name));
+  const givenAmong = (list: readonly string[]): string[] => names.filter((name) => list.includes(name));
   const udp = options.has('udp') || options.get('proto') === 'udp';
   return [
     ...(version === '3'
-      ? foreign(sinceVersion4).map((name) => broken(`${name} is an option of NFSv4`))
-      : foreign(beforeVersion4).map((name) => broken(`${name} is an option of NFSv3`))),
+      ? givenAmong(sinceVersion4).map((name) => broken(`${name} is an option of NFSv4`))
+      : givenAmong(beforeVersion4).map((name) => broken(`${name} is an option of NFSv3`))),
     ...(version !== '3' && udp ? [broken('NFSv4 runs over TCP (RFC 7530, 3.1)')] : []),
-    ...[...(version === '3' && udp ? [noUdp] : []), ...wrongNumbers(options), ...opposites(options)].map(
-      (rule) => `nfs.mountOptions=${mountOptions}: ${rule}`,
-    ),
+    ...[
+      ...(version === '3' && udp ? [noUdp] : []),
+      ...wrongNumbers(options),
+      ...conflictingOptions(options),
+    ].map((rule) => `nfs.mountOptions=${mountOptions}: ${rule}`),
   ];
 }
 
@@ -62,11 +64,11 @@ function wrongNumbers(options: ReadonlyMap<string, string>): string[] {
     if (given === undefined || (/^\d{1,6}$/.test(given) && Number(given) >= least)) return [];
     return [`${name} is a whole number from ${least}`];
   });
-  const tooLong = wrong.length === 0 && Number(options.get('timeo') ?? 0) > mostTimeo;
-  return [...wrong, ...(tooLong ? [`timeo is at most ${mostTimeo} over TCP (${mostTimeo / 10} s)`] : [])];
+  const tooLong = wrong.length === 0 && Number(options.get('timeo') ?? 0) > maxTimeo;
+  return [...wrong, ...(tooLong ? [`timeo is at most ${maxTimeo} over TCP (${maxTimeo / 10} s)`] : [])];
 }
 
-function opposites(options: ReadonlyMap<string, string>): string[] {
+function conflictingOptions(options: ReadonlyMap<string, string>): string[] {
   const hardness = ['hard', 'soft', 'softerr'].filter((name) => options.has(name));
   return [
     ...(hardness.length > 1 ? [`${hardness.join(' and ')} contradict each other`] : []),

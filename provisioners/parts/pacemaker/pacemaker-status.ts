@@ -51,7 +51,7 @@ export function parseStatus(xml: string): ClusterStatus | undefined {
     parseAttributeValue: false,
     isArray: (name) => ['node', 'resource', 'group', 'clone'].includes(name),
   });
-  const parsed = Status.safeParse(parsedOr(parser, xml));
+  const parsed = Status.safeParse(tryParse(parser, xml));
   if (!parsed.success) return undefined;
   const { summary, nodes, resources } = parsed.data['pacemaker-result'];
   const groups = [...resources.group, ...resources.clone.flatMap((clone) => clone.group)];
@@ -76,7 +76,7 @@ export function parseStatus(xml: string): ClusterStatus | undefined {
   };
 }
 
-function parsedOr(parser: FastXmlParser.XMLParser, xml: string): unknown {
+function tryParse(parser: FastXmlParser.XMLParser, xml: string): unknown {
   try {
     return parser.parse(xml);
   } catch {

@@ -39,7 +39,7 @@ const fenceSeconds = { emulated: 10, accelerated: 5 };
 /** Seconds allowed for stopping the group and demoting DRBD. */
 const releaseSeconds = { emulated: 30, accelerated: 10 };
 /** If DRBD refuses the promotion, the resource agent retries after a second (drbd_promote in ocf:linbit:drbd). */
-const anotherTry: Timer = {
+const promotionRetry: Timer = {
   name: 'another try',
   phase: 'promote',
   leastSeconds: 0,
@@ -121,7 +121,7 @@ export function takeoverDelays(
   const timers = [
     detectionTimer(settings, options),
     ...(options.voteMs === undefined ? [] : [voteTimer(options.voteMs)]),
-    anotherTry,
+    promotionRetry,
     ...fenceDelaysOf(takeover, options).map(fencingTimer),
   ];
   if (!options.fences) return [...timers, start('decide')];

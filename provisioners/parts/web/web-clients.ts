@@ -26,16 +26,16 @@ export const httpTimeoutSetting: Setting = {
 };
 
 /** The limit on open requests, which stays well below a client's 1024 file descriptors. */
-const requestsUnderWay = 500;
+const maxOpenRequests = 500;
 
 /** Checks that a client can keep all its requests open until they time out. */
 export function brokenHttpTimeout(values: Settings): string[] {
-  const underWay =
+  const openRequests =
     (1000 * numberSetting(values, 'http.timeoutSeconds')) / numberSetting(values, 'probe.intervalMs');
-  if (underWay <= requestsUnderWay) return [];
+  if (openRequests <= maxOpenRequests) return [];
   return [
     contradiction(values, 'http.timeoutSeconds', 'probe.intervalMs') +
-      `a client would have more than ${requestsUnderWay} open requests`,
+      `a client would have more than ${maxOpenRequests} open requests`,
   ];
 }
 

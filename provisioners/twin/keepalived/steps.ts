@@ -34,12 +34,12 @@ export function returnsWithLead(layout: Layout): boolean {
   const master = masterOf(layout);
   const { keepalived } = master.configuration;
   const started = resourcesOf(layout.configuration).filter((each) => kindOf(each) !== 'address');
-  const ofMaster = [
+  const activeOnlyWords = [
     ...foldersOf(layout),
     ...started.map((each) => (kindOf(each) === 'drbd' ? 'Primary' : each.type)),
   ];
   const lost = weightedChecks(keepalived, keepalived?.instances[0]?.options)
-    .filter(({ text }) => ofMaster.some((word) => text.includes(word)))
+    .filter(({ text }) => activeOnlyWords.some((word) => text.includes(word)))
     .map(({ weight }) => Math.abs(weight));
   const lead = hasOneFile(layout.servers)
     ? backupGap

@@ -12,7 +12,7 @@ import { kdumpSeconds, powerSwitchParams } from './fence-devices.ts';
 import { removePairs, setPairs } from './pairs.ts';
 
 /** Parameters that the twin removes, because they refer to paths or accounts on the user's system. */
-const foreign: Partial<Record<ResourceKind, RegExp>> = {
+const siteSpecificParams: Partial<Record<ResourceKind, RegExp>> = {
   apache: /^(?:configfile|httpd|envfiles|statusurl|test\w+|client|port)$/,
   nginx: /^(?:configfile|httpd|status10\w+|test\w+|port)$/,
   mariadb: /^(?:binary|client_binary|config|log|pid|socket|user|group|test_\w+)$/,
@@ -33,7 +33,7 @@ const standardAgents: Partial<Record<ResourceKind, string>> = {
 export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
   const { id, agent, type, at, params } = resource;
   const kind = kindOf(resource);
-  const isOfCloud = kind === 'address' && !type.startsWith('IPaddr');
+  const isCloudAddress = kind === 'address' && !type.startsWith('IPaddr');
   const report = (text: string): void => {
     layout.standIn(at, `${id}: ${text}`);
   };
@@ -62,7 +62,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
         ? `the lab's power switch replaces ${type}, with your delays. It needs no network, and switches at once unless you set fence.actSeconds.`
         : 'no server of the twin writes a crash dump, so this device fails after its timeout.',
     );
-  } else if (isOfCloud && resource === layout.address) {
+  } else if (isCloudAddress && resource === layout.address) {
     removePairs(primitive, () => true);
     setPairs(setAgent(primitive, 'ocf:heartbeat:IPaddr2'), { ip: layout.networks.service });
     report(
@@ -73,7 +73,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
   } else if (kind === 'other' && unit !== undefined) {
     removePairs(primitive, () => true);
     setAgent(primitive, `systemd:${unit}`);
-  } else if (kind === 'other' || isOfCloud) {
+  } else if (kind === 'other' || isCloudAddress) {
     removePairs(primitive, () => true);
     setAgent(
       primitive,
@@ -83,7 +83,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
   } else if (unit !== undefined && !agent.startsWith('ocf:')) replace(`systemd:${unit}`);
   else {
     replace(standardAgents[kind] ?? `ocf:heartbeat:${type}`);
-    const removed = removePairs(primitive, (name) => foreign[kind]?.test(name) === true);
+    const removed = removePairs(primitive, (name) => siteSpecificParams[kind]?.test(name) === true);
     if (removed.length > 0) report(`the twin does not use your ${removed.join(', ')}.`);
     if (kind === 'mariadb') setPairs(primitive, { datadir: dataFolderOf(layout, resource) });
     const options = valueOf(params, 'additional_parameters') ?? '';

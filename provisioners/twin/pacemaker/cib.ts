@@ -186,16 +186,16 @@ function useOlderNames({ properties }: Cib, config: Element): void {
 /** Removes alerts, and the temporary state that a crm_report may contain: standby, maintenance and DRBD's fencing constraints. */
 function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void {
   const constraints = section('constraints');
-  const ofHandler = constraints.children.filter((each) =>
+  const fenceConstraints = constraints.children.filter((each) =>
     attribute(each, 'id').startsWith('drbd-fence-by-handler'),
   );
-  constraints.children = constraints.children.filter((each) => !ofHandler.includes(each));
+  constraints.children = constraints.children.filter((each) => !fenceConstraints.includes(each));
   const isTemporary = (name: string, value: string): boolean =>
     /^(?:standby|maintenance(?:-mode)?)$/.test(name) && isOn(value);
   const removed = [
     ...removePairs(section('crm_config'), isTemporary, 'cluster_property_set'),
     ...section('nodes').children.flatMap((node) => removePairs(node, isTemporary)),
-    ...[...ofHandler, ...section('alerts').children.splice(0)].map((each) => attribute(each, 'id')),
+    ...[...fenceConstraints, ...section('alerts').children.splice(0)].map((each) => attribute(each, 'id')),
   ];
   for (const name of removed) standIn(optionOf(cib.properties, name)?.at ?? start, `${name} is left out.`);
 }

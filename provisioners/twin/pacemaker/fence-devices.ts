@@ -98,7 +98,10 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
   // A negative value stands for twice the timeout of the watchdog.
   const seconds =
     secondsOf(String(settings[setting] ?? wait.value)) || 2 * numberSetting(settings, 'sbd.watchdogTimeout');
-  return [...levels, { devices: [], delays: [{ setting, seconds, ofDevice: ofWatchdog }], works: true }];
+  return [
+    ...levels,
+    { devices: [], delays: [{ setting, seconds, ofDevice: watchdogExplanation }], works: true },
+  ];
 }
 
 function matchesPattern(pattern: string, name: string): boolean {
@@ -109,7 +112,7 @@ function matchesPattern(pattern: string, name: string): boolean {
   }
 }
 
-const ofWatchdog = {
+const watchdogExplanation = {
   why: 'the others wait this long, until the watchdog of the lost server must have reset it',
   risk: 'below twice the timeout of the watchdog, the lost server may still write when the other one takes over',
 };
@@ -131,23 +134,27 @@ function delaysOf(device: Resource, server: Server, settings: Settings): FenceDe
     return { setting, seconds: secondsOf(own?.replace(/.*:/, '') ?? '0') };
   };
   const most = delayOf('pcmk_delay_max');
-  const ofPacemaker = most.seconds > 0 ? { ...most, isRandom: true } : delayOf('pcmk_delay_base');
+  const pacemakerDelay = most.seconds > 0 ? { ...most, isRandom: true } : delayOf('pcmk_delay_base');
   const kdump = kdumpSeconds(device);
   if (isSbdDevice(device))
     return [
-      ofPacemaker,
-      { setting: 'sbd.msgwait', seconds: Number(settings['sbd.msgwait'] ?? 0), ofDevice: ofWatchdog },
+      pacemakerDelay,
+      {
+        setting: 'sbd.msgwait',
+        seconds: Number(settings['sbd.msgwait'] ?? 0),
+        ofDevice: watchdogExplanation,
+      },
     ];
   if (kdump !== undefined)
     return [
-      ofPacemaker,
+      pacemakerDelay,
       {
         setting: `${device.id}.timeout`,
         seconds: kdump,
         ofDevice: { why: 'fence_kdump waits this long for a crash dump' },
       },
     ];
-  return [delayOf('delay'), ofPacemaker, ...switchDelays(settings)];
+  return [delayOf('delay'), pacemakerDelay, ...switchDelays(settings)];
 }
 
 /** Returns what delays the fencing of a server, the longest delay first. */

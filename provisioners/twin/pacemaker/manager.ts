@@ -41,7 +41,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   const { server: preferred, score } = preferenceOf(layout, cib);
   const first = [preferred.node];
   const leader = leaderOf(layout);
-  const voter = layout.networks.helpers.find(({ job }) => job === 'quorum');
+  const quorumHelper = layout.networks.helpers.find(({ job }) => job === 'quorum');
   const memberOf = (name: string): string => layout.servers.find(({ node }) => node === name)?.member ?? name;
   return {
     title: 'Pacemaker',
@@ -84,7 +84,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         ...(!leader.isPromoted && { anyOf: layout.nodes }),
         furtherTokenMs:
           (layout.servers.length - 2) * Number(settings['token_coefficient'] ?? usualTokenCoefficientMs),
-        ...(voter && { voteMs: numberSetting(settings, 'qdevice.sync_timeout') }),
+        ...(quorumHelper && { voteMs: numberSetting(settings, 'qdevice.sync_timeout') }),
         fences: fences(settings),
         fenceDelays: (victim) => fenceDelays(layout, victim, settings),
         failsBack: score > stickinessOf(layout, settings),
@@ -100,11 +100,11 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
       });
       return {
         ...usual,
-        networks: { ...usual.networks, ...(voter && { quorum: voter.network }) },
+        networks: { ...usual.networks, ...(quorumHelper && { quorum: quorumHelper.network }) },
         targets: {
           ...usual.targets,
           ...sbdTargets(layout, settings),
-          ...(voter && { quorumDevice: voter.name }),
+          ...(quorumHelper && { quorumDevice: quorumHelper.name }),
           fenceLevels: (victim) => fenceLevels(layout, victim, settings),
         },
         phases: (takeover) => [
@@ -130,15 +130,15 @@ function timesOf(settings: Settings, names: RegExp): number[] {
 
 function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {
   const { nodes, servers, configuration, storage, networks } = layout;
-  const voters = networks.helpers.filter(({ job }) => job === 'quorum').map(({ name }) => name);
+  const quorumHelpers = networks.helpers.filter(({ job }) => job === 'quorum').map(({ name }) => name);
   const holders = storage.holders.map(({ node }) => node);
   const options = configuration.corosync?.options;
-  const units = `${voters.length === 0 ? '' : 'corosync-qdevice.service '}pacemaker.service`;
+  const units = `${quorumHelpers.length === 0 ? '' : 'corosync-qdevice.service '}pacemaker.service`;
   return [
     ...fenceAgentSteps(nodes),
     file(nodes, '/etc/lab-fence', behaviourFile(layout, settings)),
     ...sbdSteps(layout, settings),
-    ...voters.map((name) =>
+    ...quorumHelpers.map((name) =>
       run([name], 'Start the quorum device, now and at every boot', [
         `echo 'COROSYNC_QNETD_OPTIONS="-s off -p ${Number(valueOf(options, 'quorum.device.net.port') ?? 5403)}"' >/etc/default/corosync-qnetd`,
         'systemctl enable --now corosync-qnetd.service',
@@ -162,7 +162,7 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
       `systemctl enable ${units}`,
       startUnit(units),
     ]),
-    ...voters.map(() => wait(nodes, 'the servers to reach the quorum device', hasVoteCommand)),
+    ...quorumHelpers.map(() => wait(nodes, 'the servers to reach the quorum device', hasVoteCommand)),
     membersStep(nodes),
   ];
 }

@@ -20,7 +20,7 @@ export const timeoutSetting: Setting = {
   schema: wholeSecondsBetween(2, 600),
 };
 
-function pace(settings: Settings): { directory: string; intervalMs: number; timeoutMs: number } {
+function workloadTiming(settings: Settings): { directory: string; intervalMs: number; timeoutMs: number } {
   return {
     directory: '',
     intervalMs: numberSetting(settings, 'probe.intervalMs'),
@@ -58,7 +58,7 @@ export function databaseUsage(layout: Layout, clients: Client[], resource: Resou
     ],
     model: (settings) => ({
       ...impatientClients(settings, timeout),
-      workload: { kind: 'sql-insert', engine, address, port, ...pace(settings) },
+      workload: { kind: 'sql-insert', engine, address, port, ...workloadTiming(settings) },
       health: clientsCanUse((client) => query(`INSERT INTO records VALUES ('health', '${client}')`)),
       read: (writers) =>
         printEach(writers, ({ path }) => query(`SELECT record FROM records WHERE writer = '${path}'`)),
@@ -93,7 +93,7 @@ export function connectionUsage(
     steps: () => [],
     model: (settings) => ({
       ...impatientClients(settings, timeout),
-      workload: { kind: 'connect', http, address, port, ...pace(settings) },
+      workload: { kind: 'connect', http, address, port, ...workloadTiming(settings) },
       health: clientsCanUse(() => `socat -u /dev/null TCP:${address}:${port},connect-timeout=10`),
     }),
   };
