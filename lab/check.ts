@@ -28,12 +28,15 @@ export function judge(record: RunRecord, checks: readonly Check[]): CheckResult[
   });
 }
 
-/** Returns the worst verdict: `fail`, then `unknown`, then `pass`. It is `unknown` without checks, or if the test setup broke. */
+/**
+ * Returns the worst verdict: `fail`, then `unknown`, then `pass`. The result is `unknown` if there are no checks, or if the test setup
+ * broke.
+ */
 export function overall(results: readonly CheckResult[], broken: string | null): Verdict {
   return broken === null ? worstVerdict(results) : 'unknown';
 }
 
-/** Combines judgements. The result has the worst verdict, and the messages of all judgements with that verdict. */
+/** Combines several judgements into one, which has the worst of their verdicts and the messages of all judgements with that verdict. */
 export function worstFirst(judgements: readonly Judgement[]): Judgement {
   const verdict = worstVerdict(judgements);
   const messages = judgements.filter((each) => each.verdict === verdict).map((each) => each.message);

@@ -10,8 +10,9 @@ export interface FaultContext {
   consoleFromByte: number;
   signal: AbortSignal;
   /**
-   * Records each change of a fault that comes and goes, e.g. of a flapping link.
-   * @param askedMs when the change was requested, on `labClock`: it took effect between then and now
+   * Adds an event to the record. A repeating fault, such as a flapping link, calls this each time it starts (`fault-struck`) or stops
+   * (`fault-lifted`).
+   * @param askedMs when the change was requested, on `labClock`; the change took effect between then and this call
    */
   tell: (kind: 'fault-struck' | 'fault-lifted', text: string, askedMs: number) => void;
 }
@@ -20,7 +21,7 @@ export interface FaultContext {
 export interface Proof {
   /** One sentence for each observation, including who observed it. */
   proof: string[];
-  /** Time of the node's last frame on `labClock`, in milliseconds; only for faults that take a node down. */
+  /** When the node sent its last network frame, in milliseconds on `labClock`. Set only by faults that take a node down. */
   lostMs?: number;
 }
 
@@ -35,8 +36,8 @@ export interface Fault {
   /** What the provider must support. */
   readonly needs: readonly Capability[];
   /**
-   * Time after which the fault heals itself, in milliseconds, even if `lab` was killed. Without it, the fault stays until it is
-   * healed, or until the next command restores the lab.
+   * Time after which the fault heals itself, in milliseconds, even if `lab` was killed. If it is not set, the fault stays until `heal` is
+   * called, or until the next command restores the lab.
    */
   readonly ttlMs?: number;
   /** The node must be running to heal the fault. If the cluster has stopped the node, `lab` switches it on first. */
@@ -47,7 +48,11 @@ export interface Fault {
   readonly latencyMs?: number;
   /** Injects the fault, and returns without waiting for its effect. */
   inject(context: FaultContext): Promise<void>;
-  /** Waits for evidence from outside the node that the fault took effect. @throws TimeoutError if there is none */
+  /**
+   * Waits for evidence that the fault took effect. Depending on the fault, the evidence is observed from outside (power state, console,
+   * network) or is the output of a command on the node.
+   * @throws TimeoutError if there is no evidence
+   */
   proven(context: FaultContext): Promise<Proof>;
   /** Heals the fault. Must do no harm if it runs twice, or if `inject` failed halfway. */
   heal(context: FaultContext): Promise<void>;

@@ -18,25 +18,28 @@ export interface WriterData {
   ledger: readonly LedgerEntry[];
   /** Path of the records on the client. */
   path: string;
-  /** For each restart after a reboot of the client, its time on the run's clock and its first operation. Absent if there were none. */
+  /**
+   * One entry for each restart of the writer after a client reboot: the time on the run's clock, and the number of the first operation.
+   * Absent if the writer was never restarted.
+   */
   restarts?: readonly { atMs: number; sequence: number }[];
 }
 
 /** A program on a client that writes records at a fixed rate and reports each operation. */
 export interface RunningWriter {
   readonly client: string;
-  /** Number of acknowledged operations, and when the last one arrived on the run's clock. */
+  /** The number of acknowledged operations, and when the last acknowledgement arrived on the run's clock. */
   readonly acknowledged: number;
   readonly lastAcknowledgedMs: number | undefined;
-  /** Median time of the latest acknowledged operations, from due to acknowledged; undefined before the first one. */
+  /** Median latency of the latest operations, from their scheduled start to their acknowledgement. Undefined until one is acknowledged. */
   readonly usualLatencyMs: number | undefined;
   /** Time from when the last acknowledged operation was due until it was reported; undefined before the first one. */
   readonly behindMs: number | undefined;
   /** When operation 0 was due, on the run's clock; operation n is due n intervals later. Undefined until one has ended. */
   readonly firstDueMs: number | undefined;
-  /** True when the program ended before stop() was called, without a call of leave(). */
+  /** True if the program ended unexpectedly, i.e. before stop() or leave() was called. */
   readonly ended: boolean;
-  /** True when the program ended after leave(), until restart(); nothing waits for this client's writes meanwhile. */
+  /** True if the program ended after leave() and has not been restarted. Scenarios do not wait for this client's writes meanwhile. */
   readonly away: boolean;
   /** Call this before injecting a fault on the client. From then on, the program may end and the client's clock may be reset. */
   leave(): void;
@@ -47,7 +50,7 @@ export interface RunningWriter {
 
 /**
  * Starts the writer of a workload on a client.
- * @param zeroMs host time of the run clock's zero
+ * @param zeroMs the host time at which the run's clock reads zero
  */
 export type StartWriter = (
   lab: Lab,

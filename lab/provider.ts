@@ -8,7 +8,7 @@ import type { Topology } from './machines/topology.ts';
 /**
  * What a provider can do. If a scenario needs a capability that is missing, its verdict is `unknown` and no machine boots.
  * - `network-rules`: drop, lose, delay or throttle frames in each direction.
- * - `fabric`: observe and capture frames outside the guests, in the virtual switch of `lab`.
+ * - `fabric`: observe and capture frames outside the guests. The fabric is the virtual switch that `lab` itself runs.
  * - `fence`: a server can ask the host to power another server off and on.
  */
 export const capabilities = [
@@ -29,7 +29,7 @@ export interface LabRequest {
   name: string;
   topology: Topology;
   platform: Platform;
-  /** True if the lab is only needed for this command. In virtual time it then stops soon afterwards, even if the command is killed. */
+  /** True if the lab is only needed for this command. In virtual time, such a lab stops soon after the command ends or is killed. */
   isTemporary?: boolean | undefined;
   /** Only for `up`: true if the servers will use the fence agent of the lab. */
   fences?: boolean;
@@ -38,11 +38,11 @@ export interface LabRequest {
 export interface Provider {
   readonly name: ProviderName;
   readonly capabilities: ReadonlySet<Capability>;
-  /** True if a failed `up` leaves its machines, and the next one continues from there. */
+  /** True if a failed `up` leaves its machines in place, and the next `up` continues with them. */
   readonly resumesUp: boolean;
   /** Options with which a worker opens this provider for its copy of a frozen cluster. Absent if clusters cannot be copied. */
   readonly copyOptions?: object;
-  /** Returns the facts about the host that records will contain. Absent if they are only known once a machine runs. */
+  /** Returns the facts about the host that will be stored in the record of each run. Absent if they are only known once a machine runs. */
   expectedHost?(): Promise<{ accelerator: string; host: Readonly<Record<string, string>> }>;
   /**
    * Starts every node of the topology with its name, addresses and keys, and waits until it is reachable. Nothing is provisioned. If
@@ -88,14 +88,14 @@ export interface Lab {
   machine(node: string): Machine;
   readonly machines: readonly Machine[];
   readonly network: LabNetwork;
-  /** The network again, if it is the virtual switch of `lab`; otherwise undefined. */
+  /** The same object as `network` if the network is the fabric (the virtual switch of `lab`); otherwise undefined. */
   readonly fabric: Fabric | undefined;
   /** Switches the power off or on at once. `on` does not wait for the system to boot. */
   power(node: string, state: 'on' | 'off'): Promise<void>;
   powerState(node: string): Promise<'running' | 'paused' | 'off'>;
   pause(node: string): Promise<void>;
   resume(node: string): Promise<void>;
-  /** Pulls or plugs the cable of a NIC: the guest loses or gets carrier. */
+  /** Unplugs the cable of a NIC or plugs it back in, so that the guest loses or regains carrier. */
   link(node: string, nic: string, state: 'up' | 'down'): Promise<void>;
   /** Saves the memory and disks of all nodes at one instant, and replaces any snapshot of this name. The lab keeps running. */
   snapshot(name: string, progress: Progress, signal: AbortSignal): Promise<void>;

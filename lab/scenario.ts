@@ -12,10 +12,10 @@ import type { Timeouts, Settings, Stack } from './stack.ts';
 export interface Scenario {
   readonly name: string;
   readonly title: string;
-  /** The question it answers, on one line. */
+  /** The question that the scenario answers, on one line. */
   readonly question: string;
   readonly needs: readonly Capability[];
-  /** Returns the reason why it does not apply to this cluster, or undefined if it does. */
+  /** Returns the reason why the scenario does not apply to this cluster, or undefined if it does. */
   unsuited?(cluster: { stack: Stack; edition: Edition; settings: Settings }): string | undefined;
   run(stage: Stage): Promise<void>;
   readonly checks: readonly Check[];
@@ -25,8 +25,8 @@ export interface Scenario {
 export const scenarioFiles = new WeakMap<Scenario, { path: string; changedMs: number }>();
 
 /**
- * What a scenario can do. Every call becomes an event of the record. Waits without a `timeoutMs` take the one from `timeouts`,
- * and end early if the cluster comes to rest in another state.
+ * The actions and waits that a scenario can use. Every call becomes an event of the record. A wait without a `timeoutMs` takes its time
+ * limit from `timeouts`, and ends early if the cluster settles in a state other than the expected one.
  */
 export interface Stage {
   readonly settings: Settings;
@@ -50,17 +50,17 @@ export interface Stage {
   readonly clients: readonly string[];
   /** Names of the servers. */
   readonly servers: readonly string[];
-  /** Returns the other server. If there are several, it returns the one that holds the service, or else the first one. */
+  /** Returns the other server. With more than two servers, returns whichever of the others holds the service, or else the first of them. */
   readonly peerOf: (node: string) => string;
-  /** Injects a fault on a node, and waits for evidence that it took effect. By then it has lasted for at least `elapsedMs`. */
+  /** Injects a fault on a node, and waits for evidence that it took effect. `elapsedMs` is the minimum time that it has been active. */
   readonly inject: (fault: Fault, node: string) => Promise<{ elapsedMs: number }>;
   /** Heals an injected fault and waits until it is gone. */
   readonly heal: (fault: Fault, node: string) => Promise<void>;
-  /** Measures the clients' stalls while `during` runs, cuts them into phases, and compares them with a budget. */
+  /** Measures the clients' stalls while `during` runs, divides them into phases, and compares them with a budget. */
   readonly window: (window: WindowRequest, during: () => Promise<void>) => Promise<void>;
   /** Waits until every client has had 20 more writes acknowledged. */
   readonly clientsWrite: (options?: { timeoutMs?: number }) => Promise<void>;
-  /** Waits until only this node holds the service, and expects it there at the end of the run. */
+  /** Waits until only this node holds the service. The checks then expect the service on this node at the end of the run. */
   readonly serviceOn: (node: string, options?: { timeoutMs?: number }) => Promise<void>;
   /** Waits until the replicas are connected and up to date. */
   readonly redundant: (options?: { timeoutMs?: number }) => Promise<void>;
@@ -70,19 +70,19 @@ export interface Stage {
    */
   readonly caughtUp: (options?: { timeoutMs?: number }) => Promise<void>;
   /**
-   * Waits until a single node has held the service for a while (10 s, or forMs), returns it, and expects the service there at the
-   * end of the run.
+   * Waits until a single node has held the service for `forMs` (default: 10 s), and returns that node. The checks then expect the service
+   * on this node at the end of the run.
    */
   readonly settled: (options?: { timeoutMs?: number; forMs?: number }) => Promise<string>;
   /** Waits until both servers hold the service: a split brain. */
   readonly bothActive: (options?: { timeoutMs?: number }) => Promise<void>;
   /** Runs an operator's command on a node. @throws CommandError */
   readonly runCommand: (command: OperatorCommand) => Promise<void>;
-  /** Waits until the output of a command matches, returns it, and adds it to the record. */
+  /** Repeats a command on a node until its output matches a pattern. Returns the output, and adds it to the record. */
   readonly see: (look: Look, options?: { timeoutMs?: number }) => Promise<string>;
   /**
-   * Waits for an event or a state of the cluster, then for `afterMs` from that moment, and returns the state. An event counts if it
-   * came after the last `inject`, `heal` or `runCommand` began, and after the event of the previous `until`.
+   * Waits for an event or a state of the cluster, then waits for another `afterMs`, and returns the state. An event counts if it came after
+   * the last `inject`, `heal` or `runCommand` began, and after the event of the previous `until`.
    */
   readonly until: (
     awaited: AwaitedEvent | AwaitedState,
@@ -119,7 +119,7 @@ interface AnyWindow {
 export interface ServiceMoves extends AnyWindow {
   /** `node-lost`: the peer takes over because the server seems dead; `planned`: the cluster moves the service on purpose. */
   cause: 'node-lost' | 'planned';
-  /** The server keeps serving although it seems dead, so clients do not have to wait until that is detected. */
+  /** The old server keeps serving clients although its peer considers it dead, so the stall does not include the detection time. */
   servesOn?: true;
   /** How long the scenario keeps the cluster from taking over, e.g. by withholding its quorum. */
   heldUpMs?: number;
@@ -154,13 +154,13 @@ export interface AwaitedState {
   /** What is awaited, in words. */
   what: string;
   state: (state: ClusterState) => boolean;
-  /** A label that the event of this step gets in the record. */
+  /** A machine-readable label for the event that records this wait. Checks use the label to find the event. */
   shows?: Sign;
 }
 
-/** A command that is repeated on a node until its output matches. */
+/** A poll for `Stage.see`: a command that is repeated on a node until its output matches `prints`. */
 export interface Look {
-  /** One node, or several if any of them may match. */
+  /** The node to run the command on. With several nodes, a match on any of them ends the wait. */
   node: string | readonly string[];
   /** What is awaited, in words. */
   what: string;

@@ -17,7 +17,7 @@ export interface Setting {
   name: string;
   description: string;
   unit?: string;
-  /** The default in each edition. It is the value from the article, if the article gives one. */
+  /** The default in each edition. If the stack is based on an article that gives a value, that value is the default. */
   defaults: Readonly<Record<Edition, SettingValue>>;
   /** If true and the default is empty, the setting is left out unless the user gives it. */
   isOptional?: boolean;
@@ -31,13 +31,13 @@ export interface Monitor {
   /** Prints a line for each thing that happens, until its input is closed. */
   command: string;
   /**
-   * Returns the event for a line, or undefined if there is none. If the line has a time stamp, `guestMs` is that time on the node's
-   * wall clock, in milliseconds since the epoch. Otherwise the event gets the time at which the line reached the host.
+   * Returns the event for a line, or undefined if there is none. If the line has a time stamp, `guestMs` is that time on the node's wall
+   * clock, in milliseconds since the epoch. Without a time stamp, the event gets the time at which the line reached the host.
    */
   parse(line: string): MonitorEvent | undefined;
 }
 
-/** The built-in stacks use `MonitorEvent<EventKind>`, so that a misspelt kind does not compile; others may invent kinds. */
+/** The built-in stacks use `MonitorEvent<EventKind>`, so that a misspelt kind does not compile. Other stacks may define their own kinds. */
 export type MonitorEvent<Kind extends string = string> = Omit<
   TimelineEvent,
   'atMs' | 'uncertaintyMs' | 'node' | 'kind'
@@ -126,20 +126,24 @@ export interface Timeouts {
   failbackMs: number;
 }
 
-/** Timers during which a cluster may report nothing. When all have expired, `lab` assumes that its state will not change any more. */
+/**
+ * The cluster's timers, during which it may report nothing. Once all of them have expired without an event, `lab` assumes that the state of
+ * the cluster will not change any more.
+ */
 export interface Waits {
   /** The longest timer that always runs, such as the interval of a monitor. */
   quietMs: number;
-  /** The longest timer while a fault is active, which may make a check of the cluster manager hang. */
+  /** The longest timer that can run while a fault is active, e.g. the timeout of a monitor operation that the fault causes to hang. */
   faultyMs: number;
-  /** How long a server waits for the others after its manager has started. */
+  /** How long a server waits for the others after its cluster manager has started. */
   startMs: number;
   /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
-  /** The settings behind the phases `wait-for-peer` and `form`. */
+  /** For each of the takeover phases `wait-for-peer` and `form`, the settings that determine its length. */
   governedBy: Readonly<Record<string, string>>;
 }
 
+/** Where clients reach the service. */
 export interface Service {
   address: string;
   /** Any other addresses that move together with the first one. */
@@ -200,9 +204,10 @@ export interface Stack {
   platform(edition: Edition, settings?: Settings): Platform;
   /** Returns the steps that build the cluster, without side effects. Each lab gets new `secrets`; a printed plan gets placeholders. */
   plan(edition: Edition, settings: Settings, secrets: Secrets): Plan;
+  /** The mistakes in the article, and how the stack handles them. */
   readonly errata: readonly Erratum[];
   readonly secretNames: readonly string[];
-  /** Returns the networks, daemons and disks that faults can act on; undefined for an edition that cannot run. */
+  /** Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an edition that cannot run. */
   anatomy(edition: Edition, settings: Settings): FaultTargets | undefined;
   /** Returns the address, port and path at which clients reach the service. */
   service(edition: Edition): Service;
@@ -230,9 +235,12 @@ export interface Stack {
   budget(takeover: Takeover, settings: Settings): Budget;
   /** Returns the timers of a takeover. `lab` predicts the shortest and the expected stall from them. */
   timing(takeover: Takeover, settings: Settings): Timing;
-  /** Returns the time limits for a takeover, a resync and a failback. */
+  /** Returns the timeouts: how long `lab` waits for a takeover, a resync and a failback. */
   patience(settings: Settings): Timeouts;
-  /** Lets a wait end early when the cluster has stopped changing. Without it, a wait that fails lasts until its time limit. */
+  /**
+   * Returns the cluster's timers, so that a wait can end early once the cluster has stopped changing. If this method is absent, an
+   * unsuccessful wait lasts until its time limit.
+   */
   waits?(settings: Settings): Waits;
   /** Reads the acknowledged records back, first from the other clients and then from each replica, and compares the replicas. */
   readBack(
@@ -258,7 +266,7 @@ export interface ReadBackResult {
     /** True if the reader is a replica that reports itself as not up to date. */
     cutOff?: boolean;
   }[];
-  /** Why a replica that should have the records could not be read. The loss is then unknown. */
+  /** For each replica that should have the records but could not be read, the reason. It is then unknown whether writes were lost. */
   unread?: string[];
   /** The result of comparing the replicas, or the reason why they were not compared; null if the cluster has no replicas. */
   replicas: FinalState['replicas'] | { notCompared: string };

@@ -6,7 +6,9 @@ import { repairDisk, writersRecover, moveService } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const withoutDiskMs = 10_000;
-/** Allowance for reattaching the disks and moving the service. A file system stays read-only after errors. */
+/**
+ * Time allowed for reattaching the disks and moving the service. The move is needed because the file system stays read-only after errors.
+ */
 const repairMs = 60_000;
 
 export const bothDisksFail: Scenario = {
@@ -21,7 +23,7 @@ export const bothDisksFail: Scenario = {
     const [first, second] = [diskError(replication.backingDisk), diskError(replication.backingDisk)];
     const server = await stage.active();
     const standby = stage.peerOf(server);
-    /** Without events, the service is taken to stay where it is. */
+    /** Returns true if the node is DRBD primary. If there are no DRBD events, assumes that the service has not moved. */
     const hasMounted = (node: string): boolean => {
       const state = stage.state().servers[node];
       return state === undefined || Object.keys(state.replicas).length === 0
@@ -49,7 +51,7 @@ export const bothDisksFail: Scenario = {
         // The disk that failed last has the newest data.
         await repairDisk(stage, second, standby);
         await repairDisk(stage, first, server);
-        // The cluster may have stopped the service itself, or its server.
+        // The cluster may have already stopped the service, or shut down the server that ran it.
         from = holders.find(hasMounted);
         await stage.redundant();
         if (from === undefined) await stage.settled();

@@ -2,7 +2,7 @@ import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-/** Allowance for both boots, the wait for the peer and the takeover, on emulated machines. */
+/** Time allowed for both boots, the wait for the peer and the takeover, on emulated machines. */
 const downMs = 240_000;
 
 export const bothServersDown: Scenario = {

@@ -25,7 +25,7 @@ export const busyMountScenario: Scenario = {
         await stage.runCommand(moves.standby(server));
         await stage.rest();
         await stage.heal(busy, server);
-        // Without fencing, Pacemaker does nothing more after a failed stop.
+        // Without fencing, Pacemaker does nothing more after a failed stop, until an operator clears the failure.
         if (stage.state().servers[server]?.failed === true && clearFailures !== undefined)
           await stage.runCommand(clearFailures(server));
         await writersRecover(stage);

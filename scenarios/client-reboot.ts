@@ -5,30 +5,30 @@ import { withoutTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-const plug = powerOff();
+const powerLoss = powerOff();
 
 export const clientReboot: Scenario = {
   name: 'client-reboot',
   title: 'A client loses power while it writes, then boots and continues',
   question: 'Does a dead client block the others, and are its acknowledged writes still there?',
-  needs: plug.needs,
+  needs: powerLoss.needs,
   unsuited: withoutTargets,
 
   async run(stage) {
     const { clientReturns } = stage.faultTargets();
     const server = await stage.active();
     await stage.baseline(3000);
-    // The first client is the time server of all nodes.
+    // Prefer the second client, because the first one is the time server of all nodes.
     const client = stage.clients[1] ?? stage.clients[0];
     if (client === undefined) throw new InfrastructureError('the lab has no client');
     const others = { from: server, cause: 'none', without: client } as const;
 
     await stage.window({ name: 'loss', title: `${client} has no power`, ...others }, async () => {
-      await stage.inject(plug, client);
+      await stage.inject(powerLoss, client);
       await writersRecover(stage);
     });
     await stage.window({ name: 'return', title: `${client} boots and writes again`, ...others }, async () => {
-      await stage.heal(plug, client);
+      await stage.heal(powerLoss, client);
       if (clientReturns !== undefined) await stage.runCommand(clientReturns(client));
       await stage.writerReturns(client);
       await writersRecover(stage);

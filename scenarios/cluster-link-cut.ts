@@ -4,7 +4,7 @@ import { withoutTargets } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover, outlastDetection } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-/** With a second path, such as heartbeat.media=eth+serial, the servers still hear each other. */
+/** If the servers have a second path, such as heartbeat.media=eth+serial, they still receive each other's heartbeats during the cut. */
 export const clusterLinkCut: Scenario = {
   name: 'cluster-link-cut',
   title: 'The heartbeat network between the servers is cut, then restored',

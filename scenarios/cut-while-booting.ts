@@ -5,7 +5,7 @@ import { withoutTargets } from './parts/skip-reasons.ts';
 import { loseReplica, networkReturns, othersThan, waitsForStandby } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-const plug = powerOff();
+const powerLoss = powerOff();
 
 export const cutWhileBooting: Scenario = {
   name: 'cut-while-booting',
@@ -28,14 +28,14 @@ export const cutWhileBooting: Scenario = {
         command: 'for node in $(cl_status listnodes -n); do cl_status nodestatus "$node"; done',
         prints: /^(?:up|active)\n(?:up|active)/,
       },
-      // VRRP has no members, so DRBD has to show it.
+      // VRRP has no membership list, so DRBD's state is used to see that the standby has joined.
       keepalived: { command: replication.stateCommand, prints: /ro:Secondary\/Primary/ },
     }[clusterService] ?? {
       command: 'corosync-quorumtool -s',
       prints: new RegExp(`Nodes: +${stage.servers.length}`),
     };
     await stage.baseline(3000);
-    await loseReplica(stage, plug, standby, { name: 'loss', title: `${standby} has no power` });
+    await loseReplica(stage, powerLoss, standby, { name: 'loss', title: `${standby} has no power` });
     await stage.window(
       {
         name: 'cut',
@@ -46,7 +46,7 @@ export const cutWhileBooting: Scenario = {
         eachOutageMs: 0,
       },
       async () => {
-        await stage.heal(plug, standby);
+        await stage.heal(powerLoss, standby);
         await stage.see(
           { node: standby, what: 'all servers as members', ...joined },
           { timeoutMs: stage.timeouts.redundancyMs },

@@ -5,7 +5,7 @@ import { withoutTargets } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-/** Allowance for the boot and the start of all services, on an emulated machine. */
+/** Time allowed for the boot and the start of all services, on an emulated machine. */
 const bootMs = 120_000;
 
 export const degradedBoot: Scenario = {
@@ -20,8 +20,8 @@ export const degradedBoot: Scenario = {
     const server = await stage.active();
     await stage.baseline(3000);
     const peer = stage.peerOf(server);
-    const [peersPlug, plug] = [powerOff(), powerOff()];
-    await loseReplica(stage, peersPlug, peer, { name: 'loss', title: `${peer} has no power` });
+    const [peerPowerLoss, powerLoss] = [powerOff(), powerOff()];
+    await loseReplica(stage, peerPowerLoss, peer, { name: 'loss', title: `${peer} has no power` });
 
     const aloneMs = bootMs + bootAlone.waitMs;
     let isPeerOff = true;
@@ -36,13 +36,14 @@ export const degradedBoot: Scenario = {
         waitsFor: bootAlone.from,
       },
       async () => {
-        await stage.inject(plug, server);
-        await stage.heal(plug, server);
+        await stage.inject(powerLoss, server);
+        await stage.heal(powerLoss, server);
         if (fences) await stage.rest();
-        // A fenced cluster may rightly wait for ever: it cannot know whether the peer is active. Then the peer gets power now.
+        // A cluster with fencing may correctly wait forever, because it cannot know whether the peer is active. In that case, power the
+        // peer on now.
         isPeerOff = !fences || serversThat(stage.state(), isActive).length > 0;
         if (isPeerOff) await stage.serviceOn(server, { timeoutMs: aloneMs + stage.timeouts.failbackMs });
-        else await stage.heal(peersPlug, peer);
+        else await stage.heal(peerPowerLoss, peer);
         await stage.clientsWrite({ timeoutMs: aloneMs });
         await stage.caughtUp();
       },
@@ -50,7 +51,7 @@ export const degradedBoot: Scenario = {
     await stage.window(
       { name: 'return', title: `${peer} has power again`, from: server, cause: 'none' },
       async () => {
-        if (isPeerOff) await stage.heal(peersPlug, peer);
+        if (isPeerOff) await stage.heal(peerPowerLoss, peer);
         await stage.redundant();
         await stage.serviceOn(await stage.settled());
         await writersRecover(stage);

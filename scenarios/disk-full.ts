@@ -23,7 +23,7 @@ export const diskFullScenario: Scenario = {
     await whileBroken(stage, server, {
       fault: diskFull(mountPoint),
       forMs: outageMs,
-      // Clients that overwrite allocated blocks are not held up.
+      // Clients that overwrite allocated blocks are not affected, so there may be no stall at all.
       window: { name: 'full', title: `${mountPoint} of ${server} is full`, outageMs, eachOutageMs: 0 },
     });
   },

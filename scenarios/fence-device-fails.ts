@@ -5,7 +5,7 @@ import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, serverReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-/** Without a second level, the device stays broken for this long after its first failure. */
+/** Without a second fencing level, the device stays broken for this long after its first failure. */
 const brokenMs = 10_000;
 
 export const fenceDeviceFails: Scenario = {
@@ -31,7 +31,7 @@ export const fenceDeviceFails: Scenario = {
       for (const node of others) await stage.heal(broken, node);
     };
     await stage.baseline(3000);
-    // Pacemaker tries each device twice, with the delay of its level.
+    // Pacemaker tries each device twice, and each attempt can take the full wait time of its fencing level.
     const heldUpMs = 2 * (first?.waitMs ?? stage.detectionMs) + (second?.waitMs ?? brokenMs) + 5000;
     await stage.window(
       {

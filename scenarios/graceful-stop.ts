@@ -4,7 +4,9 @@ import { withoutTargets } from './parts/skip-reasons.ts';
 import { serverReturns, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-/** The test that the articles themselves recommend: stop heartbeat on the first server, look, start it again, look. */
+/**
+ * The test that the original articles recommend: stop heartbeat on the first server, check the service, start heartbeat, and check again.
+ */
 export const gracefulStop: Scenario = {
   name: 'graceful-stop',
   title: 'The cluster service of the active server is stopped, then started again',

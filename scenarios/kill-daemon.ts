@@ -17,7 +17,7 @@ interface Death {
   question: string;
 }
 
-/** The repair restarts the service: an NFS server took 6 s on an emulated machine. */
+/** Time allowed for the repair to restart the service. An NFS server took 6 s on an emulated machine. */
 const restartMs = 10_000;
 
 const deaths: readonly Death[] = [

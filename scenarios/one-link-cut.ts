@@ -33,7 +33,7 @@ export const oneLinkCut: Scenario = {
         async () => {
           await outlastDetection(stage, cut, server);
           await stage.heal(cut, server);
-          // The manager needs a few answers before it uses a link again.
+          // The cluster manager needs a few successful heartbeats on a link before it uses the link again.
           await stage.observe(stage.detectionMs);
           await stage.redundant();
           await writersRecover(stage);

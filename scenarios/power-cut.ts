@@ -3,19 +3,19 @@ import type { Scenario } from '../lab/scenario.ts';
 import { serverFails, serverReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-const plug = powerOff();
+const powerLoss = powerOff();
 
 export const powerCut: Scenario = {
   name: 'power-cut',
   title: 'The active server loses power, then gets it back',
   question: 'Are acknowledged writes lost that the active server held in memory when its power failed?',
-  needs: plug.needs,
+  needs: powerLoss.needs,
 
   async run(stage) {
     const victim = await stage.active();
     await stage.baseline(3000);
-    await serverFails(stage, [plug], victim, `${victim} has no power`);
-    await serverReturns(stage, plug, victim, `${victim} has power again`);
+    await serverFails(stage, [powerLoss], victim, `${victim} has no power`);
+    await serverReturns(stage, powerLoss, victim, `${victim} has power again`);
   },
 
   checks: usualChecks,

@@ -4,9 +4,9 @@ import { skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-/** How long the survivor stays alone after it has noticed. */
+/** How long the surviving server stays alone after it has detected the loss of its peer. */
 const aloneMs = 15_000;
-/** Allowance for both boots, until the cluster has quorum again. */
+/** Time allowed for both boots, until the cluster has quorum again. */
 const returnMs = 60_000;
 
 export const quorumDeviceLoss: Scenario = {
@@ -21,13 +21,13 @@ export const quorumDeviceLoss: Scenario = {
 
   async run(stage) {
     const { quorumDevice = '', bootAlone } = stage.faultTargets();
-    const [devicesPlug, plug] = [powerOff(), powerOff()];
+    const [devicePowerLoss, powerLoss] = [powerOff(), powerOff()];
     const server = await stage.active();
     await stage.baseline(3000);
     await stage.window(
       { name: 'loss', title: 'the quorum device has no power', from: server, cause: 'none' },
       async () => {
-        await stage.inject(devicesPlug, quorumDevice);
+        await stage.inject(devicePowerLoss, quorumDevice);
         await stage.observe(2 * stage.detectionMs);
         await writersRecover(stage);
       },
@@ -43,11 +43,11 @@ export const quorumDeviceLoss: Scenario = {
         heldUpMs,
       },
       async () => {
-        await stage.inject(plug, server);
+        await stage.inject(powerLoss, server);
         await stage.observe(stage.detectionMs + aloneMs);
         // Healing the quorum device is not enough: without quorum the survivor stops DRBD, which then waits for its peer.
-        await stage.heal(plug, server);
-        await stage.heal(devicesPlug, quorumDevice);
+        await stage.heal(powerLoss, server);
+        await stage.heal(devicePowerLoss, quorumDevice);
         await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + heldUpMs });
         await stage.redundant();
         await stage.settled();

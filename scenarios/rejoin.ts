@@ -4,7 +4,9 @@ import { withoutTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-/** In the article on CentOS 7, the returning server checked its NFS server and thereby started a second one. */
+/**
+ * Tests for a problem from the CentOS 7 article: when the standby rejoined, the status check of its NFS server started a second NFS server.
+ */
 export const rejoin: Scenario = {
   name: 'rejoin',
   title: 'The standby leaves the cluster cleanly, then rejoins it',

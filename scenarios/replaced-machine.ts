@@ -4,10 +4,10 @@ import { shellQuote } from '../lab/util/shell-quote.ts';
 import { serverReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-const plug = powerOff();
+const powerLoss = powerOff();
 const mark = '/run/lab-replaced';
 
-/** A new machine has the configuration files, but nothing that the cluster software has stored since. */
+/** This unit simulates a new machine: at the next boot it deletes the state of the cluster software, but keeps the configuration files. */
 const wipeStateUnit = `[Unit]
 Before=drbd.service heartbeat.service corosync.service pacemaker.service
 [Service]
@@ -22,7 +22,7 @@ export const replacedMachine: Scenario = {
   name: 'replaced-machine',
   title: 'The active server loses power, and comes back with its data disk but without any other state',
   question: 'Does a new machine with the disk of a lost server join without a split brain?',
-  needs: plug.needs,
+  needs: powerLoss.needs,
 
   async run(stage) {
     const victim = await stage.active();
@@ -35,11 +35,11 @@ export const replacedMachine: Scenario = {
           title: `${victim} will boot as a new machine`,
           command: `printf %s ${shellQuote(wipeStateUnit)} > /etc/systemd/system/lab-replaced.service && systemctl enable --no-reload lab-replaced.service && sync -f /`,
         });
-        await stage.inject(plug, victim);
+        await stage.inject(powerLoss, victim);
         await stage.clientsWrite();
       },
     );
-    await serverReturns(stage, plug, victim, `a new ${victim} boots with the old disk`);
+    await serverReturns(stage, powerLoss, victim, `a new ${victim} boots with the old disk`);
     await stage.see({
       node: victim,
       what: 'the mark of the new machine',

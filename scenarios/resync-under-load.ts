@@ -4,7 +4,7 @@ import { withoutReplicas } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-/** Written while the standby is cut off, in addition to the clients' writes. */
+/** This much data is written while the standby is cut off, in addition to the clients' writes. */
 const missedMib = 24;
 
 export const resyncUnderLoad: Scenario = {

@@ -65,7 +65,7 @@ export const splitBrain: Scenario = {
         for (const each of replication.discard(stage.peerOf(survivor), survivor))
           await stage.runCommand(each);
         await stage.redundant();
-        // The cluster service may have ended in the meantime.
+        // Start the cluster manager wherever it has exited in the meantime.
         for (const node of [first, second]) await stage.runCommand(revive(node));
         await stage.serviceOn(await stage.settled());
         await writersRecover(stage);

@@ -10,9 +10,9 @@ import { usualChecks } from './parts/usual-checks.ts';
 const aheadMs = 5000;
 /** The server that has all writes is without power for this long. */
 const withoutPowerMs = 60_000;
-/** Allowance for its boot and the start of the service, on an emulated machine. */
+/** Time allowed for that server's boot and the start of the service, on an emulated machine. */
 const bootMs = 120_000;
-/** An operator watches this long whether the service starts after that boot. */
+/** After that boot, the operator waits this long for the service to start before intervening. */
 const operatorWaitsMs = 30_000;
 
 export const staleStandby: Scenario = {
@@ -24,7 +24,7 @@ export const staleStandby: Scenario = {
 
   async run(stage) {
     const { replication, bootAlone } = stage.faultTargets();
-    const [cut, plug] = [portCut(replication.tcpPort), powerOff()];
+    const [cut, powerLoss] = [portCut(replication.tcpPort), powerOff()];
     const server = await stage.active();
     const standby = stage.peerOf(server);
     await stage.baseline(3000);
@@ -43,9 +43,9 @@ export const staleStandby: Scenario = {
         waitsFor: bootAlone.from,
       },
       async () => {
-        await stage.inject(plug, server);
+        await stage.inject(powerLoss, server);
         await stage.observe(withoutPowerMs);
-        await stage.heal(plug, server);
+        await stage.heal(powerLoss, server);
         await stage.heal(cut, standby);
         await restartAbandonedService(stage, server);
         await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + outageMs });
@@ -60,7 +60,10 @@ export const staleStandby: Scenario = {
   checks: usualChecks,
 };
 
-/** heartbeat does not try again after DRBD has refused an outdated replica. Without a failback, only an operator starts the service. */
+/**
+ * Starts the service as an operator would, if heartbeat has given up. heartbeat does not retry after DRBD has refused to promote an
+ * outdated replica, so without automatic failback the service would stay down.
+ */
 async function restartAbandonedService(stage: Stage, server: string): Promise<void> {
   const { clusterService, moves } = stage.faultTargets();
   if (clusterService !== 'heartbeat' || stage.failsBack) return;

@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
 
-/** The cluster did not keep changing after the scenario, nor move the service when no writer could measure it. */
+/** Checks that the cluster settled after the scenario, and did not move the service while no writer was running to measure the stall. */
 export const cameToRest: Check = {
   name: 'came-to-rest',
   judge({ events }) {

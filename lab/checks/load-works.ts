@@ -3,7 +3,7 @@ import { isInCall, throughputOf } from '../results/applications.ts';
 import { count } from '../util/counted.ts';
 import { judgeCalls } from './parts/judge-calls.ts';
 
-/** No call of the load failed, unless the scenario filled the disk. Its message has the throughput. */
+/** Checks that no call of the background load failed, unless the scenario filled the disk. The message includes the throughput. */
 export const loadWorks: Check = {
   name: 'load-works',
   judge(record) {

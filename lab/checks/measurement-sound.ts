@@ -9,16 +9,22 @@ const clockLimitMs = 50;
  * an interval, and some take longer.
  */
 const lateShareLimit = 0.25;
-/** No write may start later than this, because the delay would be measured as a stall. */
+/** No write may start later than this, because the delay would then be measured as a stall. */
 const latenessLimitMs = 1000;
 const operationsNeeded = 10;
-/** No machine may go without CPU time for longer than this, in a stall or before the first fault: the cluster would be blamed. */
+/**
+ * No machine may go without CPU time for longer than this, in a stall or before the first fault. Otherwise the delay would be blamed on the
+ * cluster.
+ */
 const standstillLimitMs = 1000;
 /** No machine may wait for CPU time for more than this share of a stall. */
 const starvedShareLimit = 0.1;
-/** Share of CPU time that a hypervisor may withhold from this host for some seconds of a stall, 0 to 1. */
+/** The limit for steal time (CPU time that a hypervisor withholds from this host) in any few seconds of a stall, from 0 to 1. */
 const stealInStallLimit = 0.25;
-/** Share of CPU time that other programs may use during a stall, unless at least `idleEnough` of it is idle. */
+/**
+ * Share of CPU time that other programs may use during a stall, from 0 to 1. The limit does not apply while the idle share is at least
+ * `idleEnough`.
+ */
 const othersInStallLimit = 0.25;
 const idleEnough = 0.05;
 /** Share of CPU time that a hypervisor may withhold from this host in the whole run, in percent. */
@@ -58,8 +64,8 @@ function judgeLoad({ load, windows }: RunRecord, disturbedMs: number): Judgement
   });
   const measured = [{ when: 'before the first fault', fromMs: 0, toMs: disturbedMs }, ...stalls];
   const bad = [
-    ...measured.flatMap((stretch) => standstills(load, stretch)),
-    ...stalls.flatMap((stretch) => [...starvation(load, stretch), ...busyHost(load, stretch)]),
+    ...measured.flatMap((period) => standstills(load, period)),
+    ...stalls.flatMap((period) => [...starvation(load, period), ...busyHost(load, period)]),
   ];
   if (bad.length > 0) return bad.map((message) => ({ verdict: 'unknown', message }));
   const worst = load.watchdogs.reduce((most, each) => Math.max(most, each.worstLateMs), 0);
@@ -71,38 +77,38 @@ function judgeLoad({ load, windows }: RunRecord, disturbedMs: number): Judgement
   return [{ verdict: 'pass', message }];
 }
 
-interface Stretch {
+interface Period {
   when: string;
   fromMs: number;
   toMs: number;
 }
 
-/** The part of a delay that lies in a stretch; the delay ends when the watchdog wakes up. */
-function within({ atMs, lateMs }: Load['late'][number], { fromMs, toMs }: Stretch): number {
+/** Returns how much of a delay falls within a period. A watchdog process reports the delay when it wakes up late, at `atMs`. */
+function within({ atMs, lateMs }: Load['late'][number], { fromMs, toMs }: Period): number {
   return Math.max(0, Math.min(atMs, toMs) - Math.max(atMs - lateMs, fromMs));
 }
 
-function standstills({ late }: Load, stretch: Stretch): string[] {
+function standstills({ late }: Load, period: Period): string[] {
   return late
-    .filter((wake) => within(wake, stretch) > standstillLimitMs)
+    .filter((wake) => within(wake, period) > standstillLimitMs)
     .map(
       ({ of, atMs, lateMs }) =>
-        `${of} got no CPU time for ${inSeconds(lateMs)}, ending at ${inSeconds(atMs)} (${stretch.when})`,
+        `${of} got no CPU time for ${inSeconds(lateMs)}, ending at ${inSeconds(atMs)} (${period.when})`,
     );
 }
 
-function starvation({ late }: Load, stretch: Stretch): string[] {
-  const length = stretch.toMs - stretch.fromMs;
+function starvation({ late }: Load, period: Period): string[] {
+  const length = period.toMs - period.fromMs;
   return [...new Set(late.map((wake) => wake.of))].flatMap((of) => {
-    const lost = sum(late.filter((wake) => wake.of === of).map((wake) => within(wake, stretch)));
+    const lost = sum(late.filter((wake) => wake.of === of).map((wake) => within(wake, period)));
     return lost > standstillLimitMs && lost > starvedShareLimit * length
-      ? [`${of} waited for CPU time for ${inSeconds(lost)} of ${inSeconds(length)} (${stretch.when})`]
+      ? [`${of} waited for CPU time for ${inSeconds(lost)} of ${inSeconds(length)} (${period.when})`]
       : [];
   });
 }
 
 /** Returns a message if a hypervisor, or other programs, took too much of this host's CPU time. */
-function busyHost({ steal, others }: Load, { when, fromMs, toMs }: Stretch): string[] {
+function busyHost({ steal, others }: Load, { when, fromMs, toMs }: Period): string[] {
   const worstShare = (all: Load['steal']): number =>
     Math.max(0, ...all.filter((each) => each.toMs > fromMs && each.fromMs < toMs).map(({ share }) => share));
   const inWords = (share: number): string =>
@@ -132,7 +138,7 @@ function judgeClocks({ clocks, clients }: RunRecord): Judgement {
     : { verdict: 'pass', message: `all clocks are known to ±${worst.uncertaintyMs.toFixed(1)} ms or better` };
 }
 
-/** When the writers had started up. Writes that were due earlier are not judged; older records do not have this event. */
+/** Returns when the writers had finished starting up; writes that were due earlier are not judged. Returns 0 for older records. */
 function scheduleKept({ events }: RunRecord): number {
   return events.find((event) => event.source === 'lab' && event.kind === 'schedule-kept')?.atMs ?? 0;
 }

@@ -62,7 +62,7 @@ function nameOf({ of, subject }: Pick<Overlap, 'of' | 'subject'>): string {
   return things[of].thing + (subject === undefined ? '' : ` ${subject}`);
 }
 
-/** `the service address (nfs01, nfs02, nfs01)`, for each address or replica. */
+/** Lists the successive holders of each address or replica, e.g. `the service address (nfs01, nfs02, nfs01)`. */
 function holdersOf(of: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): string[] {
   const held = periods.filter((period) => period.of === of);
   if (held.length === 0) return [`${things[of].thing} (not recorded)`];

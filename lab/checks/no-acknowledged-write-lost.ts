@@ -50,7 +50,7 @@ const readersOf = (readBacks: readonly ReadBack[]): string =>
 const lossInWords = (readBack: ReadBack): string =>
   `${readBack.lost} missing and ${readBack.damaged} damaged (${missingNumbers(readBack, 4)})`;
 
-/** Writes that an outdated replica lacks. They are not lost if the service has them. */
+/** Describes the writes that outdated replicas lack. They are not lost if the service has them. */
 function missingOn({ readBacks }: ClientResult): string {
   return readBacks
     .filter(({ cutOff }) => cutOff === true)

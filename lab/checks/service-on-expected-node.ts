@@ -43,7 +43,7 @@ function untestedTakeover({ faults, tenures, events }: RunRecord): Judgement | u
   };
 }
 
-/** Returns a sentence if the server never had the service address. It may have been primary for a moment. */
+/** Returns a sentence if the server never had the service address. That includes a server that was only briefly DRBD primary. */
 function missedTakeover(server: string, record: RunRecord): string | undefined {
   const reachable = record.tenures.filter(({ of }) => of !== 'replica');
   if (reachable.length === 0 || reachable.some(({ node }) => node === server)) return undefined;

@@ -2,7 +2,7 @@ import type { Check } from '../check.ts';
 import { overlapsOf } from '../results/overlaps.ts';
 import { highest, inSeconds } from '../results/figures.ts';
 
-/** There was a split brain, in a scenario that is meant to cause one. Without it the run shows nothing. */
+/** Checks that a scenario that is meant to cause a split brain did cause one. Otherwise the run says nothing about the recovery. */
 export const twoActiveSeen: Check = {
   name: 'two-active-seen',
   judge({ tenures, events }) {

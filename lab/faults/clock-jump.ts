@@ -4,7 +4,7 @@ import type { FaultBounds } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
-/** date(1) takes some tens of milliseconds to set the clock. */
+/** The jump need not be exact, because date(1) takes some tens of milliseconds to set the clock. */
 const toleranceSeconds = 2;
 
 const perl = (program: string): string =>
@@ -15,10 +15,10 @@ const printOffset = perl('printf "%.6f", clock_gettime(CLOCK_REALTIME) - clock_g
 /** The wall clock of a node jumps forward, or back if `seconds` is negative. Its monotonic clock is not affected. */
 export function clockJump(seconds: number, bounds?: FaultBounds): Fault {
   const id = 'clock-jump';
-  const kept = `${faultFolder}/${id}.offset`;
+  const offsetFile = `${faultFolder}/${id}.offset`;
   const setTo = (jump: string): string => {
     const time = perl('printf "%.6f", clock_gettime(CLOCK_MONOTONIC) + $ARGV[0] + $ARGV[1]');
-    return `date -s "@$(${time} "$(cat ${kept})" ${jump})" >/dev/null`;
+    return `date -s "@$(${time} "$(cat ${offsetFile})" ${jump})" >/dev/null`;
   };
   let offsetBefore: number | undefined;
   const jumped = (output: string): number => Number(output) - (offsetBefore ?? NaN);
@@ -35,8 +35,8 @@ export function clockJump(seconds: number, bounds?: FaultBounds): Fault {
       name: 'clock-jump',
       title: `clock jump by ${seconds} s`,
       id,
-      inject: `${printOffset} > ${kept}\n${setTo(String(seconds))}`,
-      heal: `[ ! -s ${kept} ] || { ${setTo('0')} && rm -f ${kept}; }`,
+      inject: `${printOffset} > ${offsetFile}\n${setTo(String(seconds))}`,
+      heal: `[ ! -s ${offsetFile} ] || { ${setTo('0')} && rm -f ${offsetFile}; }`,
       proven: {
         until: `the clock to jump by ${seconds} s`,
         command: printOffset,

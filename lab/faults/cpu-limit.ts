@@ -5,7 +5,7 @@ import { guestFault } from './parts/guest-fault.ts';
 
 const slice = '/sys/fs/cgroup/system.slice';
 
-/** Joins the services, computes for a second, and prints the percentage of that time in which it ran. */
+/** A Perl program that joins the services' cgroup, spins for a second, and prints the percentage of that second in which it had the CPU. */
 const probe = `use Time::HiRes qw(time clock); mkdir "${slice}/lab-probe";
 open my $group, ">", "${slice}/lab-probe/cgroup.procs" or die $!; syswrite $group, $$ or die $!;
 my ($start, $used) = (time, clock); 1 while time < $start + 1; printf "%.0f", 100 * (clock - $used) / (time - $start)`;
@@ -23,7 +23,7 @@ export function cpuLimit(percent: number, bounds?: FaultBounds): Fault {
       title: `limit of ${percent} % CPU time`,
       id: 'cpu-limit',
       inject: [
-        // The monitors of lab are in a service too, and have to stay on time.
+        // lab's monitors also run inside a service. Move them out of the limited slice, so that they still report events on time.
         'for pid in $(cat "/sys/fs/cgroup$(cut -d: -f3 /proc/self/cgroup)/cgroup.procs"); do',
         '  echo "$pid" 2>/dev/null >/sys/fs/cgroup/init.scope/cgroup.procs || :',
         'done',

@@ -6,7 +6,7 @@ import type { FaultBounds } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /**
- * The lab's power switch fails or takes its time whenever this node uses it to fence another one.
+ * The lab's power switch fails or responds slowly whenever this node uses it to fence another node.
  * @param devices ids of the fence devices (default: all)
  */
 export function fenceDevice(

@@ -12,10 +12,10 @@ export interface FlapOptions {
   provenWithinMs?: number;
 }
 
-/** Losses and returns of carrier that count as flapping. */
+/** The fault is proven after this many carrier changes. */
 const changesNeeded = 4;
 
-/** The link of a NIC goes down and up until the fault is healed. The record has every change. */
+/** The link of a NIC goes down and up until the fault is healed. Every change is recorded. */
 export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: FlapOptions): Fault {
   let changesBefore = 0;
   let running: { stop: AbortController; ended: Promise<void>; failure: () => unknown } | undefined;

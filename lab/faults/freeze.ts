@@ -19,13 +19,13 @@ export function freeze({ provenWithinMs = 30_000 }: PowerBounds = {}): Fault {
       const { lab, node } = context;
       await untilPowerState(context, 'paused', provenWithinMs);
       const { sentence } = await untilSilent(context, provenWithinMs);
-      // No lostMs: the node still holds everything when it resumes.
+      // `lostMs` is not set, because the node still holds its address and its DRBD role when it resumes.
       return { proof: [`${lab.provider} reports that ${node} is paused`, sentence] };
     },
 
     heal: async ({ lab, node }) => {
       if ((await lab.powerState(node)) !== 'paused') return;
-      // Its clocks stood still, so earlier readings are off by the length of the freeze.
+      // The node's clocks stood still, so earlier readings are off by the length of the freeze.
       lab.machine(node).wallClock.reset();
       lab.machine(node).monotonicClock.reset();
       await lab.resume(node);

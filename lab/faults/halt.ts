@@ -2,7 +2,10 @@ import { labClock } from '../util/lab-clock.ts';
 import type { Fault } from '../fault.ts';
 import { powerFault, untilKernelPrints } from './parts/power-fault.ts';
 
-/** The `halt -f` of the articles: the kernel stops at once, no service is stopped first, and the machine keeps its power. */
+/**
+ * `halt -f`, the test that the original articles use. The kernel stops at once, no service is stopped first, and the machine keeps its
+ * power.
+ */
 export const halt: Fault = haltProvenWithin(60_000);
 
 /** Returns the same fault with another time limit for its proof. */

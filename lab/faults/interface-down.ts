@@ -6,8 +6,8 @@ import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
 /**
- * A network interface is taken down inside the node, as by ifdown. Unlike with a cut cable, it loses its addresses. Healing brings back
- * the node's own address and its routes; restoring a service address is up to the cluster.
+ * A network interface is taken down inside the node, as by ifdown. Unlike with a cut cable, the interface loses its addresses. Healing
+ * brings back the node's own address and its routes; restoring a service address is up to the cluster.
  */
 export function interfaceDown(nic: string, bounds?: FaultBounds): Fault {
   const byNode = new Map<string, Fault>();

@@ -20,7 +20,7 @@ export function largeFrames(cidr: string, mostBytes: number, bounds?: FaultBound
       heal: `nft delete table ${table} 2>/dev/null || :`,
       proven: {
         until: 'the rule for large frames to be active',
-        // The network may carry no large frames. If it does, wait a moment for them to show up in the counter.
+        // The network may carry no large frames. In case it does carry some, wait a moment for them to show up in the counter.
         command: `for _ in 1 2 3 4 5; do seen=$(${dropped}); [ "$seen" = 'packets 0' ] || break; sleep 0.3; done; echo "$seen"`,
         accepts: (output) => output.startsWith('packets '),
       },

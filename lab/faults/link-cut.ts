@@ -25,7 +25,7 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: PowerBounds = 
       const where = `${cables.join(', ')} of ${context.node}`;
       const carrier = `${where} ${cables.length === 1 ? 'has' : 'have'} no carrier`;
       const network = networkOf(context, nic);
-      // A link that was never used cannot fall silent.
+      // If the node never sent a frame on this network, its silence proves nothing.
       if ((await context.lab.network.lastFrameFromMs(context.node, network)) === null)
         return { proof: [carrier] };
       const { sentence } = await untilSilent(context, provenWithinMs, { network, where });

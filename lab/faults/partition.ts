@@ -2,12 +2,12 @@ import type { Fault } from '../fault.ts';
 import type { FaultBounds } from './parts/bounds.ts';
 import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
 
-/** Selects the frames between the node of the fault and another one. */
+/** Selects the frames between the node on which the fault is injected and other nodes. */
 export interface Between {
   networks: readonly string[];
   /** The other node, or several (default: all of them). */
   peer?: string | readonly string[];
-  /** Seen from the node of the fault (default: both). */
+  /** The direction, as seen from the node on which the fault is injected (default: both). */
   direction?: 'both' | 'out' | 'in';
 }
 

@@ -2,8 +2,8 @@ import type { Fault } from '../fault.ts';
 import type { FaultBounds } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
-/** How often the counters are read before the port counts as idle. */
-const looks = 5;
+/** How many times the counters are read before the port counts as idle. */
+const polls = 5;
 
 /**
  * Packets from and to a TCP port are dropped, at either end of the connection. Other traffic passes. The rules are in an nftables
@@ -30,9 +30,9 @@ export function portCut(port: number, bounds?: FaultBounds): Fault {
       heal: `nft delete table ${table} 2>/dev/null || :`,
       proven: {
         until: `the rules for TCP port ${port} to be active`,
-        // The port may be idle. If it is not, its packets get a moment to show up in the counters.
+        // The port may be idle. In case it is not, wait a moment for packets to show up in the counters.
         command: [
-          `for i in $(seq ${looks}); do`,
+          `for i in $(seq ${polls}); do`,
           `  nft list table ${table} >/dev/null 2>&1 || exit 0`,
           `  set -- $(${dropped('input')}; ${dropped('output')})`,
           '  [ "$1" -gt 0 ] && [ "$2" -gt 0 ] && break',

@@ -1,7 +1,7 @@
 import type { Fault } from '../fault.ts';
 import { powerFault, untilPowerState, type PowerBounds } from './parts/power-fault.ts';
 
-/** The power of the node is cut: nothing in it can notice or react. */
+/** The power of the node is cut: nothing on the node can notice or react. */
 export function powerOff(bounds?: PowerBounds): Fault {
   return powerFault(
     {

@@ -1,7 +1,7 @@
 import type { Fault } from '../fault.ts';
 import { restartFault, untilKernelPrints, type PowerBounds } from './parts/power-fault.ts';
 
-/** The services stop first, one after the other. */
+/** Time limit for the shutdown, in which the services stop one after the other. */
 const shutdownMs = 180_000;
 
 /** An orderly reboot: the node stops its services, restarts, and boots. */
@@ -17,7 +17,7 @@ export function reboot({ provenWithinMs = shutdownMs }: PowerBounds = {}): Fault
       },
       evidence: async (context, withinMs) => {
         const seen = await untilKernelPrints(context, 'Restarting system', withinMs);
-        // Only now: until then, its monitors see how it gives up the service.
+        // Mark the node as down only now, so that its monitors can still record how it releases the service during the shutdown.
         context.lab.machine(context.node).setAway('it reboots');
         return seen;
       },

@@ -3,8 +3,8 @@ import type { Monitor, MonitorEvent } from '../stack.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 
 /**
- * Reports when a server gets or loses an address of the service, even if it sends no frame from it. Needs iproute2 3.14, the first
- * version whose `ip monitor` prints the time.
+ * Reports when a server gets or loses an address of the service, even if it never sends a frame from that address. Needs iproute2 3.14, the
+ * first version whose `ip monitor` prints the time.
  */
 export function addressWatch(node: string, addresses: readonly string[]): Monitor {
   const now = addresses
@@ -22,7 +22,9 @@ export function addressWatch(node: string, addresses: readonly string[]): Monito
   };
 }
 
-/** For a service without data: its address counts as a replica, which is primary on the server that has it. */
+/**
+ * A monitor for a service that stores no data. It reports the service address as if it were a replica: the server that has it is primary.
+ */
 export function addressAsReplica(node: string, address: string): Monitor {
   return {
     ...addressWatch(node, [address]),

@@ -74,6 +74,7 @@ export function isOfRun(name: string): boolean {
   return name !== 'client.packages' && applicationSettings.some((each) => each.name === name);
 }
 
+/** Returns only the settings that affect how the cluster is built. */
 export function ofCluster(settings: Settings): Settings {
   return Object.fromEntries(Object.entries(settings).filter(([name]) => !isOfRun(name)));
 }
@@ -99,7 +100,7 @@ export function platformOf(stack: Stack, edition: Edition, settings: Settings): 
 
 export const isMounted = ({ kind }: Workload): boolean => kind.endsWith('-append');
 
-/** Returns why the load that was asked for cannot run on a cluster. */
+/** Returns why the requested background load cannot run on a cluster; undefined if it can, or if no load was requested. */
 export function whyNoLoad(stack: Stack, settings: Settings): string | undefined {
   if (!('load' in settings)) return undefined;
   const workloads = stack.services?.(settings).map(({ workload }) => workload) ?? [stack.workload(settings)];

@@ -3,8 +3,8 @@ import type { Settings, Stack } from '../stack.ts';
 import { HostError } from '../util/errors.ts';
 
 /**
- * @param arch of the host, as `process.arch`
- * @throws HostError if the machines of Vagrant would be ARM ones, and the cluster cannot run on those
+ * @param arch the architecture of the host, as in `process.arch`
+ * @throws HostError if the host is ARM, where Vagrant creates ARM machines, and the cluster cannot run on ARM
  */
 export function ensureRunsOn(
   arch: string,

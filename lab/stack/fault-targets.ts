@@ -35,7 +35,7 @@ export interface FaultTargets {
   /** How long a server that boots alone waits for its peer before it starts the service. */
   bootAlone: {
     waitMs: number;
-    /** The settings that cause this wait. */
+    /** Names the settings that cause this wait, for messages. */
     from: string;
   };
   replication: {
@@ -49,7 +49,7 @@ export interface FaultTargets {
     backingDisk: string;
     /** Where the active server mounts the data. */
     mountPoint: string;
-    /** The devices of further services, by mount point. */
+    /** The devices of any additional services, by mount point. */
     otherDisks?: Readonly<Record<string, string>>;
     /** Returns a command that attaches the disk again after an I/O error has detached it. */
     reattach: (node: string) => OperatorCommand;

@@ -4,9 +4,9 @@ import type { PhaseMarker, Settings } from '../stack.ts';
 interface MarkerOptions extends Pick<PhaseMarker, 'shorten' | 'setting' | 'timer'> {
   /** Only events on this node end the phase (default: any node). */
   on?: string;
-  /** The subject that the events must have, unless an ending names its own. */
+  /** Only events with this subject end the phase. An entry of `ends` can override the subject. */
   about?: string;
-  /** Replaces the endings from the table of phases. */
+  /** The events that end the phase (default: those in the table of phases). */
   ends?: readonly Ending[];
   /** The settings of the cluster, to look up the value that governs the phase. */
   settings?: Settings;

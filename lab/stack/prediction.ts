@@ -4,21 +4,21 @@ import { sum } from '../results/figures.ts';
 
 /** What the settings predict about a stall. */
 export interface Timing {
-  /** The parts of the stall that timers cause on any host. The moment of the fault decides where in its range each one falls. */
+  /** The parts of the stall that timers cause on any host. Each part has a range, and the timing of the fault decides its actual length. */
   timers: readonly {
     name: string;
     leastSeconds: number;
     likelySeconds: number;
     mostSeconds: number;
-    /** The settings or facts behind it. */
+    /** Names the settings or facts that determine this timer. */
     from: string;
   }[];
   /** The longest time that clients need to return once the service is back. */
   clients: {
     mostSeconds: (awaySeconds: number) => number;
-    /** The same without timers that the cluster is set up to cut short, such as a grace period that ends early. */
+    /** Like `mostSeconds`, but without the timers that the cluster is set up to cut short, such as a grace period that ends early. */
     expectedSeconds?: (awaySeconds: number) => number;
-    /** True when it grows with the time for which the service was away. */
+    /** True if the clients' delay grows with the length of the outage (`awaySeconds`). */
     grows: boolean;
     from: string;
   };
@@ -34,11 +34,12 @@ export interface EarlierStall {
 }
 
 /**
- * Predicts a stall from timers and earlier runs, without using any measurement of the run itself.
+ * Predicts a stall from timers and earlier runs, without using any measurement of the run itself. "Work" is the part of an outage that the
+ * timers do not explain, such as starting the service.
  * - The floor is the sum of the shortest timers, minus one write interval, because a stall can begin that long after the fault.
  * - The expected stall is the sum of the likely timers, the median work of earlier runs, and the time that their clients added.
- * - The band runs from the shortest timers and work to the longest timers, work and client delay. The range of the work is widened by
- * its median / (number of runs + 1), because a few runs do not show the full range.
+ * - The band runs from the shortest timers and work to the longest timers, work and client delay. The range of the work is widened by its
+ * median / (number of runs + 1), because a few runs do not show the full range.
  * @param basis describes the earlier runs
  */
 export function predict(

@@ -7,7 +7,7 @@ export function rememberFile(stack: string, file: string): void {
   files.set(stack, file);
 }
 
-/** The command that describes the settings of a stack. A user's own stack has to be named by its file. */
+/** Returns the command that lists the settings of a stack. For a user's own stack, the command names the stack's file. */
 export function settingsCommand(stack: string): string {
   return `lab list settings --stack ${shellQuote(files.get(stack) ?? stack)}`;
 }

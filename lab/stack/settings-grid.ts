@@ -12,7 +12,7 @@ export interface Axis {
 
 /** One combination of a grid, with all settings of the stack. */
 export interface Cell {
-  /** The swept settings alone. */
+  /** Only the settings that the sweep varies. */
   at: Readonly<Record<string, SettingValue>>;
   settings: Settings;
 }
@@ -43,9 +43,9 @@ export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[])
 }
 
 /**
- * Every combination of the axes' values, the last axis changing first.
+ * Returns every combination of the axes' values. The last axis varies fastest.
  * @param base settings of the stack that are not swept
- * @throws UsageError that lists each combination that the stack refuses, with its rule; or when nothing varies
+ * @throws UsageError if nothing varies, or if the stack rejects combinations; the message lists each with the rule that it violates
  */
 export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: readonly Axis[]): Cell[] {
   const count = axes.reduce((product, axis) => product * axis.values.length, 1);
@@ -60,7 +60,7 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
     (all, { name, values }) => all.flatMap((one) => values.map((value) => ({ ...one, [name]: value }))),
     [{}],
   );
-  // Defaults are left out, because recommended=on replaces only what is not given.
+  // Defaults are left out, because recommended=on only changes settings that were not given explicitly.
   const given = Object.fromEntries(
     Object.entries(base).filter(
       ([name, value]) => stack.settings.find((setting) => setting.name === name)?.defaults[edition] !== value,
@@ -91,7 +91,7 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
   return cells;
 }
 
-/** `deadtime=5 keepalive=1` */
+/** Returns e.g. `deadtime=5 keepalive=1`. */
 export function cellName(at: Readonly<Record<string, SettingValue>>): string {
   return Object.entries(at)
     .map(([name, value]) => `${name}=${String(value)}`)

@@ -20,27 +20,27 @@ export function resolveSettings(
 ): Settings {
   const given = flatten(overrides ?? {});
   for (const name of Object.keys(given)) settingNamed(stack, name);
-  const valueOf = (setting: Setting, advised: Settings = {}): Settings[string] =>
+  const valueOf = (setting: Setting, recommendedValues: Settings = {}): Settings[string] =>
     Object.hasOwn(given, setting.name)
       ? accept(stack, setting, given[setting.name])
-      : (advised[setting.name] ?? setting.defaults[edition]);
+      : (recommendedValues[setting.name] ?? setting.defaults[edition]);
   const choice = stack.settings.find(({ name }) => name === 'recommended');
-  const isAdvised = edition === 'current' && choice !== undefined && valueOf(choice) === true;
+  const usesRecommended = edition === 'current' && choice !== undefined && valueOf(choice) === true;
   const all: Settings = Object.fromEntries(
     allSettingsOf(stack).flatMap((setting) => {
-      const value = valueOf(setting, isAdvised ? stack.recommended : undefined);
+      const value = valueOf(setting, usesRecommended ? stack.recommended : undefined);
       return setting.isOptional === true && value === '' ? [] : [[setting.name, value]];
     }),
   );
-  const settings = withoutImplied(all, isAdvised ? stack.recommended : undefined);
-  const broken = [...stack.validate(settings), ...unusedOf(settings)];
-  if (broken.length > 0) throw new UsageError(broken.join('\n'), seeSettings(stack));
+  const settings = withoutImplied(all, usesRecommended ? stack.recommended : undefined);
+  const violations = [...stack.validate(settings), ...unusedOf(settings)];
+  if (violations.length > 0) throw new UsageError(violations.join('\n'), seeSettings(stack));
   return settings;
 }
 
 /**
  * Checks each setting of a YAML file, and returns them by name.
- * @param at where in the file they are
+ * @param at the path of the settings within the YAML file
  * @throws UsageError with the line of an unknown setting or an invalid value
  */
 export function checkedSettings(
@@ -59,7 +59,9 @@ export function checkedSettings(
   return values;
 }
 
-/** Every value of nested settings with the keys that lead to it: `nfs: {version: 3}` and `nfs.version: 3` are the same name. */
+/**
+ * Flattens nested settings into their values, each with its path of keys. `nfs: {version: 3}` and `nfs.version: 3` name the same setting.
+ */
 export function leavesOf(
   value: unknown,
   path: readonly string[] = [],

@@ -40,7 +40,7 @@ export async function moveService(stage: Stage, command: OperatorCommand, to: st
   await writersRecover(stage);
 }
 
-/** Heals the server that was active, and measures what its return costs: a failback if the cluster does that. */
+/** Heals the server that was active, and measures the stall that its return causes, including the failback if there is one. */
 export async function serverReturns(
   stage: Stage,
   fault: Fault,
@@ -57,7 +57,7 @@ export async function serverReturns(
   });
 }
 
-/** Heals a server that may still believe it is active, and measures the stall until only one server is. */
+/** Heals a server that may still believe it is active, and measures the stall until only one server is active. */
 export async function serverResumes(
   stage: Stage,
   faults: Fault | Fault[],
@@ -91,13 +91,13 @@ interface Titled {
   title: string;
 }
 
-/** Returns how long writes can wait for a lost standby: until DRBD has given it up, and until it is fenced. */
+/** Returns how long writes can wait for a lost standby: until DRBD has dropped the connection and the standby is fenced. */
 function withoutStandbyMs(stage: Stage, standby: string): number {
   const { replication, fenceLevels } = stage.faultTargets();
   return Math.max(replication.silenceMs, stage.detectionMs) + (fenceLevels?.(standby)[0]?.waitMs ?? 0);
 }
 
-/** Describes a window in which the service stays, but writes wait until the lost standby is given up. */
+/** Describes a window in which the service stays, but writes wait until the active server stops waiting for the lost standby. */
 export function waitsForStandby(
   stage: Stage,
   standby: string,
@@ -140,20 +140,20 @@ export async function resyncReplica(
   });
 }
 
-/** Heals the disk of a server, and has DRBD use it again. A server that has booted meanwhile does that itself. */
+/** Heals the disk of a server, and has DRBD use it again. A server that has booted meanwhile reattaches the disk itself. */
 export async function repairDisk(stage: Stage, fault: Fault, node: string): Promise<void> {
   const { replication, clearFailures } = stage.faultTargets();
   await stage.heal(fault, node);
   const server = stage.state().servers[node];
-  // Without events of DRBD, the disk is taken to be detached.
+  // If there are no DRBD events, assume that the disk is detached.
   if (server === undefined || Object.keys(server.replicas).length === 0 || lacksDisk(server))
     await stage.runCommand(replication.reattach(node));
   if (server?.failed === true && clearFailures !== undefined) await stage.runCommand(clearFailures(node));
 }
 
-interface Trouble {
+interface TemporaryFault {
   fault: Fault;
-  /** How long it lasts, including the time for its proof. */
+  /** How long the fault lasts, including the time needed to prove that it took effect. */
   forMs: number;
   window: Pick<ServiceStays, 'name' | 'title' | 'outageMs' | 'eachOutageMs'>;
 }
@@ -162,7 +162,7 @@ interface Trouble {
 export async function whileBroken(
   stage: Stage,
   server: string,
-  { fault, forMs, window }: Trouble,
+  { fault, forMs, window }: TemporaryFault,
 ): Promise<void> {
   await stage.baseline(3000);
   await stage.window({ ...window, from: server, cause: 'none' }, async () => {
@@ -175,7 +175,9 @@ export async function whileBroken(
   await stage.serviceOn(server);
 }
 
-/** Keeps a standby that still answers from taking writes for a while. Clients should wait no longer than for a dead one. */
+/**
+ * Blocks writes to the standby for a while, although it still answers heartbeats. Clients should wait no longer than for a dead standby.
+ */
 export async function whileStandbyHangs(
   stage: Stage,
   fault: Fault,
@@ -195,7 +197,7 @@ export async function whileStandbyHangs(
   await stage.serviceOn(server);
 }
 
-/** Breaks each card of the active server that leads to its clients, until the other server has taken over. */
+/** Breaks every NIC that connects the active server to its clients, and heals them once the other server has taken over. */
 export async function loseClients(stage: Stage, fault: (nic: string) => Fault, what: string): Promise<void> {
   const victim = await stage.active();
   await stage.baseline(3000);

@@ -18,14 +18,14 @@ export function skippedWhere(
   };
 }
 
-/** Rejects clusters whose clients write nothing, where the question is about their data or about a disk. */
+/** Rejects clusters whose clients write nothing. For scenarios that test the clients' data or a disk. */
 function withoutWrites(cluster: Cluster): string | undefined {
   return cluster.stack.workload(cluster.settings).kind === 'connect'
     ? 'its clients write nothing'
     : withoutTargets(cluster);
 }
 
-/** Rejects clusters with a shared disk or none, where the question is about replicas. */
+/** Rejects clusters with a shared disk or no disk. For scenarios that test replication. */
 export const withoutReplicas = skippedWhere((targets) =>
   hasReplicas(targets)
     ? undefined

@@ -2,7 +2,10 @@ import type { Role, Step } from '../../results/hunt-steps.ts';
 import type { Moment } from '../../results/hunt.ts';
 import { hasReplicas, type FaultTargets } from '../../stack/fault-targets.ts';
 
-/** The actions of a hunt, the most revealing first. Only `disk-full` is left out, because it makes writes fail on every cluster. */
+/**
+ * The actions of a hunt, with those most likely to find a problem first. The only fault that is left out is `disk-full`, because it makes
+ * writes fail on every cluster.
+ */
 export const actions: readonly Step[] = [
   { do: 'partition', on: 'active', with: { peer: 'standby' } },
   { do: 'power-off', on: 'active' },
@@ -52,32 +55,35 @@ export const actions: readonly Step[] = [
 /** Returns the names of the actions that make sense on a cluster. */
 export function actionsFor(targets: FaultTargets): string[] {
   const { fences, sbd, replication } = targets;
-  const without = [
+  const unsupported = [
     ...(replication.mountPoint === '' ? ['busy-mount', 'busy-device'] : []),
     ...(hasReplicas(targets) ? [] : ['port-cut', 'disk-error', 'disk-stall', 'slow-disk', 'reattach']),
     ...(fences && sbd === undefined ? [] : ['fence-device']),
   ];
-  return [...new Set(actions.map((each) => each.do))].filter((name) => !without.includes(name));
+  return [...new Set(actions.map((each) => each.do))].filter((name) => !unsupported.includes(name));
 }
 
 /** Returns true if an action makes sense after these steps, at this moment. */
 export function fits(action: Step, before: readonly Step[], { down, servers }: Moment): boolean {
   const targets: Role[] = action.on === 'both' ? ['active', 'standby'] : [action.on];
   const lastHeal = before.findLastIndex((each) => each.do === 'heal' && each.on === action.on);
-  const open = before.filter(
+  const unhealed = before.filter(
     (each, n) =>
       n > lastHeal &&
       (each.on === action.on || each.on === 'both') &&
       !/^(?:heal|move|reattach|reset|reboot)$/.test(each.do),
   );
-  if (action.do === 'heal') return open.length > 0;
+  if (action.do === 'heal') return unhealed.length > 0;
   if (action.do === 'reattach')
-    return targets.every((role) => servers.diskless.includes(role)) && open.length === 0;
-  // A manager that does not run cannot be stopped, nor take a command.
-  const ofManager = ['stop-service', 'kill-daemon', 'slow-start'];
-  if ([...ofManager, 'move'].includes(action.do) && open.some((each) => ofManager.includes(each.do)))
+    return targets.every((role) => servers.diskless.includes(role)) && unhealed.length === 0;
+  // A cluster manager that is not running can neither be stopped nor accept a command.
+  const managerFaults = ['stop-service', 'kill-daemon', 'slow-start'];
+  if (
+    [...managerFaults, 'move'].includes(action.do) &&
+    unhealed.some((each) => managerFaults.includes(each.do))
+  )
     return false;
-  // Only a server that has the file system can keep it busy.
+  // These actions need the file system to be mounted on the first server. In the situation `whole`, that server is active and healthy.
   if (/^(?:move|busy-)/.test(action.do) && !servers.situations.includes('whole')) return false;
-  return targets.every((role) => !down.includes(role)) && !open.some((each) => each.do === action.do);
+  return targets.every((role) => !down.includes(role)) && !unhealed.some((each) => each.do === action.do);
 }

@@ -8,13 +8,13 @@ import {
 } from '../../results/state/cluster-state.ts';
 import { historyOf, periodsOf, secondsWithoutSafeServer } from '../../results/state/history.ts';
 
-/** The window with the steps of a try, and the wait after them. */
+/** Name of the window that covers the steps of a try (one run of a hunt) and the wait after them. */
 export const faultsWindow = 'faults';
 
 /** Clients count as blocked after this long without an acknowledgement. */
 const blockedMs = 10_000;
 
-/** Returns when the last step had ended; undefined if it never came. */
+/** Returns the time at which the last step ended, or undefined if the run never got that far. */
 export function stepsEndedMs({ events }: RunRecord): number | undefined {
   return events.find(({ shows }) => shows === 'rest')?.atMs;
 }
@@ -37,7 +37,7 @@ export const stepsTaken: Check = {
         : { verdict: 'pass', message: 'every step was taken' },
 };
 
-/** While the faults last, the service must run if a server has no fault and has every acknowledged write. */
+/** The service is "owed" whenever some server has no fault and has every acknowledged write. It must then run, even during the faults. */
 export const servedWhenOwed: Check = {
   name: 'served-when-owed',
   judge(record) {
@@ -67,25 +67,28 @@ export const servedWhenOwed: Check = {
     const canFence = Object.values(state.servers).every(
       (server) => !faultsOf(server).includes('fence-device'),
     );
-    const [able] = serversThat(
+    const [healthyServer] = serversThat(
       state,
       (server) =>
         canFence && faultsOf(server).length === 0 && server.joining === null && isCurrent(server, sinceMs),
     );
     const blocked = `the clients were blocked for ${Math.round((window.endMs - sinceMs) / 1000)} s`;
-    return able === undefined
+    return healthyServer === undefined
       ? {
           verdict: 'pass',
           message: `${blocked}, but no server could have served safely (${serversInWords(state)})`,
         }
       : {
           verdict: 'fail',
-          message: `${blocked} and counting, although ${able} had no fault and every write (${serversInWords(state)})`,
+          message: `${blocked} and counting, although ${healthyServer} had no fault and every write (${serversInWords(state)})`,
         };
   },
 };
 
-/** Only the user's own limit counts, because no budget can be calculated for an arbitrary sequence of faults. */
+/**
+ * No stall exceeds --max-stall, not counting the time in which no server could have served safely. Only this limit of the user applies,
+ * because no budget can be calculated for an arbitrary sequence of faults.
+ */
 export const stallWhenOwed: Check = {
   name: 'stall-when-owed',
   judge(record) {

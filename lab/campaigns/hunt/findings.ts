@@ -10,7 +10,7 @@ import {
 import type { CauseId } from '../../results/hunt-ids.ts';
 import type { RunRecord } from '../../results/record.ts';
 
-/** Returns one finding for each cause, with the shortest steps that had it; the worst comes first. */
+/** Returns one finding for each cause, with the shortest sequence of steps that triggered it. The worst finding comes first. */
 export function grouped(findings: readonly HuntFinding[]): HuntFinding[] {
   const groups = new Map<string, HuntFinding>();
   for (const each of findings) {
@@ -39,7 +39,7 @@ export function findingsIn(tries: readonly Try[]): HuntFinding[] {
 /** Each step is delayed by these numbers of seconds in turn, until the violation occurs again. */
 const delays = [20, 1];
 
-/** Removes the steps that a finding does not need, and finds out how much later the others may come. */
+/** Minimises a finding: removes the steps that it does not need, then tests how long each remaining step can be delayed. */
 export async function shrunk(
   finding: HuntFinding,
   run: (steps: Step[]) => Promise<Outcome>,
@@ -47,7 +47,7 @@ export async function shrunk(
   let best = finding;
   const withSameViolation = async (steps: Step[]): Promise<HuntFinding | undefined> => {
     const { harm, timeline } = await run(steps);
-    // Without a known cause, the text lists the actions and changes with them, so only the kind is compared.
+    // If the cause is unknown, its description lists the actions and changes when a step is removed. So only the kind is compared.
     const isSame =
       harm?.kind === finding.harm.kind &&
       (harm.causeId === finding.harm.causeId || finding.harm.causeId === undefined);
@@ -80,7 +80,7 @@ export async function shrunk(
 
 type Settings = RunRecord['settings'];
 
-/** For each cause, the values that should prevent it. A twin has only those settings that its files have. */
+/** For each cause, the settings that should prevent it. A setting is skipped if the twin's configuration files do not define it. */
 const remedies: readonly { causes: CauseId[]; values: Settings }[] = [
   { causes: ['booted-alone'], values: { 'drbd.wfc-timeout': 0, 'drbd.degr-wfc-timeout': 0 } },
   { causes: ['both-active', 'split-brain'], values: { 'property.stonith-enabled': 'true' } },
@@ -88,7 +88,7 @@ const remedies: readonly { causes: CauseId[]; values: Settings }[] = [
   { causes: ['back-too-soon'], values: { 'corosync.bootDelay': true } },
 ];
 
-/** Returns the settings with which findings are worth another run, as name=value. */
+/** Returns settings that may prevent the violations and are worth another run, as name=value. */
 export function remediesFor(
   { recommended }: { recommended?: Settings },
   settings: Settings,

@@ -2,21 +2,21 @@ import { catalogue, isFindingId } from '../../own-cluster/audit/catalogue.ts';
 import type { Situation } from '../../results/hunt-ids.ts';
 import type { Step } from '../../results/hunt-steps.ts';
 
-/** A try that a hunt makes before it begins to search. */
+/** An opening is a predefined sequence of steps. A hunt runs its openings first, before it searches for sequences of its own. */
 interface Opening {
   steps: Step[];
-  /** The situation of the cluster at its last step; default: `whole`. */
+  /** The situation that the cluster is in when the last step runs. Default: `whole`, i.e. the first server is active and has a standby. */
   meets?: Situation;
 }
 
 const cut: Opening = { steps: [{ do: 'partition', on: 'active', with: { peer: 'standby' } }] };
 const crash: Step = { do: 'power-off', on: 'active' };
 const move: Step = { do: 'move', on: 'active' };
-/** The clients write to one replica for a while. */
-const whenAlone = { after: 'replication-lost', wait: 5 };
+/** Delays a step until 5 s after replication was lost, so that only one replica has the latest writes. */
+const afterReplicationLost = { after: 'replication-lost', wait: 5 };
 
-/** The scenarios that findings of the audit name, as steps. */
-const ofScenarios: Readonly<Record<string, Opening>> = {
+/** Findings of the audit name scenarios that would show the problem. This table has the equivalent steps for each scenario. */
+const openingsByScenario: Readonly<Record<string, Opening>> = {
   'split-brain': cut,
   'cluster-link-cut': cut,
   'hard-halt': { steps: [crash] },
@@ -26,21 +26,21 @@ const ofScenarios: Readonly<Record<string, Opening>> = {
   'stale-standby': {
     steps: [
       { do: 'port-cut', on: 'standby' },
-      { ...whenAlone, ...crash },
+      { ...afterReplicationLost, ...crash },
     ],
     meets: 'old-data',
   },
   'degraded-boot': {
     steps: [
       { do: 'power-off', on: 'standby' },
-      { ...whenAlone, ...crash },
+      { ...afterReplicationLost, ...crash },
       { do: 'heal', on: 'standby' },
     ],
     meets: 'both-down',
   },
 };
 
-/** What most often goes wrong in public reports of failovers: a stop that fails, or something slow. */
+/** The most common causes in public reports of failed failovers: a resource that fails to stop, or a slow disk, network or CPU. */
 const common: readonly Opening[] = [
   { steps: [{ do: 'busy-mount', on: 'active' }, move] },
   { steps: [{ do: 'slow-disk', on: 'standby', with: { ms: 2000 } }] },
@@ -49,14 +49,14 @@ const common: readonly Opening[] = [
   { steps: [{ do: 'busy-device', on: 'active' }, move] },
 ];
 
-/** Returns the scenarios in which an audit expects harm, the worst first. */
+/** Returns the names of the scenarios that the findings of an audit predict will fail, in the order of the findings (worst first). */
 export function suspectsOf(findings: readonly { id: string }[]): string[] {
   return [...new Set(findings.flatMap(({ id }) => (isFindingId(id) ? (catalogue[id].scenario ?? []) : [])))];
 }
 
-/** Returns the first tries of a hunt, as far as it may use their actions. */
+/** Returns the openings for the suspect scenarios, then the common openings. Skips those that use an action that is not allowed. */
 export function openingsFor(suspects: readonly string[], allowed: readonly string[]): Opening[] {
-  const all = [...suspects.flatMap((name) => ofScenarios[name] ?? []), ...common];
+  const all = [...suspects.flatMap((name) => openingsByScenario[name] ?? []), ...common];
   return [...new Map(all.map((each) => [JSON.stringify(each.steps), each])).values()].filter(({ steps }) =>
     steps.every((step) => allowed.includes(step.do)),
   );

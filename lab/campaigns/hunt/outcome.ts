@@ -23,7 +23,7 @@ import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } f
 import { becauseIn } from '../../results/state/story/outages.ts';
 import { cameToRest } from '../../checks/came-to-rest.ts';
 
-const checkOf: Record<Violation['kind'], string> = {
+const checkByViolation: Record<Violation['kind'], string> = {
   'lost-writes': 'no-acknowledged-write-lost',
   'two-active': 'never-two-active',
   'replicas-differ': 'replicas-identical',
@@ -35,28 +35,28 @@ const checkOf: Record<Violation['kind'], string> = {
   'needs-operator': 'redundancy-restored',
 };
 
-/** These count only if some server could have served at all times. */
-const onlyWhenOwed: readonly Violation['kind'][] = ['failed-writes', 'lost-lock'];
+/** These violations count only if, throughout the run, at least one server could have provided the service. */
+const onlyIfServiceWasPossible: readonly Violation['kind'][] = ['failed-writes', 'lost-lock'];
 
 const failureIn = ({ checks }: RunRecord, kind: Violation['kind']): string | undefined =>
   checks.find(
     ({ name, verdict }) =>
       verdict === 'fail' &&
-      (name === checkOf[kind] || (name === cameToRest.name && kind === 'needs-operator')),
+      (name === checkByViolation[kind] || (name === cameToRest.name && kind === 'needs-operator')),
   )?.message;
 
-/** A step comes this long after or before an event. */
+/** A step that is timed relative to an event runs this long before or after the event. */
 const nearSeconds = 0.05;
-/** Clients write this long to a cluster at rest, so that a replica that is cut off lacks something. */
+/** After the cluster has settled, the clients write for this long before the next step, so that a disconnected replica falls behind. */
 const aheadSeconds = 5;
 
-/** Returns what a hunt needs to know of a run. */
+/** Summarises a run for the hunt: its violation, if any, and the moments at which another step could be added. */
 export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const history = historyOf(record);
   const isMissed = record.broken === null && stepsEndedMs(record) === undefined && waitedInVain(record);
   const harm = record.broken === null ? violationOf(record, history, steps) : undefined;
   const doubt = record.broken ?? (harm === undefined ? whyInconclusive(record, isMissed) : undefined);
-  const excused = onlyWhenOwed.flatMap((kind) => failureIn(record, kind) ?? []).join('; ');
+  const excused = onlyIfServiceWasPossible.flatMap((kind) => failureIn(record, kind) ?? []).join('; ');
   const zeroMs = record.windows[0]?.startMs ?? 0;
   const lines = history
     .filter(({ event }) => event.atMs >= zeroMs)
@@ -95,7 +95,7 @@ function whyInconclusive(record: RunRecord, isMissed: boolean): string | undefin
       : [];
   const open = checks.find(({ name, verdict }) =>
     verdict === 'fail'
-      ? !Object.values(checkOf).includes(name)
+      ? !Object.values(checkByViolation).includes(name)
       : verdict === 'unknown' && !excused.some((check) => check.name === name),
   );
   if (open !== undefined) return `${open.name}: ${open.message}`;
@@ -108,14 +108,14 @@ function violationOf(
   steps: readonly Step[],
 ): Violation | undefined {
   const failure = (kind: Violation['kind']): string | undefined => failureIn(record, kind);
-  const wasAlwaysOwed = history.every(
+  const couldAlwaysServe = history.every(
     ({ state, event }) => serversThat(state, (server) => couldServe(server, event.atMs)).length > 0,
   );
   const counts = (kind: Violation['kind']): boolean =>
     kind === 'replicas-differ'
       ? failure('needs-operator') === undefined
-      : wasAlwaysOwed || !onlyWhenOwed.includes(kind);
-  // Without all its steps, a try ends before the repair, so its cluster need not be healthy.
+      : couldAlwaysServe || !onlyIfServiceWasPossible.includes(kind);
+  // If a step could not be taken, the try ended before the repair, so the cluster is not expected to be healthy.
   const isRepaired = stepsEndedMs(record) !== undefined;
   const kind = violationKinds.find(
     (each) => failure(each) !== undefined && counts(each) && (isRepaired || each !== 'needs-operator'),
@@ -123,7 +123,7 @@ function violationOf(
   if (kind === undefined) return undefined;
   const causeId = failure('two-active') === undefined ? causeOf(record, history, kind) : 'both-active';
   const because = kind === 'no-service' || kind === 'long-stall' ? becauseIn(record) : '';
-  // Without a known cause, only tries with the same actions are taken for the same finding.
+  // If the cause is unknown, tries count as the same finding only if they have the same actions.
   return {
     kind,
     cause: causeId ? causes[causeId] : `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
@@ -166,7 +166,7 @@ function causeOf(
   return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? seen[0];
 }
 
-/** Why a cluster needs an operator, if no state shows it. */
+/** Pairs of a logged event and its cause. They explain why a cluster needs an operator when the states of the servers do not. */
 const loggedCauses = [
   ['split-brain', 'split-brain'],
   ['heard-of-own-fencing', 'back-too-soon'],
@@ -174,7 +174,7 @@ const loggedCauses = [
   ['takeover-failed', 'takeover-given-up'],
 ] as const;
 
-/** Returns the moments just before and after each change of state that followed the last step, and one after all of them. */
+/** Returns the moments for a next step: just before and after each state change that followed the last step, and after the last change. */
 function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[] {
   const [fromMs, window] = [stepsEndedMs(record), record.windows.find(({ name }) => name === faultsWindow)];
   const changes = history.filter(({ event }) => event.atMs <= (window?.endMs ?? 0));
@@ -183,7 +183,7 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
   if (fromMs === undefined || last === undefined || active === undefined) return [];
   const names = { active, standby: Object.keys(last.servers).find((name) => name !== active) ?? '' };
   const moment = (state: ClusterState, when: Moment['when'], isAtRest = false, remark = ''): Moment => {
-    const those = (test: (server: ServerState) => boolean): Role[] =>
+    const rolesWhere = (test: (server: ServerState) => boolean): Role[] =>
       roles.filter((role) =>
         [state.servers[names[role]]].some((server) => server !== undefined && test(server)),
       );
@@ -191,10 +191,10 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
     return {
       when,
       state: wordsFor(state) + remark,
-      servers: { words: wordsFor(state), situations: situationsOf(pair), diskless: those(lacksDisk) },
+      servers: { words: wordsFor(state), situations: situationsOf(pair), diskless: rolesWhere(lacksDisk) },
       isAtRest,
-      down: those(({ power }) => power !== 'up'),
-      behind: those((server) => !isCurrent(server, Infinity)),
+      down: rolesWhere(({ power }) => power !== 'up'),
+      behind: rolesWhere((server) => !isCurrent(server, Infinity)),
     };
   };
   const wordsFor = ({ servers }: ClusterState): string =>
@@ -239,13 +239,13 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
 /** @param pair the server that was active at the start, and the other one */
 function situationsOf(pair: readonly ServerState[]): Situation[] {
   const up = pair.filter(({ power }) => power === 'up');
-  const [parts, defects] = [up.map(roleOf), up.map(defectOf)];
+  const [serverRoles, defects] = [up.map(roleOf), up.map(defectOf)];
   const holds: Record<Situation, boolean> = {
-    whole: parts[0] === 'active' && parts[1] === 'standby' && up.slice(0, 1).every(isUntroubled),
-    takeover: parts.includes('primary'),
+    whole: serverRoles[0] === 'active' && serverRoles[1] === 'standby' && up.slice(0, 1).every(isUntroubled),
+    takeover: serverRoles.includes('primary'),
     resync: defects.includes('resyncing'),
     fencing: pair.some(({ fencing }) => fencing !== null),
-    boot: parts.includes('joining') || pair.some(({ power }) => power === 'booting'),
+    boot: serverRoles.includes('joining') || pair.some(({ power }) => power === 'booting'),
     'old-data':
       defects.includes('old data') ||
       defects.includes('no disk') ||

@@ -26,14 +26,14 @@ import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './check
 import { slowStart } from './slow-start.ts';
 
 /** Actions of an operator, which are not faults. */
-const ofOperator = ['heal', 'move', 'reattach', 'run'];
-/** All that a step can do. */
-export const actionNames = [...ofOperator, 'slow-start', ...namedFaults.map(({ name }) => name)];
+const operatorActions = ['heal', 'move', 'reattach', 'run'];
+/** The names of all actions that a step can take. */
+export const actionNames = [...operatorActions, 'slow-start', ...namedFaults.map(({ name }) => name)];
 
 /** These faults stop a server until they are healed. */
-const takeDown = ['power-off', 'halt', 'freeze'];
-/** After these faults a server boots without help. It is only monitored again once they are marked as healed. */
-const endAlone = ['reset', 'reboot'];
+const stoppingFaults = ['power-off', 'halt', 'freeze'];
+/** After these faults a server boots without help. `lab` only resumes monitoring the server once the fault is marked as healed. */
+const rebootingFaults = ['reset', 'reboot'];
 
 type Servers = Record<Role, string>;
 
@@ -43,7 +43,7 @@ interface NamedSteps {
   steps: readonly Step[];
 }
 
-/** Returns the scenario that takes these steps, waits until the cluster does nothing more, and repairs everything. */
+/** Returns the scenario that takes these steps, waits until the cluster has settled, and repairs everything. */
 export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
   return {
     name,
@@ -62,7 +62,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
         for (const step of steps)
           for (const node of targetsOf(step, servers)) {
             ensureFits(step.do, named('machine', node, topology.nodes), targets);
-            if (!ofOperator.includes(step.do)) faultOf(step, servers, { node, topology, targets });
+            if (!operatorActions.includes(step.do)) faultOf(step, servers, { node, topology, targets });
           }
       } catch (error) {
         return messageOf(error);
@@ -72,7 +72,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
     run: (stage) => perform(stage, steps),
     checks: [
       stepsTaken,
-      ...(steps.every((each) => ofOperator.includes(each.do)) ? [] : [faultsProven]),
+      ...(steps.every((each) => operatorActions.includes(each.do)) ? [] : [faultsProven]),
       neverTwoActive,
       servedWhenOwed,
       stallWhenOwed,
@@ -85,16 +85,19 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
 const targetsOf = ({ on }: Step, servers: Servers): string[] =>
   on === 'both' ? Object.values(servers) : [on === 'active' || on === 'standby' ? servers[on] : on];
 
-/** Only servers are watched and repaired, so other machines only take commands. The host of a shared disk also takes disk faults. */
+/**
+ * Throws if an action does not apply to a machine. Only servers are monitored and repaired, so steps on other machines can only run
+ * commands. The host of a shared disk also accepts disk faults.
+ */
 function ensureFits(
   action: string,
   { name, role }: { name: string; role: string },
   { sharedDisk }: FaultTargets,
 ): void {
-  const ofDisk = name === sharedDisk ? ['disk-error', 'disk-stall', 'slow-disk', 'heal'] : [];
-  if (role !== 'server' && !['run', ...ofDisk].includes(action))
+  const diskActions = name === sharedDisk ? ['disk-error', 'disk-stall', 'slow-disk', 'heal'] : [];
+  if (role !== 'server' && !['run', ...diskActions].includes(action))
     throw new UsageError(
-      `${name} is no server, so a step on it can only do ${['run', ...ofDisk].join(', ')}`,
+      `${name} is no server, so a step on it can only do ${['run', ...diskActions].join(', ')}`,
     );
 }
 
@@ -111,16 +114,16 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   const targets = stage.faultTargets();
   const active = await stage.active();
   const servers = { active, standby: stage.peerOf(active) };
-  let open: { fault: Fault; node: string }[] = [];
+  let activeFaults: { fault: Fault; node: string }[] = [];
   const moved = new Set<string>();
 
-  /** Servers boot together, so that none of them starts alone unless a step says so. */
+  /** Heals the faults on these nodes. Servers are booted together, so that none of them starts alone unless a step says so. */
   const heal = async (nodes: readonly string[]): Promise<void> => {
-    const own = open.filter(({ node }) => nodes.includes(node));
-    open = open.filter((each) => !own.includes(each));
-    const first = own.filter(({ fault }) => takeDown.includes(fault.name));
+    const own = activeFaults.filter(({ node }) => nodes.includes(node));
+    activeFaults = activeFaults.filter((each) => !own.includes(each));
+    const first = own.filter(({ fault }) => stoppingFaults.includes(fault.name));
     await Promise.all(first.map(({ fault, node }) => stage.heal(fault, node)));
-    // A server can also halt itself, or be fenced for good.
+    // Also power on any server that halted itself, or that was fenced and left off.
     const states = stage.state().servers;
     for (const node of nodes.filter((each) => states[each]?.power === 'down'))
       await restart(powerOff(), node);
@@ -149,16 +152,16 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
       await stage.runCommand(targets.moves.standby(node));
     } else {
       const fault = faultOf(step, servers, { node, topology: stage.topology, targets });
-      if (endAlone.includes(step.do)) await restart(fault, node);
+      if (rebootingFaults.includes(step.do)) await restart(fault, node);
       else {
-        open.push({ fault, node });
+        activeFaults.push({ fault, node });
         await stage.inject(fault, node);
         if (step.do === 'slow-start') await restart(reset(), node);
       }
     }
   };
-  /** Removes the bans that moves left on servers without a fault. @returns false if there was none */
-  const endMoves = async (): Promise<boolean> => {
+  /** Removes the bans that moves left on servers without a fault. @returns false if there were no such bans */
+  const removeBans = async (): Promise<boolean> => {
     const { forget } = targets.moves;
     const nodes = serversThat(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
       moved.has(node),
@@ -166,7 +169,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     if (forget === undefined) return false;
     for (const node of nodes) {
       await stage.until({ what: `${node} to join`, state: (state) => state.servers[node]?.joining === null });
-      await tellManager(stage, forget(node));
+      await runWithRetries(stage, forget(node));
       moved.delete(node);
     }
     return nodes.length > 0;
@@ -188,7 +191,9 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
       await (step.do === 'heal'
         ? heal(nodes)
         : Promise.all(
-            nodes.map((node) => act(step, node).catch((error: unknown) => unlessGone(stage, node, error))),
+            nodes.map((node) =>
+              act(step, node).catch((error: unknown) => rethrowUnlessServerDown(stage, node, error)),
+            ),
           ));
     }
     // Healing at once would hide a cluster that cannot recover without help.
@@ -198,7 +203,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
       .catch(async (error: unknown) => {
         ignoreNotRecovered(error);
         // A server is not expected to take over while an operator has banned the service from it.
-        if (await endMoves()) await stage.clientsWrite();
+        if (await removeBans()) await stage.clientsWrite();
       })
       .catch(ignoreNotRecovered);
   });
@@ -206,18 +211,19 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     await heal(stage.topology.nodes.flatMap(({ name, role }) => (role === 'helper' ? name : [])));
     await heal(stage.servers);
     for (const node of serversThat(stage.state(), lacksDisk))
-      await stage.runCommand(targets.replication.reattach(node)).catch(asFinding);
-    // After repairing or freeing a disk, an operator also clears its failures in the manager. Failures on other servers stay, and are a finding.
+      await stage.runCommand(targets.replication.reattach(node)).catch(rethrowAsClusterFailure);
+    // After repairing or freeing a disk, an operator would also clear that server's failures in the cluster manager. Failures on other
+    // servers are not cleared, and become a finding.
     const repaired = steps.flatMap((step) => (/disk|^busy-/.test(step.do) ? targetsOf(step, servers) : []));
     for (const node of serversThat(stage.state(), ({ failed }) => failed))
       if (targets.clearFailures !== undefined && repaired.includes(node))
-        await tellManager(stage, targets.clearFailures(node)).catch(asFinding);
-    await endMoves();
+        await runWithRetries(stage, targets.clearFailures(node)).catch(rethrowAsClusterFailure);
+    await removeBans();
     await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + targets.bootAlone.waitMs });
     await stage.redundant();
-    // heartbeat has no ban to lift, and does not fail back after an operator's move.
+    // heartbeat has no ban that could be removed, and does not fail back after an operator's move. So move the service back explicitly.
     if ((await stage.settled()) !== active && moved.has(active) && stage.failsBack) {
-      await stage.runCommand(targets.moves.takeover(active, servers.standby)).catch(asFinding);
+      await stage.runCommand(targets.moves.takeover(active, servers.standby)).catch(rethrowAsClusterFailure);
       await stage.serviceOn(active);
       await stage.clientsWrite();
     }
@@ -225,8 +231,8 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   });
 }
 
-/** The cluster may fence a server just as a step acts on it. The try then continues without that step. */
-async function unlessGone(stage: Stage, node: string, error: unknown): Promise<void> {
+/** Rethrows the error of a step, unless the cluster fenced the server just as the step acted on it. The try then skips that step. */
+async function rethrowUnlessServerDown(stage: Stage, node: string, error: unknown): Promise<void> {
   if (!(error instanceof InfrastructureError)) throw error;
   const isGone = ({ servers: { [node]: server } }: ClusterState): boolean =>
     server?.downBy === null && (server.power === 'down' || server.power === 'booting');
@@ -240,17 +246,17 @@ async function unlessGone(stage: Stage, node: string, error: unknown): Promise<v
     });
 }
 
-/** A manager that the repair has just started refuses commands for a while. */
-async function tellManager(stage: Stage, command: OperatorCommand, triesLeft = 10): Promise<void> {
+/** Runs a command with retries, because a cluster manager that has just started refuses commands for a while. */
+async function runWithRetries(stage: Stage, command: OperatorCommand, triesLeft = 10): Promise<void> {
   await stage.runCommand(command).catch(async (error: unknown) => {
     if (!(error instanceof CommandError) || triesLeft === 1) throw error;
     await stage.observe(5000);
-    await tellManager(stage, command, triesLeft - 1);
+    await runWithRetries(stage, command, triesLeft - 1);
   });
 }
 
-/** A command of the repair that hangs or fails is a failure of the cluster, not of the test setup. */
-function asFinding(error: unknown): never {
+/** Rethrows a timeout or failure of a repair command as a failure of the cluster, not of the test setup. */
+function rethrowAsClusterFailure(error: unknown): never {
   throw error instanceof TimeoutError || error instanceof CommandError
     ? new NotRecoveredError(error.message)
     : error;

@@ -25,8 +25,9 @@ interface SearchWork {
 }
 
 /**
- * Runs tries, several at a time, until `goesOn` returns false or none is left. The choice of tries does not depend on their duration.
- * @param tries gets them in the order in which they were chosen, also if this throws
+ * Runs tries, several at a time, until `goesOn` returns false or there is nothing left to try. Which tries are chosen does not depend on
+ * how long they take.
+ * @param tries output array for the finished tries, in the order in which they were chosen; it is filled even if the search throws
  */
 export async function search(
   setup: Setup,
@@ -69,7 +70,8 @@ function nextTry(
     const { steps, meets = 'whole' } = opening;
     return { steps, state: healthy.state, servers: { ...healthy.servers, situations: [meets] } };
   }
-  // A cluster that looks healthy may have a hidden fault, such as a broken fence device. The step before then counts, too.
+  // Identifies a try by the cluster's state and the last step, to avoid duplicates. A cluster that looks healthy may have a hidden fault,
+  // such as a broken fence device, so in that state the key includes the previous step, too.
   const pairOf = (state: string, steps: readonly Step[]): string =>
     JSON.stringify([
       state,
@@ -110,7 +112,10 @@ function nextTry(
   return best && { steps: best.steps, state: best.state, servers: best.servers };
 }
 
-/** Scores a step. If only one server has every write, stopping it or starting only the other one scores highest. */
+/**
+ * Scores how dangerous a step is. If only one server has every write, the highest scores go to stopping that server, and to booting the
+ * outdated server alone.
+ */
 function danger({ do: action, on }: Step, { down, behind }: Moment): number {
   const [stale] = behind;
   if (stale === undefined || behind.length > 1) return action === 'power-off' || action === 'heal' ? 2 : 1;

@@ -2,14 +2,14 @@ import type { Fault } from '../../fault.ts';
 import { lastingFaultFolder } from '../../faults/parts/reversible-command.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 
-/** It holds the command that heals the fault, so that `lab heal` finds it. */
+/** The service cannot start while this file exists. The file contains the command that heals the fault, so that `lab heal` finds it. */
 const marker = `${lastingFaultFolder}/slow-start.undo`;
 const dropIn = `[Service]
 ExecStartPre=-/usr/bin/timeout 3600 /bin/sh -c 'while [ -e ${marker} ]; do sleep 0.5; done'
 TimeoutStartSec=3700
 `;
 
-/** From the next boot on, the start of a service hangs until this is healed, for an hour at most. */
+/** From the next boot on, the start of a service hangs until the fault is healed, but for an hour at most. */
 export function slowStart(service: string): Fault {
   const folder = shellQuote(`/etc/systemd/system/${service}.service.d`);
   const file = `${folder}/zz-slow-start.conf`;

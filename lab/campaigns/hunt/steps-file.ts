@@ -38,7 +38,7 @@ export async function readStepsFile(file: string, builtIn: readonly Scenario[]):
   return scenarioOf({ name: nameOf(file, builtIn), ...parsed.data });
 }
 
-/** Names a scenario after its file. A scenario.yaml is named after its folder, if that name is valid and not built in. */
+/** Names a scenario after its file. A scenario.yaml is named after its folder, if that name is valid and no built-in scenario has it. */
 function nameOf(file: string, builtIn: readonly Scenario[]): string {
   const [own = '', folder = ''] = [basename(file).replace(/\.ya?ml$/i, ''), basename(dirname(file))].map(
     (each) => each.toLowerCase().replace(/[^a-z0-9]+/g, '-'),
@@ -47,7 +47,7 @@ function nameOf(file: string, builtIn: readonly Scenario[]): string {
   return own === 'scenario' && isFree ? folder : own;
 }
 
-/** Returns the text of such a file, with each step in one line. */
+/** Returns the YAML text of a steps file, with one line for each step. */
 export function stepsFileText(steps: readonly Step[], title?: string): string {
   const document = new Document(
     { ...(title !== undefined && { title }), steps },

@@ -15,7 +15,7 @@ interface CiJob {
   cells: string[];
 }
 
-/** Splits a night into jobs. @param words further arguments for each job */
+/** Splits a night into jobs. @param of the number of shards @param words additional arguments for each job */
 export function ciJobs(cells: readonly NightCell[], of: number, words: readonly string[]): CiJob[] {
   return splitCells(cells, of).flatMap((part, i): CiJob[] => {
     if (part.length === 0) return [];
@@ -57,7 +57,7 @@ interface PipelineOptions {
   budgetSeconds: number | undefined;
 }
 
-/** Minutes of a GitLab job in which lab does not run: to get the container ready, and to upload the results. */
+/** Minutes that a GitLab job needs outside lab, to prepare the container and to upload the results. */
 const aroundMinutes = 15;
 
 /** Minutes that a night may need beyond its budget: for its last run, the host packages and the report. */
@@ -69,7 +69,7 @@ export function gitlabPipeline(
   { command, out, budgetSeconds }: PipelineOptions,
 ): string {
   const each = jobs.map(({ shard, name, args, minutes }) => {
-    // Without a budget, twice the expected time, because the runner may be slower than this host.
+    // Without a budget, allow twice the expected time, because the runner may be slower than this host.
     const night = budgetSeconds === undefined ? 2 * minutes : Math.ceil(budgetSeconds / 60);
     const script = night + afterBudgetMinutes;
     return [
@@ -81,7 +81,7 @@ export function gitlabPipeline(
         timeout: `${script + aroundMinutes} minutes`,
         variables: {
           LAB_SHARD: `${shard.index}of${shard.of}`,
-          // A job that reaches its timeout uploads nothing; one whose script was ended does.
+          // A job that reaches its timeout uploads no artifacts. So the script gets a shorter timeout, after which the upload still runs.
           RUNNER_SCRIPT_TIMEOUT: `${script}m`,
         },
         artifacts: { when: 'always', paths: [`${out}/`], expire_in: '30 days' },

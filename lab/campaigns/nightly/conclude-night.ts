@@ -26,7 +26,7 @@ export interface FinishRequest {
   notifyUrl?: string | undefined;
   /** Another folder for the reports, where a CI system collects them. */
   reports?: string | undefined;
-  /** The night ended earlier and is only drawn again; its stored judgement stays. */
+  /** True if the night ended earlier and only its reports are regenerated. The stored judgement is not replaced. */
   again?: boolean;
 }
 
@@ -38,9 +38,9 @@ export interface FinishedNight {
 
 /** Where the result of a night goes. */
 export interface NightOutputs {
-  /** The reports: files beside night.json. */
+  /** One entry for each report file that is written next to night.json. */
   writers: readonly { file: string; render: (report: NightReport) => string }[];
-  /** Posts the verdict. Never throws. @returns what went wrong, in a line */
+  /** Posts the verdict. Never throws. @returns a one-line error message, or undefined on success */
   notify: (
     url: string,
     report: NightReport,
@@ -56,8 +56,8 @@ export interface NightOutputs {
 export const nightPage = 'night.html';
 
 /**
- * Judges a night, writes its reports, adds it to the accepted history and posts the verdict. If one of the last three fails, a note
- * says so and the judgement still holds.
+ * Judges a night, writes its reports, adds it to the accepted history and posts the verdict. If any step after the judgement fails, a note
+ * is printed and the judgement still holds.
  * @throws UsageError if there is no such night; HostError if the results folder cannot be read
  */
 export async function concludeNight(
@@ -105,7 +105,7 @@ export async function concludeNight(
   return { judgement, report, exitCode: exitCodeOfNight(judgement, baselineProblem) };
 }
 
-/** Every report has the id of its night. */
+/** Recognises a report that lab wrote, by the night id that every report contains. */
 function isReport(text: string): boolean {
   return /night-\d{8}T\d{6}Z/.test(text);
 }
@@ -126,7 +126,7 @@ export interface MergeRequest extends Pick<FinishRequest, 'accept' | 'notifyUrl'
 }
 
 /**
- * Merges results folders, and judges each night whose shards are joined by that.
+ * Merges results folders, and judges each night that is assembled from shards in the process.
  * @throws UsageError if the folders do not fit together; nothing is copied then
  */
 export async function mergeNights(

@@ -83,14 +83,14 @@ export interface ReadNightConfig {
   lineOf: LineOf;
 }
 
-/** Without a file: every scenario once on every stack. */
+/** The configuration if there is no nightly.yaml: every scenario runs once on every stack. */
 export const defaultNight: ReadNightConfig = { config: NightConfig.parse({}), lineOf: () => nightlyFile };
 
 /**
  * Reads a file of settings for nights.
- * @param named default: nightly.yaml, if there is one
+ * @param named the file that the user named (default: nightly.yaml, if it exists)
  * @returns undefined if there is no nightly.yaml
- * @throws UsageError if the named file is missing, or with the line that is wrong
+ * @throws UsageError if the named file is missing, or if the file has a mistake; the message names the line
  */
 export async function readNightConfig(
   cwd: string,
@@ -106,14 +106,14 @@ export async function readNightConfig(
   );
 }
 
-/** @throws UsageError unless it is an http or https URL */
+/** @throws UsageError unless the text is an http or https URL */
 export function checkedUrl(text: string, flag: string): string {
   const parsed = WebhookUrl.safeParse(text);
   if (parsed.success) return parsed.data;
   throw new UsageError(`${flag}: ${parsed.error.issues[0]?.message ?? 'not a URL'}`);
 }
 
-/** @throws UsageError with the line of what is wrong */
+/** @throws UsageError if the text has a mistake; the message names the line */
 export function parseNightConfig(text: string, file: string = nightlyFile): ReadNightConfig {
   const { value, lineOf } = readYaml(text, file);
   const parsed = NightConfig.safeParse(value);

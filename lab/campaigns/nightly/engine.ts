@@ -11,7 +11,7 @@ export interface AttemptResult {
   outcome: Attempt['outcome'];
   verdict: Verdict;
   stallSeconds: number | null;
-  /** Kind of host of the record; null if no machine ever ran. */
+  /** The kind of host that the run was made on; null if no machine ever ran. */
   hostClass: string | null;
   /** False if the lab did not start. */
   labUp: boolean;
@@ -24,20 +24,20 @@ export interface AttemptResult {
 export interface NightWork {
   /** All tasks of the night, in order. Those that are already measured are skipped. */
   tasks: readonly Task[];
-  /** Runs an attempt. Throws only for what ends the night, e.g. an interruption or a full disk. */
+  /** Runs an attempt. Throws only for errors that end the whole night, e.g. an interruption or a full disk. */
   runOne(task: Task, attempt: number, signal: AbortSignal): Promise<AttemptResult>;
-  /** Further runs that are needed to judge the night. Called when all tasks are done, until it returns none. */
+  /** Returns additional runs that are needed to judge the night. Called each time all tasks are done, until it returns an empty list. */
   confirm?(night: Night): Promise<readonly Task[]>;
   /** Stops the machines of a lab. */
   endLab(lab: string): Promise<void>;
   /** Writes the night to disk. */
   keep(night: Night): Promise<void>;
   fits: Fits;
-  /** Undefined: no limit. */
+  /** Time limit of the night; undefined if there is none. */
   budgetSeconds?: number | undefined;
   /** Shows the progress. */
   watch?: NightWatch;
-  /** Monotonic. */
+  /** Reads a monotonic clock. */
   nowMs?: () => number;
 }
 
@@ -45,11 +45,11 @@ export interface NightWatch {
   begun?(task: Task, attempt: number): void;
   ended?(task: Task, attempt: number, result: AttemptResult): void;
   leftOut?(task: Task, why: string): void;
-  /** The tasks that are left. */
+  /** Receives the tasks that have not started yet. */
   pending?(tasks: readonly Task[]): void;
 }
 
-/** False for a confirming run. A night is complete without those. */
+/** Returns false for an extra run that only confirms a suspected regression. A night is complete even if such runs are skipped. */
 function isPlanned({ task: { cell, repeat } }: { task: Task }): boolean {
   return repeat <= cell.repeats;
 }
@@ -62,9 +62,9 @@ interface Ended {
 }
 
 /**
- * Runs a night, or the rest of one. It is saved after each attempt, so that it can be resumed at any point. After an infrastructure
- * failure, a run is repeated once. If a lab fails to start twice, its other tasks are skipped. A lab is stopped before another one
- * starts, because idle clusters would take CPU time from the measurement.
+ * Runs a night, or the rest of one. The night is saved after each attempt, so that it can be resumed at any point. After an infrastructure
+ * failure, a run is repeated once. If a lab fails to start twice, its other tasks are skipped. A lab is stopped before another one starts,
+ * because idle clusters would take CPU time from the measurement.
  * @throws InterruptedError when the signal fires, after all faults are healed and the labs are stopped; the night can be resumed
  */
 export async function runNight(begun: Night, work: NightWork, signal: AbortSignal): Promise<Night> {
@@ -72,23 +72,23 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
   const startedMs = nowMs();
   let night: Night = { ...begun, endedAt: null, leftOut: [] };
   const pending = work.tasks.filter(({ cell, repeat }) => nextAttempt(night, cell.key, repeat) !== null);
-  const left: { task: Task; why: string }[] = [];
+  const skipped: { task: Task; why: string }[] = [];
   const ready = readyLabs(work.tasks);
   const running = new Map<Task, Promise<Ended>>();
   const labsOf = (tasks: Iterable<Task>): string[] => [...tasks].map(({ lab }) => lab);
   const idle = new Set<string>();
   const stop = new AbortController();
-  const either = AbortSignal.any([signal, stop.signal]);
+  const combinedSignal = AbortSignal.any([signal, stop.signal]);
   let failure: { error: unknown } | undefined;
 
   const leave = (task: Task, why: string): void => {
     pending.splice(pending.indexOf(task), 1);
-    left.push({ task, why });
+    skipped.push({ task, why });
     watch.leftOut?.(task, why);
   };
-  const isLeft = ({ cell, repeat }: Task): boolean =>
-    left.some(({ task }) => task.cell.key === cell.key && task.repeat === repeat);
-  /** Removes the tasks that start now from the list. */
+  const isSkipped = ({ cell, repeat }: Task): boolean =>
+    skipped.some(({ task }) => task.cell.key === cell.key && task.repeat === repeat);
+  /** Returns the tasks that can start now, and removes them from `pending`. */
   const due = (): Task[] => {
     const starting: Task[] = [];
     for (;;) {
@@ -107,7 +107,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
   const begin = (task: Task): void => {
     const attempt = nextAttempt(night, task.cell.key, task.repeat) ?? mostAttempts;
     watch.begun?.(task, attempt);
-    const ended = work.runOne(task, attempt, either).then(
+    const ended = work.runOne(task, attempt, combinedSignal).then(
       (result) => ({ task, attempt, result }),
       (error: unknown) => ({ task, attempt, error }),
     );
@@ -143,8 +143,8 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
   await work.keep(night);
   try {
     for (;;) {
-      // After a failure, the runs that are under way still end and are kept.
-      const isOver = either.aborted || failure !== undefined;
+      // After a failure, the runs that are under way still finish, and their results are saved.
+      const isOver = combinedSignal.aborted || failure !== undefined;
       const starting = isOver ? [] : due();
       watch.pending?.([...pending, ...starting]);
       const used = labsOf([...running.keys(), ...starting]);
@@ -154,7 +154,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
       if (running.size === 0) {
         if (isOver) break;
         const further = ((await work.confirm?.(night)) ?? []).filter(
-          (task) => nextAttempt(night, task.cell.key, task.repeat) !== null && !isLeft(task),
+          (task) => nextAttempt(night, task.cell.key, task.repeat) !== null && !isSkipped(task),
         );
         if (further.length === 0) break;
         pending.push(...further);
@@ -171,7 +171,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
   }
   if (failure !== undefined || signal.aborted) {
     const rest = summedUp([
-      ...left.filter(isPlanned),
+      ...skipped.filter(isPlanned),
       ...pending.map((task) => ({ task, why: 'the night was interrupted' })),
     ]);
     await work.keep({ ...night, leftOut: rest }).catch((error: unknown) => {
@@ -180,7 +180,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     if (signal.aborted) throw new InterruptedError();
     throw failure?.error;
   }
-  night = { ...night, endedAt: new Date().toISOString(), leftOut: summedUp(left.filter(isPlanned)) };
+  night = { ...night, endedAt: new Date().toISOString(), leftOut: summedUp(skipped.filter(isPlanned)) };
   await work.keep(night);
   return night;
 }

@@ -11,9 +11,9 @@ export interface TimesKnown {
   runs: readonly RunSummary[];
   /** How long it took to provision a lab of this stack the last time. */
   provisionSeconds(stack: string): number | undefined;
-  /** In virtual time: how long a run took on this host the last time, everything included. Its virtual length says nothing about that. */
+  /** For virtual time: the total real time that the last such run took on this host. Its length in virtual time is no guide to that. */
   virtualRunSeconds?(cell: Pick<CellToEstimate, 'stack' | 'scenario'>): number | undefined;
-  /** How long it took to restore the lab, read the data back and stop the lab. */
+  /** The overhead of a run: how long it took to restore the lab, read the data back and stop the lab. */
   aroundSeconds(stack: string): number | undefined;
   /** True if the lab of the cell only has to be restored. */
   isFrozen(cell: CellToEstimate): boolean;
@@ -34,7 +34,7 @@ export const durationKeys = {
 
 type RememberedTimes = Required<Omit<TimesKnown, 'runs' | 'isFrozen'>>;
 
-/** The times that earlier nights on this host have remembered. */
+/** Returns the times that earlier nights on this host have stored. */
 export function timesFrom({ expectedMs }: Pick<Durations, 'expectedMs'>): RememberedTimes {
   const seconds = (key: string): number | undefined => {
     const ms = expectedMs(key);
@@ -48,43 +48,43 @@ export function timesFrom({ expectedMs }: Pick<Durations, 'expectedMs'>): Rememb
 }
 
 /**
- * Length of a run if there is no earlier one: what passing runs took on two emulated cores (162 and 191 s of hard-halt, 44 s of
- * link-flap: test/fixtures/records). Other scenarios take about as long as those in which no machine boots.
+ * The assumed length of a run if there is no earlier run to go by. The values come from passing runs on two emulated cores (hard-halt: 162
+ * and 191 s, link-flap: 44 s; see test/fixtures/records). All other scenarios get `otherRunSeconds`.
  */
 const typicalRunSeconds: Readonly<Record<string, number>> = { 'hard-halt': 180, 'link-flap': 45 };
 const otherRunSeconds = 120;
 /** Restoring, reading back and stopping, on two emulated cores. */
-const typicalAroundSeconds = 30;
+const typicalOverheadSeconds = 30;
 /** The slower end of 70 to 200 s measured on two emulated cores; hardware virtualisation is faster. */
 const typicalProvisionSeconds = 200;
-/** More runs would not change the median much. */
+/** The estimate uses this many of the newest runs. More runs would not change the median much. */
 const newestRuns = 10;
 
-/** Typical times, whatever was measured on this host: with them, all hosts split a night into the same shards. */
+/** Returns fixed typical times and ignores this host's measurements, so that all hosts split a night into the same shards. */
 export function typicalSeconds({
   scenario,
 }: Pick<NightCell, 'scenario'>): Omit<NightCell['estimate'], 'from'> {
   const run = Object.hasOwn(typicalRunSeconds, scenario) ? typicalRunSeconds[scenario] : undefined;
   return {
-    runSeconds: (run ?? otherRunSeconds) + typicalAroundSeconds,
+    runSeconds: (run ?? otherRunSeconds) + typicalOverheadSeconds,
     provisionSeconds: typicalProvisionSeconds,
   };
 }
 
 /**
- * Estimates how long one run of a cell takes: the median of its newest runs on this kind of host, else of those with other settings,
- * else of those on other stacks, else a typical time. Broken runs ended early and do not count.
+ * Estimates how long one run of a cell takes, from the median of its newest runs on this kind of host. If there are none, falls back to
+ * runs with other settings, then to runs on other stacks, then to a typical time. Broken runs ended early and do not count.
  */
 export function estimateOf(cell: CellToEstimate, known: TimesKnown): NightCell['estimate'] {
-  const whole = known.runs.filter((run) => run.broken === null && run.durationMs > 0);
-  const sameScenario = whole.filter((run) => run.scenario === cell.scenario);
+  const completeRuns = known.runs.filter((run) => run.broken === null && run.durationMs > 0);
+  const sameScenario = completeRuns.filter((run) => run.scenario === cell.scenario);
   const found = [
     { runs: sameScenario.filter((run) => isRunOf(run, cell, cell.all)), where: '' },
     { runs: sameScenario.filter((run) => isRunOf(run, cell)), where: ' with other settings' },
     { runs: sameScenario, where: ' on other stacks' },
   ].find(({ runs }) => runs.length > 0);
   const typical = typicalSeconds(cell);
-  const around = known.aroundSeconds(cell.stack) ?? typicalAroundSeconds;
+  const around = known.aroundSeconds(cell.stack) ?? typicalOverheadSeconds;
   const provisioned = known.provisionSeconds(cell.stack);
   const frozen = known.isFrozen(cell);
   const lengths = (found?.runs ?? []).slice(-newestRuns).map((run) => run.durationMs / 1000);

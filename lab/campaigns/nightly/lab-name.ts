@@ -6,21 +6,21 @@ type LabOfCell = Pick<NightCell, 'stack' | 'edition' | 'label'>;
 
 export const labPrefix = 'night-';
 /** The limit for names of labs, see lab/run/lab-folder.ts. */
-const longest = 31;
+const maxLength = 31;
 
 /**
- * `night-<stack>`, `night-<stack>--period--<label>`. Names are unique, because stacks and labels never have two hyphens in a row. A
- * name that is too long is shortened and ends with a hash.
+ * Returns `night-<stack>` or, with an edition and a label, e.g. `night-<stack>--period--<label>`. Names are unique, because stacks and
+ * labels never have two hyphens in a row. A name that is too long is shortened and ends with a hash.
  */
 export function labNameOf({ stack, edition, label }: LabOfCell): string {
-  const whole = [
+  const fullName = [
     `${labPrefix}${stack}`,
     ...(edition === 'current' ? [] : [edition]),
     ...(label === null ? [] : [label]),
   ].join('--');
-  if (whole.length <= longest) return whole;
-  const digits = createHash('sha256').update(whole).digest('hex').slice(0, 6);
-  return `${whole.slice(0, longest - 1 - digits.length)}-${digits}`;
+  if (fullName.length <= maxLength) return fullName;
+  const digits = createHash('sha256').update(fullName).digest('hex').slice(0, 6);
+  return `${fullName.slice(0, maxLength - 1 - digits.length)}-${digits}`;
 }
 
 /** The key of a cell without its scenario, e.g. `heartbeat-sarge@period+slow`. */

@@ -13,7 +13,7 @@ import type { YamlPath } from '../../util/yaml.ts';
 import type { ReadNightConfig, StackEntry } from './config.ts';
 import { variantOf } from './lab-name.ts';
 
-/** A cell without its estimate, with its stack and scenario. */
+/** A cell (one scenario on one stack with one set of settings) before its run time has been estimated. */
 export interface PlannedCell {
   cell: Omit<NightCell, 'estimate'>;
   stack: Stack;
@@ -28,7 +28,7 @@ export interface Matrix {
   without: { cell: string; why: string; isUnsupported?: true }[];
 }
 
-/** Choices of the command line. They win over the file. */
+/** Options from the command line. They override nightly.yaml. */
 export interface NightChoice {
   /** Stacks, or variants from the file, e.g. `heartbeat-sarge+slow`. */
   stacks?: readonly string[];
@@ -53,7 +53,7 @@ interface Variant {
 }
 
 /**
- * Combines stacks and scenarios. A combination that does not apply is skipped, or refused if the entry of the stack names the scenario.
+ * Combines stacks and scenarios. A combination that does not apply is skipped, but is an error if the stack's own entry lists the scenario.
  * @throws UsageError with the line of the mistake; HostError if the provider cannot run a stack that the user named
  */
 export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: KnownParts): Matrix {
@@ -71,13 +71,13 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
   const matrix: Matrix = { cells: [], without: [] };
   for (const variant of variants) {
     const { entry, stack, edition, label, at } = variant;
-    const ofVariant = { stack: stack.name, edition, label };
+    const variantFields = { stack: stack.name, edition, label };
     const { asked, settings } = settingsOf(read, choice, variant);
     ensureRuns(stack, edition, known.provider, lineOf([...at, 'edition']));
     const refusal = refusalOf(known.provider, { stack, edition, settings });
     if (refusal !== undefined) {
       if ((choice.stacks ?? config.stacks) !== undefined) throw refusal;
-      const cell = cellKey({ ...ofVariant, scenario: '*' });
+      const cell = cellKey({ ...variantFields, scenario: '*' });
       matrix.without.push({ cell, why: refusal.message, isUnsupported: true });
       continue;
     }
@@ -87,15 +87,15 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
     const repeats = choice.repeats ?? entry.repeats ?? config.repeats;
     for (const scenario of new Set(wanted)) {
       const { name } = scenario;
-      const key = cellKey({ ...ofVariant, scenario: name });
+      const key = cellKey({ ...variantFields, scenario: name });
       const lack = unsupported(known.provider, scenario.needs);
       const why = lack ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
       if (why !== undefined && own !== undefined)
         throw new UsageError(
-          `${lineOf([...at, 'scenarios', own.indexOf(scenario)])}: ${name} does not apply to ${variantOf(ofVariant)}: ${why}`,
+          `${lineOf([...at, 'scenarios', own.indexOf(scenario)])}: ${name} does not apply to ${variantOf(variantFields)}: ${why}`,
           'remove it here, or list it under the top-level `scenarios:`, where combinations that do not apply are skipped',
         );
-      const cell = { key, ...ofVariant, scenario: name, settings: asked, repeats };
+      const cell = { key, ...variantFields, scenario: name, settings: asked, repeats };
       if (why === undefined) matrix.cells.push({ cell, stack, scenario, settings });
       else matrix.without.push({ cell: key, why, ...(lack && { isUnsupported: true }) });
     }
@@ -116,7 +116,7 @@ function namedAt<T extends { name: string }>(
   throw new UsageError(`${where}: unknown ${kind} ${inQuotes(name)}`, didYouMean(name, names));
 }
 
-/** The chosen stacks. One that is not in the file has its defaults. */
+/** Returns the chosen stacks. A stack that is not listed in the file gets its default settings. */
 function chosenVariants(
   { config, lineOf }: ReadNightConfig,
   choice: NightChoice,
@@ -181,7 +181,7 @@ function refuseUnusedSettings(
       );
 }
 
-/** Settings of the night, the entry and the command line. Later ones win. */
+/** Merges the top-level settings, the settings of the stack's entry and those from the command line. Later ones override earlier ones. */
 function settingsOf(
   { config, lineOf }: ReadNightConfig,
   choice: NightChoice,
@@ -190,7 +190,7 @@ function settingsOf(
   const has = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
   const typed = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => has(name)));
   const overrides = {
-    ...checkedSettings(stack, partOf(config.settings ?? {}, has), lineOf, ['settings']),
+    ...checkedSettings(stack, filterSettings(config.settings ?? {}, has), lineOf, ['settings']),
     ...checkedSettings(stack, entry.settings ?? {}, lineOf, [...at, 'settings']),
     ...typed,
   };
@@ -209,7 +209,7 @@ function settingsOf(
 }
 
 /** Filters nested settings by name. */
-function partOf(
+function filterSettings(
   settings: Readonly<Record<string, unknown>>,
   wanted: (name: string) => boolean,
   before = '',
@@ -219,7 +219,7 @@ function partOf(
       const name = `${before}${key}`;
       if (typeof value !== 'object' || value === null || Array.isArray(value))
         return wanted(name) ? [[key, value]] : [];
-      return [[key, partOf(Object.fromEntries(Object.entries(value)), wanted, `${name}.`)]];
+      return [[key, filterSettings(Object.fromEntries(Object.entries(value)), wanted, `${name}.`)]];
     }),
   );
 }

@@ -5,16 +5,16 @@ import { labNameOf } from './lab-name.ts';
 /** One repeat of one cell. */
 export interface Task {
   cell: NightCell;
-  /** From 1. */
+  /** The number of the repeat, starting at 1. */
   repeat: number;
   /** Name of the lab that it runs on. */
   lab: string;
 }
 
 export interface CellPast {
-  /** Its last run failed, lost writes or stalled longer than predicted. */
+  /** True if the cell's last run failed, lost writes or stalled longer than predicted. */
   conspicuous: boolean;
-  /** Position of its newest run in the history; null if it never ran with these settings on this kind of host. */
+  /** Position of the cell's newest run in the history; null if it never ran with these settings on this kind of host. */
   lastRun: number | null;
 }
 
@@ -23,7 +23,7 @@ function rankOf({ conspicuous, lastRun }: CellPast): number {
   return conspicuous ? 0 : lastRun === null ? 1 : 2;
 }
 
-/** True for a run that did not pass, lost writes or stalled longer than predicted: its cell runs again first. */
+/** True for a run that did not pass, lost writes or stalled longer than predicted. The cell of such a run goes first in the next night. */
 export function isConspicuous(
   run: Pick<RunSummary, 'verdict' | 'lost' | 'damaged' | 'stallSeconds' | 'predicted'>,
 ): boolean {
@@ -37,12 +37,12 @@ export function isConspicuous(
 /**
  * Sorts all repeats of all cells, the most important first:
  *
- * 1. first repeats of cells whose last run was conspicuous, then of cells that never ran,
- * 2. first repeats of the others, starting with the one that was not run for longest,
+ * 1. first repeats of cells whose last run was conspicuous (see `isConspicuous`), then of cells that never ran,
+ * 2. first repeats of the other cells, the least recently run first,
  * 3. second repeats of all cells, and so on.
  *
- * Within each pass, cells of the same lab stay together, because changing labs takes time. A pass starts with the lab that the pass
- * before ended with, then continues with the lab of the most urgent cell.
+ * Within each pass, cells of the same lab stay together, because changing labs takes time. A pass starts with the lab that the previous
+ * pass ended with, then continues with the lab of the most urgent cell.
  */
 export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCell) => CellPast): Task[] {
   const ranked = cells.map((cell) => {

@@ -2,8 +2,8 @@ import type { Attempt, Night } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 
 /**
- * Decides whether a run counts. It does not if something other than the cluster failed, or if the host was too busy to measure. A run
- * with a failed check always counts: a lost write is lost, however busy the host was.
+ * Decides whether a run counts. A run does not count if something other than the cluster failed, or if the host was too busy to measure. A
+ * run with a failed check always counts: a lost write is lost, however busy the host was.
  */
 export function outcomeOf(
   run: Pick<RunSummary, 'verdict' | 'broken'> & { failed: readonly { name: string }[] },
@@ -16,7 +16,7 @@ export function outcomeOf(
 /** A run is repeated once after an infrastructure failure. */
 export const mostAttempts = 2;
 
-/** Number of the next attempt of a repeat; null if it is finished. */
+/** Returns the number of the next attempt at a repeat; null if the repeat was measured or has no attempts left. */
 export function nextAttempt(
   { attempts }: Pick<Night, 'attempts'>,
   cell: string,
@@ -37,7 +37,7 @@ export interface FoundRun {
 
 /**
  * Adds runs that were saved just before the night was killed, and are not in night.json.
- * @param found in the order of the store
+ * @param found those runs, in the order in which they were stored
  */
 export function withFoundRuns(night: Night, found: readonly FoundRun[]): Night {
   const attempts = [...night.attempts];

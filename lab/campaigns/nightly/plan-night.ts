@@ -23,7 +23,7 @@ export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
   ownStacks?: ReadonlyMap<string, OwnStack | undefined>;
   /** Folder of the labs. */
   home: string;
-  /** Folder of images and of what is remembered about this host. */
+  /** Folder for images and for cached facts about this host. */
   cache: string;
   /** Results folder. */
   out: string;
@@ -35,14 +35,14 @@ export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
   note: (text: string) => void;
 }
 
-/** What a night runs, in order, with the times and the room that this host has for it. */
+/** The runs of a night in order, with their estimated times and the capacity of this host. */
 export interface NightPlan {
   cells: NightCell[];
-  /** By the key of the cell. */
+  /** The stack, scenario and settings of each cell, by cell key. */
   planned: ReadonlyMap<string, PlannedCell>;
   tasks: Task[];
   fits: Fits;
-  /** How many runs there are at a time. */
+  /** The number of runs that execute in parallel. */
   slots: number;
   host: HostRoom;
   hostClass: string;
@@ -54,7 +54,7 @@ export function durationsOf({ cache }: Pick<NightHost, 'cache'>): Durations {
 
 /**
  * Estimates times, puts the runs in order and finds out how many labs fit.
- * @param runs of the results folder, in the order of the history
+ * @param runs all runs in the results folder, oldest first
  */
 export async function planNight(
   { home, cache, listLabs, jobs, note }: Pick<NightHost, 'home' | 'cache' | 'listLabs' | 'jobs' | 'note'>,
@@ -124,8 +124,8 @@ function thisHost(): Record<string, string> {
 const TestedAccelerator = z.looseObject({ name: z.string() });
 
 /**
- * The accelerator to plan with: that of the newest run on this processor, else the one that was tested here, else emulation, which
- * needs the most time. The night takes it from its own records as soon as there is one.
+ * Returns the accelerator to plan with. That is the accelerator of the newest run on this CPU model or, failing that, the one that was
+ * tested on this host. The fallback is emulation, which is slowest. Once the night has a record, it uses the accelerator from that record.
  */
 function expectedAccelerator(
   cache: string,

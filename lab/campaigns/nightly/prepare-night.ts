@@ -34,7 +34,10 @@ export interface NewNight {
   maxStallSeconds: number | undefined;
 }
 
-/** Nights in virtual time all inject their faults at the same moments, so that each run can be compared with the same one of an earlier night. */
+/**
+ * In virtual time, every night uses this seed. Faults are then injected at the same moments, so that each run can be compared with the
+ * corresponding run of an earlier night.
+ */
 const virtualSeed = 1;
 
 export function seedOfNight(hostClass: string): number {
@@ -86,7 +89,7 @@ function nightOf(
 }
 
 /**
- * Plans a night of what did not pass in the newest one, with the same settings and seed.
+ * Plans a night that repeats the cells that did not pass in the newest night, with the same settings and seed.
  * @param open opens the provider of that night
  * @throws UsageError if there is no night
  */
@@ -163,7 +166,7 @@ export function ensureSameHost(night: Night, hostClass: string): void {
   );
 }
 
-/** The cells of an earlier night, with the stacks and scenarios of this release. @throws UsageError if one is gone */
+/** Looks up the stack and scenario of each cell of an earlier night. @throws UsageError if a stack or scenario no longer exists */
 function plannedAgain({ stacks, scenarios }: NightHost, cells: readonly NightCell[]): PlannedCell[] {
   return cells.map(({ estimate: _, ...cell }) => {
     const stack = named('stack', cell.stack, stacks);
@@ -176,7 +179,7 @@ function plannedAgain({ stacks, scenarios }: NightHost, cells: readonly NightCel
   });
 }
 
-/** Runs that were finished just before the night was killed, so that night.json does not have them. */
+/** Returns the runs that finished just before the night was killed, and are therefore missing from night.json. */
 async function unnotedRuns(out: string, night: Night, planned: readonly PlannedCell[]): Promise<FoundRun[]> {
   const store = openStore(out);
   const noted = new Set(night.attempts.map(({ run }) => run));
@@ -190,7 +193,7 @@ async function unnotedRuns(out: string, night: Night, planned: readonly PlannedC
   );
 }
 
-/** The night with an id that is free: another one may have started in the same second, or a clock may have been set back. */
+/** Returns the night with an unused id. Its id may be taken if another night started in the same second, or if a clock was set back. */
 export async function withFreeId(out: string, night: Night): Promise<Night> {
   const { nights, setAside } = await readNights(out);
   const taken = new Set([...nights.map(({ id }) => id), ...setAside.map((each) => each.night)]);

@@ -48,7 +48,7 @@ interface NightRun {
 
 /**
  * Runs a prepared night on the labs of this host and keeps its results.
- * @throws InterruptedError when the signal fires; the night can be resumed then. HostError naming the process that runs another night
+ * @throws InterruptedError when the signal fires (the night can be resumed); HostError if another process is already running a night
  */
 export async function runPrepared(host: NightHost, prepared: PreparedNight, run: NightRun): Promise<Night> {
   await makeFolder(host.home, { mode: 0o700 });
@@ -96,7 +96,7 @@ async function runWith(
         isTemporary: true,
       };
       const record = await timed(durations, planned, display.progressOf(task), async (progress) => {
-        // Read again each time: the records of all cells together would take too much memory.
+        // The records are read again for each run, because keeping those of all cells would take too much memory.
         const earlier = await earlierRuns(out, stack.name, scenario.name, display.note);
         const repeat = { seed: night.seed, run: task.repeat, of: Math.max(task.repeat, cell.repeats) };
         const options = { outDirectory: out, night: night.id, earlier, repeat, progress, signal: either };
@@ -104,7 +104,7 @@ async function runWith(
       });
       return resultOf(record);
     },
-    // The frozen state stays, so that the next night does not provision the lab again.
+    // The snapshot is kept, so that the next night does not have to provision the lab again.
     endLab: (name) =>
       down({ provider, home, name }, { purge: false }).catch((error: unknown) => {
         display.note(`note: lab ${name} could not be stopped: ${messageOf(error)}`);
@@ -125,7 +125,7 @@ async function runWith(
   }
 }
 
-/** Labs of earlier nights that a killed command left running. They would take CPU time from the measurements. */
+/** Returns the labs that a killed night left running. They would take CPU time from the measurements. */
 async function leftRunning({ listLabs }: NightHost, provider: Pick<Provider, 'name'>): Promise<string[]> {
   return (await listLabs())
     .filter(({ description, state }) => state === 'running' && description.provider === provider.name)
@@ -133,7 +133,7 @@ async function leftRunning({ listLabs }: NightHost, provider: Pick<Provider, 'na
     .filter((name) => name.startsWith(labPrefix));
 }
 
-/** Returns further repeats of cells whose result is not yet certain. */
+/** Returns additional repeats of cells whose result is not yet certain. */
 async function confirmingTasks(out: string, night: Night, rules: Rules): Promise<Task[]> {
   const { sources } = await readSources(openStore(out));
   const wanted = confirmations({ ...gatherNight(night.id, sources, rules), rules });
@@ -168,7 +168,7 @@ async function timed(
   return record;
 }
 
-/** Also reports the id of each step that begins. */
+/** Wraps `progress` so that `begins` is called with the id of each step that starts. */
 function listening(progress: Progress, begins: (id: StepId | undefined) => void): Progress {
   return {
     note: (text) => {
@@ -183,25 +183,25 @@ function listening(progress: Progress, begins: (id: StepId | undefined) => void)
 
 /**
  * Remembers how long an attempt took in addition to the run itself: restoring the lab, or provisioning it first.
- * @param steps ids of its steps
- * @param around key for the time of an attempt that did not provision the lab
+ * @param steps the ids of the attempt's steps
+ * @param around the key under which the time is stored if the attempt did not provision the lab
  */
 export function rememberTimes(
   durations: Durations,
   stack: Pick<Stack, 'name'>,
   steps: readonly (StepId | undefined)[],
-  besideMs: number,
+  overheadMs: number,
   around = durationKeys.around(stack.name),
 ): void {
-  if (!steps.includes('provision')) durations.remember(around, Math.max(0, besideMs));
+  if (!steps.includes('provision')) durations.remember(around, Math.max(0, overheadMs));
   else
     durations.remember(
       durationKeys.provision(stack.name),
-      Math.max(0, besideMs - (durations.expectedMs(around) ?? 0)),
+      Math.max(0, overheadMs - (durations.expectedMs(around) ?? 0)),
     );
 }
 
-/** What the engine needs to know of a record. */
+/** Extracts from a record what `runNight` needs. */
 export function resultOf(record: RunRecord): AttemptResult {
   const failed = record.checks.filter(({ verdict }) => verdict !== 'pass');
   const outcome = outcomeOf({ ...record, failed });

@@ -3,7 +3,7 @@ import { spoken } from '../../util/duration.ts';
 import type { Task } from './order.ts';
 import { groupBy } from '../../util/group-by.ts';
 
-/** Whether a run on this lab can start beside the running ones, which are named by their labs. */
+/** Returns true if a run on `lab` can start now. `running` has the lab name of each run that is under way. */
 export type Fits = (lab: string, running: readonly string[]) => boolean;
 
 interface ScheduleState {
@@ -11,21 +11,21 @@ interface ScheduleState {
   ready: ReadonlySet<string>;
   /** The lab of each run that is under way. */
   running: readonly string[];
-  /** Undefined without a budget. */
+  /** The time that is left of the night's budget; undefined if there is no budget. */
   leftSeconds: number | undefined;
 }
 
 /** What to do next. */
 type Step =
   | { kind: 'start'; task: Task }
-  /** Not enough time is left for it. */
+  /** Skip the task, because not enough time is left. */
   | { kind: 'leave'; task: Task; why: string }
   /** Nothing can start until a running task ends, or nothing is left. */
   | { kind: 'wait' };
 
 /**
- * Picks the first task that has room, if possible not one that would wait for another run to provision its lab. One that would not
- * end in time is skipped; a shorter one may still fit.
+ * Picks the first task that the host has capacity for, preferring tasks that need not wait for another run to provision their lab. A task
+ * that would not finish in time is skipped; a shorter task may still fit.
  */
 export function nextStep(pending: readonly Task[], state: ScheduleState, fits: Fits): Step {
   const { ready, running } = state;

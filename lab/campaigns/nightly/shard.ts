@@ -6,7 +6,7 @@ import { groupBy } from '../../util/group-by.ts';
 
 export type Shard = NonNullable<Night['shard']>;
 
-/** `2/3`. @throws UsageError for anything else */
+/** Parses a text such as `2/3`. @throws UsageError if it has another form */
 export function parseShard(text: string): Shard {
   const [, index = 0, of = 0] = (/^(\d{1,3})\/(\d{1,3})$/.exec(text) ?? []).map(Number);
   if (index >= 1 && index <= of && of <= mostShards) return { index, of };
@@ -26,10 +26,10 @@ interface Timed<T> {
 }
 
 /**
- * Splits cells into parts of about the same length, with few labs in each, because every part provisions its own. Whole labs are
- * assigned first, the longest to the part that ends soonest (longest processing time first, Graham 1969). Then single cells move
- * out of the longest part as long as that shortens it. Uses typical times, so that every host splits a night in the same way. The
- * cells of a part keep their order.
+ * Splits cells into `of` shards of about the same duration. Each shard gets few labs, because it has to provision them itself. Whole labs
+ * are assigned first, each time the longest lab to the shortest shard (longest processing time first, Graham 1969). Then single cells are
+ * moved out of the longest shard for as long as that shortens the night. Uses fixed typical times, so that every host splits a night in the
+ * same way. The cells of a shard keep their order.
  */
 export function splitCells<T extends Splittable>(cells: readonly T[], of: number): T[][] {
   const sorted = [...cells].sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -39,32 +39,32 @@ export function splitCells<T extends Splittable>(cells: readonly T[], of: number
   });
   const labs = [...groupBy(timed, ({ lab }) => lab).values()];
   labs.sort((a, b) => secondsOf(b) - secondsOf(a));
-  const parts = Array.from({ length: of }, (): Timed<T>[] => []);
+  const shards = Array.from({ length: of }, (): Timed<T>[] => []);
   for (const lab of labs) {
-    const lengths = parts.map(secondsOf);
-    parts[lengths.indexOf(Math.min(...lengths))]?.push(...lab);
+    const lengths = shards.map(secondsOf);
+    shards[lengths.indexOf(Math.min(...lengths))]?.push(...lab);
   }
-  while (moveOne(parts));
-  return parts.map((part) => {
-    const own = new Set(part.map(({ cell }) => cell));
+  while (moveOne(shards));
+  return shards.map((shard) => {
+    const own = new Set(shard.map(({ cell }) => cell));
     return cells.filter((cell) => own.has(cell));
   });
 }
 
-function secondsOf(part: readonly Timed<unknown>[]): number {
-  const labs = new Map(part.map(({ lab, provisionSeconds }) => [lab, provisionSeconds]));
+function secondsOf(shard: readonly Timed<unknown>[]): number {
+  const labs = new Map(shard.map(({ lab, provisionSeconds }) => [lab, provisionSeconds]));
   const provisioning = [...labs.values()].reduce((sum, each) => sum + each, 0);
-  return part.reduce((sum, { seconds }) => sum + seconds, provisioning);
+  return shard.reduce((sum, { seconds }) => sum + seconds, provisioning);
 }
 
-/** Moves the cell out of the longest part that shortens it most. @returns false if none does */
-function moveOne<T>(parts: Timed<T>[][]): boolean {
-  const lengths = parts.map(secondsOf);
+/** Moves one cell from the longest shard to another shard, choosing the move that saves most time. @returns false if no move saves time */
+function moveOne<T>(shards: Timed<T>[][]): boolean {
+  const lengths = shards.map(secondsOf);
   const longest = Math.max(...lengths);
-  const from = parts[lengths.indexOf(longest)] ?? [];
+  const from = shards[lengths.indexOf(longest)] ?? [];
   let best: { cell: Timed<T>; to: Timed<T>[]; seconds: number } | undefined;
   for (const cell of from)
-    for (const to of parts) {
+    for (const to of shards) {
       if (to === from) continue;
       const without = secondsOf(from.filter((each) => each !== cell));
       const seconds = Math.max(without, secondsOf([...to, cell]));

@@ -48,9 +48,9 @@ interface NotifyOptions {
 const longestPauseMs = 120_000;
 
 /**
- * Posts to a webhook. Retries without an answer, and after status 408, 429 and 5xx, not sooner than Retry-After asks for. Does
- * not follow redirects. Never throws. By default this takes at most 47 s, and with Retry-After at most 400 s.
- * @returns undefined if the server accepted it, else the problem, without the path of the URL, which may contain a secret
+ * Posts to a webhook. Retries if there is no answer or the status is 408, 429 or 5xx, and honours Retry-After. Does not follow redirects.
+ * Never throws. By default this takes at most 47 s, and with Retry-After at most 400 s.
+ * @returns undefined on success, or else an error message. The message omits the path of the URL, which may contain a secret
  */
 export async function notify(
   url: string,
@@ -70,7 +70,7 @@ export async function notify(
 
 interface Failure {
   problem: string;
-  /** Shortest pause before the next attempt; undefined if it would fail too. */
+  /** Shortest pause before the next attempt; undefined if retrying is pointless. */
   retryAfterMs?: number;
 }
 
@@ -92,8 +92,8 @@ async function post(
     });
   } catch (error) {
     if (limit.aborted) return { problem: `no answer within ${timeoutMs / 1000} s`, retryAfterMs: 0 };
-    // fetch reports a network failure as a TypeError with a cause. Without a cause, the URL is invalid, and the message would
-    // contain it.
+    // fetch reports a network failure as a TypeError with a cause. Without a cause, the URL is invalid, and the error's own message would
+    // reveal the URL.
     const cause = error instanceof Error ? error.cause : undefined;
     if (cause === undefined && signal?.aborted !== true) return { problem: 'the URL is not valid' };
     return { problem: messageOf(cause ?? error) || 'the connection failed', retryAfterMs: 0 };

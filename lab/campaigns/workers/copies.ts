@@ -9,7 +9,10 @@ import { makeFolder } from '../../util/make-folder.ts';
 
 const prefix = '.workers-';
 
-/** Makes the folder in which the workers of a command have their clusters, each in a home of its own. */
+/**
+ * Creates the pool folder for the workers of one command. A "home" is a folder that holds labs, normally `.lab/`. The pool folder is
+ * created in the user's home, and contains a separate home for each copy of a cluster.
+ */
 export async function openPoolFolder(home: string): Promise<{ folder: string; close: () => Promise<void> }> {
   await makeFolder(home, { mode: 0o700 });
   await removeOrphans(home);
@@ -19,7 +22,7 @@ export async function openPoolFolder(home: string): Promise<{ folder: string; cl
   return { folder, close: () => removePool(folder).finally(() => lock.release()) };
 }
 
-/** Removes what killed commands left of their workers. */
+/** Removes the pool folders and machines that killed commands left behind. */
 export async function removeOrphans(home: string): Promise<void> {
   const names = (await entriesOf(home)).filter((name) => name.startsWith(prefix));
   for (const name of new Set(names.map((each) => each.split('.', 2).join('.')))) {
@@ -33,15 +36,16 @@ async function removePool(folder: string): Promise<void> {
   await rm(folder, { recursive: true, force: true, maxRetries: 3 });
 }
 
-/** Ends the machines in a home, and deletes it. */
+/** Stops the machines of all labs in a home folder, and deletes the folder. */
 export async function removeHome(home: string): Promise<void> {
   for (const name of await entriesOf(home)) await qemuProvider({ home }).destroy(name, { purge: false });
   await rm(home, { recursive: true, force: true, maxRetries: 3 });
 }
 
 /**
- * Copies a frozen cluster into another home. It keeps its name, from which its addresses, keys and random numbers follow, so a run
- * on the copy has the same digest. Frozen files never change, so hard links will do.
+ * Copies a frozen cluster (a snapshot of the healthy cluster) into another home folder. The copy keeps the name, because addresses, keys
+ * and random numbers are derived from it; a run on the copy therefore has the same digest. Snapshot files never change, so they are
+ * hard-linked where possible.
  * @throws HostError, e.g. if the disk is full
  */
 export async function copyFrozen(name: string, fromHome: string, toHome: string): Promise<void> {

@@ -5,30 +5,32 @@ import type { LabSpec } from '../../run/spec.ts';
 import type { ExitCode } from '../../util/errors.ts';
 import type { StepId } from '../../util/progress.ts';
 
-/** One run, as data that another process can take. */
+/** Describes one run as plain data, which the command (the main `lab` process) sends to a worker process. */
 export interface Job {
-  /** `home` is where this run has its machines. */
+  /** The lab to run on. `spec.home` is the folder in which this run keeps its machines. */
   spec: Omit<LabSpec, 'stack' | 'provider'> & { stack: string };
-  /** The command has audited the twin, so that no worker has to. */
+  /** The facts about a twin, including its audit findings. They are passed on so that workers need not repeat the audit. */
   twin?: TwinFacts | undefined;
   provider: NonNullable<Provider['copyOptions']>;
   scenario: ScenarioSource;
   options: Omit<RunOptions, 'progress' | 'signal' | 'onRestored'>;
-  /** The folder of all workers of the command. */
+  /** The folder that contains the files of all workers of this command. */
   pool: string;
-  /** The home of the frozen cluster that the workers share. */
+  /** The folder with the snapshot of the cluster, from which the workers make their copies. */
   shared: string;
-  /** The first run on a cluster restores or provisions it, and shares it. The others copy it. */
+  /**
+   * True for the first run on a cluster, which restores or provisions the cluster and copies it to `shared`. Later runs copy it from there.
+   */
   isFirst: boolean;
 }
 
 export interface ScenarioSource {
   name: string;
-  /** Of a user's own scenario. */
+  /** Set only for a user's own scenario file. */
   file?: { path: string; changedMs: number };
 }
 
-/** A message from a worker to the command. Steps are numbered from 1; 0 is the run itself. */
+/** A message from a worker to the command. Steps are numbered from 1. `inside` is the enclosing step, or 0 at the top level. */
 export type Report =
   | { kind: 'step'; id: number; inside: number; title: string; stepId?: StepId | undefined }
   | { kind: 'step-ended'; id: number; failed: boolean }

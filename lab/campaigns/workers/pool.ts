@@ -15,24 +15,24 @@ import { runInWorker } from './start-worker.ts';
 export interface Pool {
   /** Each run has a worker and a copy of the frozen cluster. If its worker dies, the run is `unknown`. */
   run: typeof runOnce;
-  /** Deletes the shared copy of a cluster that no further run needs. */
+  /** Deletes the shared copy of a cluster that no remaining run needs. */
   forget: (spec: LabSpec) => Promise<void>;
   close: () => Promise<void>;
 }
 
 export interface PoolOptions {
   home: string;
-  /** The source file that calls `work`. */
+  /** The entry point of a worker process: the source file that calls `work` of worker.ts. */
   program: URL;
   sourceOf: (scenario: Scenario) => ScenarioSource;
-  /** The first run on a cluster uses its usual folder, so that it stays frozen for later commands. */
+  /** If true, the first run on a cluster uses the cluster's usual folder, so that its snapshot remains for later commands. */
   keepsClusters: boolean;
 }
 
 interface PooledCluster {
   shared: string;
   isShared: boolean;
-  /** Resolves when its first run has shared it, or has ended without doing so. */
+  /** Resolves when the first run has copied the cluster to the folder `shared`, or has ended without doing so. */
   building?: Promise<void> | undefined;
 }
 

@@ -2,7 +2,7 @@ import { capacityOf, freeCores, labSpaceMib, neededMemoryMib } from '../../machi
 import type { Topology } from '../../machines/topology.ts';
 import { counted } from '../../util/counted.ts';
 
-/** What the host has free before any run begins. */
+/** The resources that are free on the host before any run begins. */
 export interface HostRoom {
   memoryMib: number;
   diskMib: number;
@@ -15,7 +15,7 @@ export interface HostRoom {
   virtual: boolean;
 }
 
-/** @param accelerator as records name it */
+/** @param accelerator its name as stored in records, e.g. `tcg` or `virtual` */
 export async function hostRoom(
   folders: { cache: string; labs: string },
   accelerator: string,
@@ -27,25 +27,26 @@ export async function hostRoom(
 }
 
 export interface Jobs {
-  /** How many runs there are at a time. */
+  /** The number of runs that execute in parallel. */
   count: number;
-  /** Why these are fewer than the user asked for. */
+  /** Explains why `count` is lower than the user asked for. */
   note?: string;
 }
 
 /** Reserved for the command itself and the page cache. */
 const reserveMib = 512;
-/** A worker and its fabric. */
+/** The memory for a worker process and its virtual switch. */
 const workerMib = 256;
 /**
- * Cores for each virtual processor in real time. In emulation, four machines keep two cores busy during a boot or a takeover, and with
- * fewer cores the measurement is not valid. With hardware virtualisation, they are idle most of the time.
+ * Host cores needed for each virtual CPU when running in real time. In emulation, four machines keep two cores busy during a boot or a
+ * takeover, and with fewer cores the measurement is not valid. With hardware virtualisation, the machines are idle most of the time.
  */
 const coresEach = { emulated: 0.5, virtualised: 0.25 };
 
 /**
- * How many runs fit side by side, if each has the largest of these clusters. One always does; starting it checks the host.
- * @param asked undefined for as many as keep the free cores busy
+ * Returns how many runs fit in parallel, assuming that each uses the largest of these clusters. The result is at least 1; whether that one
+ * run fits is checked when it starts.
+ * @param asked the number that the user asked for; if undefined, enough runs to keep the free cores busy
  */
 export function jobsFor(
   asked: number | undefined,

@@ -1,14 +1,14 @@
 export interface Schedule<Task> {
   jobs: number;
-  /** Tasks with the same result share a cluster. */
+  /** Returns a key that identifies the cluster of a task. Tasks with the same key share a cluster. */
   clusterOf: (task: Task) => unknown;
   /** False if the task is no longer needed when its turn comes. */
   isWanted: (task: Task) => boolean;
 }
 
 /**
- * Runs tasks in their order, several at a time. After a failure no further task begins; it is thrown once the others have ended, so
- * that their results are kept.
+ * Runs tasks in order, several at a time. After a task fails, no new task starts. The error is thrown once the running tasks have finished,
+ * so that their results are kept.
  */
 export async function sideBySide<Task>(
   tasks: readonly Task[],
@@ -16,12 +16,12 @@ export async function sideBySide<Task>(
   run: (task: Task) => Promise<void>,
 ): Promise<void> {
   const pending = [...tasks];
-  /** By cluster: whether a task has ended on it. */
+  /** For each cluster: false while its first task is building it, true once a task has finished on it. */
   const isBuilt = new Map<unknown, boolean>();
   const failures: unknown[] = [];
   const work = async (): Promise<void> => {
     while (failures.length === 0) {
-      // A task whose cluster is still being built would only wait.
+      // Prefer a task whose cluster is not being built right now, because it can start without waiting.
       const at = pending.findIndex((each) => isBuilt.get(clusterOf(each)) !== false);
       const [task] = pending.splice(Math.max(0, at), 1);
       if (task === undefined) return;

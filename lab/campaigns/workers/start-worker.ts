@@ -6,7 +6,7 @@ import type { Progress } from '../../util/progress.ts';
 import { stopLimitMs, type Job, type Report, type SentError } from './job.ts';
 
 export interface WorkerOptions {
-  /** The source file that calls `work`. */
+  /** The entry point of a worker process: the source file that calls `work` of worker.ts. */
   program: URL;
   progress: Progress;
   signal: AbortSignal;
@@ -14,7 +14,7 @@ export interface WorkerOptions {
 }
 
 /**
- * Runs a job in a process of its own, because a process follows the clock of only one cluster.
+ * Runs a job in a separate process, because a process can follow the virtual clock of only one cluster.
  * @returns the run; or how the process ended, if it died without a result
  * @throws what the run threw
  */
@@ -23,21 +23,21 @@ export async function runInWorker(
   { program, progress, signal, onShared }: WorkerOptions,
 ): Promise<FinishedRun | { died: string }> {
   if (signal.aborted) throw new InterruptedError();
-  // In its own session it survives a signal to the whole process group, and can end its machines.
+  // The worker gets its own session, so that it survives a signal to the whole process group and can still stop its machines.
   const child = spawn(process.execPath, nodeArguments(program), {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     serialization: 'advanced',
     detached: true,
   });
   const steps = shownSteps(progress);
-  const said: { run?: FinishedRun; error?: SentError } = {};
+  const received: { run?: FinishedRun; error?: SentError } = {};
   child.on('message', (report: Report) => {
     if (report.kind === 'shared') onShared();
-    else if (report.kind === 'finished') said.run = report.run;
-    else if (report.kind === 'failed') said.error = report.error;
+    else if (report.kind === 'finished') received.run = report.run;
+    else if (report.kind === 'failed') received.error = report.error;
     else steps.show(report);
   });
-  // A user's own scenario may print.
+  // Forward the worker's output, because a user's own scenario may print something.
   for (const stream of [child.stdout, child.stderr])
     stream?.setEncoding('utf8').on('data', (text: string) => {
       progress.note(text.trimEnd());
@@ -48,7 +48,7 @@ export async function runInWorker(
     limit = setTimeout(() => child.kill('SIGKILL'), stopLimitMs);
   };
   signal.addEventListener('abort', stop, { once: true });
-  const how = await new Promise<string>((resolve) => {
+  const exitDescription = await new Promise<string>((resolve) => {
     child.on('error', (error) => {
       resolve(`could not start: ${error.message}`);
     });
@@ -60,12 +60,12 @@ export async function runInWorker(
   signal.removeEventListener('abort', stop);
   clearTimeout(limit);
   await steps.end();
-  if (said.run !== undefined) return said.run;
+  if (received.run !== undefined) return received.run;
   if (limit !== undefined) throw new InterruptedError();
-  // Somebody told this worker alone to stop.
-  if (said.error?.exitCode === exitCode.interrupted) return { died: 'was interrupted' };
-  if (said.error !== undefined) throw errorOf(said.error);
-  return { died: how };
+  // The worker was interrupted, but this command was not: somebody sent a signal to the worker only.
+  if (received.error?.exitCode === exitCode.interrupted) return { died: 'was interrupted' };
+  if (received.error !== undefined) throw errorOf(received.error);
+  return { died: exitDescription };
 }
 
 function errorOf({ message, hint, exitCode: code, stack }: SentError): Error {
@@ -78,7 +78,7 @@ function errorOf({ message, hint, exitCode: code, stack }: SentError): Error {
 
 type StepReport = Extract<Report, { kind: 'step' | 'step-ended' | 'note' }>;
 
-/** Repeats the steps of a worker in this process. `end` fails those that are still open. */
+/** Shows the progress steps of a worker in this process. `end` marks the unfinished steps as failed. */
 function shownSteps(progress: Progress): { show: (report: StepReport) => void; end: () => Promise<unknown> } {
   const open = new Map<number, { inner: Progress; end: (failed: boolean) => void }>();
   const shown: Promise<unknown>[] = [];

@@ -11,11 +11,11 @@ export interface SweepWork {
   cells: readonly Cell[];
   repeat: number;
   seed: number;
-  /** Runs at a time. */
+  /** The number of runs that execute in parallel. */
   jobs: number;
   /** Runs the scenario once. The first run of a combination provisions its lab. */
   run(cell: Cell, repeat: Repeat, progress: Progress): Promise<RunRecord>;
-  /** True if the sweep ends after this run, and its lab stays. */
+  /** Returns true if the sweep should stop after this run and keep the run's lab. */
   keeps?: ((record: RunRecord) => boolean) | undefined;
   /** Removes the lab of a combination. */
   end(cell: Cell, progress: Progress): Promise<void>;

@@ -12,7 +12,7 @@ import { stopLimitMs, type Job, type Report } from './job.ts';
 
 type Load = (job: Job, signal: AbortSignal) => Promise<{ stack: Stack; scenario: Scenario }>;
 
-/** Main function of a worker process: receives one job from the command and runs it. Stops if the command is gone. */
+/** Main function of a worker process: receives one job from the parent `lab` command and runs it. Stops if the parent exits. */
 export async function work(load: Load): Promise<void> {
   const stop = new AbortController();
   for (const event of ['disconnect', 'SIGTERM', 'SIGINT', 'SIGHUP'])
@@ -24,7 +24,9 @@ export async function work(load: Load): Promise<void> {
   if (job === undefined) return;
   const overdue = once(signal, 'abort').then(() => pause(stopLimitMs / 2, undefined, { ref: false }));
   const provider = qemuProvider({ ...job.provider, home: job.spec.home });
-  /** Until a step begins, the cluster may belong to another command, which holds its lock. */
+  /**
+   * Counts the progress steps. Before the first step, another command may hold the cluster's lock, so the cluster must not be destroyed.
+   */
   let steps = 0;
   const run = async (): Promise<void> => {
     const { home, name } = job.spec;
@@ -32,7 +34,7 @@ export async function work(load: Load): Promise<void> {
     if (!job.isFirst) await copyFrozen(name, job.shared, home);
     const share = async (): Promise<void> => {
       await copyFrozen(name, home, job.shared);
-      await tell({ kind: 'shared' });
+      await send({ kind: 'shared' });
     };
     const options = {
       ...job.options,
@@ -40,28 +42,28 @@ export async function work(load: Load): Promise<void> {
       signal,
       ...(job.isFirst && { onRestored: share }),
     };
-    await tell({ kind: 'finished', run: await runOnce({ ...job.spec, stack, provider }, scenario, options) });
+    await send({ kind: 'finished', run: await runOnce({ ...job.spec, stack, provider }, scenario, options) });
   };
   const { isTemporary = false } = job.spec;
-  // Nobody waits for this run any more, and the next command may want its cluster.
+  // If the parent exits, give up a temporary cluster at once: nobody waits for the result, and the next command may need the cluster.
   const abandoned = new Promise((resolve) => isTemporary && process.on('disconnect', resolve));
-  await Promise.race([run().catch(tellFailure), overdue, abandoned]);
-  // If the command is still there, it cleans up.
+  await Promise.race([run().catch(sendFailure), overdue, abandoned]);
+  // Normally the parent cleans up. If it has exited, the worker has to.
   if (!process.connected) {
     if (isTemporary && steps > 0) await provider.destroy(job.spec.name, { purge: false });
     await removeOrphans(dirname(job.pool));
   }
 }
 
-/** Resolves also if the command is gone. */
-function tell(report: Report): Promise<unknown> {
+/** Sends a report to the parent. Resolves even if the parent has exited. */
+function send(report: Report): Promise<unknown> {
   return new Promise((resolve) => process.send?.(report, resolve));
 }
 
-function tellFailure(error: unknown): Promise<unknown> {
+function sendFailure(error: unknown): Promise<unknown> {
   const known = error instanceof LabError ? error : undefined;
   const isInterrupted = error instanceof Error && error.name === 'AbortError';
-  return tell({
+  return send({
     kind: 'failed',
     error: {
       message: messageOf(error),
@@ -74,17 +76,17 @@ function tellFailure(error: unknown): Promise<unknown> {
 
 function relayed(nextId: () => number): Progress {
   const progressOf = (inside: number): Progress => ({
-    note: (text) => void tell({ kind: 'note', inside, text }),
+    note: (text) => void send({ kind: 'note', inside, text }),
     step: async (title, inner, stepId) => {
       const id = nextId();
       let failed = true;
-      void tell({ kind: 'step', id, inside, title, stepId });
+      void send({ kind: 'step', id, inside, title, stepId });
       try {
         const value = await inner(progressOf(id));
         failed = false;
         return value;
       } finally {
-        void tell({ kind: 'step-ended', id, failed });
+        void send({ kind: 'step-ended', id, failed });
       }
     },
   });

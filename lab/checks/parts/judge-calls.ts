@@ -4,9 +4,9 @@ import type { RunRecord } from '../../results/record.ts';
 import { count, counted } from '../../util/counted.ts';
 
 /**
- * Judges the calls of an application on all clients. The message begins with what is wrong, and has the stall.
- * @param options.wrong further problems
- * @param options.more facts that end the message
+ * Judges the calls of an application on all clients. The message lists the problems first, then the longest stall.
+ * @param options.wrong additional problems that the caller found
+ * @param options.more facts to append to the message
  */
 export function judgeCalls(
   who: string,
@@ -25,7 +25,9 @@ export function judgeCalls(
   const flood = failures.find(({ error }) => error === 'FLOOD');
   const quoted = (each: (typeof failures)[number]): string =>
     `call ${each.call} on ${each.client} ${callInWords(each)}`;
-  const gone = all.filter(({ isBack, failures: own }) => isBack === false && own.at(-1)?.error !== 'FLOOD');
+  const notRecovered = all.filter(
+    ({ isBack, failures: own }) => isBack === false && own.at(-1)?.error !== 'FLOOD',
+  );
   const stallSeconds = longestGapMs(worst) / 1000;
   const limit =
     windows.find(({ budget }) => budget.terms[0]?.name === 'max-stall')?.budget.seconds ?? Infinity;
@@ -33,7 +35,7 @@ export function judgeCalls(
   const first = failures.find(({ error }) => error !== 'FLOOD');
   const parts = [...wrong];
   if (flood) parts.push({ verdict: 'unknown', message: `${who} could not be measured: ${quoted(flood)}` });
-  for (const { client, unfinished } of gone) {
+  for (const { client, unfinished } of notRecovered) {
     const lastCall = unfinished ? `: call ${unfinished.call} ${callInWords(unfinished)}` : '';
     parts.push({ verdict: 'fail', message: `${who} did not succeed again on ${client}${lastCall}` });
   }

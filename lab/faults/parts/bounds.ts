@@ -1,9 +1,9 @@
 export interface FaultBounds {
   /** Time after which the fault heals itself, even if `lab` was killed. */
   ttlMs?: number;
-  /** Time limit for its proof. */
+  /** How long to wait for evidence that the fault took effect. */
   provenWithinMs?: number;
 }
 
-/** Longer than any scenario keeps a fault active. */
+/** The default time to live is longer than any scenario keeps a fault active. */
 export const defaultTtlMs = 900_000;

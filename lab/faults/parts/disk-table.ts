@@ -3,8 +3,8 @@ import type { GuestFault } from './guest-fault.ts';
 import { faultFolder } from './reversible-command.ts';
 
 /**
- * Returns the commands that give a device-mapper device with a single linear target another target, and take that back (dmsetup(8)).
- * @param target may use `$beneath` for the device and the offset of the linear one
+ * Returns the commands that replace the single linear target of a device-mapper device, and that restore it (dmsetup(8)).
+ * @param target the new target; `$beneath` in it expands to the underlying device and offset of the linear target
  */
 export function otherTarget(
   disk: string,
@@ -13,7 +13,7 @@ export function otherTarget(
 ): Pick<GuestFault, 'id' | 'inject' | 'heal'> {
   const name = shellQuote(disk);
   const table = `${faultFolder}/${id}.table`;
-  // udev would first read the disk, which takes minutes if that is slow.
+  // --noudevsync avoids waiting for udev, which would first read the disk. That takes minutes on a slow disk.
   const load = (newTable: string): string =>
     `dmsetup suspend --noflush --nolockfs ${name} && dmsetup load ${name} ${newTable} && dmsetup resume --noudevsync ${name}`;
   return {
@@ -28,7 +28,7 @@ export function otherTarget(
   };
 }
 
-/** Returns a command that reads a block, past the cache. */
+/** Returns a command that reads a block, bypassing the page cache. */
 export function directRead(disk: string): string {
   return `dd if=${shellQuote(`/dev/mapper/${disk}`)} of=/dev/null bs=4096 count=1 iflag=direct`;
 }

@@ -55,7 +55,7 @@ export function mountOf({ path }: AtPath, { targets }: FaultSite): string {
   return found;
 }
 
-/** Returns the device-mapper device beneath a mount point. The root file system has none, and lab needs it to work. */
+/** Returns the device-mapper device beneath a mount point. The root file system is rejected: it has no such device, and lab needs it. */
 export function diskOf({ path }: AtPath, { targets: { replication } }: FaultSite): string {
   const { mountPoint, backingDisk, otherDisks } = replication;
   if (backingDisk === '') throw new UsageError('this cluster has no disk for data');

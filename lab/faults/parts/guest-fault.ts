@@ -9,7 +9,7 @@ import { healScript, injectScript } from './reversible-command.ts';
 export interface GuestFault {
   name: string;
   title: string;
-  /** Names its files on the node, so that two faults of the same kind can be active at once. */
+  /** Used in the names of the fault's files on the node, so that two faults of the same kind can be active at once. */
   id: string;
   /** A program that must be running before the fault is injected. Otherwise healing would start it on the wrong node. */
   mustRun?: { what: string; command: string };
@@ -64,11 +64,11 @@ export function guestFault(
       return { proof: [`${proof(output)} on ${context.node}`] };
     },
 
-    // Without the signal: an interrupted run still has to heal its faults.
+    // The abort signal is not passed on, because an interrupted run still has to heal its faults.
     heal: async ({ lab, node }) => {
-      // A boot has removed the script that heals it.
-      const again = outlastsBoot === true ? ` && {\n${heal}\n}` : '';
-      await lab.machine(node).exec(healScript(id) + again, { timeoutMs: 120_000 });
+      // A reboot deletes the undo script, so a fault that survives reboots also runs its heal command directly.
+      const directHeal = outlastsBoot === true ? ` && {\n${heal}\n}` : '';
+      await lab.machine(node).exec(healScript(id) + directHeal, { timeoutMs: 120_000 });
     },
 
     ended: async ({ lab, node, signal }) => {

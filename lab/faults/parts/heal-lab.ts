@@ -8,8 +8,8 @@ import { bootTimeoutMs } from '../../fault.ts';
 const healTimeoutMs = 120_000;
 
 /**
- * Finds and heals every fault of a lab, whichever process injected it. The network comes first, so that a server that boots reaches
- * its peer; then the power, links and guest faults of all nodes at once.
+ * Finds and heals every fault of a lab, whichever process injected it. Network rules are removed first, so that a booting server can reach
+ * its peer. Then power, links and faults inside the guests are healed on all nodes in parallel.
  * @returns a sentence for each fault
  * @throws InfrastructureError if a node does not come back, or a fault inside it cannot be healed
  */
@@ -28,7 +28,7 @@ export async function healLab(lab: Lab, signal: AbortSignal): Promise<string[]> 
     ),
     signal,
   );
-  // With Vagrant, a node that was down has brought its rules back.
+  // With Vagrant, the rules live in the guests, and a node that was down comes back with its rules. So remove the rules a second time.
   return [...removed, ...nodes.flat(), ...(await removeRules()).filter((each) => !removed.includes(each))];
 }
 
@@ -45,7 +45,9 @@ async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<st
   ];
 }
 
-/** Makes a node run and answer. The last line of its console tells a halted node from one that is booting, e.g. after fencing. */
+/**
+ * Resumes or boots a node if needed. The last line of its console distinguishes a halted node from one that is booting, e.g. after fencing.
+ */
 async function wake(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
   const state = await lab.powerState(node);
   if (state === 'paused') {
@@ -61,7 +63,7 @@ async function wake(lab: Lab, node: string, signal: AbortSignal): Promise<string
     if (answers) return [];
   }
   const halted = state === 'running' && (await lab.console(node, 1)).trimEnd().endsWith('System halted');
-  // Otherwise it may be booting.
+  // A running node that has not halted may be booting, so it is not reset.
   if (state === 'off' || halted) await lab.power(node, 'on');
   await lab.reachable(node, bootTimeoutMs, signal);
   if (halted) return [`booted ${node}, which was halted`];

@@ -1,7 +1,7 @@
 import type { Fault } from '../../fault.ts';
 
 /**
- * Returns sentences about how a fault ends that was injected by hand and is not healed yet.
+ * Explains to the user how a fault will end, after it was injected by hand and left active.
  * @param place.isFenced true if the cluster switches a lost node off and on
  */
 export function howItEnds(

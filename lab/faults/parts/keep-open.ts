@@ -6,8 +6,8 @@ import { guestFault } from './guest-fault.ts';
 import { faultFolder } from './reversible-command.ts';
 
 /**
- * A program outside the cluster keeps something of a mounted file system open, and comes back when it is killed.
- * @param column of findmnt(8) with the path to keep open: the mount point, or the device
+ * A process that the cluster does not manage keeps a mount point or its device open, and respawns when it is killed.
+ * @param column the findmnt(8) column with the path to keep open: TARGET for the mount point, SOURCE for the device
  */
 export function keepOpen(
   { name, title }: Pick<Fault, 'name' | 'title'>,

@@ -10,11 +10,11 @@ export interface NamedFault {
   readonly name: string;
   /** What happens, in one line. */
   readonly summary: string;
-  /** What shows that it has taken effect. */
+  /** Describes the evidence that the fault has taken effect. */
   readonly proof: string;
   /** Names of the options, with a description. */
   readonly options: Readonly<Record<string, string>>;
-  /** The fault needs a running process that switches it on and off, so it ends with the command. */
+  /** True if the `lab` process must keep running to switch the fault on and off. Such a fault ends when the command exits. */
   readonly needsCompany?: true;
   /** @throws UsageError for an unknown option or a wrong value */
   readonly make: (given: Readonly<Record<string, string>>, place: FaultSite, bounds: FaultBounds) => Fault;

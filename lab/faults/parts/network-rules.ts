@@ -8,7 +8,7 @@ import { defaultTtlMs, type FaultBounds } from './bounds.ts';
 /** A rule without its time to live, which the fault adds. */
 export type RuleRequest = Omit<NetworkRule, 'ttlMs'>;
 
-/** A link without a matching frame after this share of the time limit counts as idle. */
+/** If no frame has matched after this fraction of the time limit, the link counts as idle, and the active rules are proof enough. */
 const idleAfterShare = 0.1;
 
 /**
@@ -78,14 +78,17 @@ export function rulesFault(
             ? { done: true, value: true }
             : { done: false, state: `still active ${left.map(directionOf).join(' and ')}` };
         },
-        // With Vagrant, each check takes 10 s if a node is down.
+        // The time limit is long because, with Vagrant, each poll takes 10 s if a node is down.
         { timeoutMs: 60_000, everyMs: 100, signal: context.signal },
       );
     },
   };
 }
 
-/** Changes rules in guests in parallel. Each change takes seconds there, and a partition would be a one-way cut meanwhile. */
+/**
+ * Applies a change to each rule. If the rules live in the guests, the changes run in parallel: each takes seconds, and a partition would
+ * otherwise be one-way in the meantime.
+ */
 async function forEach<T>(
   { observer }: LabNetwork,
   items: readonly T[],

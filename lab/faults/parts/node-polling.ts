@@ -15,7 +15,7 @@ export interface OutputCheck {
   withinMs?: number | undefined;
 }
 
-/** Repeats a command until its output is accepted, and returns that. @throws TimeoutError with the last output */
+/** Repeats a command until its output is accepted, and returns the output. @throws TimeoutError with the last output */
 export async function untilOutput(
   { lab, node, signal }: FaultContext,
   { until, command, accepts, withinMs = 30_000 }: OutputCheck,

@@ -5,7 +5,7 @@ import { untilOutput, untilSilent } from './node-polling.ts';
 
 /** A fault that takes a node down until it has power and has booted. */
 export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
-  /** Waits for evidence besides the node's silence on the network, and returns it. */
+  /** Waits for evidence other than the node's silence on the network, and returns a sentence about it. */
   evidence: (context: FaultContext, withinMs: number) => Promise<string>;
   /** How long the node must be silent (default: 1.5 s). Use 0 if it reboots at once, because it may be back within that time. */
   silentForMs?: number;
@@ -29,7 +29,7 @@ export function powerFault(
       return { lostMs: lastMs, proof: silentForMs === 0 ? [seen] : [seen, sentence] };
     },
 
-    // Powering on a machine that runs would reset it.
+    // Only power on a machine that is off, because powering on a running machine would reset it.
     heal: async ({ lab, node }) => {
       if ((await lab.powerState(node)) === 'off') await lab.power(node, 'on');
     },

@@ -1,19 +1,19 @@
 import { shellQuote } from '../../util/shell-quote.ts';
 
-/** Folder on a node with the commands that heal its active faults. A boot clears it, and heals them. */
+/** The folder on a node with the undo scripts of its active faults. A reboot empties the folder, and also ends those faults. */
 export const faultFolder = '/run/lab-faults';
-/** The same for faults that outlast a boot. */
+/** The folder with the undo scripts of faults that survive a reboot. */
 export const lastingFaultFolder = '/var/lib/lab-faults';
 
 export interface ReversibleCommand {
-  /** Names its files on the node: letters, digits, dots and hyphens. */
+  /** Used in the names of the fault's files on the node. May contain letters, digits, dots and hyphens. */
   id: string;
   inject: string;
   heal: string;
   ttlMs: number;
 }
 
-/** Starts a timer on the node that heals the fault after its time to live, and then injects it. */
+/** Returns a script that first starts a timer to heal the fault after its time to live, and then injects the fault. */
 export function injectScript({ id, inject, heal, ttlMs }: ReversibleCommand, folder = faultFolder): string {
   const file = fileOf(id, folder);
   const seconds = Math.ceil(ttlMs / 1000);
@@ -31,7 +31,7 @@ export function injectScript({ id, inject, heal, ttlMs }: ReversibleCommand, fol
   ].join('\n');
 }
 
-/** Stops the timer and heals the fault, if it is active. */
+/** Returns a script that stops the timer and heals the fault, if the fault is active. */
 export function healScript(id: string, folder = faultFolder): string {
   const file = fileOf(id, folder);
   return [
@@ -40,7 +40,7 @@ export function healScript(id: string, folder = faultFolder): string {
   ].join('\n');
 }
 
-/** Heals every active fault of the node, and prints the id of each. */
+/** Returns a script that heals every active fault of the node, and prints the id of each. */
 export function healAllScript(folders = [lastingFaultFolder, faultFolder]): string {
   return [
     'failed=0',

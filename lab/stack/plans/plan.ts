@@ -31,11 +31,11 @@ interface StepBase {
   /** The reason for the step, if it is not obvious. */
   why?: string;
   /**
-   * Commands that a replacement machine in a standalone cluster runs instead of the step. By default it runs the step itself, but
-   * skips commands and waits for only one server, because those create the cluster and its data.
+   * Commands that a replacement machine in a standalone cluster runs instead of this step. If not set, the machine runs the step itself.
+   * The exception is a `run` or `wait` step meant for only one server: such steps create the cluster and its data, so they are skipped.
    */
   onReplacement?: readonly string[];
-  /** Only measurements need it, so a standalone cluster leaves it out. */
+  /** True if only measurements need the step. A standalone cluster leaves it out. */
   forMeasuring?: true;
 }
 
@@ -50,7 +50,7 @@ export interface FileStep extends StepBase {
   /** Octal permission bits, e.g. 0o600. */
   mode: number;
   content: string;
-  /** Its content is shown as dots in runbooks. */
+  /** If true, runbooks show dots instead of the content. */
   secret?: boolean;
 }
 
@@ -72,18 +72,21 @@ export interface WaitStep extends StepBase {
   hopeless?: Hopeless;
 }
 
-/** Is called after each unsuccessful check. Returns a reason if the wait can no longer succeed. */
+/** Called after each unsuccessful poll of a wait step. Returns a reason if the wait can no longer succeed. */
 export type Hopeless = (look: {
-  /** What `until` has printed, and for how long it has been the same. */
+  /** The output of the step's `until` command, and how long that output has been unchanged. */
   seen: string;
   sameForMs: number;
-  /** Returns the output of a command, if it succeeds. Use it only at a sign of trouble: it changes all later times of a cluster. */
+  /**
+   * Runs a command, and returns its output if it succeeds. Call it only if there is a sign of trouble, because in virtual time an
+   * additional command shifts the timing of everything after it.
+   */
   ask: (command: string) => Promise<string | undefined>;
 }) => Promise<{ reason: string; resource?: string } | undefined>;
 
 export type PlanStep = PackagesStep | FileStep | RunStep | WaitStep;
 
-/** A mistake of an article, and what the stack does about it. */
+/** A mistake in an article, and what the stack does about it. */
 export interface Erratum {
   /** The section of the article. */
   section: string;

@@ -4,8 +4,8 @@ import type { FileStep, Plan, PlanSection, PlanStep } from './plan.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 
 /**
- * Renders the steps of one node as a POSIX shell script. Before a step that may depend on other nodes, the script pauses and shows
- * what they must have done. It contains secrets, so keep it private.
+ * Renders the steps of one node as a POSIX shell script. Before a step that may depend on other nodes, the script pauses and shows what
+ * those nodes must have done. The script contains secrets, so keep it private.
  * @throws UsageError with similar names if the plan has no such node
  */
 export function renderShell(plan: Plan, node: string): string {
@@ -122,7 +122,7 @@ function renderFile(step: FileStep): string {
   ].join('\n');
 }
 
-/** The rest of the line after "(umask 077; ", with a here-document where the content is whole lines. */
+/** Returns the command that follows "(umask 077; ", with the closing parenthesis. Uses a here-document if the content ends in a newline. */
 function writeCommand(content: string, file: string): string {
   if (!content.endsWith('\n')) return `printf %s ${shellQuote(content)} > ${file})`;
   const lines = content.split('\n');

@@ -9,7 +9,7 @@ import { UsageError } from '../../../util/errors.ts';
 import { judgeNight } from './judge-night.ts';
 import { nightsInOrder } from './read-nights.ts';
 
-/** After a reset, this many runs become the anchor that slow growth is measured against. */
+/** The anchor is a fixed set of runs against which slow growth of a stall is measured. After a reset, it is the first this many runs. */
 const anchorRuns = 10;
 
 export interface Acceptance {
@@ -29,8 +29,8 @@ interface NightToAccept {
 /**
  * Adds a night to the accepted history.
  * - `hand`: a person accepts all measured runs. A cell that has changed starts a new history with them.
- * - `unchanged`: automatically, after a night without regressions. Adds unchanged cells and those without history; a person decides
- *   about improved ones and about stalls that grow slowly.
+ * - `unchanged`: automatically, after a night without regressions. Adds unchanged cells and cells without history. Improved cells and cells
+ * whose stall grows slowly must be accepted by hand.
  *
  * Accepting a night twice has no further effect.
  */
@@ -42,7 +42,7 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
       .filter(({ cell, outcome }) => cell === judged.cell && outcome === 'measured')
       .flatMap(({ run }) => byId.get(run) ?? [])
       .filter(({ verdict }) => verdict !== 'unknown');
-    const why = whyNot(judged, measured, judgement, by);
+    const why = whyNotAccepted(judged, measured, judgement, by);
     if (why !== undefined) {
       acceptance.left.push({ cell: judged.cell, why });
       continue;
@@ -52,11 +52,11 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
     for (const hostClass of new Set(measured.map((run) => run.hostClass))) {
       const ids = measured.flatMap((run) => (run.hostClass === hostClass ? run.id : []));
       const earlier = afresh ? undefined : hosts[hostClass];
-      // Twice what a judgement looks at, so that the nights before this one can be judged again.
+      // Keep twice as many runs as a judgement uses, so that earlier nights can be judged again.
       const most = 2 * judgement.rules.mostHistory;
       hosts[hostClass] = {
         runs: joined(earlier?.runs ?? [], ids).slice(-most),
-        anchor: by === 'hand' ? ids : grown(earlier?.anchor ?? [], ids),
+        anchor: by === 'hand' ? ids : extendedAnchor(earlier?.anchor ?? [], ids),
         last: { night: night.id, by },
       };
     }
@@ -65,7 +65,7 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
   return acceptance;
 }
 
-function whyNot(
+function whyNotAccepted(
   judged: CellJudgement,
   measured: readonly RunSummary[],
   { verdict }: Judgement,
@@ -84,7 +84,7 @@ function isAsBefore({ verdict, findings }: CellJudgement): boolean {
   return !findings.some(({ kind }) => kind === 'slower');
 }
 
-function grown(anchor: readonly string[], ids: readonly string[]): string[] {
+function extendedAnchor(anchor: readonly string[], ids: readonly string[]): string[] {
   return anchor.length >= anchorRuns ? [...anchor] : joined(anchor, ids).slice(0, anchorRuns);
 }
 
@@ -93,7 +93,7 @@ function joined(earlier: readonly string[], ids: readonly string[]): string[] {
   return [...earlier.filter((id) => !again.has(id)), ...ids];
 }
 
-/** Removes a cell, or all of them, from the accepted history. The runs stay. */
+/** Removes a cell, or all of them, from the accepted history. The records of the runs are not deleted. */
 export function resetBaseline(baseline: Baseline, cell?: string): Baseline {
   if (cell === undefined) return emptyBaseline;
   return {
@@ -102,7 +102,7 @@ export function resetBaseline(baseline: Baseline, cell?: string): Baseline {
   };
 }
 
-interface HistoryAsked {
+interface HistoryQuery {
   baseline: Baseline;
   /** All runs of the store, in its order. */
   runs: readonly RunSummary[];
@@ -111,17 +111,17 @@ interface HistoryAsked {
 }
 
 /** Returns the accepted runs by the key of the cell, in the order of the store. */
-export function historyOf(asked: HistoryAsked): Map<string, RunSummary[]> {
+export function historyOf(asked: HistoryQuery): Map<string, RunSummary[]> {
   return runsOf(asked, ({ runs }) => runs);
 }
 
 /** Returns the runs that slow growth is measured against, by the key of the cell. */
-export function anchorsOf(asked: HistoryAsked): Map<string, RunSummary[]> {
+export function anchorsOf(asked: HistoryQuery): Map<string, RunSummary[]> {
   return runsOf(asked, ({ anchor }) => anchor);
 }
 
 function runsOf(
-  { baseline, runs, before }: HistoryAsked,
+  { baseline, runs, before }: HistoryQuery,
   choose: (accepted: AcceptedRuns) => readonly string[],
 ): Map<string, RunSummary[]> {
   const first = before === undefined ? -1 : runs.findIndex(({ night }) => night === before);
@@ -140,7 +140,7 @@ function runsOf(
 /**
  * Accepts all measured runs of a night as the new normal.
  * @param id default: the newest night
- * @param note gets a line for each record or night that cannot be read
+ * @param note called with a message for each record or night that cannot be read
  * @throws UsageError if there is no such night
  */
 export async function acceptByHand(

@@ -13,16 +13,16 @@ export interface Testing {
 export interface Comparison {
   seconds: number;
   share: number;
-  /** One-sided, in the direction of the shift. */
+  /** The one-sided p-value, in the direction of the shift. */
   pValue: number;
   way: 'slower' | 'faster' | 'same';
   beforeMedian: number;
   nowMedian: number;
 }
 
-/** The usual interval of a writer. Relative changes of shorter stalls mean nothing. */
+/** Relative changes are calculated from at least this stall, the usual write interval. For shorter stalls they would be meaningless. */
 const leastBaseSeconds = 0.1;
-/** The rank test must reach this before the t-test decides. */
+/** The t-test is only used if the p-value of the rank test is at most this, or is the lowest possible for so few runs. */
 const ranksAtLeast = 0.01;
 
 /**
@@ -56,8 +56,8 @@ export function changeOf(
 }
 
 /**
- * Uses the rank test if there are enough runs for this level. With fewer runs, uses Student's t-test with the spread of all cells, if
- * the ranks are about as one-sided as they can be.
+ * Returns the p-value of a change. Uses the rank test if there are enough runs to reach the significance level. With fewer runs, uses
+ * Student's t-test with the pooled spread of all cells, but only if the two samples barely overlap.
  */
 function chanceOf(
   now: readonly number[],
@@ -91,5 +91,5 @@ export function isSuspicious(
   return !(compared?.way === 'slower' && compared.pValue <= testing.level * beyondDoubt);
 }
 
-/** Stricter than a single test, because repeated tests find more by chance. */
+/** A slowdown is certain once its p-value is below this fraction of the level. The margin is needed because the test is repeated. */
 const beyondDoubt = 0.1;

@@ -9,7 +9,7 @@ import type { SetAside } from '../../../results/store.ts';
 import { nightNamed } from '../../../results/store/night-files.ts';
 import { distributionOf } from '../../../util/statistics.ts';
 
-/** Nights of a sparkline, this one included. */
+/** The number of nights in a sparkline, including the current night. */
 const trendNights = 30;
 
 /** The nights of a results folder and what judging them needs. */
@@ -22,11 +22,11 @@ export interface NightSources {
   setAside: readonly SetAside[];
   /** Verdicts of earlier nights, by night and cell. */
   judged: ReadonlyMap<string, ReadonlyMap<string, CellJudgement['verdict']>>;
-  /** Runs that have a page. */
+  /** Ids of the runs that have an HTML report. */
   drawn: ReadonlySet<string>;
 }
 
-/** A night with its history: its report without the judgement. */
+/** A night and its history. This is everything in the night's report except the judgement. */
 export interface GatheredNight extends Omit<NightReport, 'judgement'> {
   /** Runs that slow growth is measured against. */
   anchors: ReadonlyMap<string, readonly RunSummary[]>;
@@ -62,11 +62,11 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     anchors: anchorsOf(accepted),
     trend,
     pages: pagesOf([...runs, ...[...history.values()].flat()], sources.drawn),
-    setAside: [...sources.setAside, ...missingParts(night), ...missingRuns(night, byId, sources.setAside)],
+    setAside: [...sources.setAside, ...missingShards(night), ...missingRuns(night, byId, sources.setAside)],
   };
 }
 
-/** Adds the judgement, also to the last point of each trend. */
+/** Adds the judgement to the report, and each cell's verdict to the last point of its trend. */
 export function judgedNight(
   { anchors: _anchors, ...gathered }: GatheredNight,
   judgement: Judgement,
@@ -113,15 +113,15 @@ function pointOf(
   };
 }
 
-/** Links from the page of a night, which lies in `nights/<night>/`. */
+/** Returns the links to the runs' reports, relative to the night's page in `nights/<night>/`. */
 function pagesOf(runs: readonly RunSummary[], drawn: ReadonlySet<string>): Map<string, string> {
   return new Map(
     runs.flatMap(({ id }) => (drawn.has(id) ? [[id, `../../${encodeURIComponent(id)}/report.html`]] : [])),
   );
 }
 
-/** Cells of shards that were not merged. */
-function missingParts({ cells, leftOut }: Night): SetAside[] {
+/** Returns the cells that are missing because their shards were not merged. */
+function missingShards({ cells, leftOut }: Night): SetAside[] {
   const known = new Set(cells.map(({ key }) => key));
   return leftOut.flatMap(({ cell, why }) => (known.has(cell) ? [] : [{ run: cell, problem: why }]));
 }

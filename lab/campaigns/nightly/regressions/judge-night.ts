@@ -35,7 +35,7 @@ export function judgeNight(judged: Judged): Judgement {
   return { night: night.id, verdict, sentence: verdictSentence(verdict, cells, { finished }), cells, rules };
 }
 
-/** Only a part of a night may be empty: there can be more parts than labs. */
+/** A night without cells is incomplete, unless it is a shard (`isPart`): there can be more shards than labs, so a shard may be empty. */
 function nightVerdict(
   cells: readonly CellJudgement[],
   { finished, isPart }: { finished: boolean; isPart: boolean },
@@ -85,6 +85,7 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
   };
 }
 
+/** Downgrades a finding to a notice if a change in `lab` itself explains it. */
 function unlessByLab(finding: NightFinding, reason: string | undefined): NightFinding {
   if (reason === undefined) return finding;
   return {
@@ -95,7 +96,7 @@ function unlessByLab(finding: NightFinding, reason: string | undefined): NightFi
   };
 }
 
-/** Failed runs of a cell without history. */
+/** Returns a notice if runs failed in a cell that has too little history to compare with. */
 function firstFails({ runs, history }: CellFigures, leastHistory: number): NightFinding[] {
   const fails = runs.filter(({ verdict }) => verdict === 'fail');
   if (history.length >= leastHistory || fails.length === 0) return [];
@@ -116,15 +117,15 @@ function cellVerdict(
 }
 
 /**
- * Finds cells that need more runs because it is not certain whether their stalls are longer. Called at the end of a night and after
- * each further round, until it returns none. No cell gets more than `confirmRepeats` further runs. All runs count for the judgement.
+ * Finds cells that need more runs because it is not certain whether their stalls are longer. Called at the end of a night and after each
+ * additional round, until it returns none. No cell gets more than `confirmRepeats` additional runs. All runs count for the judgement.
  */
 export function confirmations(asked: NightRuns): { cell: string; repeats: number }[] {
   const { night, rules } = asked;
   const figures = figuresOf(asked);
   const testing = testingOf(figures, rules);
   return figures.flatMap(({ cell, series, isVirtual }) => {
-    // The same run would only repeat itself.
+    // In virtual time, another run would give exactly the same result.
     if (isVirtual) return [];
     // Several attempts at one repeat count once.
     const had = new Set(

@@ -16,7 +16,10 @@ interface Series {
 /** The runs of a cell, sorted by how they count. */
 export interface CellFigures {
   cell: NightCell;
-  /** In virtual time, nothing differs by chance: each run is compared with the newest accepted one of the same moment. */
+  /**
+   * True in virtual time, where nothing varies by chance. Each run is then compared with the newest accepted run with the same fault
+   * timing.
+   */
   isVirtual: boolean;
   /** Tonight's runs with the verdict pass or fail. */
   runs: RunSummary[];
@@ -24,7 +27,7 @@ export interface CellFigures {
   unknown: RunSummary[];
   /** Infrastructure failures. */
   broken: { run: string; why: string | null }[];
-  /** Tonight's runs on another kind of host than most. */
+  /** Tonight's runs that were made on a different kind of host than the majority. */
   otherHost: RunSummary[];
   /** Tonight's runs whose record is missing or unreadable. */
   lacking: string[];
@@ -48,7 +51,7 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
     const attempts = night.attempts.filter((attempt) => attempt.cell === cell.key);
     const measured = attempts.filter(({ outcome }) => outcome === 'measured');
     const found = measured.flatMap(({ run }) => byId.get(run) ?? []);
-    const hostClass = mostOf(found.map((run) => run.hostClass)) ?? night.hostClass;
+    const hostClass = mostFrequent(found.map((run) => run.hostClass)) ?? night.hostClass;
     const own = found.filter((run) => run.hostClass === hostClass);
     const judged = own.filter(({ verdict }) => verdict !== 'unknown');
     const tonight = new Set(attempts.map(({ run }) => run));
@@ -74,7 +77,7 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
   });
 }
 
-/** The newest run whose first fault came at the same moment between two heartbeats. */
+/** Returns the newest of `runs` that has the same fault timing as `run`, i.e. the same seed, repeat number and kind of host. */
 export function sameMoment(runs: readonly RunSummary[], run: RunSummary): RunSummary | undefined {
   return runs.findLast(
     ({ hostClass, seed, repeat }) =>
@@ -82,7 +85,7 @@ export function sameMoment(runs: readonly RunSummary[], run: RunSummary): RunSum
   );
 }
 
-function mostOf(words: readonly string[]): string | undefined {
+function mostFrequent(words: readonly string[]): string | undefined {
   return [...groupBy(words, (word) => word).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }
 

@@ -15,8 +15,8 @@ const overlapCheck = 'never-two-active';
 const stallCheck = 'stall-within-budget';
 
 /**
- * A loss that the scenario does not cause on purpose, or that no accepted run had. Older releases let some scenarios lose writes: what
- * passed there is no regression now.
+ * Reports lost writes if the scenario does not cause the loss on purpose, or if no accepted run lost writes. Older releases allowed some
+ * scenarios to lose writes. If an accepted run passed despite a loss, a loss now is not a regression.
  */
 export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules): NightFinding[] {
   const losing = [...runs, ...unknown].filter((run) => lossOf(run) > 0);
@@ -63,7 +63,7 @@ export function shortOverlaps({ runs, history }: CellFigures): NightFinding[] {
   return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(short) }];
 }
 
-/** A lost lock that clients kept in all accepted runs. */
+/** Reports runs in which a client lost its lock, unless that also happened in an accepted run. */
 export function lostLocks({ runs, history }: CellFigures, rules: Rules): NightFinding[] {
   const losing = runs.filter(({ lock }) => lock === 'lost');
   if (losing.length === 0 || history.some(({ lock }) => lock === 'lost')) return [];
@@ -79,7 +79,7 @@ export function lostLocks({ runs, history }: CellFigures, rules: Rules): NightFi
   );
 }
 
-/** Errors that no accepted run had. */
+/** Reports client errors that did not occur in any accepted run. */
 export function newErrors({ runs, history }: CellFigures, rules: Rules): NightFinding[] {
   if (history.length < rules.leastHistory) return [];
   const known = new Set([...rules.ignoredErrors, ...history.flatMap(({ errors }) => Object.keys(errors))]);
@@ -132,7 +132,7 @@ export function verdictRate({ runs, history }: CellFigures, level: number, rules
   return stricterRules(fails, passed.length);
 }
 
-/** Runs that fail as the accepted ones would, if these were judged today. */
+/** Returns a notice for failed runs if accepted runs that passed at the time would also fail under today's rules. */
 function stricterRules(fails: readonly RunSummary[], passed: number): NightFinding[] {
   if (fails.length === 0 || passed === 0) return [];
   const message =
@@ -214,14 +214,14 @@ function wasIgnored({ overlapMs }: RunSummary, history: readonly RunSummary[]): 
 }
 
 /**
- * Returns the checks that an accepted run fails by the rules of this release. Older ones let runs pass in which clients lost locks or
- * writes, or got errors, or had larger budgets; compared with them, every run of an unchanged cluster would be a regression.
- * @param budgets of tonight's runs, for each window
+ * Returns the checks that an accepted run would fail under the rules of this release. Older releases had larger budgets, and passed runs in
+ * which clients lost locks or writes or got errors. Without this correction, an unchanged cluster would appear to have regressed.
+ * @param budgets the stall budgets of tonight's runs, one for each window
  */
 function failedByNow(run: RunSummary, budgets: readonly number[]): string[] {
   const { errors, lock } = run;
   const stalls = [run.stallSeconds, ...run.windows.map(({ stallSeconds }) => stallSeconds)];
-  // A summary does not tell whether the scenario filled the disk.
+  // A summary does not show whether the scenario filled the disk, so assume that it did.
   const workload = 'smb.mount' in run.settings ? 'smb-append' : undefined;
   const harm = harmfulErrors(errors, { lock, diskWasFull: true, workload });
   return [
@@ -236,8 +236,10 @@ function failedByNow(run: RunSummary, budgets: readonly number[]): string[] {
 }
 
 /**
- * Returns the failed checks of tonight's run that can be compared: not that of locks if no accepted run tested them, nor that of errors
- * if `nightly.yaml` ignores them, nor a loss or an overlap that accepted runs could not see.
+ * Returns the failed checks of tonight's run, except those that cannot be compared with the history:
+ * - the lock check, if no accepted run tested locks;
+ * - the error check, if `nightly.yaml` ignores all of the run's errors;
+ * - the loss and overlap checks, if the loss or overlap is too small for the accepted runs to have detected it.
  */
 function comparableFails(
   run: RunSummary,

@@ -1,18 +1,18 @@
 import { medianSorted, wilcoxonRankSum } from 'simple-statistics';
 
-/** Probabilities that chance alone orders two samples like this, or more one-sidedly. */
+/** The one-sided p-values of a rank test. */
 interface RankTest {
-  /** That the first sample is as high as it is, or higher. */
+  /** The probability that the first sample ranks this high or higher by chance. */
   higher: number;
-  /** That the first sample is as low as it is, or lower. */
+  /** The probability that the first sample ranks this low or lower by chance. */
   lower: number;
-  /** The smallest result for samples of these sizes. If it is above the required level, the test cannot decide. */
+  /** The smallest possible p-value for samples of these sizes. If it is above the required level, the test cannot decide. */
   least: number;
 }
 
 /**
- * Exact Wilcoxon-Mann-Whitney test, with mid-ranks for equal values. Makes no assumption about the distribution. simple-statistics
- * has only the rank sum, without a p-value.
+ * Exact Wilcoxon-Mann-Whitney test, with mid-ranks for equal values. Makes no assumption about the distribution. The package
+ * simple-statistics provides only the rank sum, without a p-value.
  */
 export function rankTest(first: readonly number[], second: readonly number[]): RankTest {
   if (first.length === 0 || second.length === 0) return { higher: 1, lower: 1, least: 1 };
@@ -39,7 +39,7 @@ function midranks(values: readonly number[]): number[] {
 const counted = new Map<string, Float64Array>();
 const mostCounted = 200;
 
-/** Counts the choices of `size` ranks by their sum. Cached, because without equal values it depends only on the sizes. */
+/** Counts the subsets of `size` ranks that have each sum. Without ties, the result depends only on the sample sizes, so it is cached. */
 function subsetSums(ranks: readonly number[], size: number): Float64Array {
   const sorted = [...ranks].sort((a, b) => a - b);
   const distinct = sorted.every((rank, i) => rank === 2 * (i + 1));
@@ -48,7 +48,7 @@ function subsetSums(ranks: readonly number[], size: number): Float64Array {
   if (known !== undefined) return known;
   const most = sorted.slice(-size).reduce((sum, rank) => sum + rank, 0);
   const width = most + 1;
-  // Row k: choices of k ranks among those processed so far.
+  // Row k counts the subsets of k ranks, among the ranks processed so far.
   const table = new Float64Array((size + 1) * width);
   table[0] = 1;
   let reach = 0;

@@ -14,7 +14,7 @@ import { replaceFile } from '../../../util/files.ts';
 import { inOrderOfHistory, type Night } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 
-/** The judgement when the night ended. It stays, whatever is accepted or reset later. */
+/** This file holds the judgement made when the night ended. Later changes to the accepted history do not affect it. */
 const judgementFile = 'judgement.json';
 
 const KeptJudgement = z.looseObject({
@@ -35,7 +35,7 @@ export async function keepJudgement(folder: string, judgement: Judgement): Promi
   await replaceFile(file, `${JSON.stringify(judgement, null, 2)}\n`);
 }
 
-/** Returns the nights of a results folder, oldest first. @param note gets a line for each one that cannot be read */
+/** Returns the nights of a results folder, oldest first. @param note called with a message for each night that cannot be read */
 export async function nightsInOrder(
   folder: string,
   runs: readonly RunSummary[],
@@ -73,7 +73,7 @@ export async function readSources(store: Store): Promise<ReadSources> {
     ...brokenNights.map(({ night, problem: why }) => ({ run: `nights/${night}`, problem: why })),
     ...(problem === null ? [] : [{ run: 'baseline.json', problem }]),
   ];
-  // Reports do not contain paths of the host.
+  // Strip the results folder from the messages, because reports must not contain paths of the host.
   const problems = named.map(({ run, problem: why }) => ({ run, problem: why.replaceAll(`${folder}/`, '') }));
   const drawn = new Set(runs.flatMap(({ id }) => (existsSync(join(folder, id, 'report.html')) ? [id] : [])));
   return {
@@ -83,7 +83,7 @@ export async function readSources(store: Store): Promise<ReadSources> {
   };
 }
 
-/** Reads the versions behind runs, by their id. A run whose record cannot be read is left out. */
+/** Returns the software versions that each run used, by run id. A run whose record cannot be read is left out. */
 export async function versionsOf(
   store: Store,
   runs: Iterable<string>,

@@ -45,7 +45,7 @@ function keysOf(cells: readonly CellJudgement[]): string {
   return listed(cells.map(({ cell }) => cell));
 }
 
-/** The most serious first. */
+/** The kinds of finding, the most serious first. */
 const bySeverity: readonly NightFinding['kind'][] = [
   'lost-write',
   'lost-lock',
@@ -106,7 +106,7 @@ function comparedText(cells: readonly CellJudgement[]): string {
   );
 }
 
-/** Failed runs of cells without history, which are not regressions. */
+/** Describes the failed runs of cells that have no history. Such failures are not regressions. */
 function failingText(cells: readonly CellJudgement[]): string {
   const failing = cells.filter(({ findings }) => findings.some(({ kind }) => kind === 'verdict-rate'));
   return failing.length === 0

@@ -19,8 +19,8 @@ function logChoices(of: number, chosen: number): number {
 }
 
 /**
- * The probability that Student's t is at least this high (Abramowitz and Stegun, 26.7.3 and 26.7.4). simple-statistics has only the
- * statistic, without a distribution.
+ * The probability that Student's t is at least this high (Abramowitz and Stegun, 26.7.3 and 26.7.4). The package simple-statistics provides
+ * only the statistic, without a distribution.
  */
 export function studentHigher(t: number, degrees: number): number {
   const angle = Math.atan2(Math.abs(t), Math.sqrt(degrees));
@@ -67,9 +67,9 @@ export function pooledSpread(spreads: readonly Spread[]): Spread {
   return { variance: degrees === 0 ? 0 : squares / degrees, degrees };
 }
 
-/** Weight of the other cells' spread in the test of one cell. */
+/** How much weight the spread of the other cells gets in the test of one cell, in degrees of freedom. */
 const borrowedDegrees = 4;
-/** The interval of the writers and the clocks cause at least this spread. */
+/** The minimum variance. The write interval and the inaccuracy of the clocks always cause this much. */
 const leastVariance = 0.01 ** 2;
 
 /**

@@ -43,7 +43,7 @@ export function stallFindings(figures: CellFigures, testing: Testing, rules: Rul
   return found;
 }
 
-/** `detect failure, +10.0 s (deadtime=30)`. */
+/** Returns e.g. `detect failure, +10.0 s (deadtime=30)`. */
 function phaseText({ name, beforeSeconds, nowSeconds, governedBy }: Phase): string {
   const seconds = nowSeconds - beforeSeconds;
   const setting = governedBy === null ? '' : ` (${governedBy})`;
@@ -85,7 +85,7 @@ function governedBy(runs: readonly RunSummary[], name: string): string | null {
   return null;
 }
 
-/** Number of newest runs that are compared with those that a person accepted. */
+/** To find slow growth, this many of the newest runs are compared with the anchor: the runs that were last accepted by hand. */
 const recentRuns = 20;
 
 /**
@@ -115,20 +115,20 @@ export function creepFinding(
   };
 }
 
-/** A phase or a stall that differs from the accepted run of the same moment. */
+/** A phase or a stall that differs from the accepted run with the same fault timing. */
 interface Difference {
-  /** `detect failure`, `stall in failback`. */
+  /** For example `detect failure` or `stall in failback`. */
   name: string;
   isStall: boolean;
   now: number | null;
   before: number | null;
-  /** `same` unless it is a stall that changed as much as the rules say. */
+  /** `slower` or `faster` only for a stall whose change reaches the thresholds in the rules; otherwise `same`. */
   way: 'slower' | 'faster' | 'same';
 }
 
 /**
- * Compares runs in virtual time with the accepted ones of the same moments, to the millisecond. A stall that changed as much as the rules
- * say is a regression or an improvement, any other difference a notice.
+ * Compares each run in virtual time, to the millisecond, with the accepted run that has the same fault timing. A change of the stall that
+ * reaches the thresholds in the rules is a regression or an improvement. Any other difference is a notice.
  * @param isExplained whether settings or versions differ as well
  */
 export function repeatedRunFindings(figures: CellFigures, rules: Rules, isExplained: boolean): StallFindings {
@@ -152,7 +152,7 @@ function changedRuns(
   if (first === undefined) return [];
   const isOf = (way: Difference['way']) => (run: typeof first) =>
     run.differences.some((each) => each.way === way);
-  // With other versions, a client may by chance wait for one more retry in some runs. Then the median decides.
+  // If versions differ, a client may happen to need one more retry in some runs. So in that case the median must have changed, too.
   const way =
     (['slower', 'faster'] as const).find(
       (each) =>
@@ -209,7 +209,7 @@ function inMs(seconds: number | null): number | null {
   return seconds === null ? null : Math.round(seconds * 1000);
 }
 
-/** `detect failure 10.203 s, was 9.903 s (+300 ms)`. */
+/** Returns e.g. `detect failure 10.203 s, was 9.903 s (+300 ms)`. */
 function textOf({ name, now, before }: Difference): string {
   const text = (seconds: number | null): string =>
     seconds === null ? 'not observed' : `${seconds.toFixed(3)} s`;

@@ -5,12 +5,13 @@ import { ofHost, ofObserver, ofProvisioning } from '../../../results/summarise.t
 import { figuresOf, type CellFigures, type NightRuns } from './night-figures.ts';
 import { groupBy } from '../../../util/group-by.ts';
 
-/** Returns the versions in the record of a run; undefined if it is missing. */
+/** Returns the versions in the record of a run; undefined if the record is missing. */
 export type VersionsOf = (run: string) => RunRecord['versions'] | undefined;
 
-/** A difference between two runs. `of` is set if it is no change of the cluster's settings or software. */
+/** A difference between two runs that may explain a changed result. */
 interface Suspect {
   text: string;
+  /** Which part of `lab` changed. Not set if the difference is in the cluster's settings or software, or in the host. */
   of?: 'writer' | 'observer' | 'provisioning' | undefined;
 }
 
@@ -18,7 +19,7 @@ const newWriter: Suspect = {
   text: "lab's NFS writer: it now bypasses the cache of the client, and sees every lost write",
   of: 'writer',
 };
-const ofLab: Partial<Record<string, Suspect['of']>> = {
+const labPartByVersionName: Partial<Record<string, Suspect['of']>> = {
   [ofObserver]: 'observer',
   [ofProvisioning]: 'provisioning',
 };
@@ -40,7 +41,7 @@ export function suspectsOf({ runs, unknown, history }: CellFigures, versionsOf: 
   ];
 }
 
-/** Returns what has changed in `lab` itself, if nothing else has. Provisioning a cluster again changes no software. */
+/** Describes the change in `lab` itself, if that is the only difference. Provisioning a cluster again does not count as a difference. */
 export function onlyChangeOfLab(suspects: readonly Suspect[]): string | undefined {
   const changed = suspects.filter(({ of }) => of !== 'provisioning');
   if (changed.length === 0 || changed.some(({ of }) => of === undefined)) return undefined;
@@ -49,7 +50,7 @@ export function onlyChangeOfLab(suspects: readonly Suspect[]): string | undefine
     : 'a new version of lab, which injects the fault at a slightly different time';
 }
 
-/** Runs whose records `suspectsOf` needs, because versions differ from the newest accepted run. */
+/** Returns the ids of the runs whose records `suspectsOf` needs: a cell's latest run and newest accepted run, if their versions differ. */
 export function runsWithOtherVersions(asked: NightRuns): string[] {
   const wanted = figuresOf(asked).flatMap(({ runs, unknown, history }) => {
     const [now, before] = [runs.at(-1) ?? unknown.at(-1), history.at(-1)];
@@ -72,7 +73,7 @@ function packageChanges(before: RunSummary, now: RunSummary, versionsOf: Version
     const [{ name, values }] = own;
     const nodes = own.map(({ node }) => node);
     return nodes.includes(ofHost)
-      ? { text: `${name}: ${values}`, of: ofLab[name] }
+      ? { text: `${name}: ${values}`, of: labPartByVersionName[name] }
       : { text: `package ${name} on ${nodes.join(', ')}: ${values}` };
   });
 }
