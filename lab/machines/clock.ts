@@ -9,7 +9,7 @@ export interface ClockReading {
  * The largest drift between two clocks, as a ratio. A Linux kernel corrects its frequency by at most 500 ppm (MAXFREQ in
  * include/linux/timex.h), which is far more than an uncorrected clock drifts.
  */
-const driftAllowance = 500e-6;
+const maxDrift = 500e-6;
 
 interface Offset {
   hostMs: number;
@@ -18,10 +18,10 @@ interface Offset {
 }
 
 /**
- * Maps a clock of a node to the host's monotonic clock, both in milliseconds. Each reading bounds the offset to half
- * its round trip (Cristian 1989); the mapping interpolates between the tightest readings, so drift over a run is followed.
- * Before the first and after the last one, drift can only be allowed for: the uncertainty grows by 0.5 ms a second. Assumes
- * that the node's clock is not stepped between two readings, as a monotonic one never is; see WallClock for the other.
+ * Maps a clock of a node to the host's monotonic clock, both in milliseconds. Each reading bounds the offset to half its round trip
+ * (Cristian 1989); the mapping interpolates between the most precise readings, so drift over a run is followed. Before the first and after
+ * the last reading, the drift is unknown, so the uncertainty grows by 0.5 ms per second. Assumes that the node's clock is never stepped,
+ * which is true of a monotonic clock. WallClock handles clocks that can be stepped.
  */
 export class ClockTrack {
   private readings: Offset[] = [];
@@ -55,7 +55,7 @@ export class ClockTrack {
     return this.readings.length;
   }
 
-  /** The worst uncertainty among the readings that the mapping uses, in milliseconds; undefined before the first. */
+  /** The worst uncertainty among the readings that the mapping uses, in milliseconds; undefined before the first reading. */
   get uncertaintyMs(): number | undefined {
     return this.readings.length === 0
       ? undefined
@@ -63,7 +63,7 @@ export class ClockTrack {
   }
 
   /**
-   * The host time at which the node's wall clock showed guestMs, with its uncertainty.
+   * The host time at which the node's clock showed guestMs, with its uncertainty.
    * @returns undefined before the first reading
    */
   toHost(guestMs: number): { hostMs: number; uncertaintyMs: number } | undefined {
@@ -78,7 +78,7 @@ export class ClockTrack {
       const awayMs = Math.abs(guestMs - guestOf(edge));
       return {
         hostMs: guestMs - edge.offsetMs,
-        uncertaintyMs: edge.uncertaintyMs + awayMs * driftAllowance,
+        uncertaintyMs: edge.uncertaintyMs + awayMs * maxDrift,
       };
     }
     const a = nodes[after - 1] ?? first;
@@ -109,8 +109,7 @@ export class ClockTrack {
     return slots.filter((reading) =>
       slots.every(
         (other) =>
-          other.uncertaintyMs + Math.abs(other.hostMs - reading.hostMs) * driftAllowance >=
-          reading.uncertaintyMs,
+          other.uncertaintyMs + Math.abs(other.hostMs - reading.hostMs) * maxDrift >= reading.uncertaintyMs,
       ),
     );
   }

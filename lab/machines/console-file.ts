@@ -3,7 +3,7 @@ import { open, stat } from 'node:fs/promises';
 /** A console can be written to for days, so only this much of its end is read. */
 const tailBytes = 200_000;
 
-/** Bytes of a console's file so far; 0 where there is none. */
+/** Returns the current size of a console log; 0 if the file does not exist. */
 export async function consoleBytes(file: string): Promise<number> {
   return await stat(file).then(
     ({ size }) => size,
@@ -12,8 +12,8 @@ export async function consoleBytes(file: string): Promise<number> {
 }
 
 /**
- * The last lines of a console's file, of what was written after its first `fromByte` bytes. A file that is shorter than that
- * was started again since, and counts from its beginning.
+ * Returns the last lines of a console log, ignoring its first `fromByte` bytes. A file shorter than `fromByte` has been truncated since,
+ * and is read from the beginning.
  */
 export async function lastConsoleLines(file: string, lines: number, fromByte = 0): Promise<string> {
   const handle = await open(file).catch(() => undefined);

@@ -1,13 +1,13 @@
 import { createHash, createPrivateKey, createPublicKey } from 'node:crypto';
 
 const keyType = 'ssh-ed25519';
-/** What comes before the secret in an ed25519 key of PKCS #8 (RFC 8410). */
+/** The fixed prefix of an ed25519 private key in PKCS #8 format (RFC 8410). */
 const pkcs8Start = Buffer.from('302e020100300506032b657004220420', 'hex');
 const publicBytes = 32;
 
 /**
- * Returns the ed25519 key pair, in the format of OpenSSH, that belongs to a secret and a purpose. A cluster that is built twice from
- * one image then gets the same keys: others would shift the clocks of its machines by a microsecond.
+ * Returns the ed25519 key pair, in the format of OpenSSH, that is derived from a secret and a purpose. A cluster that is built twice from
+ * one image then gets the same keys. Different keys would shift the clocks of its machines by a microsecond.
  */
 export function deriveKeyPair(secret: string, purpose: string): { privateKey: string; publicKey: string } {
   const seed = createHash('sha256').update(`${secret}\0${purpose}`).digest();

@@ -8,7 +8,7 @@ export interface ExecOptions {
   signal?: AbortSignal | undefined;
   /** For the command's standard input. A stream is read until it or the command ends. */
   input?: string | Buffer | Readable | undefined;
-  /** Gets output as it arrives; the texts of the result are empty then. */
+  /** Gets output as it arrives; `stdout` and `stderr` of the result are then empty. */
   onOutput?: ((from: 'stdout' | 'stderr', chunk: Buffer) => void) | undefined;
   /** Do not throw when the status is not 0. */
   allowFailure?: boolean;
@@ -24,13 +24,16 @@ export interface ExecResult {
 /** A command that keeps running on a node and whose lines arrive as they are printed. */
 export interface RunningCommand {
   write(text: string): void;
-  /** Ends standard input and waits until the command ended; after timeoutMs the channel is closed on it. Returns its status (null: signal or lost). */
+  /**
+   * Closes standard input and waits for the command to exit; closes the channel after timeoutMs. Returns the exit status, or null if a
+   * signal ended the command or the connection was lost.
+   */
   stop(timeoutMs: number): Promise<number | null>;
   /** Settles when the command ended for whatever reason, a lost connection included. */
   readonly ended: Promise<number | null>;
 }
 
-/** One node of a lab, as the engine reaches it: over a path that no fault of a scenario touches. */
+/** Runs commands on one node of a lab, over a connection that the faults of a scenario do not affect. */
 export interface Machine {
   readonly name: string;
   /** @throws CommandError when the status is not 0 and allowFailure is not set; TimeoutError; InfrastructureError when the connection is lost. */
@@ -44,7 +47,7 @@ export interface Machine {
   readonly wallClock: WallClock;
   /** The node's monotonic clock, which writers use; it starts again when the node boots. */
   readonly monotonicClock: ClockTrack;
-  /** Reads both clocks `readings` times; the tightest readings count. */
+  /** Reads both clocks `readings` times; the readings with the shortest round trip are used. */
   calibrate(readings: number): Promise<void>;
   /** Drops the connection; the next exec opens a new one. */
   disconnect(): void;

@@ -18,8 +18,8 @@ export interface Qmp {
   /** @throws InfrastructureError if QEMU refuses or its monitor is closed; TimeoutError after timeoutMs (default 10 000) */
   command(name: string, args?: Record<string, unknown>, timeoutMs?: number): Promise<unknown>;
   /**
-   * The next event of this name after the call.
-   * @throws InfrastructureError when the monitor closes before it; TimeoutError after timeoutMs (default 10 000)
+   * Waits for the next event with this name.
+   * @throws InfrastructureError when the monitor closes first; TimeoutError after timeoutMs (default 10 000)
    */
   event(name: string, timeoutMs?: number): Promise<void>;
   /** Calls back with the data of each event of this name. */
@@ -111,7 +111,10 @@ export async function runState(qmp: Qmp): Promise<string> {
   return Status.parse(await qmp.command('query-status')).status;
 }
 
-/** Waits for work of the host. @throws TimeoutError that names `lastState` */
+/**
+ * Waits for `work` with a time limit on the host's clock; virtual time stays paused meanwhile.
+ * @throws TimeoutError that names `lastState`
+ */
 async function inTime<T>(
   awaited: string,
   timeoutMs: number,

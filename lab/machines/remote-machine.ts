@@ -25,7 +25,8 @@ export interface CommandChannel extends Duplex {
 export interface Connection {
   readonly ready: Promise<{
     /**
-     * Starts a command. `attach` gets the channel at once, for its first events can arrive together with the answer that it is open.
+     * Starts a command. `attach` gets the channel synchronously, because the first events can arrive together with the confirmation that
+     * the channel is open.
      */
     run: (command: string, attach: (channel: CommandChannel) => void) => Promise<void>;
   }>;
@@ -34,7 +35,7 @@ export interface Connection {
 
 const streamOpensWithinMs = 30_000;
 
-/** A machine with one kept connection, which is opened again when it was lost. */
+/** A machine with one persistent connection, which is reopened if it is lost. */
 export class RemoteMachine implements Machine {
   readonly name: string;
   readonly wallClock = new WallClock();

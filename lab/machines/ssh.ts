@@ -29,8 +29,8 @@ const fastAlgorithms = {
 };
 
 /**
- * A fresh ed25519 key pair in OpenSSH format. ssh2 1.17 makes a private key that it cannot read itself once in about 300
- * (10 of 3000 tried): such a pair is thrown away.
+ * A fresh ed25519 key pair in OpenSSH format. About one in 300 private keys from ssh2 1.17 (10 of 3000 in a test) cannot be parsed by ssh2
+ * itself; such a pair is discarded.
  */
 export function generateKeyPair(comment: string): { privateKey: string; publicKey: string } {
   for (let attempt = 0; attempt < 10; attempt++) {
@@ -41,7 +41,7 @@ export function generateKeyPair(comment: string): { privateKey: string; publicKe
 }
 
 /**
- * A machine behind SSH. `endpoint` is asked for each time a connection is opened, because a node that was started again may have
+ * A machine that is reached over SSH. `endpoint` is called each time a connection is opened, because a node that was started again may have
  * another port.
  */
 export class SshMachine extends RemoteMachine {
@@ -62,7 +62,7 @@ export async function openTerminal(name: string, endpoint: SshEndpoint, command:
       client,
       command,
       (channel) => {
-        // A channel of ssh2 waits for the other side before it closes, and that may be gone.
+        // An ssh2 channel closes only after the peer confirms, and the peer may be down. This wrapper closes at once.
         const terminal = new Duplex({
           read: () => undefined,
           write: (chunk: Buffer, _encoding, done) => void channel.write(chunk, done),

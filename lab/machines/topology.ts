@@ -20,7 +20,7 @@ export type Network = z.infer<typeof Network>;
 export const Nic = strictShape({
   /** Name inside the guest: eth1, eth2 ... (eth0 belongs to the provider). */
   name: z.string().regex(/^eth[1-9]$/, 'eth1 to eth9; eth0 belongs to the provider'),
-  /** The name that the plan gives it instead. */
+  /** The new name of the NIC, if the provisioning plan renames it. */
   guestName: z
     .string()
     .regex(/^\w[\w.-]{0,14}$/, 'a name of up to 15 characters')
@@ -28,9 +28,9 @@ export const Nic = strictShape({
   network: name,
   /** Absent for a NIC without an address of its own, such as a bond slave. */
   address: cidr.optional(),
-  /** Another address, which the plan sets up, and from which the node uses the service. */
+  /** An additional address that the provisioning plan sets up. The node uses the service from this source address. */
   sendsFrom: z.ipv4().optional(),
-  /** It also takes frames for other stations: of a bond, or of virtual machines behind a bridge. */
+  /** True if the NIC also accepts frames for other MAC addresses, e.g. for a bond or for virtual machines behind a bridge. */
   promiscuous: z.boolean().optional(),
 });
 export type Nic = z.infer<typeof Nic>;
@@ -71,7 +71,7 @@ export const Topology = strictShape({
   nodes: z.array(Node).min(1),
   /** Addresses that move between servers. */
   serviceAddresses: z.array(strictShape({ address: cidr, network: name })),
-  /** Null-modem cables between the second serial ports of two nodes (ttyS1); the first one is the console. */
+  /** Null-modem cables between the second serial ports (ttyS1) of two nodes; ttyS0 is the console. */
   serialLines: z.array(strictShape({ between: z.tuple([name, name]) })).optional(),
 }).superRefine((topology, context) => {
   const complain = (path: PropertyKey[], message: string): void => {
@@ -139,9 +139,9 @@ export const Topology = strictShape({
 export type Topology = z.infer<typeof Topology>;
 
 /**
- * A topology from parsed JSON or YAML.
- * @param origin where it came from, as a file name; begins the message
- * @throws UsageError with one line for each fault: its path, what is wrong, the nearest allowed value
+ * Validates a topology from parsed JSON or YAML.
+ * @param origin the source of the value, e.g. a file name; error messages begin with it
+ * @throws UsageError with one line for each problem: its path, what is wrong, and the nearest allowed value
  */
 export function parseTopology(json: unknown, origin: string): Topology {
   const parsed = Topology.safeParse(json);

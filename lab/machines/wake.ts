@@ -7,7 +7,7 @@ import { waitFor, type WaitOptions } from '../util/wait.ts';
 
 const commandTimeoutMs = 20_000;
 
-/** Waits until a machine runs a command. @param title names the machine in the error */
+/** Waits until a machine can run a command. `title` is the machine's name in error messages. */
 export async function untilTakesCommands(
   machine: Machine,
   title: string,
@@ -41,7 +41,7 @@ export async function wake(
   );
 }
 
-/** Returns the command that sets the wall clock to the host's time. It is late by the time the command takes to arrive. */
+/** Returns the command that sets the wall clock to the host's time. The clock ends up behind by the command's latency. */
 export function setClockCommand(): string {
   if (hasVirtualTime()) return ':';
   return `date -u -s @${(Date.now() / 1000).toFixed(3)} >/dev/null`;
@@ -64,8 +64,8 @@ async function alignClock(machine: Machine): Promise<void> {
 }
 
 /**
- * Returns the command that adds fresh randomness, so that two machines restored from the same state differ. Under the embedded
- * provider the kernel also reseeds its generator itself (device vmgenid; "crng reseeded due to virtual machine fork").
+ * Returns the command that adds fresh randomness, so that two machines restored from the same state differ. With the provider `qemu`, the
+ * kernel also reseeds its generator itself (device vmgenid; "crng reseeded due to virtual machine fork").
  */
 export function seedCommand(node: string): string {
   return `echo ${shellQuote(labToken(`randomness of ${node}`, 64))} > /dev/urandom`;

@@ -4,7 +4,7 @@ import { labClock } from '../util/lab-clock.ts';
 /** A period during which the clock was not set. */
 interface Stretch {
   track: ClockTrack;
-  /** Host times between which it lasted, as far as that is known. */
+  /** The start and end of the period in host time, as far as they are known. */
   fromMs: number;
   untilMs: number;
   lastReadingMs: number;
@@ -43,7 +43,7 @@ export class WallClock {
     return this.stretches.reduce((sum, { track }) => sum + track.count, 0);
   }
 
-  /** The worst uncertainty among the readings that the mapping uses, in milliseconds; undefined before the first. */
+  /** The worst uncertainty among the readings that the mapping uses, in milliseconds; undefined before the first reading. */
   get uncertaintyMs(): number | undefined {
     return this.stretches.length === 0
       ? undefined
@@ -51,8 +51,8 @@ export class WallClock {
   }
 
   /**
-   * Returns the host time at which the clock showed guestMs, with its uncertainty. A clock that was set back shows some times twice;
-   * then the latest match counts that is not after arrivedMs, when the timestamp reached the host.
+   * Returns the host time at which the clock showed guestMs, with its uncertainty. A clock that was set back shows some times twice; the
+   * result is then the latest match up to `arrivedMs`, the time at which the timestamp reached the host.
    * @returns undefined if no reading covers that time
    */
   toHost(guestMs: number, arrivedMs = Infinity): { hostMs: number; uncertaintyMs: number } | undefined {

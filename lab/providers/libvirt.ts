@@ -17,7 +17,8 @@ export function libvirtProvider({ home, boxFor, packages }: BoxProviderOptions):
     emulated: async (platform, progress, signal) => {
       const { LAB_KVM: chosen } = process.env;
       if (chosen === 'on' || chosen === 'off') return chosen === 'off';
-      // Only a kernel of ours can be booted for a proof, and only if this user may use KVM. libvirt may, even if the user may not.
+      // Testing KVM needs a kernel from a system image, and access to /dev/kvm. libvirt may have access even if this user does not, so
+      // without access the CPU flags decide.
       const device = await kvmDevice();
       if (device === 'no permission') return !hasVirtualisation();
       const isPacked = sourceBox(platform, 'libvirt', thisBoxHost(), boxFor(platform)).use === 'packed';

@@ -41,7 +41,7 @@ export interface QemuOptions extends WantedMachines {
   packages?: PackageSource;
 }
 
-/** The embedded provider: plain QEMU, no root, no Vagrant. */
+/** The provider `qemu`: plain QEMU, no root, no Vagrant. */
 export function qemuProvider(options: QemuOptions): Provider {
   const { home, time, virtualTime, packages } = options;
   return {
@@ -75,9 +75,9 @@ export function qemuProvider(options: QemuOptions): Provider {
 }
 
 /**
- * Ends every machine and fabric of this user, of all labs and of base machines that were booting, wherever the labs' state
- * folders are, and removes their runtime folders and what killed builders left in the cache.
- * @returns the state folders of the labs that were ended
+ * Stops all of this user's machines and fabrics, including base machines that are still booting, wherever their labs are stored. Removes
+ * their runtime folders, and the leftovers of killed builds in the cache.
+ * @returns the state folders of the labs that were stopped
  */
 export async function endEverything(): Promise<string[]> {
   for (const kind of ['images', 'bases', 'boxes', 'plugins', 'tools'])

@@ -21,7 +21,7 @@ import { machineId, readState } from './vagrant/state.ts';
 import { destroyMachines, madeMachines } from './vagrant/unmake.ts';
 import { rememberStart } from '../machines/host/started.ts';
 
-/** What the providers for libvirt and VirtualBox are opened with. */
+/** The options of the libvirt and VirtualBox providers. */
 export interface BoxProviderOptions {
   home: string;
   boxFor: (platform: Platform) => Box | undefined;
@@ -34,7 +34,7 @@ export interface VagrantProviderOptions {
   hypervisor: Hypervisor;
   /** Whether the guests will run on software emulation. */
   emulated: (platform: Platform, progress: Progress, signal: AbortSignal) => Promise<boolean>;
-  /** What the nodes are cloned from; known to Vagrant when this returns. */
+  /** Returns the box from which the nodes are cloned, after making it available to Vagrant. */
   box: (platform: Platform, progress: Progress, signal: AbortSignal, emulated: boolean) => Promise<Box>;
 }
 
@@ -107,7 +107,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
     resumesUp: true,
     up: async (request, progress, signal) => {
       const directory = join(home, request.name);
-      // Complete machines may have been provisioned already.
+      // Existing machines may already have been provisioned, so they are replaced.
       if ((await readState(directory, hypervisor.name, request.topology)) !== undefined)
         await progress.step('remove the old machines', (inner) =>
           destroyMachines(directory, { progress: inner, signal }),

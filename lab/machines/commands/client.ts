@@ -15,14 +15,15 @@ import { RemoteMachine, type CommandChannel, type Connection } from '../remote-m
 
 interface Running {
   channel: CommandChannel;
-  /** Input that the guest has not written yet. */
+  /** Bytes of input that the guest has not yet written to the command. */
   waitingBytes: number;
+  /** Resumes the input once fewer than `windowBytes` are waiting. */
   onRoom: (() => void) | undefined;
   /** Output that was read, and not acknowledged yet. */
   readBytes: number;
 }
 
-/** A machine that takes commands from a relay. @param path socket of the relay */
+/** Returns a machine whose commands go through the fabric's command relay instead of SSH. `path` is the relay's socket. */
 export function commandMachine(name: string, path: string): RemoteMachine {
   return new RemoteMachine(name, (onClose) => connectCommands(name, path, onClose));
 }
@@ -30,7 +31,7 @@ export function commandMachine(name: string, path: string): RemoteMachine {
 /** How long a connection may take; a guest that has not booted refuses at once. */
 const readyWithinMs = 20_000;
 
-/** Connects to the relay of a guest. @param path its socket */
+/** Connects to the command relay of a guest. `path` is the relay's socket. */
 function connectCommands(node: string, path: string, onClose: () => void): Connection {
   const socket = connect(path);
   const running = new Map<number, Running>();
@@ -53,7 +54,7 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
       onClose();
     });
   });
-  // The relay answers at once, whatever the guest does.
+  // The relay answers at once, whatever the guest does, so virtual time stays paused during this wait.
   hostWork(ready).catch(() => undefined);
   const send = (kind: Kind, number: number, data?: Buffer): void => {
     if (!socket.destroyed) socket.write(encodeMessage(kind, number, data));
@@ -77,7 +78,7 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
       case 'R':
         (kind === 'O' ? channel : channel.stderr).push(data);
         held.readBytes += data.length;
-        // Each acknowledgement wakes the guest.
+        // Output is acknowledged in batches, because each acknowledgement wakes the guest.
         if (held.readBytes < windowBytes / 4) break;
         send('A', number, encodeCount(held.readBytes));
         held.readBytes = 0;

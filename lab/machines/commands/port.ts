@@ -1,2 +1,2 @@
-/** Name of the port on which the program in a guest takes commands (virtio-serial). */
+/** Name of the virtio-serial port on which a guest's command server receives commands. */
 export const commandPort = 'lab.commands';

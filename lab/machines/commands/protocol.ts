@@ -14,11 +14,11 @@ export interface Message {
 }
 
 const headBytes = 9;
-/** Longer data is an error: the two ends are out of step. */
+/** A longer message is an error: it means that the stream has lost its framing. */
 const maxDataBytes = 64 * 1024 * 1024;
-/** Data of one message. */
+/** Input is split into messages with at most this much data. */
 export const chunkBytes = 32_768;
-/** How much of a command's input or output may be under way. */
+/** Flow control: how much of a command's input or output may be unacknowledged. */
 export const windowBytes = 1024 * 1024;
 
 export function encodeMessage(kind: string, number: number, data: Buffer = nothing): Buffer {

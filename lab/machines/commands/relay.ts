@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
 import { encodeMessage, readMessages, type Kind, type Message } from './protocol.ts';
 
-/** Lets several clients of the host run commands on one guest, whose port takes one connection. */
+/** Lets several clients of the host run commands on one guest, although the guest's port accepts only one connection. */
 export interface CommandRelay {
-  /** Takes the connection of the guest's machine; a new one replaces it. */
+  /** Attaches the connection from the guest's machine. A new connection replaces the old one. */
   attachGuest: (socket: Duplex) => void;
   /** Serves a client until it disconnects. Closes the connection at once if the guest has not booted. */
   attachClient: (socket: Duplex) => void;
@@ -12,18 +12,18 @@ export interface CommandRelay {
 /** Where the messages of a command go. */
 interface Route {
   client: Duplex;
-  /** The client's own number for it. */
+  /** The number that the client gave the command. */
   number: number;
 }
 
-/** @param beforeNotify is called before anything is sent to a client */
+/** @param beforeNotify a callback that runs before anything is sent to a client */
 export function createCommandRelay(
   node: string,
   log: (line: string) => void,
   beforeNotify: () => void = () => undefined,
 ): CommandRelay {
   let guest: Duplex | undefined;
-  /** The number with which the program in the guest introduced itself; undefined while it does not run. */
+  /** The number in the greeting of the guest's command server; undefined while that server is not running. */
   let welcomed: number | undefined;
   let last = 0;
   const routes = new Map<number, Route>();
@@ -40,7 +40,7 @@ export function createCommandRelay(
   };
   const fromGuest = ({ kind, number, data }: Message): void => {
     if (kind === 'L') {
-      // After a boot, whatever ran before is gone.
+      // A new number means that the guest has rebooted, so all earlier commands are gone.
       if (number !== welcomed) dropClients();
       welcomed = number;
       send('W', number);

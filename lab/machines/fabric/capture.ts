@@ -19,7 +19,7 @@ const virtualStartMs = Date.UTC(2035, 0);
 
 /**
  * Captures every frame that the segment's nodes send, in the classic pcap format with nanoseconds, link type Ethernet
- * (draft-ietf-opsawg-pcap). Stamps are the host's wall clock as it was at the start, carried on by the lab's clock.
+ * (draft-ietf-opsawg-pcap). Timestamps start at the host's wall-clock time and then advance with the lab's clock.
  * @throws HostError when the file cannot be opened
  */
 export async function startCapture(segment: Segment, file: string): Promise<Capture> {
@@ -37,7 +37,7 @@ export async function startCapture(segment: Segment, file: string): Promise<Capt
   stream.on('error', (error) => {
     failure = error;
   });
-  // In virtual time, two equal runs have equal files.
+  // Virtual time uses a fixed start date, so that identical runs produce identical files.
   const startedMs = hasVirtualTime() ? virtualStartMs : Date.now() - labClock.nowMs();
   const wallMinusLabNs = BigInt(Math.round(startedMs * 1000)) * 1000n;
   let frames = 0;

@@ -26,7 +26,7 @@ export interface FabricConnection extends Fabric {
   readonly lost: Promise<InfrastructureError>;
   /** Process and configuration of the fabric at the other end. */
   hello(): Promise<{ pid: number; config: unknown }>;
-  /** Makes the clock of the lab that of this process, until the connection ends. Does nothing if that is the host's. */
+  /** Makes this process follow the lab's virtual clock until the connection ends. Does nothing if the lab runs in real time. */
   takePart(): Promise<void>;
 }
 
@@ -36,8 +36,8 @@ interface Pending {
 }
 
 /**
- * Connects to the fabric whose runtime folder this is. A request rejects with UsageError when it is not valid or names
- * something unknown, with TimeoutError after timeoutMs without an answer, and with InfrastructureError when the connection is lost.
+ * Connects to the fabric (the lab's virtual switch) in the given runtime folder. A request rejects with UsageError when it is not valid or
+ * names something unknown, with TimeoutError after timeoutMs without an answer, and with InfrastructureError when the connection is lost.
  * An exception from an onNetworkEvent callback is not caught.
  * @throws InfrastructureError when no fabric listens there
  */

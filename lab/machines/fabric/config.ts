@@ -37,13 +37,19 @@ const fields = z.strictObject({
   commands: z.array(z.strictObject({ node: name, guest: fileName, clients: fileName })).default([]),
   /** The two sockets of each serial line. */
   serialLines: z.array(z.tuple([fileName, fileName])).optional(),
-  /** Only in virtual time: for each node, the socket of its gate, and the sockets of its NICs and serial ports in the gate's order. */
+  /**
+   * Set only in virtual time. A gate is the QEMU plugin through which the fabric starts and stops a machine's clock. Each entry has the
+   * socket of a node's gate, and the sockets of its NICs and serial ports in the order of the plugin's arguments.
+   */
   gates: z
     .array(z.strictObject({ node: name, socket: fileName, lines: z.array(fileName) }))
     .min(1)
     .optional(),
   controlSocket: fileName,
-  /** Guests do not keep the fabric running, e.g. because they are only booted to be saved. In virtual time, they end with it. */
+  /**
+   * If true, connected guests do not keep the fabric running, e.g. guests that are booted only to be saved. In virtual time, the guests
+   * exit together with the fabric.
+   */
   endsWithoutClients: z.boolean().default(false),
   /** The fabric ends after this long without a connected port or control client. */
   idleMs: z.number().int().positive().max(86_400_000).default(120_000),
@@ -72,7 +78,7 @@ const fabricConfigSchema = fields.superRefine((config, context) => {
 export type FabricConfig = z.output<typeof fabricConfigSchema>;
 export type FabricSettings = z.input<typeof fabricConfigSchema>;
 
-/** Settings that end a fabric soon after its last command ends or is killed. In virtual time, its machines end with it. */
+/** Settings that end a fabric soon after its last command ends or is killed. In virtual time, the machines exit too. */
 export const endsWithItsCommand = { endsWithoutClients: true, idleMs: 5000 };
 
 function repeated(names: readonly string[]): string[] {

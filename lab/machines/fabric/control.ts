@@ -20,14 +20,14 @@ const maxNetworkEventBytes = 1024 * 1024;
 /** A client that does not even read its replies is cut off. */
 const maxReplyBytes = 8 * 1024 * 1024;
 
-/** What control clients share. */
+/** The state that all control clients of a fabric share. */
 export interface ControlRoom {
   readonly fabric: Switch;
   readonly fencing: FenceRoom;
   readonly config: FabricConfig;
   readonly captures: Map<string, Capture>;
   lastCapture: number;
-  /** Undefined if the lab has the host's time. */
+  /** Undefined if the lab runs in real time. */
   readonly time?: VirtualTime | undefined;
 }
 
@@ -120,7 +120,7 @@ export function serveControl(room: ControlRoom, socket: Socket): void {
   });
 }
 
-/** Stops a capture and forgets it; undefined when there is none of that id. */
+/** Stops a capture and forgets it; returns undefined if no capture has this id. */
 async function stopCapture(
   room: ControlRoom,
   id: string,
@@ -169,7 +169,7 @@ function startObserver(
   };
 }
 
-/** Returns the request with its id, or 0 if it has none. */
+/** Returns the request with its id, which is 0 if the request has none. */
 function readRequest(line: string): { id: number; request: Request | UsageError } {
   let id = 0;
   try {

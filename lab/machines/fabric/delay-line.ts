@@ -49,7 +49,7 @@ export function release(line: DelayLine): void {
 export function discardTo(line: DelayLine, port: Port): void {
   for (const path of line.paths) {
     if (path.to !== port) continue;
-    account(path, path.waiting);
+    dequeue(path, path.waiting);
     path.waiting = [];
     line.paths.delete(path);
   }
@@ -62,7 +62,7 @@ export function stopDelayLine(line: DelayLine): void {
 
 function send(path: Path, frames: Path['waiting']): void {
   const cut = cutOf(path);
-  account(path, frames);
+  dequeue(path, frames);
   if (cut !== undefined) cut.hits += frames.length;
   else {
     path.to.socket?.cork();
@@ -71,7 +71,7 @@ function send(path: Path, frames: Path['waiting']): void {
   }
 }
 
-function account(path: Path, frames: Path['waiting']): void {
+function dequeue(path: Path, frames: Path['waiting']): void {
   path.to.segment.waiting -= frames.length;
   for (const { bytes } of frames) path.to.waitingBytes -= bytes.length;
 }

@@ -5,14 +5,14 @@ const name = z.string().min(1);
 const count = z.number().int().nonnegative();
 
 /**
- * The switch of the embedded provider. Every frame passes through it, so it can cut, delay and count frames without the help of a
- * node, and no fault on a node can keep it from watching.
+ * The virtual Ethernet switch of the provider `qemu`. Every frame passes through it, so it can cut, delay and count frames without the help
+ * of a node, and no fault on a node can keep it from watching.
  */
 export interface Fabric extends LabNetwork {
   ports(): Promise<FabricPort[]>;
   /**
-   * Writes every frame that a node sends to a network, cut or not, to a pcap file (nanosecond format, wall-clock
-   * stamps) until stopped or until this connection ends.
+   * Writes every frame that a node sends to a network, even if a rule drops it, to a pcap file (nanosecond format, wall-clock stamps) until
+   * stopped or until this connection ends.
    */
   startCapture(network: string, file: string): Promise<string>;
   stopCapture(id: string): Promise<{ file: string; frames: number } | undefined>;
@@ -26,7 +26,7 @@ export const portSchema = z.strictObject({
   nic: name,
   network: name,
   connected: z.boolean(),
-  /** Frames that came from the node and frames handed to it, since the fabric started. */
+  /** Number of frames received from the node and delivered to the node since the fabric started. */
   framesFromNode: count,
   framesToNode: count,
   /** Frames discarded because the node did not read and its queue was full. */

@@ -6,7 +6,7 @@ import type { FenceAction, Fencing, PowerState } from './fencing.ts';
 import { lineSplitter } from '../../util/line-splitter.ts';
 import { maxRequestLength, parseFenceRequest, requestId, type FenceRequest } from './fence-request.ts';
 
-/** Acts on the power of a server. Returns its state afterwards, and the time at which the action was known to be done. */
+/** Switches or queries the power of a server. Returns the resulting power state, and the time at which the action was confirmed. */
 export type PressPower = (
   node: string,
   action: 'status' | FenceAction,
@@ -16,11 +16,11 @@ type FenceNetworkEvent = Extract<NetworkEvent, { kind: 'fencing' }>;
 
 /** Serves the fencing requests of a lab's servers. */
 export interface FenceRoom {
-  /** Serves the channel of a server until it is closed. Each server has its own, which identifies it. */
+  /** Serves the channel of a server until it is closed. Each server has its own channel, so the channel identifies the sender (`asker`). */
   serve(asker: string, socket: Duplex): void;
   /** Returns the last fencing of each server. */
   fencings(): Fencing[];
-  /** @returns a function that ends it */
+  /** Reports each fencing request and its outcome. Returns a function that stops the reports. */
   watch(report: (networkEvent: FenceNetworkEvent) => void): () => void;
 }
 

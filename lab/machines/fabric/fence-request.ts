@@ -9,13 +9,12 @@ import { fenceActions, type FenceAction } from './fencing.ts';
 export type FenceRequest =
   { id: string; action: 'list' } | { id: string; action: 'status' | FenceAction; node: string };
 
-/** No request is longer. */
 export const maxRequestLength = 160;
 
 const idPattern = /^[A-Za-z0-9]{1,32}$/;
 const nodePattern = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 
-/** Returns the id of a request, with which its answer begins; undefined if it has none. */
+/** Returns the id of a request, which the answer repeats; undefined if the line has no valid id. */
 export function requestId(line: string): string | undefined {
   const [id = ''] = line.split(' ', 1);
   return idPattern.test(id) ? id : undefined;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Servers ask the host to power each other off and on: over a serial port under qemu, and over a terminal of SSH with Vagrant. */
+/** Servers ask the host to power each other off and on: over a serial port under qemu, and over an SSH terminal with Vagrant. */
 
 /** Name of the channel's end in the guest (virtio-serial). */
 export const fencePort = 'lab.fence';
@@ -14,12 +14,12 @@ export const fenceAgentPath = '/usr/sbin/fence_lab';
 export interface FenceBehaviour {
   /** The delay before the agent cuts the power, or fails. */
   actSeconds?: number;
-  /** The further delay before the agent reports the result. */
+  /** The additional delay before the agent reports the result. */
   answerSeconds?: number;
   fails?: boolean;
 }
 
-/** Returns a line for /etc/lab-fence or /run/lab-fence-*. @param device its id, or * for all */
+/** Returns a line for /etc/lab-fence or /run/lab-fence-*. `device` is the id of a fence device, or * for all devices. */
 export function fenceBehaviourLine(device: string, behaviour: FenceBehaviour): string {
   const words = Object.entries(behaviour).flatMap(([name, value]) =>
     Number(value) > 0 ? `${name}=${Number(value)}` : [],
@@ -27,7 +27,7 @@ export function fenceBehaviourLine(device: string, behaviour: FenceBehaviour): s
   return `${[device, ...words].join(' ')}\n`;
 }
 
-/** Actions that change the power; `status` and `list` only ask. */
+/** Actions that change the power; `status` and `list` are only queries. */
 export const fenceActions = ['off', 'on', 'reboot'] as const;
 export type FenceAction = (typeof fenceActions)[number];
 
@@ -35,7 +35,7 @@ export type FenceAction = (typeof fenceActions)[number];
 const powerState = z.enum(['on', 'off']);
 export type PowerState = z.output<typeof powerState>;
 
-/** One server powered another one off or on, and the host has proof. Times are the host's monotonic clock in milliseconds. */
+/** One server powered another off or on, and the host has confirmed it. `atMs` is on the host's monotonic clock. */
 export const fencingSchema = z.strictObject({
   atMs: z.number(),
   by: z.string().min(1),

@@ -10,7 +10,7 @@ import {
   readTcp,
 } from './frame.ts';
 
-/** A sender that gets no answer for longer than this is trying to reach its peer. */
+/** New data is reported if the peer has been silent for longer than this, because the sender is then trying to reach the peer. */
 const silenceMs = 1000;
 
 /** Maximum number of connections to remember; the oldest are dropped. */
@@ -86,8 +86,8 @@ export function frameWatch(
 }
 
 /**
- * Notes that a node or MAC address uses an IP address. Returns the previous user if that was another one (null for none), and otherwise
- * undefined. Frames that arrive out of order are ignored.
+ * Records that a node or MAC address uses an IP address. If the user has changed, returns the previous user (null if there was none);
+ * otherwise returns undefined. Frames that arrive out of order are ignored.
  */
 type ChangeWatch = (address: number, who: string, atMs: number) => string | null | undefined;
 
@@ -115,7 +115,7 @@ function sendsData(chunk: Buffer, at: number, end: number, port: number | undefi
 }
 
 function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void): FrameWatch {
-  /** By direction: the number after the last byte that was sent. */
+  /** By direction: the sequence number after the last byte that was sent. */
   const directions = new Map<string, number>();
   /** By direction: when the last segment was sent. */
   const heardMs = new Map<string, number>();
@@ -131,7 +131,7 @@ function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void)
     const sentUpTo = directions.get(direction);
     const upTo = (sequence + tcp.payloadBytes) >>> 0;
     const first = hasPayload && sentUpTo === undefined;
-    // Numbers of bytes wrap around at 2^32 (RFC 9293, 3.4).
+    // Sequence numbers wrap around at 2^32 (RFC 9293, 3.4).
     const again = hasPayload && sentUpTo !== undefined && ((upTo - sentUpTo) | 0) <= 0;
     if (hasPayload && !again) remember(directions, direction, upTo);
     const control = tcp.flags.some((flag) => flag !== 'ACK');

@@ -1,4 +1,4 @@
-/** Reads the headers that observers ask for. Positions are offsets in the buffer; nothing is read past end. */
+/** Parsers for Ethernet, ARP, IPv4 and TCP headers. `start`, `at` and `end` are offsets in the buffer; nothing is read past `end`. */
 
 export interface Arp {
   operation: 'request' | 'reply';
@@ -12,11 +12,11 @@ export interface Tcp {
   to: string;
   flags: ('SYN' | 'ACK' | 'FIN' | 'RST')[];
   payloadBytes: number;
-  /** Number of its first byte (RFC 9293, 3.1). */
+  /** Sequence number of the first byte (RFC 9293, 3.1). */
   sequence: number;
 }
 
-/** EtherType and the offset of what it carries, behind an IEEE 802.1Q tag when there is one. */
+/** Returns the EtherType and the offset of the payload. Skips an IEEE 802.1Q tag. */
 export function payloadOf(
   frame: Buffer,
   start: number,
@@ -50,7 +50,10 @@ export function ipv4Source(frame: Buffer, at: number, end: number): number | und
   return isIpv4 ? frame.readUInt32BE(at + 12) : undefined;
 }
 
-/** The TCP segment (RFC 9293) in an IPv4 packet when one of its ports is this; not for later fragments. */
+/**
+ * Parses the TCP segment (RFC 9293) in an IPv4 packet. Returns undefined unless the source or destination port is `port`, and for IP
+ * fragments other than the first.
+ */
 export function readTcp(frame: Buffer, at: number, end: number, port: number): Tcp | undefined {
   if (ipv4Source(frame, at, end) === undefined || frame[at + 9] !== 6) return undefined;
   const laterFragment = (frame.readUInt16BE(at + 6) & 0x1fff) !== 0;

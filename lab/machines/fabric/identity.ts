@@ -7,17 +7,17 @@ import { readOrEmpty } from '../../util/files.ts';
 /** A process. Its start time distinguishes it from a later one with the same pid. */
 export interface ProcessIdentity {
   pid: number;
-  /** Clock ticks since boot on Linux, the date that ps shows elsewhere. */
+  /** Clock ticks since boot on Linux, or the start date from ps on other systems. */
   startedAt: string;
 }
 
-/** The process that has this pid now; undefined when there is none or it has ended and only waits for its parent. */
+/** Returns the process that has this pid now; undefined if there is none, or if it is a zombie. */
 export function identify(pid: number): ProcessIdentity | undefined {
   const startedAt = process.platform === 'linux' ? fromProc(pid) : fromPs(pid);
   return startedAt === undefined ? undefined : { pid, startedAt };
 }
 
-/** proc_pid_stat(5): field 3 is the state, field 22 the start time; the name before them may hold blanks and ")". */
+/** proc_pid_stat(5): field 3 is the state, field 22 the start time; the name before them may contain spaces and ")". */
 function fromProc(pid: number): string | undefined {
   const stat = readOrEmpty(`/proc/${pid}/stat`);
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -42,7 +42,7 @@ export function identityText({ pid, startedAt }: ProcessIdentity): string {
   return `${pid} ${startedAt}\n`;
 }
 
-/** The fabric that the folder's pid file names, when that very process is still alive. */
+/** Returns the process in the folder's pid file, if it is still running and its pid has not been reused. */
 export async function runningFabric(directory: string): Promise<ProcessIdentity | undefined> {
   const text = await readFile(join(directory, pidFile), 'utf8').catch(() => '');
   const pid = Number(text.slice(0, text.indexOf(' ')));

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { flush, type Port } from './port.ts';
 import { lengthBytes, plug, switchChunk, unplug, type Switch } from './switch.ts';
 
-/** Listens on a unix socket; one that a dead process left there is removed first. */
+/** Listens on a Unix socket. First removes any stale socket file at this path. */
 export async function listen(path: string, onConnection: (socket: Socket) => void): Promise<Server> {
   await rm(path, { force: true });
   const server = createServer(onConnection);
@@ -28,7 +28,7 @@ export function attachPort(fabric: Switch, port: Port, socket: Duplex): void {
       garbage = switched.garbage;
       if (garbage === undefined) partial = partialFrom(bytes.subarray(switched.consumedBytes));
     };
-    // Only the frame that the last read cut is put together by copying; the rest of the chunk is used as it is.
+    // Only a frame that is split across reads is reassembled by copying; the rest of the chunk is used in place.
     while (partial.heldBytes > 0 && chunk.length > 0 && garbage === undefined) {
       const taken = chunk.subarray(0, partial.wantedBytes - partial.heldBytes);
       chunk = chunk.subarray(taken.length);
@@ -57,7 +57,7 @@ export function attachPort(fabric: Switch, port: Port, socket: Duplex): void {
 interface Partial {
   parts: Buffer[];
   heldBytes: number;
-  /** Up to the end of the frame, or of its length where that is not known. */
+  /** The size of the complete frame with its length prefix, or only the size of the prefix while that is incomplete. */
   wantedBytes: number;
 }
 

@@ -48,7 +48,7 @@ async function main(configPath: string | undefined): Promise<void> {
     time?.end();
     closeSwitch(fabric);
     await Promise.allSettled([...room.captures.values()].map((capture) => capture.stop()));
-    // A server that closes removes its socket's path, which may be another fabric's by now.
+    // Closing a server deletes its socket file, which may belong to another fabric by now. In that case, exit without any cleanup.
     if (existsSync(join(directory, pidFile)) && !owns(directory, pidText))
       process.kill(process.pid, 'SIGKILL');
     for (const server of servers) server.close();
@@ -136,7 +136,7 @@ function repeatable(): () => number {
 }
 
 /**
- * Makes this process the folder's fabric by its pid file.
+ * Claims the folder for this process by creating the pid file.
  * @throws HostError when the folder is open to others or another fabric holds it
  */
 async function claim(directory: string): Promise<string> {

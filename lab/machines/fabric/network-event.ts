@@ -7,16 +7,16 @@ const addresses = z.array(z.ipv4()).readonly();
 
 /** Which network events to report. Absent kinds are not reported. */
 export const filterSchema = z.strictObject({
-  /** Every ARP packet (RFC 826); gratuitous ones are how an address moves. */
+  /** Every ARP packet (RFC 826); a gratuitous ARP announces that an address has moved. */
   arp: z.exactOptional(z.boolean()),
   /**
-   * Changes of the node that sends with this IPv4 source address (IP or ARP sender), that is, who holds the service address.
-   * The first network event names the first holder seen.
+   * Reports when a different node starts to send from one of these IPv4 addresses (as IP source or ARP sender), e.g. when the service
+   * address moves. The first event names the first node that is seen.
    */
   holderOf: z.exactOptional(addresses),
-  /** Changes of the MAC address that ARP packets give for this IPv4 address, as their sender. */
+  /** Reports when ARP packets announce a different MAC address for one of these IPv4 addresses. */
   announcerOf: z.exactOptional(addresses),
-  /** Changes of the node that sends data from `tcpPort` of this IPv4 address, that is, who serves. */
+  /** Reports when a different node starts to send data from `tcpPort` at one of these IPv4 addresses, i.e. when the server changes. */
   serverOf: z.exactOptional(addresses),
   /**
    * TCP segments to or from this port: those with SYN, FIN or RST, the first with payload in each direction of a connection,
@@ -25,12 +25,12 @@ export const filterSchema = z.strictObject({
   tcpPort: z.exactOptional(z.number().int().min(1).max(65_535)),
   /** Servers that power each other off or on. */
   fencing: z.exactOptional(z.boolean()),
-  /** How late the switch itself is: every ten seconds, and whenever one of its timers was late. */
+  /** Reports how late the switch's own timers fire: every ten seconds, and whenever a timer was very late. */
   pace: z.exactOptional(z.boolean()),
 });
 export type NetworkEventFilter = z.output<typeof filterSchema>;
 
-/** A change of the node behind an address. */
+/** The fields of the events which report that an address has moved. */
 const change = {
   atMs: z.number(),
   network: name,
@@ -79,13 +79,13 @@ export const networkEventSchema = z.discriminatedUnion('kind', [
     node: name,
     target: name,
     action: z.enum(fenceActions),
-    /** `done` is reported only once it is proven. */
+    /** `done` is reported only after the host has confirmed the new power state. */
     outcome: z.enum(['asked', 'done', 'failed']),
     reason: z.exactOptional(z.string()),
   }),
   /**
-   * Since the last one of these, the switch woke this often (ideally every `everyMs`), at worst this late. Frames were delayed as
-   * much.
+   * Since the previous `pace` event, a timer with the period `everyMs` fired `wakes` times and was at most `worstLateMs` late. Frames were
+   * delayed by the same amount.
    */
   z.strictObject({
     kind: z.literal('pace'),

@@ -3,9 +3,9 @@ import type { Fencing } from './fencing.ts';
 import type { NetworkEvent, NetworkEventFilter } from './network-event.ts';
 
 /**
- * The Ethernet between the nodes, as a scenario acts on it and watches it. Under the embedded provider this is the fabric;
- * elsewhere packet filters and captures of the guests stand in, and a record says which. Times are the host's monotonic
- * clock in milliseconds (see labClock).
+ * The networks between the nodes, which a scenario can disturb and observe. With the provider `qemu`, the fabric (a virtual switch)
+ * implements this. Other providers use packet filters and captures in the guests; the record of a run names the method. Times are in
+ * milliseconds on the host's monotonic clock (see labClock).
  */
 export interface LabNetwork {
   /** Where rules and captures run: in the fabric, or in the guests. */
@@ -16,14 +16,14 @@ export interface LabNetwork {
   addRule(rule: NetworkRule): Promise<string>;
   /** Ends a rule; true when it was still in force. Safe to call twice. */
   removeRule(id: string): Promise<boolean>;
-  /** Network events that match, from now on. */
+  /** Reports the network events that match the filter, from now on. */
   observe(
     filter: NetworkEventFilter,
     onNetworkEvent: (networkEvent: NetworkEvent) => void,
   ): Promise<{ stop(): Promise<void> }>;
   /** The last fencing of each server. */
   fencings(): Promise<Fencing[]>;
-  /** When the observer last had a frame from this node, on this network or on any; null when it never had one. */
+  /** Returns the time of the last frame seen from this node on `network` (default: any network); null if none was seen. */
   lastFrameFromMs(node: string, network?: string): Promise<number | null>;
 }
 
@@ -32,7 +32,7 @@ const dayMs = 86_400_000;
 
 const effectSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('drop') }),
-  /** Part of the frames is dropped. */
+  /** Frames are dropped at random. */
   z.strictObject({ kind: z.literal('loss'), probability: z.number().min(0).max(1) }),
   /** Each frame waits delayMs plus or minus up to jitterMs; order is kept. */
   z.strictObject({
@@ -40,7 +40,7 @@ const effectSchema = z.discriminatedUnion('kind', [
     delayMs: z.number().min(0).max(600_000),
     jitterMs: z.number().min(0).max(600_000),
   }),
-  /** At most queueBytes wait for the link; the rest is dropped. */
+  /** At most queueBytes are queued for the link; frames that do not fit are dropped. */
   z.strictObject({
     kind: z.literal('rate'),
     bytesPerSecond: z.number().positive(),

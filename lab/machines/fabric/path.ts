@@ -1,15 +1,15 @@
 import type { Port } from './port.ts';
 import type { RuleState } from './rules.ts';
 
-/** The way from one port to another under the rules that match it. */
+/** One direction between two ports, with the rules that apply to its frames. */
 export interface Path {
   readonly from: Port;
   readonly to: Port;
-  /** The rulesVersion of the segment that steps were made from. */
+  /** The segment's `rulesVersion` at the time when `steps` was computed. */
   version: number;
   /** In the order in which they apply: drop, loss, rate, delay. */
   steps: Step[];
-  /** Order is kept: no frame leaves before this. */
+  /** When the last queued frame leaves. No later frame leaves before this time, so frames stay in order. */
   lastReleaseMs: number;
   waiting: { bytes: Buffer; releaseMs: number }[];
 }

@@ -16,7 +16,7 @@ export interface Segment {
   taps: Tap[];
   rules: RuleState[];
   rulesVersion: number;
-  /** Frames that a delay or rate rule holds back. While there are any, new ones have to queue behind them. */
+  /** The number of frames that delay or rate rules hold back. New frames have to queue behind them. */
   waiting: number;
 }
 
@@ -30,15 +30,19 @@ export interface Port {
   framesToNode: number;
   framesDropped: number;
   lastFrameFromNodeMs: number | null;
-  /** What rules do on the way to each other port. */
+  /** The path to each other port, with the rules that apply to it. */
   readonly paths: Map<Port, Path>;
   /** Bytes that rules hold back on their way to this port. */
   waitingBytes: number;
+  /** A cache of this port's last MAC address lookups. It is valid while `lastVersion` equals the segment's `macsVersion`. */
   lastSource: number;
   lastTarget: number;
   lastTargetPort: Port | undefined;
   lastVersion: number;
-  /** Output that waits for flush: finished runs of neighbouring frames, and the open one. */
+  /**
+   * Output that waits for `flush`. A "run" is a series of frames that are adjacent in one chunk. `runs` holds the finished runs; the next
+   * three fields describe the current run.
+   */
   runs: Buffer[];
   runChunk: Buffer | undefined;
   runStart: number;
@@ -154,7 +158,7 @@ function compact(run: Buffer): Buffer {
   return run.length * 2 < run.buffer.byteLength ? Buffer.from(run) : run;
 }
 
-/** Writes one frame that waited, with its length before it. */
+/** Writes one delayed frame, including its length prefix. */
 export function writeFrame(port: Port, bytes: Buffer): void {
   if (port.socket === undefined) return;
   port.framesToNode++;

@@ -17,7 +17,7 @@ const requestSchema = z.discriminatedUnion('op', [
   z.strictObject({ id, op: z.literal('fencings') }),
   z.strictObject({ id, op: z.literal('addRule'), rule: ruleSchema }),
   z.strictObject({ id, op: z.literal('removeRule'), rule: z.string() }),
-  /** The observer's number is the client's choice, so that no network event can come before it is known. */
+  /** The client chooses the observer's number, so that it knows the number before the first network event arrives. */
   z.strictObject({ id, op: z.literal('observe'), observer: id, filter: filterSchema }),
   z.strictObject({ id, op: z.literal('stopObserving'), observer: id }),
   z.strictObject({
@@ -29,7 +29,7 @@ const requestSchema = z.discriminatedUnion('op', [
   z.strictObject({ id, op: z.literal('stopCapture'), capture: z.string() }),
   /** Joins the lab in virtual time. The clock is paused while this client is busy. */
   z.strictObject({ id, op: z.literal('takePart') }),
-  /** Lets the clock run until this time, or with null until there is a message for the client. The reply comes when it pauses again. */
+  /** Lets the clock run until `untilMs` (if null, until the client gets a message). The reply comes when the clock pauses again. */
   z.strictObject({ id, op: z.literal('sleep'), untilMs: z.number().nullable(), paced: z.boolean() }),
   z.strictObject({ id, op: z.literal('wake') }),
 ]);
@@ -57,13 +57,13 @@ export const messageSchema = z.union([
       hint: z.exactOptional(z.string()),
     }),
   }),
-  // A fabric that an earlier release has started uses this key too.
+  // A network event. The key is still called `sighting`, because a running fabric of an earlier release uses that name.
   z.strictObject({ observer: id, sighting: networkEventSchema }),
 ]);
 
 export type Message = z.output<typeof messageSchema>;
 
-/** Results by operation; operations without one answer null. */
+/** Results by operation; operations without a result answer null. */
 export const resultSchema = {
   hello: z.strictObject({ pid: id, config: z.unknown() }),
   ports: z.array(portSchema),
@@ -73,7 +73,7 @@ export const resultSchema = {
   removeRule: z.boolean(),
   startCapture: z.string(),
   stopCapture: z.strictObject({ file: z.string(), frames: z.number().int().nonnegative() }).nullable(),
-  /** The file with the lab's clock; null if that is the host's. */
+  /** The file with the lab's clock; null if the lab runs in real time. */
   takePart: z.strictObject({ clockFile: z.string() }).nullable(),
   nothing: z.null(),
 } as const;

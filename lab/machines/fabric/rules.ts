@@ -10,15 +10,15 @@ import type { Switch } from './switch.ts';
 export interface RuleState extends NetworkRule {
   readonly id: string;
   readonly endsAtMs: number;
-  /** Copies of frames that the rule dropped, held back or passed through its queue. */
+  /** How many frames the rule dropped, delayed or rate-limited. A frame with several receivers counts once for each. */
   hits: number;
   /** Cancels the timer that ends the rule. */
   readonly cancel: () => void;
 }
 
 /**
- * The network of this name.
- * @throws UsageError with the nearest names
+ * Returns the network with this name.
+ * @throws UsageError that suggests similar names
  */
 export function segmentNamed(fabric: Switch, network: string): Segment {
   const segment = fabric.segments.get(network);

@@ -1,11 +1,11 @@
 import type { Duplex } from 'node:stream';
 
-/** A paused machine does not read. Further bytes for it are lost, as with a real port. */
+/** A paused machine does not read. Once this many bytes are queued for it, more bytes are dropped, as on a real serial port. */
 const maxWaitingBytes = 4096;
 
-/** A null-modem cable between two machines. What one sends while the other one is off is lost. */
+/** A null-modem cable between two machines. Data that is sent while the receiver is off is lost. */
 export interface SerialLine {
-  /** Connects a machine to one end. It takes the place of one that was there before. */
+  /** Connects a machine to one end of the cable, and closes any earlier connection to that end. */
   plug(end: 0 | 1, socket: Duplex): void;
 }
 

@@ -24,13 +24,13 @@ import { lastConsoleLines } from '../console-file.ts';
 
 const startTimeoutMs = 10_000;
 const stopTimeoutMs = 5000;
-const lookEveryMs = 20;
+const pollEveryMs = 20;
 
 /**
- * Makes sure that a fabric with this configuration runs, as a process of its own that outlives the caller, and that its
- * control socket answers. The runtime folder is made when it is missing.
- * @throws UsageError for an invalid configuration; HostError when the folder's fabric has another one; InfrastructureError with
- * the last lines of its log when it does not come up
+ * Makes sure that a fabric with this configuration runs, as a process of its own that outlives the caller, and that its control socket
+ * answers. The runtime folder is made when it is missing.
+ * @throws UsageError for an invalid configuration; HostError if a fabric with a different configuration runs in the folder;
+ * InfrastructureError with the last lines of its log when it does not come up
  */
 export async function startFabric(settings: FabricSettings): Promise<{ pid: number }> {
   const config = parseFabricConfig(settings);
@@ -99,7 +99,7 @@ async function waitForTheEnd(fabric: ProcessIdentity): Promise<void> {
     `the end of fabric ${fabric.pid}`,
     () =>
       Promise.resolve(isAlive(fabric) ? { done: false, state: 'it runs' } : { done: true, value: undefined }),
-    { timeoutMs: stopTimeoutMs, everyMs: lookEveryMs, clock: hostClock },
+    { timeoutMs: stopTimeoutMs, everyMs: pollEveryMs, clock: hostClock },
   );
 }
 
@@ -120,7 +120,7 @@ async function waitUntilItAnswers(
         return { done: false, state: messageOf(error) };
       }
     },
-    { timeoutMs: startTimeoutMs, everyMs: lookEveryMs, clock: hostClock },
+    { timeoutMs: startTimeoutMs, everyMs: pollEveryMs, clock: hostClock },
   ).catch(async (error: unknown) => {
     throw await deathReport(config.directory, messageOf(error));
   });

@@ -16,14 +16,14 @@ export interface Switch {
   lastRule: number;
 }
 
-/** The length before every frame: 4 bytes, big endian (QEMU, net/stream.c). */
+/** Size of the big-endian length prefix before every frame (QEMU, net/stream.c). */
 export const lengthBytes = 4;
-/** Two addresses and a type. */
+/** An Ethernet header: two MAC addresses and the EtherType. */
 const minFrameBytes = 14;
-/** Nothing that a NIC sends is longer; more means that the stream is out of step. */
+/** No NIC sends a longer frame, so a larger length means that the stream has lost its framing. */
 const maxFrameBytes = 65 * 1024;
 
-/** Addresses remembered per network; a guest that invents addresses cannot fill the memory. */
+/** Limit on the learned MAC addresses per network, so that a guest that makes up addresses cannot exhaust the memory. */
 const maxMacs = 8192;
 
 export function createSwitch(
@@ -39,15 +39,15 @@ export function createSwitch(
   return { segments, ports: made, delayLine: createDelayLine(), log, random, lastRule: 0 };
 }
 
-/** What switchChunk found: the bytes of whole frames, and why the stream is garbage if it is. */
+/** The result of switchChunk. `consumedBytes` counts complete frames; `garbage` describes the error if the stream is corrupt. */
 export interface Switched {
   consumedBytes: number;
   garbage: string | undefined;
 }
 
 /**
- * Switches every whole frame at the start of the chunk, which came from the port's node. Receiving ports are added to
- * touched; the caller flushes them.
+ * Switches every whole frame at the start of the chunk, which came from the port's node. Receiving ports are added to `touched`; the caller
+ * flushes them.
  */
 export function switchChunk(fabric: Switch, port: Port, chunk: Buffer, touched: Port[]): Switched {
   const atMs = labClock.nowMs();
@@ -147,7 +147,7 @@ function portOf(segment: Segment, port: Port, mac: number): Port | undefined {
   return port.lastTargetPort;
 }
 
-/** Makes a socket the port's connection; an older one, of a machine that was replaced, is closed. */
+/** Makes a socket the port's connection; closes any older connection, e.g. from a machine that was replaced. */
 export function plug(fabric: Switch, port: Port, socket: Duplex): void {
   if (port.socket !== undefined) {
     fabric.log(`${port.node} ${port.nic}: a new connection replaces the old one`);

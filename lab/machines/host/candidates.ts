@@ -1,6 +1,6 @@
 import { HostError } from '../../util/errors.ts';
 
-/** Whether a provider through Vagrant can run labs on this host. */
+/** Whether a Vagrant-based provider can run labs on this host. */
 export interface Candidate {
   name: 'virtualbox' | 'libvirt';
   usable: boolean;
@@ -10,9 +10,9 @@ export interface Candidate {
   why: string;
   /** How to make it usable; empty if it is. */
   hint: string;
-  /** What else it lacks, beside `why`. */
+  /** Other obstacles, in addition to `why`. */
   further?: readonly Warning[];
-  /** A machine has really started with it on this host. */
+  /** True if this provider has successfully started a machine on this host. */
   hasStarted?: boolean;
   warning?: Warning | undefined;
 }
@@ -38,7 +38,7 @@ export interface ProviderChoice {
   why: string;
 }
 
-/** The default provider. On Linux for x86-64 it is QEMU, which needs no Vagrant, unless another one has proved itself here. */
+/** Returns the default provider. On Linux for x86-64 that is QEMU, unless another provider has already started a machine here. */
 export function bestProvider(
   candidates: readonly Candidate[],
   platform: NodeJS.Platform = process.platform,

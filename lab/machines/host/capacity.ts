@@ -7,16 +7,16 @@ import type { Warning } from './candidates.ts';
 import { limitsOf } from './limits.ts';
 import { readOrEmpty } from '../../util/files.ts';
 
-/** The built system is a tree of 0.9 GB and a disk of about the same, and both exist at once while it is built. */
+/** Building the system image needs a 0.9 GB file tree and a disk image of about the same size at the same time. */
 export const imageSpaceMib = 3072;
-/** Overlays and one frozen state of four machines. */
+/** Space for the disk overlays and one snapshot of four machines. */
 export const labSpaceMib = 1536;
 
 export interface Capacity {
-  /** Memory that can be had without swapping. */
+  /** Memory that is available without swapping. */
   memoryMib: number;
   cores: number;
-  /** Space that this user can fill, where images and where labs are kept. */
+  /** Disk space available to this user in the image cache and in the folder of the labs. */
   cacheMib: number;
   labsMib: number;
 }
@@ -34,24 +34,24 @@ function usableCores(): number {
   return Math.min(availableParallelism(), Math.max(1, Math.round(limitsOf().cores)));
 }
 
-const glanceMs = 250;
+const sampleMs = 250;
 
-/** How many cores this process may use that other programs leave idle. Takes a moment. */
+/** Returns how many of the cores available to this process are idle. Samples the CPU load for 250 ms. */
 export async function freeCores(): Promise<number> {
   const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle + times.nice, 0);
   const [beforeMs, beganMs] = [idleMs(), performance.now()];
-  await pause(glanceMs);
+  await pause(sampleMs);
   // Some sandboxes do not count idle time.
   const idle = beforeMs === 0 ? Infinity : (idleMs() - beforeMs) / (performance.now() - beganMs);
   return Math.min(usableCores(), Math.round(idle));
 }
 
-/** What QEMU itself takes for a machine, beside the guest's memory. */
+/** The memory that QEMU itself uses per machine, in addition to the guest's memory. */
 const overheadMib = 64;
 
 /**
- * Memory the machines can come to take: a guest fills what it is given with its page cache.
- * @param nodesMib what each node is given
+ * Returns the peak memory use of the machines. A guest eventually fills all of its memory with its page cache.
+ * @param nodesMib the memory size of each node
  */
 export function neededMemoryMib(nodesMib: readonly number[]): number {
   return nodesMib.reduce((sum, mib) => sum + mib + overheadMib, 0);
@@ -93,14 +93,14 @@ function noSpace(
   };
 }
 
-/** MemAvailable of proc(5), within the limit of a container; elsewhere what the system calls free. */
+/** Returns MemAvailable (proc(5)), capped by a container's limit. On other systems, returns the free memory. */
 export function availableMemoryMib(): number {
   const kib = /^MemAvailable:\s+(\d+) kB$/m.exec(readOrEmpty('/proc/meminfo'))?.[1];
   if (kib !== undefined) return Math.min(Math.floor(Number(kib) / 1024), limitsOf().freeMemoryMib);
   return Math.floor(freemem() / 2 ** 20);
 }
 
-/** Of the file system that would hold the folder, which need not exist yet. */
+/** Returns the free space on the file system that would hold the folder. The folder need not exist yet. */
 function freeSpaceMib(folder: string): number {
   let existing = folder;
   while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing);
@@ -110,7 +110,7 @@ function freeSpaceMib(folder: string): number {
 
 export type KvmDevice = 'usable' | 'no permission' | 'absent';
 
-/** Whether /dev/kvm can be opened, which a container may refuse to root. That a kernel boots under it is another question. */
+/** Checks whether /dev/kvm can be opened; a container may deny that even to root. Does not check that a kernel boots under KVM. */
 export async function kvmDevice(): Promise<KvmDevice> {
   try {
     await (await open('/dev/kvm', 'r+')).close();

@@ -8,7 +8,7 @@ import { mendCommand, packageManagerOf, type Requirement } from './requirements.
 export interface Diagnosed {
   what: string;
   found: string;
-  /** The provider qemu cannot run if something is `missing`; a `note` is no obstacle. */
+  /** The provider qemu cannot run if something is `missing`; a `note` is only information. */
   verdict: 'ok' | 'missing' | 'note';
   /** The consequence, if any. */
   follows: string;
@@ -56,7 +56,7 @@ export function diagnose(findings: Findings, arch: string = process.arch): Diagn
   };
 }
 
-/** Only the providers of Vagrant count, and on macOS and Windows only VirtualBox. */
+/** Diagnoses a host on which the provider `qemu` cannot run. Only the Vagrant providers count; on macOS and Windows, only VirtualBox. */
 function withoutQemu({ candidates, host, nodeVersion }: Findings, arch: string): Diagnosis {
   const possible = candidates.filter(({ name }) => name === 'virtualbox' || host.platform === 'linux');
   const ready = possible.some(({ usable }) => usable);
@@ -108,7 +108,7 @@ function requirementRow(found: FoundRequirement, { host }: Findings): Diagnosed 
   );
 }
 
-/** An image that exists needs no build. */
+/** Namespaces are only needed to build the system image, so a refusal is only a note if the image exists. */
 function namespaceRow({ namespaces, imageIsBuilt }: Findings): Diagnosed {
   const what = 'namespaces';
   if (namespaces === 'allowed') return row(what, 'allowed', 'ok');

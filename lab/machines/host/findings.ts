@@ -26,10 +26,10 @@ export interface Findings {
   folders: { cache: string; labs: string };
   neededMemoryMib: number;
   imageIsBuilt: boolean;
-  /** The namespaces in which the system image is built, or why this user cannot have them. */
+  /** Whether this user may create the namespaces in which the system image is built, and if not, why. */
   namespaces: 'allowed' | 'not tested' | { why: string; remedy: string };
   kvm: KvmDevice;
-  /** Tested by booting a kernel; or why that was not possible. */
+  /** The accelerator with which a test kernel booted, or why no test was possible. */
   accelerator: Accelerator | { name: null; why: string };
   /** Why virtual time is not possible; undefined if it is. */
   virtualTimeRefusal: string | undefined;
@@ -90,7 +90,7 @@ export function imageIsBuilt(cache: string): boolean {
   return finishedKernel(cache) !== undefined;
 }
 
-/** The kernel of a complete system image, which is one with an image.json. */
+/** Returns the kernel of a complete system image. An image is complete if it has an image.json. */
 export function finishedKernel(cache: string): string | undefined {
   const images = join(cache, 'images');
   if (!existsSync(images)) return undefined;

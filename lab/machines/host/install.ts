@@ -19,7 +19,7 @@ export interface InstallOptions {
   progress: Progress;
   signal: AbortSignal;
   wanted?: readonly Requirement[];
-  /** Folder of apt's package lists; elsewhere only in tests. */
+  /** Folder of apt's package lists; only tests override it. */
   aptLists?: string;
 }
 
@@ -98,7 +98,7 @@ async function update(apt: ReturnType<typeof aptGet>, signal: AbortSignal): Prom
 
 /**
  * Runs apt-get with a time limit and logs its output. apt waits for the lock of dpkg (DPkg::Lock::Timeout), but not for the lock of the
- * package lists, so this function waits for that one.
+ * package lists, so this function waits for the lists lock itself.
  */
 function aptGet(options: InstallOptions): (parameters: readonly string[]) => Promise<void> {
   const logFile = logFileIn(options.folder);

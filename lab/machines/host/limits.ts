@@ -17,7 +17,7 @@ const memoryFiles = [
   },
 ];
 
-/** @param root where /proc and /sys are */
+/** @param root the folder that contains /proc and /sys */
 export function limitsOf(root = '/'): Limits {
   return {
     cores: Math.min(...groupsOf(root, 'cpu').map(coresOf)),
@@ -25,7 +25,7 @@ export function limitsOf(root = '/'): Limits {
   };
 }
 
-/** The folders of the group of this process and of all above it. A container sees its own group as the topmost one. */
+/** Returns the folders of this process's cgroup and of all its ancestors. A container sees its own group as the topmost one. */
 function groupsOf(root: string, controller: string): string[] {
   return textOf(root, 'proc/self/cgroup')
     .split('\n')
@@ -46,13 +46,15 @@ function coresOf(group: string): number {
   return cores > 0 ? cores : Infinity;
 }
 
-/** The page cache counts as used, but the kernel gives it up when memory is needed. */
+/** The cgroup counts the page cache as used. It is counted as free here, because the kernel reclaims it when memory is needed. */
 function freeBytesOf(group: string): number[] {
   return memoryFiles.flatMap(({ limit, used, cache }) => {
-    const most = Number(textOf(group, limit));
-    if (!(most > 0)) return [];
+    const limitBytes = Number(textOf(group, limit));
+    if (!(limitBytes > 0)) return [];
     const cached = [...textOf(group, 'memory.stat').matchAll(cache)].map(([, bytes]) => Number(bytes));
-    return [Math.max(0, most - Number(textOf(group, used)) + cached.reduce((sum, each) => sum + each, 0))];
+    return [
+      Math.max(0, limitBytes - Number(textOf(group, used)) + cached.reduce((sum, each) => sum + each, 0)),
+    ];
   });
 }
 

@@ -26,7 +26,7 @@ export function thisHost(env: NodeJS.ProcessEnv): HostKind {
   };
 }
 
-/** Full path of a program; undefined when no folder of PATH, nor one of the administrator's, has it. */
+/** Returns the full path of a program in PATH or in the sbin folders; undefined if it is not found. */
 export function findProgram(name: string, path: string): string | undefined {
   return [...path.split(delimiter), ...administratorFolders]
     .filter((folder) => folder !== '')
@@ -74,7 +74,7 @@ export async function versionOf(program: string, argument: string): Promise<stri
   return /\d+(?:\.\d+)+/.exec(all)?.[0];
 }
 
-/** Returns the programs that are installed but too old. It runs each program with a minimum version, so it is too slow for every command. */
+/** Returns the programs that are too old. It starts each program to get its version, which is too slow to do in every command. */
 export async function outdatedRequirements(
   host: HostKind,
   wanted: readonly Requirement[] = requirements,

@@ -8,7 +8,7 @@ import { runProgram } from '../../util/run-program.ts';
  * https://www.qemu.org/docs/master/about/removed-features.html.
  */
 
-/** It introduced `-netdev stream`; older releases cannot connect a NIC to a Unix socket. */
+/** QEMU 7.2 introduced `-netdev stream`; older releases cannot connect a NIC to a Unix socket. */
 export const oldestQemu = '7.2';
 
 /** Raise it when the command line of machines changes so that older saved states no longer load. */
@@ -51,13 +51,16 @@ export async function ensureQemuParts(): Promise<void> {
 }
 
 export interface QemuVersion {
-  /** As `7.2.22`. */
+  /** The version number, e.g. `7.2.22`. */
   number: string;
-  /** With the name of the package, as `QEMU emulator version 7.2.22 (Debian 1:7.2+dfsg-7+deb12u18)`. */
+  /** The full version line, e.g. `QEMU emulator version 7.2.22 (Debian 1:7.2+dfsg-7+deb12u18)`. */
   build: string;
 }
 
-/** Asks the QEMU of this host. @throws HostError when it is missing or does not answer */
+/**
+ * Returns the version of the installed QEMU.
+ * @throws HostError when it is missing or does not answer
+ */
 export async function qemuVersion(): Promise<QemuVersion> {
   const end = await runProgram(qemuProgram(), ['--version'], { timeoutMs: 20_000 });
   const [build = ''] = end.stdout.split('\n');
@@ -72,14 +75,14 @@ export function socketNetdev(id: string, socket: string): string {
 }
 
 /**
- * Makes a socket of `-chardev` connect again each second. 9.2 renamed the option, and 10.2 removed the old name. 11.0.0 aborts
- * if the first connection fails (https://gitlab.com/qemu-project/qemu/-/issues/3528); 11.1.3 does not.
+ * The option that makes a `-chardev` socket reconnect every second. QEMU 9.2 renamed the option, and 10.2 removed the old name. 11.0.0
+ * aborts if the first connection fails (https://gitlab.com/qemu-project/qemu/-/issues/3528); 11.1.3 does not.
  */
 export const reconnectEachSecond = { renamedIn: '9.2', before: 'reconnect=1', since: 'reconnect-ms=1000' };
 
 /**
- * Where a machine's state is saved to and loaded from. `file:` came with 8.2; `exec:` takes a shell command, so the paths are
- * not part of it but come from the environment of the process.
+ * Where a machine's state is saved to and loaded from. This uses `exec:`, because `file:` needs QEMU 8.2. `exec:` takes a shell command, so
+ * the paths are passed in environment variables to avoid quoting.
  */
 export const savedState = {
   saveTo: 'exec:cat > "$LAB_OUTGOING"',

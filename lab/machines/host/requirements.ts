@@ -11,14 +11,14 @@ export interface Requirement {
   why: string;
   /** The oldest supported version, and the argument that makes the program print its version. */
   version?: { least: string; argument: string };
-  /** Who needs it: everyone, or only who is not root. */
+  /** Who needs it: everyone, or only users other than root. */
   who: 'everyone' | 'not root';
   packages: { debian: string; fedora: string | null; homebrew: string | null };
 }
 
 /**
- * @param name of a program, or the path of a file
- * @param packages of Debian 12 and Ubuntu 24.04, of Fedora, and of Homebrew
+ * @param name the name of a program, or the path of a file
+ * @param packages the package names in Debian 12 and Ubuntu 24.04, in Fedora, and in Homebrew
  */
 function needed(
   name: string,
@@ -40,7 +40,7 @@ function needed(
 const qemuVersion = { least: oldestQemu, argument: '--version' };
 const e2fsprogs = ['e2fsprogs', 'e2fsprogs', 'e2fsprogs'] as const;
 
-/** What the embedded provider needs. */
+/** What the provider `qemu` needs. */
 export const requirements: readonly Requirement[] = [
   needed('qemu-system-x86_64', 'runs the virtual machines', ['qemu-system-x86', 'qemu-kvm-core', 'qemu'], {
     elsewhere: redHatQemu,
@@ -69,7 +69,7 @@ export const requirements: readonly Requirement[] = [
   }),
 ];
 
-/** What a checkout needs to build the plugin for virtual time. */
+/** What a Git checkout of lab needs to build the plugin for virtual time. */
 export const compilerRequirements: readonly Requirement[] = [
   needed('gcc', 'builds the plugin for virtual time', ['gcc', 'gcc']),
   needed(

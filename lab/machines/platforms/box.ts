@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
 import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
 
-/** A Vagrant box: what a provider through Vagrant clones the nodes from. */
+/** A Vagrant box, from which the Vagrant providers clone the nodes. */
 export const Box = strictShape({
   name: z
     .string()
@@ -30,9 +30,9 @@ export const Box = strictShape({
 export type Box = z.infer<typeof Box>;
 
 /**
- * A box from parsed YAML.
- * @param origin where it came from; begins the message
- * @throws UsageError with one line for each fault
+ * Validates a box from parsed YAML.
+ * @param origin the source of the value; error messages begin with it
+ * @throws UsageError with one line for each problem
  */
 export function parseBox(value: unknown, origin: string): Box {
   const parsed = Box.safeParse(value);

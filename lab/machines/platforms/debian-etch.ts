@@ -1,7 +1,7 @@
 import { debianSarge } from './debian-sarge.ts';
 import type { Platform } from './platform.ts';
 
-/** Debian 4.0 "etch" of 2007. There is no image; users need their own box. Its Linux 2.6.18 has no virtio either. */
+/** Debian 4.0 "etch" of 2007. There is no image; users need their own box. Like sarge, it has no virtio drivers (Linux 2.6.18). */
 export const debianEtch: Platform = {
   ...debianSarge,
   name: 'debian-etch',

@@ -1,6 +1,6 @@
 import type { Platform } from './platform.ts';
 
-/** Returns the image of a Debian release: all packages of all stacks, because the machines have no Internet access. */
+/** Defines the system image of a Debian release. It has the packages of all stacks, because the machines have no Internet access. */
 export function debianImage(suite: string): NonNullable<Platform['image']> {
   return {
     distribution: 'debian',

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { strictShape } from '../../util/strict-schema.ts';
 
-/** Server and port, perhaps a login before them and a path after them; nothing that needs quotes in the files of apt. */
+/** An HTTP(S) URL with an optional login, port and path. Characters that would need quoting in apt's files are not allowed. */
 const address = String.raw`https?://([\w.~%!$&*+=:-]+@)?[A-Za-z0-9.-]+(:\d+)?(/[\w.~%+=:/-]*)?`;
 
 function matching(pattern: string, rule: string) {
@@ -12,7 +12,7 @@ function matching(pattern: string, rule: string) {
     .refine((text) => !text.includes('/') || (URL.canParse(text) && hasPlainLogin(text)), rule);
 }
 
-/** The files of apt have no way to write a space in a password. */
+/** Rejects a login with spaces or control characters, because apt's files cannot represent them. */
 function hasPlainLogin(url: string): boolean {
   const { username, password } = new URL(url);
   try {
@@ -40,7 +40,7 @@ export const PackageSource = strictShape({
 });
 export type PackageSource = z.infer<typeof PackageSource>;
 
-/** Returns the environment variables that tell a Vagrantfile the same. A path is relative to `cwd`. */
+/** Returns the environment variables that pass these settings to a Vagrantfile. A path is relative to `cwd`. */
 export function sourceVariables(
   { mirror, proxy, cloudImage }: PackageSource,
   cwd: string,

@@ -6,42 +6,42 @@ export interface Platform {
   title: string;
   /** How services are managed; decides the commands of faults and plans. */
   init: 'systemd' | 'sysv';
-  /** Stops the kernel at once, without stopping services; `halt -f` in the articles. */
+  /** Stops the kernel at once, without stopping services; the original HA articles use `halt -f`. */
   haltNowCommand: string;
-  /** Kernel and user land of the embedded provider's image; absent where only a user's own box can serve. */
+  /** The definition of the system image for the provider `qemu`. Absent if users must supply their own Vagrant box. */
   image?: {
     distribution: 'debian';
     suite: string;
     packages: readonly string[];
     /** Modules the initial ram disk needs to find its root. */
     initrdModules: readonly string[];
-    /** Further units that must not start at boot. */
+    /** Additional units that must not start at boot. */
     disabledUnits?: readonly string[];
     own?: OwnPackages;
   };
-  /** The platform to which its image adds packages. Its box is prepared from the box of that one. */
+  /** The base platform, to which this platform's image adds packages. This platform's box is prepared from the base platform's box. */
   addsTo?: Platform;
-  /** A public Vagrant box of it. A platform with `cloudImage` uses it only if the user gives a version or an address. */
+  /** A public Vagrant box with this system. A platform with `cloudImage` uses this box only if the user gives a version or an address. */
   box?: Box;
-  /** The public box for VirtualBox, if it is another one. */
+  /** The public box for VirtualBox, if it differs from `box`. */
   virtualboxBox?: Box;
-  /** Debian has a cloud image under this platform's name and suite, from which each host makes a box. */
+  /** True if Debian publishes a cloud image with this platform's name and suite. Each host then makes its own box from that image. */
   cloudImage?: boolean;
   /** Devices that its kernel has drivers for; absent means virtio. */
   nicModel?: 'virtio' | 'e1000';
   diskBus?: 'virtio' | 'ide';
-  /** Old servers speak old algorithms only; absent means the library's defaults. */
+  /** The algorithms for an old SSH server that supports no current ones; absent means the library's defaults. */
   ssh?: { kex?: readonly string[]; serverHostKey?: readonly string[]; cipher?: readonly string[] };
 }
 
 /** A user's packages. They are installed last, and replace those of Debian. */
 export interface OwnPackages {
   debs: readonly { file: string; sha256: string }[];
-  /** `source` is a line of sources.list without `deb`; `key` signs it, in ASCII armour. */
+  /** `source` is a line of sources.list without `deb`; `key` is the repository's ASCII-armoured signing key. */
   apt?: { source: string; key: string; packages: readonly string[] };
 }
 
-/** Its name has no slash, so Vagrant never looks for it in a registry. */
+/** Returns the box that is made from Debian's cloud image, if any. Its name has no slash, so Vagrant never looks for it in a registry. */
 export function baseBox({ name, cloudImage }: Pick<Platform, 'name' | 'cloudImage'>): Box | undefined {
   return cloudImage === true ? { name: `lab-base-${name}` } : undefined;
 }

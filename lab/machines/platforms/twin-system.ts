@@ -3,7 +3,7 @@ import { debian13 } from './debian-13.ts';
 import { debianImage } from './debian-image.ts';
 import type { Platform } from './platform.ts';
 
-/** Only the articles' clusters use these. */
+/** Packages that twins (copies of a user's cluster) leave out. Only the built-in stacks use them. */
 const unused = ['user-mode-linux', 'busybox-static', 'opensmtpd', 'bsd-mailx'];
 
 const added = [
@@ -30,8 +30,8 @@ const disabledUnits = [
 
 export type TwinSystem = Platform & { image: NonNullable<Platform['image']> };
 
-/** Twins have images of their own, so that the built-in stacks do not wait for them. */
-function twinSystemOf(release: number, addsTo: Platform, further: readonly string[]): TwinSystem {
+/** Twins have separate images, so that their extra packages do not slow down the image build for the built-in stacks. */
+function twinSystemOf(release: number, addsTo: Platform, extraPackages: readonly string[]): TwinSystem {
   const image = debianImage(addsTo.image?.suite ?? '');
   return {
     name: `debian-${release}-twin`,
@@ -41,7 +41,7 @@ function twinSystemOf(release: number, addsTo: Platform, further: readonly strin
     addsTo,
     image: {
       ...image,
-      packages: [...image.packages.filter((name) => !unused.includes(name)), ...added, ...further],
+      packages: [...image.packages.filter((name) => !unused.includes(name)), ...added, ...extraPackages],
       disabledUnits,
     },
   };
@@ -50,5 +50,5 @@ function twinSystemOf(release: number, addsTo: Platform, further: readonly strin
 /** The usual system of twins. */
 export const twinSystem = twinSystemOf(12, debian12, ['sosreport']);
 
-/** With Pacemaker 3, for those who ask for it. */
+/** The system with Pacemaker 3. It is used only on request. */
 export const newerTwinSystem = twinSystemOf(13, debian13, ['fence-agents-sbd']);

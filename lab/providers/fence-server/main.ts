@@ -1,4 +1,4 @@
-// The program that fences for a cluster of Vagrant. It outlives lab, and gets the folder of the cluster as its argument.
+// The fence server of a Vagrant cluster. It outlives the `lab` command, and gets the folder of the cluster as its argument.
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { openTerminal } from '../../machines/ssh.ts';
 import { holdLock } from '../../util/file-lock.ts';
@@ -17,7 +17,7 @@ const withdrawn = new Promise<void>((resolve) => {
     if (!existsSync(files.config)) resolve();
   }, 250);
 });
-// Their times are those of the monotonic clock, which may have started again since.
+// Discard old events: their timestamps come from the monotonic clock, which restarts when the host reboots.
 writeFileSync(files.events, '');
 await Promise.race([
   withdrawn,

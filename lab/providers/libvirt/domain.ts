@@ -32,11 +32,11 @@ const parser = new XMLParser({
   isArray: (name) => name === 'interface',
 });
 
-/** @throws InfrastructureError for text that is no definition of a domain */
+/** @throws InfrastructureError for text that is not a domain definition */
 export function parseDomain(xml: string): Domain {
   let parsed: unknown;
   try {
-    // The parser takes what it gets of a text that was torn off.
+    // The parser would accept truncated XML, so check for the closing tag.
     if (!/<\/domain>\s*$/.test(xml)) throw new Error('it has no end');
     parsed = parser.parse(xml);
   } catch (error) {

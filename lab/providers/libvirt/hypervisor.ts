@@ -86,7 +86,8 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
     resume,
     link: async (machine, nic, wanted) => {
       const { mac } = await nicOf(machine, nic);
-      // A live change alone is lost when the machine is started again, and one of the configuration alone waits for that.
+      // Change both the configuration and the running machine. A live change is lost at the next start, and a change of the configuration
+      // takes effect only then.
       await virsh(['domif-setlink', machine.id, mac, wanted, '--config']);
       if ((await stateOf(machine.id)) !== 'off') await virsh(['domif-setlink', machine.id, mac, wanted]);
       const { link } = await nicOf(machine, nic);

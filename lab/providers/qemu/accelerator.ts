@@ -26,7 +26,7 @@ const Kept = z.strictObject({
 });
 
 const bootLimitMs = 15_000;
-/** Emulation always works, but a busy host needs time, and the result is cached. */
+/** Emulation always works, but is slow on a busy host. The limit is generous, so that a timeout is not mistaken for a failure. */
 const emulatedBootLimitMs = 60_000;
 
 /**
@@ -39,7 +39,7 @@ export async function proveAccelerator(kernel: string, { again = false } = {}): 
   const processor = cpus()[0]?.model ?? '';
   const { number: qemu } = await qemuVersion();
   const host = [release(), processor, qemu, kernel, String((await kvmDevice()) === 'usable')].join(' | ');
-  const kept = again ? undefined : await keptAnswer();
+  const kept = again ? undefined : await cachedResult();
   if (kept?.host === host) return { name: kept.name, threads: kept.threads, why: kept.why };
   const proven = await prove(kernel);
   await makePrivate(cacheDirectory());
@@ -49,19 +49,22 @@ export async function proveAccelerator(kernel: string, { again = false } = {}): 
 
 /** The accelerator that was last proven on this host. */
 export async function knownAccelerator(): Promise<Accelerator['name'] | undefined> {
-  return (await keptAnswer())?.name;
+  return (await cachedResult())?.name;
 }
 
 function answerFile(): string {
   return join(cacheDirectory(), 'accelerator.json');
 }
 
-/** A test also fails on a busy host, and KVM while VirtualBox holds the processor. So only the best possible answer is final. */
+/**
+ * Returns whether a cached result can be trusted. A boot test can fail on a busy host, and KVM fails while VirtualBox uses the CPU's
+ * virtualisation. So only the best result that this host could give is final.
+ */
 export function isFinal({ name, threads }: Accelerator, kvmShouldWork: boolean): boolean {
   return name === 'kvm' || (threads === 'multi' && !kvmShouldWork);
 }
 
-async function keptAnswer(): Promise<z.infer<typeof Kept> | undefined> {
+async function cachedResult(): Promise<z.infer<typeof Kept> | undefined> {
   const kept = await readJson(answerFile(), Kept);
   if (kept === undefined) return undefined;
   return isFinal(kept, (await kvmDevice()) === 'usable' && hasVirtualisation()) ? kept : undefined;
@@ -79,7 +82,7 @@ async function prove(kernel: string): Promise<ProvenAccelerator> {
 export async function compareBoots(kvm: Boot | undefined, emulated: Boot): Promise<ProvenAccelerator> {
   let whyNotKvm = '/dev/kvm cannot be opened';
   if (kvm !== undefined) {
-    // Emulation is many times slower: a kernel that has printed nothing by then does not run.
+    // Emulation is many times slower than KVM. If the emulated kernel has booted and the KVM kernel has printed nothing, KVM does not work.
     void emulated.end.then(({ boots }) => {
       if (boots && kvm.output() === '') kvm.kill();
     });
@@ -132,7 +135,7 @@ function startBoot(kernel: string, accel: string, cpu: string, limitMs: number):
     const timer = setTimeout(finish, limitMs, false);
     const read = (chunk: Buffer): void => {
       output += chunk.toString('latin1');
-      // Any other panic is a kernel that does not run.
+      // Only the panic about the missing root file system counts as a successful boot.
       if (/Kernel panic.*\r/.test(output)) finish(output.includes('Unable to mount root'));
     };
     child.stdout.on('data', read);

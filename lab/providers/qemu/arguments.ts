@@ -12,7 +12,7 @@ export interface Accelerator extends VirtualHardware {
   name: 'kvm' | 'tcg';
   /** Only for tcg: one host thread for each virtual processor, or one for all. */
   threads: 'multi' | 'single';
-  /** Only for tcg: the fabric makes the machine's time, through a plugin of this version of the interface. */
+  /** Set only for tcg in virtual time: the QEMU plugin API version of the gate, the plugin through which the fabric controls the clock. */
   gateVersion?: number | undefined;
 }
 
@@ -29,9 +29,9 @@ export function acceleratorName({ name, gateVersion }: Accelerator): string {
 export interface Hardware {
   memoryMib: number;
   cpus: number;
-  /** Number of cluster NICs, beside eth0 of the provider. */
+  /** Number of cluster NICs, not counting the provider's eth0. */
   nics: number;
-  /** Whether it has a second serial port, beside the console. */
+  /** Whether it has a second serial port, in addition to the console. */
   secondSerial: boolean;
 }
 
@@ -50,7 +50,7 @@ export interface MachineFiles {
   disk: string;
   console: string;
   qmp: string;
-  /** A second monitor, for the lab's power switch: each serves one client at a time. */
+  /** A second monitor, reserved for fencing, because a monitor serves only one client at a time. */
   switchQmp: string;
   pidFile: string;
 }
@@ -63,7 +63,7 @@ export interface MachineSpec {
   macs: { management: string; nics: readonly string[] };
   /** Socket of the fabric for each cluster NIC. A base machine has none, so its NICs are not connected. */
   nicSockets: readonly string[];
-  /** Socket of the fabric for the cable in the second serial port; that of a base machine leads nowhere. */
+  /** Socket of the fabric for the cable in the second serial port. The port of a base machine is not connected. */
   serialSocket?: string;
   /** Socket of the fabric from which the guest takes commands. */
   commandSocket: string;
@@ -71,7 +71,7 @@ export interface MachineSpec {
   fenceSocket?: string;
   /** Only in virtual time: the socket of the fabric that schedules the machine. */
   gateSocket?: string;
-  /** Only in virtual time: the date when it is switched on, as 2035-01-01T00:00:00. */
+  /** Only in virtual time: the date that the machine's clock shows at power-on, e.g. 2035-01-01T00:00:00. */
   date?: string | undefined;
   /** Loads a saved state instead of booting; the environment of the process names the file. */
   loadsState?: boolean;
@@ -98,12 +98,12 @@ export const kernelArguments = [
 ];
 
 export const processors = {
-  // User-Mode Linux from before October 2024 has no room for the registers of AMX, and crashes.
+  // AMX is disabled, because User-Mode Linux from before October 2024 has no room for the AMX registers and crashes.
   kvm: 'host,-amx-tile,-amx-int8,-amx-bf16',
-  // The newer instructions of `max` are slower to emulate than what programs use instead.
+  // Not `max`: its newer instructions are slower to emulate than the fallback code in programs.
   tcg: 'qemu64',
-  // In QEMU 7.2, cmpxchg16b leaves garbage in the flags. Only in virtual time can an interrupt come right then; the kernel crashes.
-  // Without rdrand, which follows `-seed`, a booting kernel spins until it has gathered randomness.
+  // -cx16: in QEMU 7.2, cmpxchg16b leaves garbage in the flags. In virtual time, an interrupt can arrive at that moment and crash the
+  // kernel. +rdrand: without rdrand, which `-seed` makes repeatable, a booting kernel spins until it has gathered entropy.
   virtual: 'qemu64,-cx16,+rdrand',
 } as const;
 
@@ -123,17 +123,18 @@ const emulatedKernelArguments = ['norandmaps', 'transparent_hugepage=never'];
 const virtualKernelArguments = [
   // Without these two the kernel distrusts a clock that follows the number of instructions.
   ...['tsc=reliable', 'nowatchdog'],
-  // The others shorten the boot. Timers need no busy waits to be measured and tested: the counter runs at 1 GHz.
+  // The remaining arguments shorten the boot. These two skip the busy waits that calibrate and test timers; the TSC runs at 1 GHz.
   ...['tsc_early_khz=1000000', 'no_timer_check'],
-  // The HPET states its rate. That of the APIC's timer is measured in a loop of `pause`, and QEMU leaves the guest at each one.
+  // Use the HPET, which reports its frequency. The APIC timer is calibrated in a loop of `pause` instructions, each of which makes QEMU
+  // exit the guest.
   'noapictimer',
   'initcall_blacklist=hpet_late_init,hpet_init,init_acpi_pm_clocksource',
-  // QEMU's ACPI tables compute the interrupt of each device in 80 million instructions.
+  // Routing the device interrupts with QEMU's ACPI tables takes 80 million instructions.
   'acpi=noirq',
   'initcall_blacklist=init_blk_tracer,trace_eval_init,tracer_init_tracefs,slab_sysfs_init,blake2s_mod_init',
-  // Sandboxes of services, and loop devices that nobody has asked for.
+  // Disable the sandboxing of services, and do not create loop devices in advance.
   ...['lsm=capability', 'SYSTEMD_SECCOMP=0', 'loop.max_loop=0'],
-  // Statistics and hardening that cost a tenth of each start of a program.
+  // Disable statistics and hardening, which account for a tenth of the time to start a program.
   ...['psi=0', 'cgroup.memory=nokmem,nosocket', 'randomize_kstack_offset=off', 'hardened_usercopy=off'],
 ];
 
@@ -143,7 +144,7 @@ export function qemuArguments(spec: MachineSpec): string[] {
   const isVirtual = accelerator.gateVersion !== undefined;
   const accel =
     accelerator.name === 'kvm' ? 'kvm' : `tcg,thread=${isVirtual ? 'single' : accelerator.threads}`;
-  // Otherwise another thread handles what the guest asks of a device, when the host lets it run.
+  // With ioeventfd, another thread would handle the guest's device requests, at a time that depends on the host's scheduler.
   const inOrder = isVirtual ? ',ioeventfd=off' : '';
   const nicInOrder = isVirtual ? ',ioeventfd=off,tx=bh' : '';
   const append = [
@@ -228,10 +229,13 @@ function portsOf(spec: MachineSpec): { argument: string; socket: string }[] {
   ];
 }
 
-/** Later than any release of a guest system, because systemd sets an earlier clock to the date of its own. */
+/**
+ * The date at the first boot in virtual time. It is later than any guest release, because systemd advances an earlier clock to its own
+ * release date.
+ */
 export const firstDate = '2035-01-01T00:00:00';
 
-/** A clock that follows the instructions, and one thread for all disk requests, which never ends. */
+/** Returns the arguments for a clock that counts instructions, and for a single permanent thread that handles all disk requests. */
 export function clockArguments(mips: number): string[] {
   return [
     ...['-icount', `shift=${Math.log2(1000 / mips)},sleep=off,align=off`],
@@ -248,7 +252,8 @@ function virtualTime(spec: MachineSpec): string[] {
     ...[...clockArguments(mips), '-seed', String(seed)],
     // No clock and no random number comes from the host.
     ...['-rtc', `base=${spec.date ?? firstDate},clock=vm`],
-    // The announcements of a restored machine go by the host's clock, but for the first. Without any, QEMU 7.2 crashes.
+    // A restored machine announces its MAC addresses. Only the first round is independent of the host's clock; with zero rounds, QEMU 7.2
+    // crashes.
     ...['-global', 'migration.announce-rounds=1'],
     ...[
       '-plugin',
@@ -262,7 +267,7 @@ function virtualTime(spec: MachineSpec): string[] {
   ];
 }
 
-/** The fabric listens before a machine starts, and outlives it. */
+/** QEMU connects as a client and never reconnects, because the fabric starts before the machine and outlives it. */
 function fabricChardev(id: string, socket: string | undefined): string {
   return socket === undefined ? `null,id=${id}` : `socket,id=${id},path=${escape(socket)},server=off`;
 }

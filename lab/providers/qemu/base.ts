@@ -43,9 +43,9 @@ export async function ensureBase(
   signal: AbortSignal,
 ): Promise<Base> {
   const { build } = await qemuVersion();
-  // All clusters in virtual time share one, whatever their flushes take.
+  // The flush time is left out of the id, so that clusters in virtual time share a base machine whatever their flush time is.
   const time = accelerator.gateVersion === undefined ? {} : { firstDate, flushMs: 0 };
-  // With KVM, a guest has seen the processor of the host.
+  // With KVM, the saved state depends on the host's CPU.
   const host = accelerator.name === 'kvm' ? [processorId()] : [];
   const id = createHash('sha256')
     .update(

@@ -1,6 +1,6 @@
 import { lastLines } from '../../util/run-program.ts';
 
-/** What mmdebstrap, apt and mke2fs print, and what to do then. The first one that fits counts. */
+/** Error messages of mmdebstrap, apt and mke2fs, each with a hint. The first match is used. */
 const hints: readonly [RegExp, string][] = [
   [
     /no space left on device|not enough free (disk )?space|could not allocate block/i,
@@ -24,7 +24,7 @@ const hints: readonly [RegExp, string][] = [
   ],
 ];
 
-/** Returns the end of what was printed, without the steps that went well. */
+/** Returns the last lines of the build output, without progress messages. */
 export function buildErrors(output: string): string {
   const lines = output.trim().split('\n');
   return lastLines(lines.filter((line) => !/^(I|Get:\d+|Ign:\d+|Hit:\d+):? /.test(line)).join('\n'), 10);

@@ -12,7 +12,7 @@ import { proveGate } from './virtual-time/prove.ts';
 import { qemuVersion } from '../../machines/host/qemu-versions.ts';
 
 /**
- * How new machines run: with KVM in real time, emulated in virtual time if possible.
+ * Chooses how new machines run. By default, they use KVM in real time; without KVM, they are emulated, in virtual time if possible.
  * @param time the kind of time that was asked for
  * @throws HostError if virtual time was asked for and is not possible
  */
@@ -52,8 +52,8 @@ async function readyGate(progress: Progress, signal: AbortSignal): ReturnType<ty
 }
 
 /**
- * The kind of time that new machines get if nobody asks for one, as far as it is known before there is a kernel to boot; undefined
- * before QEMU and the compiler are installed and KVM was tested.
+ * Predicts whether new machines will run in real or virtual time by default, without booting a kernel. Returns undefined if QEMU or a
+ * needed compiler is not installed yet, or if KVM has not been tested yet.
  */
 export async function expectedTime(): Promise<LabTime | undefined> {
   const isInstalled = await qemuVersion().then(

@@ -1,7 +1,7 @@
 import { open, readdir, realpath } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 
-/** Returns the files on which the disks of a lab are built: those of its snapshots, of base machines and of system images. */
+/** Returns all backing files of a lab's disks: the disks of its snapshots, of base machines and of system images. */
 export async function filesBelow(state: string): Promise<Set<string>> {
   const found = new Set<string>();
   const disks = (await readdir(state, { withFileTypes: true, recursive: true }).catch(() => []))
@@ -16,7 +16,7 @@ export async function filesBelow(state: string): Promise<Set<string>> {
   return found;
 }
 
-/** The file below an overlay, from its qcow2 header (docs/interop/qcow2.rst in QEMU); undefined if there is none. */
+/** Returns the backing file of an overlay, from its qcow2 header (docs/interop/qcow2.rst in QEMU); undefined if there is none. */
 async function backingFile(disk: string): Promise<string | undefined> {
   const file = await open(disk).catch(() => undefined);
   if (file === undefined) return undefined;

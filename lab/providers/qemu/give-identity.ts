@@ -12,7 +12,7 @@ export interface Identity {
   node: Node;
   domain: string;
   macs: readonly string[];
-  /** Public key of the lab, the only one that may log in afterwards. */
+  /** The lab's public SSH key. It becomes the only authorized key. */
   authorizedKey: string;
   /** Private host key of this node. */
   hostKey: string;

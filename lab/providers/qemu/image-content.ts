@@ -7,10 +7,10 @@ export const rootLabel = 'lab-root';
 /** The user with which Vagrant logs in to a box. In the image it has no key and no password. */
 export const boxUser = { name: 'vagrant', id: 1000 } as const;
 
-/** What a BIOS needs to boot the image once it lies in the first partition of a disk. */
+/** What a BIOS needs to boot the image once the image is in the first partition of a disk. */
 export const bootCode = { sector: '/boot/grub/boot.img', core: '/boot/grub/core.img' } as const;
 
-/** What QEMU boots: the unpacked kernel and a small ram disk. They do not stay in the image. */
+/** What QEMU boots: the unpacked kernel and a small ram disk. The build moves both files out of the image. */
 export const bootFiles = { kernel: '/boot/vmlinux', initrd: '/boot/initrd-qemu' } as const;
 
 /** Files of packages that no cluster uses, as patterns. The licences in /usr/share/doc stay. */
@@ -64,7 +64,7 @@ export const daemonSettings: readonly GuestFile[] = [
 ];
 
 /**
- * Returns the files of the image that come from no package. Each clone first replaces the two keys.
+ * Returns the files of the image that come from no package. Each clone replaces both keys when it first starts.
  * @param authorizedKey public key that may log in as root
  * @param hostKey private host key of sshd
  */
@@ -79,7 +79,7 @@ export function guestFiles(authorizedKey: string, hostKey: string): GuestFile[] 
     ...daemonSettings,
     ...commandFiles(),
     {
-      // At boot, drivers are only loaded for devices that a cluster uses. Asking for all devices takes seconds under emulation.
+      // At boot, drivers are only loaded for devices that a cluster uses. Triggering udev for all devices takes seconds under emulation.
       path: 'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf',
       mode: 0o644,
       content: `[Service]\nExecStart=\nExecStart=-udevadm trigger --type=devices --action=add ${usedSubsystems.map((name) => `--subsystem-match=${name}`).join(' ')}\n`,
@@ -87,7 +87,7 @@ export function guestFiles(authorizedKey: string, hostKey: string): GuestFile[] 
   ];
 }
 
-/** The program that runs commands for the host. It starts where its port exists, which a Vagrant box does not have. */
+/** The program that runs commands for the host. It starts only if its virtio port exists, so it never starts in a Vagrant box. */
 function commandFiles(): GuestFile[] {
   const program = '/usr/local/lib/lab/commands.pl';
   return [
@@ -108,11 +108,11 @@ function commandFiles(): GuestFile[] {
         '[Unit]',
         'Description=Runs commands for the host',
         'After=network.target',
-        // While a node shuts down, what watches it sees how these give up the service.
+        // This unit stops after the cluster software, so that lab can watch a node release the service during a shutdown.
         'Before=heartbeat.service pacemaker.service',
         '[Service]',
         `ExecStart=/usr/bin/perl ${program} /dev/virtio-ports/${commandPort}`,
-        // As with sshd, what it started outlives it.
+        // As with sshd, the processes that the unit started keep running when the unit stops.
         'KillMode=process',
         'Restart=always',
         'TasksMax=infinity',
@@ -133,7 +133,7 @@ export function interfacesFile(nics: readonly { name: string; address?: string |
   ].join('\n');
 }
 
-/** Runs once in the new image. */
+/** Returns the script that runs once in a new image. */
 export function guestSetup(): string {
   const values = {
     user: boxUser.name,

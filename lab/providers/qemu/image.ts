@@ -16,7 +16,7 @@ import { cacheDirectory, makePrivate } from './paths.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { ownPackageHooks } from './own-packages.ts';
 
-/** Raise it when images are built differently, but the definition below stays the same. */
+/** Raise it when images are built differentlyin a way that the definition in `imageId` does not capture. */
 const builderVersion = 2;
 const diskMib = 3072;
 
@@ -30,7 +30,7 @@ const dpkgOptions = [
 ];
 
 export interface Image {
-  /** Content hash of the definition, and the build. */
+  /** The hash of the image's definition, followed by the id of this build. */
   id: string;
   directory: string;
   disk: string;
@@ -46,7 +46,7 @@ const ImageJson = z.strictObject({ privateKey: z.string(), hostKey: z.string() }
 
 /** Returns a hash of the definition of an image. */
 export function imageId({ image }: Platform): string {
-  // A user's packages count by their content, not by their path.
+  // A user's packages are hashed by their content, not by their path.
   const own = image?.own && { ...image.own, debs: image.own.debs.map(({ sha256 }) => sha256) };
   const definition = {
     builderVersion,
@@ -87,7 +87,7 @@ export async function ensureImage(
   );
 }
 
-/** Returns undefined when there is none, or a file of it is missing. */
+/** Returns the newest build of an image; undefined if there is no build, or if one of its files is missing. */
 async function newestBuild(images: string, id: string): Promise<Image | undefined> {
   const builds = (await readdir(images)).filter((entry) => entry.startsWith(`${id}-`)).sort();
   const newest = builds.at(-1);
@@ -140,7 +140,7 @@ async function build(
   const options = [
     '--variant=minbase',
     `--include=${image.packages.join(',')}`,
-    // dpkg unpacks the first packages again, with what is to stay of these folders.
+    // The first packages were extracted without the path filters. Empty these folders; dpkg unpacks those packages again, with the filters.
     `--extract-hook=cd "$1" && rm -rf usr/share/doc/* usr/share/locale/* usr/share/man/* && printf '%s\\n' ${dpkgOptions.map(q).join(' ')} > .${dpkgSettings}`,
     `--setup-hook=mkdir -p "$1/etc/initramfs-tools/conf.d" && printf 'MODULES=list\\nCOMPRESS=gzip\\n' > "$1/etc/initramfs-tools/conf.d/lab" && cp ${q(modules)} "$1/etc/initramfs-tools/modules"`,
     ...(await ownPackageHooks(image.own, work)),
@@ -150,8 +150,8 @@ async function build(
     `--customize-hook=rm ${[...hostSettings, dpkgSettings].map((path) => `"$1"${path}`).join(' ')} && rm -f "$1"/etc/apt/sources.list.d/* && cp ${q(publicList)} "$1/etc/apt/sources.list"`,
     `--customize-hook=cp -r --preserve=mode ${q(overlay)}/. "$1/" && cp ${q(setup)} "$1/setup.sh" && chroot "$1" /bin/sh /setup.sh && rm "$1/setup.sh"`,
     `--customize-hook=mv "$1"${bootFiles.kernel} ${q(join(out, 'vmlinuz'))} && mv "$1"${bootFiles.initrd} ${q(join(out, 'initrd'))}`,
-    // A bind mount shows the tree without /proc, /sys and /dev, which are mounted in it now. GRUB 2.06 may refuse a file
-    // system with a checksum seed of its own, which newer releases of mke2fs make.
+    // A bind mount shows the tree without /proc, /sys and /dev, which are mounted in it now. metadata_csum_seed, a default of newer mke2fs
+    // releases, is disabled because GRUB 2.06 may refuse it.
     `--customize-hook=rm -rf "$1"/var/lib/apt/lists/* "$1"/var/cache/apt/*.bin "$1"/var/cache/apt/archives/*.deb && mount --bind "$1" ${q(tree)} && mke2fs -q -t ext4 -L ${rootLabel} -O ^metadata_csum_seed -E nodiscard -d ${q(tree)} ${q(join(out, 'disk.raw'))} ${diskMib}M && umount ${q(tree)}`,
   ];
   await mmdebstrap(

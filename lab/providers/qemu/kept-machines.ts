@@ -18,9 +18,9 @@ export interface WantedMachines {
   virtualTime?: VirtualHardware | undefined;
 }
 
-/** A state saved under another value does not load; kept with each lab. */
+/** Returns the format id that is stored with each lab. A machine state that was saved in a different format cannot be loaded. */
 export async function savedStateFormat({ name }: { name: 'kvm' | 'tcg' }): Promise<string> {
-  // With KVM, a guest has seen the processor of the host.
+  // With KVM, the saved state depends on the host's CPU.
   const processor = name === 'kvm' ? `, processor ${processorId()}` : '';
   return `${savedStateVersion} on QEMU ${(await qemuVersion()).number}${processor}`;
 }

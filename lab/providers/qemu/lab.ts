@@ -25,8 +25,8 @@ import { nodeNamed } from '../../machines/topology.ts';
 const bootTimeoutMs = 300_000;
 
 /**
- * Attaches to running machines. With `watch`, a machine that dies breaks the lab. Without it, the monitors stay free for other commands,
- * because each serves only one client at a time.
+ * Attaches to running machines. With `watch`, `lab.broken` rejects if a machine dies. Without `watch`, the QEMU monitors stay free for
+ * other commands, because a monitor serves only one client at a time.
  * @throws InfrastructureError if a machine's monitor does not answer
  */
 export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boolean }): Promise<Lab> {
@@ -57,7 +57,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     lastConsoleLines(nodeFiles(state, node).console, lines, fromByte);
   const watch = (node: string, qmp: Qmp): void => {
     monitors.set(node, qmp);
-    // QEMU pauses the machine then, or hands the error on. Either would look like a failure of the cluster.
+    // After an I/O error on the host, QEMU pauses the machine or passes the error to the guest. Either would look like a cluster failure.
     qmp.on('BLOCK_IO_ERROR', (data) => {
       const reason = z.object({ reason: z.string() }).safeParse(data).data?.reason ?? 'I/O error';
       reportBroken(
@@ -226,7 +226,7 @@ export function snapshotDirectory(state: string, name: string): string {
   return join(state, 'snapshots', name);
 }
 
-/** Moves disks and saved memories of all ended machines into the snapshot's folder; it appears as a whole or not at all. */
+/** Moves the disks and memory images of the stopped machines into the snapshot's folder, which gets its final name once complete. */
 async function keepSnapshot(place: LabPlace, name: string): Promise<void> {
   const target = snapshotDirectory(place.state, name);
   const fresh = `${target}.new`;

@@ -20,8 +20,8 @@ export interface StartOptions {
 }
 
 /**
- * Starts the process of a machine and connects to its monitor. With `incoming` it returns when the saved state is loaded
- * and the machine stands still.
+ * Starts the process of a machine and connects to its monitor. With `incoming` it returns when the saved state is loaded and the machine is
+ * paused.
  */
 export async function startMachine(spec: MachineSpec, { incoming, outgoing }: StartOptions): Promise<Qmp> {
   const { files, name } = spec;
@@ -35,7 +35,7 @@ export async function startMachine(spec: MachineSpec, { incoming, outgoing }: St
   const qmp = await connectQmp(files.qmp, name);
   try {
     await writeFile(portFile(files.qmp), String(await sshPortOf(qmp, name)));
-    if (incoming !== undefined) await loaded(qmp, name);
+    if (incoming !== undefined) await untilLoaded(qmp, name);
     return qmp;
   } catch (error) {
     qmp.close();
@@ -43,7 +43,7 @@ export async function startMachine(spec: MachineSpec, { incoming, outgoing }: St
   }
 }
 
-async function loaded(qmp: Qmp, name: string): Promise<void> {
+async function untilLoaded(qmp: Qmp, name: string): Promise<void> {
   let died = false;
   void qmp.ended.then(() => {
     died = true;
@@ -60,14 +60,17 @@ async function loaded(qmp: Qmp, name: string): Promise<void> {
   if (!alive) throw new InfrastructureError(`${name}: QEMU ended while loading the saved state`);
 }
 
-/** Lets a machine run whose state was loaded. QEMU first opens its disks again, which waits while the host writes out a snapshot. */
+/**
+ * Resumes a machine after its state was loaded. The time limit is long, because QEMU first reopens its disks, which blocks while the host
+ * writes a snapshot to disk.
+ */
 export async function continueLoaded(qmp: Qmp): Promise<void> {
   await qmp.command('cont', {}, 120_000);
 }
 
 const Migration = z.looseObject({ status: z.string().optional(), 'error-desc': z.string().optional() });
 
-/** Writes memory and device state of a stopped machine to the file given at its start. The process can only be ended afterwards. */
+/** Writes memory and device state of a stopped machine to its `outgoing` file. The process can only be ended afterwards. */
 export async function saveState(qmp: Qmp, name: string): Promise<void> {
   await qmp.command('migrate-set-parameters', { 'max-bandwidth': 1e12 });
   await qmp.command('migrate', { uri: savedState.saveTo });
@@ -99,7 +102,7 @@ function portFile(qmpSocket: string): string {
   return qmpSocket.replace(/\.qmp$/, '.port');
 }
 
-/** The port on 127.0.0.1 that leads to the machine's sshd, as the last start left it. */
+/** Returns the port on 127.0.0.1 that is forwarded to the machine's sshd, as recorded when the machine last started. */
 export async function sshPort(qmpSocket: string, name: string): Promise<number> {
   const port = Number(await readFile(portFile(qmpSocket), 'utf8').catch(() => ''));
   if (!Number.isInteger(port) || port <= 0) throw new InfrastructureError(`${name} is not running`);

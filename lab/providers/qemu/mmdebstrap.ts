@@ -21,7 +21,7 @@ export interface Bootstrap {
   source: PackageSource;
   /** A folder for temporary files. */
   work: string;
-  /** With hooks that take the result out of the tree, which is then deleted. */
+  /** Options for mmdebstrap. They must include hooks that copy the result out of the tree, because the tree is deleted afterwards. */
   options: readonly string[];
   log: string;
 }
@@ -41,7 +41,7 @@ export async function mmdebstrap(
   };
   const args = [
     '--aptopt=APT::Install-Recommends "false"',
-    // Files, because the settings may hold passwords, which arguments would show to every user of this host.
+    // The settings are passed in files, because they may contain passwords, and every user of this host can see command lines.
     `--setup-hook=mkdir -p "$1/etc/apt/auth.conf.d" && cp ${q(await written('settings', archive.configuration))} "$1"${hostSettings[0]} && cp ${q(await written('logins', archive.logins))} "$1"${hostSettings[1]}`,
     ...options,
     '--format=null',
@@ -53,7 +53,7 @@ export async function mmdebstrap(
   const path = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
   const [program, ...words] = [...ownNamespace(root), 'mmdebstrap'];
   const end = await runProgram(program, [...words, '--mode=root', ...args], {
-    // The ram disk of boxes is made once, at the end, and not for each package that changes it.
+    // The initramfs for boxes is built once at the end, not after each package that affects it.
     env: { PATH: path, INITRD: 'No' },
     timeoutMs: 30 * 60_000,
     endWith: 'TERM',

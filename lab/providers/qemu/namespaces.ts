@@ -12,15 +12,15 @@ export interface NamespaceRefusal {
   remedy: string;
 }
 
-/** Words before a command that run it as root of its own mount namespace, in which the system image is built. */
+/** Returns the prefix that runs a command as root in a new mount namespace. The system image is built in such a namespace. */
 export function ownNamespace(root: boolean): string[] {
   return ['unshare', ...(root ? [] : ['--map-root-user', '--map-auto']), '--mount'];
 }
 
 /**
- * Tells whether this user may have the namespaces in which the system image is built.
- * @param files the folder that has this host's /etc and /proc; elsewhere only in tests
- * @returns undefined when nothing is in the way
+ * Checks whether this user may create the namespaces in which the system image is built.
+ * @param files the folder that contains /etc and /proc; only tests override it
+ * @returns the reason and a remedy, or undefined if the namespaces are allowed
  */
 export async function namespaceRefusal(
   host: Pick<HostKind, 'path' | 'root'>,
@@ -37,7 +37,7 @@ export async function namespaceRefusal(
 const privileged =
   "start the container with --privileged (GitLab Runner: 'privileged = true'), and run lab as root in it";
 
-/** Settings of the kernel that keep ordinary users from making namespaces, with the value that does. */
+/** Sysctls that can deny namespaces to ordinary users. Each entry has the name, the denying value, an allowing value and an explanation. */
 const switches = [
   ['kernel.apparmor_restrict_unprivileged_userns', '1', '0', 'AppArmor restricts user namespaces'],
   ['kernel.unprivileged_userns_clone', '0', '1', 'only root may create user namespaces'],
@@ -68,7 +68,7 @@ function refusalFrom(output: string, root: boolean, files: string): NamespaceRef
   return { why: output, remedy: 'run lab as root, which needs no user namespace' };
 }
 
-/** The number is for a user without an entry in /etc/passwd, as some containers have. */
+/** Falls back to the uid if the user has no entry in /etc/passwd, as in some containers. */
 function userName(): string {
   try {
     return userInfo().username;
@@ -77,7 +77,7 @@ function userName(): string {
   }
 }
 
-/** Ranges of two users must not overlap. */
+/** Returns a range of subordinate ids above all existing ranges, because the ranges of two users must not overlap. */
 function freeRange(ranges: string): string {
   const ends = [...ranges.matchAll(/^[^:\n]*:(\d+):(\d+)$/gm)].map(
     (each) => Number(each[1]) + Number(each[2]),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { OwnPackages } from '../../machines/platforms/platform.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 
-/** Where the guest finds them while they are installed. */
+/** The folder in the guest that holds a user's packages during their installation. */
 export const ownPackagesFolder = '/own-packages';
 
 /** Copies a user's packages to a new folder. */
@@ -15,7 +15,7 @@ export async function copyOwnPackages({ debs, apt }: OwnPackages, folder: string
   await writeFile(join(folder, 'own.list'), `deb [signed-by=${ownPackagesFolder}/key.asc] ${apt.source}\n`);
 }
 
-/** Returns the command that installs them in the guest, and removes their folder. */
+/** Returns the command that installs a user's packages in the guest and then removes their folder. */
 export function installOwnPackages({ debs, apt }: OwnPackages): string {
   const wanted = [...debs.map((_, n) => `${ownPackagesFolder}/${n}.deb`), ...(apt?.packages ?? [])];
   const list = `cp ${ownPackagesFolder}/own.list /etc/apt/sources.list.d/`;

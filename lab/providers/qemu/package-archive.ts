@@ -23,11 +23,13 @@ interface Repository {
 
 const publicMirror = 'http://deb.debian.org/debian';
 const publicSecurityMirror = 'http://security.debian.org/debian-security';
-/** Programs of apt that are not for users. */
+/** The folder of apt's internal programs, such as apt-helper. */
 const helperFolder = '/usr/lib/apt';
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/** Returns the lines that the guest itself gets: the public addresses, because a mirror of the host may be out of its reach. */
+/**
+ * Returns the sources.list of the finished guest. It has the public addresses, because the guest may be unable to reach the host's mirror.
+ */
 export function publicSources(suite: string): string[] {
   return publicRepositories(suite).map((each) => `deb ${each.url} ${each.suite} main`);
 }
@@ -41,10 +43,10 @@ function publicRepositories(suite: string): Repository[] {
 }
 
 /**
- * Finds out where this host gets Debian packages, because mmdebstrap ignores apt's settings. A proxy in the environment needs nothing:
- * apt reads it itself. Signatures are always verified.
+ * Finds out where this host gets Debian packages, because mmdebstrap ignores apt's settings. A proxy in the environment needs nothing: apt
+ * reads it itself. Signatures are always verified.
  * @param suite release of the image
- * @param files the folder that has this host's /etc; elsewhere only in tests
+ * @param files the folder that contains /etc; only tests override it
  */
 export async function packageArchive(
   source: PackageSource,
@@ -109,8 +111,8 @@ function loginOf(url: string): string[] {
 }
 
 /**
- * Returns the repositories of a Debian host, for the release of the image. Third parties also have a suite that is named after the
- * release, but only the main archive has one for updates beside it.
+ * Returns the repositories of a Debian host, for the release of the image. The main archive is recognised by its `<release>-updates` suite,
+ * because third-party repositories also have a suite named `<release>`.
  */
 async function hostRepositories(suite: string, host: Host): Promise<Repository[] | undefined> {
   const release = /^VERSION_CODENAME="?([a-z]+)"?$/m.exec(host.osRelease)?.[1];
@@ -132,7 +134,7 @@ async function hostRepositories(suite: string, host: Host): Promise<Repository[]
 
 /** Returns the proxy that apt uses for an address, DIRECT for none, or undefined where its settings name none. */
 async function hostProxy(url: string, host: Host): Promise<string | undefined> {
-  // Knows the proxies of single hosts, and asks the program of Proxy-Auto-Detect.
+  // apt-helper takes per-host proxies into account, and runs the Proxy-Auto-Detect program.
   const printed = await apt('apt-helper', ['auto-detect-proxy', url], host);
   const scheme = new URL(url).protocol.slice(0, -1);
   const proxy =

@@ -11,7 +11,10 @@ export function cacheDirectory(): string {
   return cacheFolder(process.env);
 }
 
-/** Leaves room for `/lab-<uid>/<12 digits>/<node>.<nic>` with the longest names that a topology allows. */
+/**
+ * The maximum length of the base folder's path. It leaves room in a socket path for `/lab-<uid>/<12 digits>/<node>.<nic>` with the longest
+ * names that a topology allows.
+ */
 const longestBase = 42;
 
 /**
@@ -25,7 +28,7 @@ export function runtimeRoot(): string {
   return join(base, `lab-${userInfo().uid}`);
 }
 
-/** The file that names the runtime folder of a cluster. cron, sudo and a login shell each have another `runtimeRoot`. */
+/** The file that names the runtime folder of a cluster. It is needed because `runtimeRoot` differs between cron, sudo and a login shell. */
 export function runtimeNote(stateDirectory: string): string {
   return join(stateDirectory, 'runtime-folder');
 }
@@ -42,8 +45,7 @@ export function runtimeDirectory(stateDirectory: string): string {
 
 /**
  * Makes a folder that only its owner can enter.
- * @throws HostError when there is one already that belongs to somebody else: in a folder for temporary files anyone may have
- * made it
+ * @throws HostError if the folder exists and belongs to another user, which can happen in a shared folder such as /tmp
  */
 export async function makePrivate(directory: string): Promise<void> {
   await makeFolder(directory, { mode: 0o700 });

@@ -17,7 +17,7 @@ import type { LabRequest } from '../../provider.ts';
 
 /** What a later process needs to attach: `.lab/<name>/machines.json`. Holds the keys of the lab, mode 0600. */
 export const Machines = z.strictObject({
-  /** Version of the machines' build and of QEMU: a state saved under another one is not loaded. */
+  /** The format of the saved machine states, including the QEMU version. States in a different format are not loaded. */
   stateVersion: z.string(),
   kernel: z.string(),
   initrd: z.string(),
@@ -42,7 +42,7 @@ export interface LabPlace extends LabRequest {
   hostFacts: Readonly<Record<string, string>>;
 }
 
-/** The command line of a node's machine. */
+/** Returns the settings from which the QEMU command line of a node is built. */
 export function machineSpec(place: LabPlace, node: string): MachineSpec {
   const { runtime, machines } = place;
   const definition = nodeNamed(place.topology.nodes, node);

@@ -6,7 +6,7 @@ import { waitFor } from '../../util/wait.ts';
 import { qemuProgram } from '../../machines/host/qemu-versions.ts';
 import type { MachineSockets } from './paths.ts';
 
-const withoutKvm =
+const kvmConflictHint =
   "stop VirtualBox's machines, which KVM cannot run beside; or emulate yours with --time virtual";
 
 /** Starts QEMU in the background. @throws InfrastructureError with its output when it does not start */
@@ -25,11 +25,11 @@ export async function startQemu(
   if (!end.succeeded)
     throw new InfrastructureError(
       `${name}: QEMU did not start; it ${end.how}: ${lastLines(end.stderr, 10)}`,
-      /\bkvm\b[: ]/i.test(end.stderr) ? withoutKvm : undefined,
+      /\bkvm\b[: ]/i.test(end.stderr) ? kvmConflictHint : undefined,
     );
 }
 
-/** The process that a pid file names, if it lives and has `mark` on its command line; a reused pid is never taken for it. */
+/** Returns the pid in a pid file, if that process is running and has `mark` on its command line. The mark guards against reused pids. */
 export async function livingProcess(pidFile: string, mark: string): Promise<number | undefined> {
   const pid = Number(await readFile(pidFile, 'utf8').catch(() => ''));
   if (!Number.isInteger(pid) || pid <= 1) return undefined;
@@ -38,14 +38,14 @@ export async function livingProcess(pidFile: string, mark: string): Promise<numb
 
 async function hasMark(pid: number, mark: string): Promise<boolean> {
   const commandLine = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => undefined);
-  if (commandLine !== undefined) return holds(commandLine, mark);
+  if (commandLine !== undefined) return containsPath(commandLine, mark);
   if (process.platform === 'linux') return false;
   const { stdout } = await runProgram('ps', ['-ww', '-o', 'args=', '-p', String(pid)], { timeoutMs: 10_000 });
-  return holds(stdout, mark);
+  return containsPath(stdout, mark);
 }
 
 /** A path appears on QEMU's command line either unchanged or with its commas doubled. */
-function holds(commandLine: string, mark: string): boolean {
+function containsPath(commandLine: string, mark: string): boolean {
   return commandLine.includes(mark) || commandLine.includes(mark.replaceAll(',', ',,'));
 }
 
@@ -74,8 +74,8 @@ export async function killNow(pid: number): Promise<void> {
 }
 
 /**
- * Whether a process has closed its files, by its /proc/<pid>/stat. It is a zombie as soon as its first thread has ended, but another
- * one may still free its memory and hold the lock on its disk.
+ * Returns whether a process has closed its files, given its /proc/<pid>/stat. A process shows as a zombie as soon as its main thread exits,
+ * but another thread may still be freeing memory and holding the lock on the disk image.
  */
 export function hasEnded(stat: string): boolean {
   const [state = '', ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -83,7 +83,7 @@ export function hasEnded(stat: string): boolean {
   return state === 'X' || (state === 'Z' && threads <= 1);
 }
 
-/** Returns every QEMU process of this user with the mark on its command line, also without a pid file. */
+/** Returns every QEMU process of this user with the mark on its command line, even if it has no pid file. */
 export async function strayProcesses(mark: string): Promise<number[]> {
   if (process.platform !== 'linux') return [];
   const found: number[] = [];
@@ -92,12 +92,12 @@ export async function strayProcesses(mark: string): Promise<number[]> {
     if (!Number.isInteger(pid)) continue;
     const commandLine = await readFile(`/proc/${entry}/cmdline`, 'utf8').catch(() => '');
     const program = commandLine.split('\0')[0]?.split('/').at(-1) ?? '';
-    if (/^qemu-(?:system|kvm)/.test(program) && holds(commandLine, mark)) found.push(pid);
+    if (/^qemu-(?:system|kvm)/.test(program) && containsPath(commandLine, mark)) found.push(pid);
   }
   return found;
 }
 
-/** Ends the machine of a pid file, if it lives, and removes its pid file and monitor sockets. */
+/** Ends the machine of a pid file, if it is running, and removes its pid file and monitor sockets. */
 export async function endMachine(files: MachineSockets): Promise<void> {
   const pid = await livingProcess(files.pidFile, files.qmp);
   if (pid !== undefined) await killNow(pid);

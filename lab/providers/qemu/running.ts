@@ -4,12 +4,12 @@ import { runningFabric } from '../../machines/fabric/identity.ts';
 import { machineSockets, runtimeDirectory } from './paths.ts';
 import { livingProcess } from './process.ts';
 
-/** True when at least one machine of the lab lives. */
+/** True when at least one machine of the lab is running. */
 export async function runsOnQemu(home: string, name: string): Promise<boolean> {
   return (await machinesIn(runtimeDirectory(join(home, name)))).length > 0;
 }
 
-/** The processes of a lab that live: its machines and its fabric. */
+/** Returns the pids of a lab's running machines and of its fabric. */
 export async function processesIn(runtime: string): Promise<number[]> {
   const fabric = await runningFabric(runtime);
   return [...(await machinesIn(runtime)), ...(fabric === undefined ? [] : [fabric.pid])];

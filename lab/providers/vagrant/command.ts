@@ -3,9 +3,9 @@ import type { Progress } from '../../util/progress.ts';
 import { runProgram } from '../../util/run-program.ts';
 import { kvmHint } from '../../machines/host/candidates.ts';
 
-/** One line of `vagrant --machine-readable`: what it is about, its kind, its fields. */
+/** One line of `vagrant --machine-readable`: the machine that it concerns, its type and its fields. */
 export interface VagrantMessage {
-  /** Name of the machine; empty for what concerns all of them. */
+  /** Name of the machine; empty if the message concerns all machines. */
   target: string;
   type: string;
   data: readonly string[];
@@ -31,7 +31,7 @@ export function parseMessage(line: string): VagrantMessage | undefined {
   return { target, type, data: data.map(unescape) };
 }
 
-/** A line end before an empty line, an indentation, a sentence or a hint. Names of files hardly begin like that. */
+/** Matches an escaped line end that is followed by an empty line, indentation, a sentence or a hint. File names rarely begin like that. */
 const plainLineEnd = String.raw`r\\n|n(?:\\[nr]|[\sA-Z]|hint: |$)`;
 const drive = String.raw`[A-Za-z]:(?=\\)`;
 /** A name ends before a closing quote, the next path, or a character that Windows forbids. */
@@ -39,7 +39,7 @@ const fileName = String.raw`(?:(?!${drive}|['\x60]\B)[^\\/:*?"<>|])+`;
 const windowsPath = String.raw`(?<=^|\W|\\[nr])(?:${drive}|\\)(?:\\(?!${plainLineEnd})${fileName})+`;
 const pathOrLineEnd = new RegExp(String.raw`${windowsPath}|\\[nr]`, 'g');
 
-/** Vagrant does not escape backslashes, so those of `C:\runs\nodes` look like line ends. */
+/** Restores commas and line ends. Vagrant does not escape backslashes, so Windows paths such as `C:\runs\nodes` must be skipped. */
 function unescape(field: string): string {
   const lineEnds: Record<string, string> = { '\\n': '\n', '\\r': '\r' };
   return field
@@ -57,7 +57,7 @@ export async function vagrant(
   { cwd, progress, signal, timeoutMs, env }: VagrantOptions,
 ): Promise<VagrantMessage[]> {
   const messages: VagrantMessage[] = [];
-  const stray: string[] = [];
+  const otherLines: string[] = [];
   const end = await runProgram('vagrant', [...args, '--machine-readable'], {
     cwd,
     signal,
@@ -68,7 +68,7 @@ export async function vagrant(
     onLine: (line) => {
       const message = parseMessage(line);
       if (message === undefined) {
-        if (line.trim() !== '') stray.push(line);
+        if (line.trim() !== '') otherLines.push(line);
         return;
       }
       messages.push(message);
@@ -80,7 +80,7 @@ export async function vagrant(
   const command = `vagrant ${args.join(' ')}`;
   if (end.timedOut)
     throw new InfrastructureError(`${command} ${end.how}; last output: ${lastNote(messages)}`);
-  throw vagrantFailure(command, messages, stray);
+  throw vagrantFailure(command, messages, otherLines);
 }
 
 /** Returns the text of a message for people; undefined for empty lines and progress bars. */
@@ -93,7 +93,7 @@ function noteOf({ target, data }: VagrantMessage): string | undefined {
   return target === '' ? text : `${target}: ${text}`;
 }
 
-/** Vagrant begins each line with the machine's name, some of its parts once more. */
+/** Removes the machine's name from the start of a line. Vagrant prefixes each line with the name, sometimes more than once. */
 function withoutPrefixes(text: string, target: string): string {
   const prefix = [`==> ${target}:`, `${target}:`].find((each) => target !== '' && text.startsWith(each));
   return prefix === undefined ? text : withoutPrefixes(text.slice(prefix.length).trim(), target);
@@ -174,20 +174,20 @@ export class VagrantFailure extends HostError {
 
 /**
  * Returns the error for a vagrant command that failed, with Vagrant's reason and a hint.
- * @param stray lines of its output that are no messages
+ * @param stray lines of its output that are not in the machine-readable format
  */
 export function vagrantFailure(
   command: string,
   messages: readonly VagrantMessage[],
-  stray: readonly string[],
+  otherLines: readonly string[],
 ): HostError {
   const exit = messages.findLast((message) => message.type === 'error-exit');
-  const said = messages
+  const errorLines = messages
     .filter(({ type, data }) => type === 'ui' && data[0] === 'error')
     .map(({ target, data }) => `${target === '' ? '' : `${target}: `}${data.slice(1).join(',').trim()}`);
   const text = exit?.data.slice(1).join(',').trim() ?? '';
-  const reason = text !== '' ? text : (said.length > 0 ? said : stray.slice(-10)).join('\n');
-  // The Ruby files of lab bring their own hint.
+  const reason = text !== '' ? text : (errorLines.length > 0 ? errorLines : otherLines.slice(-10)).join('\n');
+  // Errors from lab's own Ruby files already include a hint.
   const [, problem, ownHint] = /^([^]*)\nhint: (.*)$/.exec(reason) ?? [];
   if (problem !== undefined) return new HostError(problem, ownHint);
   const kind = `${exit?.data[0] ?? ''} ${reason}`;

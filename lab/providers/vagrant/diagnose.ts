@@ -6,7 +6,7 @@ import { runProgram } from '../../util/run-program.ts';
 /** Whether labs can run through Vagrant here. */
 export type VagrantDiagnosis = Pick<Candidate, 'usable' | 'found' | 'why' | 'hint' | 'further'>;
 
-/** The first release that was tried. */
+/** The oldest release that lab was tested with. */
 const oldestVagrant = '2.3';
 
 export function vagrantInstallHint(platform: NodeJS.Platform): string {
@@ -52,25 +52,25 @@ export async function diagnoseLibvirt(
   thorough = true,
 ): Promise<VagrantDiagnosis> {
   const [virsh, program] = [findProgram('virsh', path), findProgram('vagrant', path)];
-  const lacks = virsh === undefined ? [noVirsh] : [];
-  if (program === undefined) return { ...vagrant, further: [...lacks, noPlugin] };
-  if (!vagrant.usable) return { ...vagrant, further: lacks };
+  const obstacles = virsh === undefined ? [noVirsh] : [];
+  if (program === undefined) return { ...vagrant, further: [...obstacles, noPlugin] };
+  if (!vagrant.usable) return { ...vagrant, further: obstacles };
   const found = [...vagrant.found];
   const uri = process.env['LIBVIRT_DEFAULT_URI'] ?? 'qemu:///system';
   const daemon = virsh && (await versionIn(virsh, ['-c', uri, 'version'], /libvirt (\d\S*)/));
   if (daemon !== undefined) found.push(`libvirt ${daemon}`);
   else if (virsh !== undefined)
-    lacks.push({
+    obstacles.push({
       why: `libvirt does not answer at ${uri}`,
       hint: 'sudo systemctl start libvirtd; your user must be in the group libvirt',
     });
   // Asking for plugins takes seconds.
-  if (!thorough && lacks[0] !== undefined) return { usable: false, found, ...lacks[0] };
+  if (!thorough && obstacles[0] !== undefined) return { usable: false, found, ...obstacles[0] };
   const plugin = await versionIn(program, ['plugin', 'list'], /^vagrant-libvirt \(([^,)\s]+)/m);
-  if (plugin === undefined) lacks.push(noPlugin);
+  if (plugin === undefined) obstacles.push(noPlugin);
   else found.push(`vagrant-libvirt ${plugin}`);
-  const [first = { why: 'Vagrant, its plugin and libvirt answer', hint: '' }, ...further] = lacks;
-  return { usable: lacks.length === 0, found, ...first, further };
+  const [first = { why: 'Vagrant, its plugin and libvirt answer', hint: '' }, ...further] = obstacles;
+  return { usable: obstacles.length === 0, found, ...first, further };
 }
 
 async function versionIn(

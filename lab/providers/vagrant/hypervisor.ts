@@ -20,10 +20,7 @@ export interface Hypervisor {
   reset(id: string): Promise<void>;
   pause(id: string): Promise<void>;
   resume(id: string): Promise<void>;
-  /**
-   * Pulls or plugs the cable of a NIC: eth1 is the node's second NIC, after the provider's own. Stays so over a power cycle
-   * of the machine.
-   */
+  /** Pulls or plugs the cable of a NIC: eth1 is the node's second NIC, after the provider's own. The link state survives a power cycle. */
   link(machine: MachineId, nic: string, state: 'up' | 'down'): Promise<void>;
   linkState(machine: MachineId, nic: string): Promise<'up' | 'down'>;
   /** Pauses all machines, saves their memory and disks, and resumes them. Replaces an older snapshot of this name. */
@@ -32,7 +29,7 @@ export interface Hypervisor {
   hasSnapshot(machines: readonly MachineId[], name: string): Promise<boolean>;
   /** Restores all machines from the snapshot, whatever their state is, and then resumes them together. */
   restoreSnapshot(machines: readonly MachineId[], name: string): Promise<void>;
-  /** Versions for the record, as `libvirt: 9.0.0`. */
+  /** Versions for the record of a run, e.g. `libvirt: 9.0.0`. */
   facts(): Promise<Readonly<Record<string, string>>>;
   /** `kvm`, `tcg`, `virtualbox`: what runs the guests' instructions; records of different kinds are never compared. */
   accelerator(id: string): Promise<string>;

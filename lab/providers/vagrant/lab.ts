@@ -19,7 +19,7 @@ export interface VagrantPlace extends LabRequest {
   directory: string;
   state: VagrantState;
   hypervisor: Hypervisor;
-  /** By node. */
+  /** The hypervisor's id of each machine, by node name. */
   ids: ReadonlyMap<string, string>;
   accelerator: string;
   hostFacts: Readonly<Record<string, string>>;
@@ -29,7 +29,7 @@ const bootTimeoutMs = 600_000;
 
 /**
  * Attaches to machines that run.
- * @param checkEveryMs how often to check whether they still run; a machine that does not breaks the lab. Not checked by default
+ * @param checkEveryMs how often to check that the machines still run (default: never); `broken` rejects if one has stopped unexpectedly
  */
 export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEveryMs?: number } = {}): Lab {
   const { topology, hypervisor, state, directory } = place;
@@ -72,7 +72,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
     for (const each of everyId) {
       const { name } = each.node;
       if ((await isDown(each)) === undefined || (await isFencedOff(directory, name))) continue;
-      // Fencing may have switched it on again meanwhile.
+      // Check again, because fencing may have switched the machine back on meanwhile.
       const seen = await isDown(each);
       if (seen === undefined) continue;
       reportBroken(

@@ -32,8 +32,8 @@ export interface Making {
 }
 
 /**
- * Makes every machine of the topology with `vagrant up`, and lets root log in. Continues where an earlier call stopped, if
- * that had the same Vagrantfile.
+ * Makes every machine of the topology with `vagrant up`, and lets root log in. Continues where an earlier call stopped, if that call used
+ * the same Vagrantfile.
  */
 export async function makeMachines(making: Making): Promise<void> {
   const { request, directory, hypervisor, box, progress, signal } = making;

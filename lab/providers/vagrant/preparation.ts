@@ -6,12 +6,12 @@ import { kernelArguments } from '../qemu/arguments.ts';
 import { daemonSettings, quietSystem } from '../qemu/image-content.ts';
 import { installOwnPackages, ownPackagesFolder } from '../qemu/own-packages.ts';
 
-/** A box boots and joins the network in its own way. */
+/** Packages that are not installed, because a box already has its own kernel, boot loader and DHCP client. */
 const ofTheBox = /^(?:linux-image-|grub-|isc-dhcp-client$)/;
 
 /**
- * Returns the scripts that prepare a box and prove the result.
- * @param arch of the host, as `process.arch`; hypervisors run guests of the same one
+ * Returns the scripts that prepare a box and verify the result.
+ * @param arch the host's architecture, as in `process.arch`; the guests have the same architecture
  */
 export function preparationScripts(
   { image }: Platform,
@@ -22,7 +22,8 @@ export function preparationScripts(
   const packages = (image?.packages ?? []).filter(
     (name) => !ofTheBox.test(name) && (arch === 'x64' || name !== 'user-mode-linux'),
   );
-  // Other names for the NICs would cut the box off from Vagrant. The last console is the one that programs write to.
+  // The box keeps its NIC naming, because Vagrant could not reach it with other NIC names. The last console is the one that programs write
+  // to.
   const words = [
     ...kernelArguments.filter((word) => !/^(?:console|net\.ifnames|biosdevname)=/.test(word)),
     'console=tty0',
@@ -34,7 +35,7 @@ export function preparationScripts(
       path: 'etc/default/grub.d/zz-lab.cfg',
       content: `GRUB_TIMEOUT=0\nGRUB_TERMINAL=console\nGRUB_CMDLINE_LINUX_DEFAULT="$GRUB_CMDLINE_LINUX_DEFAULT ${words.join(' ')}"\n`,
     },
-    // As in guest-setup.sh.
+    // Address randomisation slows down emulated machines; guest-setup.sh disables it too.
     ...(emulated
       ? [{ path: 'etc/sysctl.d/90-lab-emulated.conf', content: 'kernel.randomize_va_space=0\n' }]
       : []),
@@ -47,7 +48,7 @@ export function preparationScripts(
   const values = {
     console,
     files: files.join('\n'),
-    // No line is added for a platform without these, because the name of a box has the hash of its scripts.
+    // No line is added for a platform without user packages or disabled units, because the name of a box has the hash of its scripts.
     packages: [packages.map(shellQuote).join(' '), ...own].join('\n'),
     quietSystem: [quietSystem(), ...disabled].join('\n'),
   };

@@ -28,7 +28,7 @@ export interface Preparation {
 /** The first step may download 450 MB. */
 const timeoutMs = 240 * 60_000;
 
-/** eth1 has no address, so that nothing of it stays in the box. */
+/** eth1 has no address, so that no configuration for eth1 ends up in the box. */
 const oneMachine: Topology = {
   domain: 'lab.example',
   networks: [{ name: 'proof', purpose: 'shows the name of the second NIC', cidr: '192.168.33.0/24' }],
@@ -48,7 +48,7 @@ const provisioners = (provider: BoxProvider, hasOwnPackages: boolean): string[] 
   'config.vm.provision "prove", type: "shell", path: "prove.sh", run: "never"',
 ];
 
-/** Returns a box of Vagrant that has the packages and settings of the system image, and makes it from another one the first time. */
+/** Returns a Vagrant box with the packages and settings of the system image. The first call builds this box from the source box. */
 export async function preparedBox(
   preparation: Preparation,
   progress: Progress,
@@ -65,7 +65,7 @@ export async function preparedBox(
   const work = join(folder, provider);
   const lock = await holdLock(`${work}.lock`, `preparing ${name}`, { waitMs: timeoutMs, signal });
   try {
-    // The host may have lost its power during an earlier call.
+    // Remove any machine that an earlier call left behind, e.g. because the host lost power.
     await removeScratchMachine(work);
     const boxes = await vagrant(['box', 'list'], { cwd: folder, progress, signal, timeoutMs: 60_000 });
     if (!hasBox(boxes, name, provider))
@@ -104,7 +104,7 @@ async function writeFolder(
   await writeFile(join(work, 'Vagrantfile'), machine);
   for (const [name, text] of Object.entries(preparationScripts(platform, process.arch, emulated)))
     await writeFile(join(work, `${name}.sh`), text);
-  // vagrant-libvirt calls these to clean a disk. prove.sh has done that, so nobody has to install libguestfs.
+  // vagrant-libvirt calls these programs to clean a disk. prove.sh has already cleaned it, so empty stubs save installing libguestfs.
   for (const name of ['virt-sysprep', 'virt-sparsify'])
     await writeFile(join(work, name), '#!/bin/sh\n', { mode: 0o755 });
 }
@@ -120,7 +120,7 @@ async function prepare(
     process.env;
   const env = {
     ...sourceVariables({ ...packages, mirror, cloudImage }, process.cwd()),
-    // Not the whole path, which may have a colon.
+    // Puts the stubs first in PATH. This uses `.`, because the folder's absolute path may contain a colon.
     ...(provider === 'libvirt' ? { PATH: `.${delimiter}${process.env['PATH'] ?? ''}` } : {}),
   };
   const steps = {

@@ -4,7 +4,7 @@ import { forgetLab } from './all-labs.ts';
 import { destroyMachines } from './unmake.ts';
 import { spawnDetached } from '../../machines/detached.ts';
 
-/** Removes a folder of Vagrant with its machines. */
+/** Removes a Vagrant project folder and its machines. */
 export async function removeScratchMachine(folder: string): Promise<void> {
   await destroyMachines(folder);
   await rm(folder, { recursive: true, force: true });
@@ -12,15 +12,15 @@ export async function removeScratchMachine(folder: string): Promise<void> {
 }
 
 /**
- * Runs work that makes a machine in this folder, and removes both afterwards. If this process is killed, another one does that.
- * The caller holds the lock `<folder>.lock`.
+ * Runs work that makes a machine in this folder, and then removes the machine and the folder. If this process is killed, a detached process
+ * (the sweeper) removes them. The caller holds the lock `<folder>.lock`.
  */
 export async function withScratchMachine(folder: string, work: () => Promise<void>): Promise<void> {
   const sweeper = spawnDetached(new URL('sweeper/main.ts', import.meta.url), folder, {
     stdio: ['pipe', 'ignore', 'ignore'],
     cwd: dirname(folder),
   });
-  // Without a sweeper, the next preparation removes the machine.
+  // If the sweeper cannot start, the next box preparation removes any leftover machine.
   sweeper.once('error', () => undefined);
   try {
     await work();

@@ -27,8 +27,8 @@ export function thisBoxHost(): BoxHost {
 }
 
 /**
- * Chooses the box of lab.yaml, else the system image where it can be built, else the default box.
- * @throws HostError if there is none of them
+ * Chooses the first that is available: the box in lab.yaml, the system image (if this host can build it), or the default box.
+ * @throws HostError if none is available
  */
 export function sourceBox(
   platform: Platform,
@@ -81,7 +81,8 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
   try {
     return await preparedBox({ ...request, source: source.box }, progress, signal);
   } catch (error) {
-    // Somebody's own box may have all that their stack needs, and no way to get the packages of the other stacks.
+    // Fall back to a user's own box: it may have all that the user's stack needs, even if it cannot install the packages of the other
+    // stacks.
     if (
       configured === undefined ||
       platform.addsTo !== undefined ||

@@ -1,6 +1,6 @@
 import { InfrastructureError } from '../../util/errors.ts';
 
-/** How Vagrant's own user gets onto a machine. */
+/** The SSH login of Vagrant's own user on a machine. */
 export interface VagrantAccess {
   host: string;
   port: number;

@@ -9,7 +9,7 @@ import { fencingFiles } from './fencing/files.ts';
 import { machineId, stateFile } from './state.ts';
 import type { Hypervisor } from './hypervisor.ts';
 
-/** Returns the ids of all machines that Vagrant made in this folder, also of nodes that the topology no longer has. */
+/** Returns the ids of all machines that Vagrant made in this folder, including nodes that the topology no longer has. */
 export async function madeMachines(directory: string, provider: Hypervisor['name']): Promise<string[]> {
   const nodes = await readdir(join(directory, '.vagrant', 'machines')).catch(() => []);
   const ids = await Promise.all(nodes.map((node) => machineId(directory, node, provider)));
@@ -17,8 +17,8 @@ export async function madeMachines(directory: string, provider: Hypervisor['name
 }
 
 /**
- * Ends and removes every machine of the folder with its disks, snapshots and networks, also when somebody has removed the
- * Vagrantfile. Idempotent.
+ * Ends and removes every machine of the folder with its disks, snapshots and networks, even if somebody has removed the Vagrantfile.
+ * Idempotent.
  * @throws HostError from Vagrant
  */
 export async function destroyMachines(
@@ -33,7 +33,7 @@ export async function destroyMachines(
     if (!existsSync(file)) await writeFile(file, standIn(nodes));
     await vagrant(['destroy', '--force'], { cwd: directory, progress, signal, timeoutMs: 10 * 60_000 });
   }
-  // Not earlier: without this file, the next `up` would take provisioned machines for new ones.
+  // Delete the state file only after the machines. Without this file, the next `up` would mistake provisioned machines for new ones.
   await rm(join(directory, stateFile), { force: true });
   for (const folder of [join(directory, 'nodes'), fencingFiles(directory).folder])
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });

@@ -10,14 +10,14 @@ export interface ChosenHardware {
 
 /** The parts of a Vagrantfile that differ between providers. All functions return lines of Ruby. */
 export interface Dialect {
-  /** Before the machines, inside `Vagrant.configure`: what all of them share. */
+  /** The settings that all machines share. They go inside `Vagrant.configure`, before the machines. */
   shared(request: VagrantfileRequest, chosen?: ChosenHardware): string[];
   /** A NIC of a node, inside its `define`. */
   nic(request: VagrantfileRequest, nic: Nic): string[];
-  /** What one machine has of its own, inside its `define`, after its NICs. */
+  /** The settings of a single machine. They go inside its `define`, after its NICs. */
   machine(request: VagrantfileRequest, node: Node): string[];
-  /** The variable of the provider's blocks. */
+  /** The name of the Ruby variable in the provider's blocks, e.g. `vb`. */
   receiver: string;
-  /** Disks and ports of a machine, inside such a block. `name` is a Ruby expression for the machine's name. */
+  /** Disks and ports of a machine, inside a provider block. `name` is a Ruby expression for the machine's name. */
   devices: (request: VagrantfileRequest, node: Node, name: string) => string[];
 }

@@ -51,7 +51,7 @@ function devices(request: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** One Ethernet segment for each network: a bridge of its own, over which promiscuous NICs get everything anyway. */
+/** Each network is a separate bridge. Promiscuous NICs need no extra setting on a bridge. */
 const segment = [
   '# Without the host in them, labs can use the same addresses. Spanning tree would block a new cable for seconds.',
   'isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }',
@@ -92,15 +92,19 @@ function console(request: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** The plugin writes the path of a console into libvirt's XML as it is (0.11.2, templates/domain.xml.erb). */
+/**
+ * Loads Ruby's CGI module for escaping, because vagrant-libvirt writes the console's path into the XML unescaped (0.11.2,
+ * templates/domain.xml.erb).
+ */
 function xmlPreamble({ options }: VagrantfileRequest): string[] {
   if (options?.consoleDirectory === undefined) return [];
   return ['# The plugin does not escape paths in XML.', 'require "cgi"', ''];
 }
 
 /**
- * The plugin's own serial ports cannot listen. This uses TCP, because libvirt's AppArmor profile allows QEMU neither datagrams nor
- * sockets in the lab's folder. The connecting end reconnects after the other machine has lost power.
+ * Returns the serial cable as raw QEMU arguments, because the serial ports of vagrant-libvirt cannot listen. This uses TCP, because
+ * libvirt's AppArmor profile allows QEMU neither datagrams nor sockets in the lab's folder. The connecting end reconnects after the other
+ * machine has lost power.
  */
 function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   const end = serialEnd(lab, topology, node);
@@ -115,7 +119,7 @@ function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** The host on which Vagrant runs may have another QEMU than the one where the file is written. */
+/** Returns Ruby that picks the reconnect option when Vagrant runs, because that host may have a different QEMU version than this one. */
 function reconnect({ topology }: VagrantfileRequest): string[] {
   if ((topology.serialLines ?? []).length === 0) return [];
   const { renamedIn, before, since } = reconnectEachSecond;

@@ -7,8 +7,8 @@ import { rubyString } from './ruby.ts';
 import type { ChosenHardware } from './dialect.ts';
 
 /**
- * A node's NICs in the order in which its machine gets them, eth1 first: a guest numbers them as it finds them.
- * @throws UsageError when a number is missing between them
+ * Returns a node's NICs sorted by name, eth1 first. They must be attached in this order, because a guest numbers NICs as it finds them.
+ * @throws UsageError if the numbers have a gap
  */
 export function nicsInOrder(node: Node): Nic[] {
   const nics = [...node.nics].sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -23,7 +23,9 @@ export function nicsInOrder(node: Node): Nic[] {
   return nics;
 }
 
-/** The keywords of a network that give a NIC its address; a NIC without one, or one that the plan renames, is left to the guest. */
+/**
+ * Returns the options of `vm.network` that give a NIC its address; a NIC without one, or one that the plan renames, is left to the guest.
+ */
 export function addressing(nic: Nic): string {
   if (nic.address === undefined || nic.guestName !== undefined) return 'auto_config: false';
   return `ip: ${rubyString(addressOf(nic.address))}, netmask: ${rubyString(netmaskOf(prefixOf(nic.address)))}`;
@@ -61,7 +63,7 @@ export function consoleFile(request: VagrantfileRequest, node: Node): string | u
   const directory = request.options?.consoleDirectory;
   if (directory === undefined) return undefined;
   const path = `${directory}/${plain(node.name)}/console.log`;
-  // The Vagrantfile may be used on a host with another system.
+  // Accept both path styles, because the Vagrantfile may be used on a different operating system.
   const isAbsolute = posix.isAbsolute(path) || win32.isAbsolute(path);
   return isAbsolute ? rubyString(path) : `File.join(__dir__, ${rubyString(path)})`;
 }

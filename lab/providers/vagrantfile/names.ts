@@ -6,14 +6,14 @@ export function machineName(lab: string, node: string): string {
   return plain(`${lab}-${node}`);
 }
 
-/** What the hypervisor calls a network. Labs side by side have equal addresses and must not share a wire. */
+/** What the hypervisor calls a network. The name includes the lab, because labs use the same IP addresses and must not share a network. */
 export function networkName(lab: string, network: string): string {
   return plain(`${lab}-${network}`);
 }
 
 /**
- * A name that can stand in a path, and in libvirt's XML, into which vagrant-libvirt writes names as they are: it takes all other
- * characters out of domain names, too (0.11.2, action/set_name_of_domain.rb).
+ * Removes characters that are unsafe in a path or in libvirt's XML, into which vagrant-libvirt writes names unescaped. vagrant-libvirt
+ * removes the same characters from domain names (0.11.2, action/set_name_of_domain.rb).
  */
 export function plain(name: string): string {
   return name.replace(/[^A-Za-z0-9._-]/g, '');
@@ -24,9 +24,9 @@ export interface SerialEnd {
   peer: string;
   /** Names the cable; the same at both ends. */
   cable: string;
-  /** The machine that is defined first, and so starts first. */
+  /** True at the end whose machine is defined first, and so starts first. */
   first: boolean;
-  /** Of the host's loopback interface, where the cable runs over one. */
+  /** The TCP port on the host's loopback interface, for providers that carry the cable over TCP. */
   port: number;
 }
 

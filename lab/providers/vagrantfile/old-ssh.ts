@@ -3,8 +3,8 @@ import { indented } from './lines.ts';
 import { rubyComment, rubyString, rubyStrings } from './ruby.ts';
 
 /**
- * Before `Vagrant.configure`, for a platform with an old SSH server. Vagrant uses Net::SSH, which supports the old algorithms but does
- * not offer them; Vagrant has no setting for it (`config.ssh.config` reaches Net::SSH, which reads no KexAlgorithms
+ * Returns the lines before `Vagrant.configure` that enable the algorithms of an old SSH server. Vagrant uses Net::SSH, which supports the
+ * old algorithms but does not offer them; Vagrant has no setting for it (`config.ssh.config` reaches Net::SSH, which reads no KexAlgorithms
  * there; net-ssh 7.0.1, config.rb).
  */
 export function oldSshPreamble({ ssh, title }: Platform): string[] {
@@ -31,7 +31,7 @@ export function oldSshPreamble({ ssh, title }: Platform): string[] {
   ];
 }
 
-/** Inside `Vagrant.configure`: the same for the program ssh, which `vagrant ssh` runs. */
+/** Returns the lines inside `Vagrant.configure` that enable the old algorithms for the ssh program, which `vagrant ssh` runs. */
 export function oldSshSettings({ ssh }: Platform): string[] {
   if (ssh === undefined) return [];
   // OpenSSH 10 refuses a list with ssh-dss in it, which it no longer knows.

@@ -6,7 +6,7 @@ export type VagrantProvider = 'virtualbox' | 'libvirt';
 
 /** The input for a Vagrantfile. Strings may have any content; they are quoted. */
 export interface VagrantfileRequest {
-  /** Name of the lab; begins the names of its machines and networks. */
+  /** Name of the lab, the prefix of the names of its machines and networks. */
   lab: string;
   topology: Topology;
   platform: Platform;
@@ -23,9 +23,9 @@ export interface VagrantfileOptions {
   consoleDirectory?: string;
   /** How long a machine may take until it answers. Emulated ones take minutes. */
   bootTimeoutSeconds?: number;
-  /** What runs the guests' instructions under libvirt; absent: decided where the file is used. */
+  /** What runs the guests' instructions under libvirt; if absent, the Vagrantfile decides when it runs. */
   accelerator?: 'kvm' | 'tcg';
-  /** False: the guests of libvirt reach the host and nothing beyond it. VirtualBox' NAT cannot be closed. Default true. */
+  /** If false, libvirt guests can reach only the host. Has no effect on VirtualBox, whose NAT cannot be restricted. Default: true. */
   internet?: boolean;
   /** Ruby at the end of `Vagrant.configure`. */
   lastLines?: readonly string[];

@@ -18,11 +18,11 @@ export interface Draft {
   body: readonly string[];
   /** Generated files, by their paths. */
   generated?: Readonly<Record<string, string>>;
-  /** Further files of lib/ to load, without their ending. */
+  /** Additional files in lib/ to load, without the extension. */
   requires?: readonly string[];
 }
 
-/** In a Vagrantfile that is one file, the machinery begins with this line. */
+/** In a single-file Vagrantfile, this line introduces the helper code and scripts. */
 const machineryHeading = '# The rest is machinery. "lab vagrantfile --out" writes it to files of its own.';
 
 /** Returns the Vagrantfile, followed by all that it needs. */
@@ -32,7 +32,7 @@ export function asFolder(draft: Draft): VagrantFolderFile[] {
   return [{ path: 'Vagrantfile', text: `${lines.join('\n')}\n` }, ...filesOf(draft)];
 }
 
-/** Returns the same as one text. The machinery can stand last, because Vagrant runs the block of `configure` later. */
+/** Returns everything as a single Vagrantfile. The helper code can come last, because Vagrant runs the `configure` block later. */
 export function asOneFile(draft: Draft): string {
   const files = filesOf(draft);
   const libraries = files
@@ -54,7 +54,7 @@ export function asOneFile(draft: Draft): string {
 
 /** Returns a file that is the same for all clusters, e.g. `lib/host.rb`. */
 export function fixedFile(path: string): string {
-  // Ruby's own __dir__ looks like a placeholder.
+  // Ruby's own __dir__ looks like a placeholder of guestProgram, so it is replaced with itself.
   return guestProgram(new URL(path, import.meta.url), { dir: '__dir__', device: fenceDevice });
 }
 

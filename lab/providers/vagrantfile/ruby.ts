@@ -1,9 +1,9 @@
 import { indented } from './lines.ts';
 
 /**
- * A double-quoted Ruby literal of exactly this text: no interpolation, no escape and no line can begin in it, whatever it
- * holds. What a reader could not see (control and format characters, separators) is written as an escape.
- * @throws TypeError for half a surrogate pair, which no Ruby text can hold
+ * Returns a double-quoted Ruby literal with exactly this text. Quotes, backslashes, interpolations and line breaks are escaped, and so are
+ * invisible characters (control and format characters, separators).
+ * @throws TypeError for a lone surrogate, which a Ruby string cannot hold
  */
 export function rubyString(value: string): string {
   if (/\p{Cs}/u.test(value)) throw new TypeError(`no Ruby text can hold ${JSON.stringify(value)}`);
@@ -34,9 +34,9 @@ export function rubyStrings(values: readonly string[]): string {
 }
 
 /**
- * Lines of a Ruby comment, without indentation. No text leaves it: a line break in it is a space, and it cannot become one of
- * the comments that Ruby obeys (`frozen_string_literal: true` alone on a line, anything between `-*-`; Ruby,
- * doc/syntax/comments.rdoc).
+ * Wraps text into unindented Ruby comment lines. Line breaks become spaces, so the text cannot escape from the comment. Text that Ruby
+ * would read as a magic comment (`frozen_string_literal: true` alone on a line, anything between `-*-`; see Ruby's
+ * doc/syntax/comments.rdoc) is altered.
  */
 export function rubyComment(text: string, width = 98): string[] {
   const words = text
@@ -50,16 +50,16 @@ export function rubyComment(text: string, width = 98): string[] {
     if (last === undefined || last.length + 1 + word.length > width) lines.push(word);
     else lines[lines.length - 1] = `${last} ${word}`;
   }
-  return lines.map((line) => (obeyed.test(line) ? `# - ${line}` : `# ${line}`.trimEnd()));
+  return lines.map((line) => (magicPattern.test(line) ? `# - ${line}` : `# ${line}`.trimEnd()));
 }
 
-const obeyed =
+const magicPattern =
   /^['":; ]*(?:frozen[_-]string[_-]literal|warn[_-]indent|shareable[_-]constant[_-]value|(?:en)?coding) *[:=]/i;
 
 /**
- * A text of several lines as the last argument of a call: what ends the call's line, and the lines that follow it. Nothing in
- * it is interpreted by Ruby. A text that a here-document cannot hold byte for byte (no newline at its end, carriage returns,
- * invisible characters, every line indented) becomes a literal.
+ * Formats multi-line text as a here-document that Ruby does not interpolate. `opening` ends the current line, and `following` holds the
+ * lines after it. Falls back to a string literal if a here-document would not preserve the text exactly (no final newline, carriage
+ * returns, invisible characters, every line indented).
  */
 export function rubyText(text: string): { opening: string; following: string[] } {
   if (!holdsInHereDocument(text)) return { opening: rubyString(text), following: [] };
@@ -69,7 +69,7 @@ export function rubyText(text: string): { opening: string; following: string[] }
   return { opening: `<<~'${label}'`, following: [...indented(lines), label] };
 }
 
-/** `<<~` takes the smallest indentation off every line, so one line needs to have none of its own. */
+/** `<<~` takes the smallest indentation off every line, so at least one line must be unindented. */
 function holdsInHereDocument(text: string): boolean {
   return (
     text.endsWith('\n') &&

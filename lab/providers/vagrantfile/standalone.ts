@@ -82,7 +82,9 @@ export function standaloneFolder(
   return cluster.oneFile === true ? [{ path: 'Vagrantfile', text: asOneFile(draft) }] : asFolder(draft);
 }
 
-/** Looks like a secret, so that a plan accepts it. */
+/**
+ * Returns a marker that takes the place of a secret while the plan is built. It has the format of a secret, so that the plan accepts it.
+ */
 function markerOf(name: string): string {
   return createHash('sha256').update(name).digest('hex').slice(0, 32);
 }

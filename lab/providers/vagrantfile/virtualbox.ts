@@ -6,7 +6,7 @@ import { machineName, networkName, plain, serialEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyComment, rubyString } from './ruby.ts';
 
-/** VirtualBox calls Intel's 82540EM, QEMU's e1000, by its own name. */
+/** 82540EM is VirtualBox's name for the Intel NIC that QEMU calls e1000. */
 const nicTypes = { virtio: 'virtio', e1000: '82540EM' } as const;
 
 export const virtualbox: Dialect = {
@@ -72,7 +72,10 @@ function console(request: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** On Windows a named pipe, elsewhere a socket beside the Vagrantfile, if its path fits into the 103 bytes of macOS. */
+/**
+ * The serial cable is a named pipe on Windows, and otherwise a socket beside the Vagrantfile. If that path exceeds the macOS limit of 103
+ * bytes, the socket goes into Vagrant's data folder.
+ */
 function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   const end = serialEnd(lab, topology, node);
   if (end === undefined) return [];
@@ -88,7 +91,7 @@ function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** Sets something of the machine before it starts; values are Ruby expressions. */
+/** Returns a line that runs `VBoxManage modifyvm` before the machine starts. The values are Ruby expressions. */
 function customize(option: string, ...values: string[]): string {
   return `vb.customize ["modifyvm", :id, ${[rubyString(option), ...values].join(', ')}]`;
 }

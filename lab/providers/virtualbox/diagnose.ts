@@ -9,7 +9,7 @@ import { parseVersion } from './version.ts';
 export interface VirtualBoxDiagnosis {
   /** Path of VBoxManage. */
   found: string | undefined;
-  /** As `7.0.20r163906`. */
+  /** For example `7.0.20r163906`. */
   version: string | undefined;
   /** Whether machines can be run through the Vagrant of this host. */
   usable: boolean;
@@ -70,7 +70,7 @@ export function judge(
       `VBoxManage --version prints no version: ${JSON.stringify(stdout.slice(0, 200))}`,
       'reinstall VirtualBox',
     );
-  // Boxes are made by exporting a machine, which older releases are reported to fail at (issue 1582 of chef/bento).
+  // Boxes are made by exporting a machine, which is reported to fail on ARM with older releases (issue 1582 of chef/bento).
   if (arch === 'arm64' && !isAtLeast(version.replace(/[^\d.].*/, ''), '7.1.6'))
     return not(`VirtualBox ${version} is too old; on ARM lab needs 7.1.6 or newer`, 'update VirtualBox');
   const refused = vagrant === undefined ? undefined : refusedBy(version, vagrant);

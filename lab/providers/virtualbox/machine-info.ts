@@ -3,9 +3,9 @@ import { HostError, InfrastructureError } from '../../util/errors.ts';
 /** The part of `VBoxManage showvminfo ID --machinereadable` that lab uses. */
 export interface MachineInfo {
   name: string;
-  /** VirtualBox' own word, e.g. `running`, `poweroff`, `saved`, `restoring`. */
+  /** VirtualBox's name for the state, e.g. `running`, `poweroff`, `saved`, `restoring`. */
   state: string;
-  /** Whether a process runs or changes the machine. */
+  /** True if a process holds the machine's session lock, to run or to modify the machine. */
   locked: boolean;
   /** Whether the cable of a NIC is plugged in, by VirtualBox' number of the NIC. */
   cables: ReadonlyMap<number, 'on' | 'off'>;
@@ -21,9 +21,9 @@ export interface SnapshotInfo {
 }
 
 /**
- * The values of machine-readable output by key. A value may be quoted, hold escaped quotes, and go over several lines (names
- * and descriptions that people gave); a line of another form is passed over. The first value of a key counts, so that
- * nothing inside a description can stand for the machine's own.
+ * Parses machine-readable output into values by key. A value may be quoted, contain escaped quotes, and span several lines (names and
+ * descriptions that users entered). Other lines are ignored. The first value of a key wins, so that text inside a description cannot
+ * override a real value.
  */
 export function parseMachineReadable(text: string): Map<string, string> {
   const values = new Map<string, string>();
@@ -115,7 +115,7 @@ const settled: ReadonlyMap<string, SettledState> = new Map([
   ['aborted-saved', 'saved'],
 ]);
 
-/** @returns undefined for a passing state, and for `gurumeditation`, in which a machine hangs until its power is cut */
+/** @returns undefined for a transitional state, and for `gurumeditation`, in which a machine hangs until its power is cut */
 export function settledState(word: string): SettledState | undefined {
   return settled.get(word);
 }

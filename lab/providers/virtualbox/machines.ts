@@ -5,12 +5,12 @@ import { parseMachineInfo, settledState, type MachineInfo, type SettledState } f
 import { VBoxManageRefusal } from './refusal.ts';
 import type { VirtualBoxTools } from './tools.ts';
 
-/** Passing states (starting, saving, restoring ...) end by themselves; loading a large memory takes a while. */
+/** Transitional states (starting, saving, restoring ...) end by themselves; loading a large memory takes a while. */
 const settleTimeoutMs = 120_000;
 const startTimeoutMs = 180_000;
-/** Locks of a process that ends, or of another command, pass within a second. */
+/** A lock held by an exiting process or by another command is usually released within a second. */
 const unlockTimeoutMs = 15_000;
-const lookEveryMs = 50;
+const checkEveryMs = 50;
 
 /** Undefined for a machine that VirtualBox does not know. */
 export async function infoOf(tools: VirtualBoxTools, id: string): Promise<MachineInfo | undefined> {
@@ -33,23 +33,26 @@ export async function knownInfo(tools: VirtualBoxTools, id: string): Promise<Mac
  * Repeats a command while VirtualBox refuses it for a temporary reason. An exiting process keeps its lock slightly longer than any query
  * shows. Other errors are thrown at once, and a temporary one after the time limit.
  */
-export async function whileRefused<T>(passing: 'busy' | 'locked', command: () => Promise<T>): Promise<T> {
+export async function whileRefused<T>(
+  temporaryReason: 'busy' | 'locked',
+  command: () => Promise<T>,
+): Promise<T> {
   let deadline: number | undefined;
   for (;;) {
     try {
       return await command();
     } catch (error) {
-      if (!(error instanceof VBoxManageRefusal) || (error.what !== 'busy' && error.what !== passing))
+      if (!(error instanceof VBoxManageRefusal) || (error.what !== 'busy' && error.what !== temporaryReason))
         throw error;
       deadline ??= performance.now() + unlockTimeoutMs;
       if (performance.now() > deadline) throw error;
-      await sleep(lookEveryMs);
+      await sleep(checkEveryMs);
     }
   }
 }
 
 /**
- * The state of a machine; waits while it passes from one to another.
+ * Returns the state of a machine, after waiting for any transitional state to end.
  * @throws InfrastructureError for a machine that hangs in VirtualBox' guru meditation
  */
 export async function stateOf(tools: VirtualBoxTools, id: string): Promise<SettledState | 'missing'> {
@@ -84,7 +87,7 @@ export async function powerOff(tools: VirtualBoxTools, id: string): Promise<void
   );
 }
 
-/** Starts a machine that is off, or a saved one where it was; resumes one that is paused. */
+/** Starts a machine that is off, continues a saved machine from its saved state, or resumes a paused machine. */
 export async function powerOn(tools: VirtualBoxTools, id: string): Promise<void> {
   const state = await stateOf(tools, id);
   if (state === 'paused') {
@@ -118,12 +121,12 @@ export async function until(
   await untilInfo(tools, id, wanted, (info) => settledState(info?.state ?? '') === wanted, signal);
 }
 
-/** @throws TimeoutError with the last state seen; what VBoxManage refuses meanwhile ends the wait at once */
+/** @throws TimeoutError with the last state seen; an error from VBoxManage ends the wait at once */
 async function untilInfo(
   tools: VirtualBoxTools,
   id: string,
   awaited: string,
-  holds: (info: MachineInfo | undefined) => boolean,
+  isDone: (info: MachineInfo | undefined) => boolean,
   signal?: AbortSignal,
 ): Promise<MachineInfo | undefined> {
   const seen = await waitFor<{ info: MachineInfo | undefined } | { failure: LabError }>(
@@ -136,17 +139,17 @@ async function untilInfo(
         if (error instanceof LabError) return { done: true, value: { failure: error } };
         throw error;
       }
-      if (holds(info)) return { done: true, value: { info } };
+      if (isDone(info)) return { done: true, value: { info } };
       const state = info === undefined ? 'missing' : `${info.state}${info.locked ? ', locked' : ''}`;
       return { done: false, state };
     },
-    { timeoutMs: settleTimeoutMs, everyMs: lookEveryMs, signal },
+    { timeoutMs: settleTimeoutMs, everyMs: checkEveryMs, signal },
   );
   if ('failure' in seen) throw seen.failure;
   return seen.info;
 }
 
-/** Runs a command. VirtualBox refuses it if the machine has already reached the wanted state, which is no error. */
+/** Runs a command. VirtualBox refuses it if the machine has already reached the wanted state, and that refusal is ignored. */
 async function attempt(
   tools: VirtualBoxTools,
   id: string,

@@ -2,7 +2,7 @@ import pRetry from 'p-retry';
 import { HostError, InfrastructureError, type LabError } from '../../util/errors.ts';
 import { kvmHint } from '../../machines/host/candidates.ts';
 
-/** VBoxManage ended with an error. `what` is what lab can act upon; texts it does not know are `other`. */
+/** VBoxManage ended with an error. `what` classifies the error, so that lab can react to it; unknown messages are `other`. */
 export class VBoxManageRefusal extends InfrastructureError {
   readonly what: Refused;
 
@@ -35,7 +35,7 @@ const known: readonly { pattern: RegExp; what: Refused; hint: string }[] = [
     hint: 'the machine was deleted; run lab up to create it again',
   },
   {
-    // For an instant, while a machine starts or ends; even a question is refused then.
+    // Occurs briefly while a machine starts or stops; even queries are refused then.
     pattern: /lock request pending|object is not ready|session is not locked/i,
     what: 'busy',
     hint: 'try again',
@@ -51,7 +51,7 @@ const known: readonly { pattern: RegExp; what: Refused; hint: string }[] = [
     hint: 'run lab up to create the cluster again',
   },
   {
-    // The calling end of a serial line (lab/providers/vagrantfile/virtualbox.ts).
+    // The client end of a serial line (lab/providers/vagrantfile/virtualbox.ts).
     pattern: /NamedPipe#\d+ failed to connect/,
     what: 'did not start',
     hint: 'start the machine at the other end of its serial line first, or run lab up',
@@ -76,8 +76,8 @@ const modulePattern =
 const unreadablePattern = /object functionality is limited/;
 
 /**
- * The error that a failed command becomes.
- * @param command as typed, for people
+ * Returns the error for a failed command.
+ * @param command the command line, for the message
  * @param stderr output of VBoxManage or VBoxHeadless
  */
 export function refusalOf(command: string, stderr: string, status: number | undefined): LabError {

@@ -19,9 +19,9 @@ export const acceptedSeries = [
 ];
 
 /**
- * What keeps this Vagrant from using this VirtualBox; undefined when nothing is known that would.
- * @param virtualbox as `7.0.20r163906`
- * @param vagrant as `2.3.4`
+ * Returns why this Vagrant cannot use this VirtualBox; undefined if no obstacle is known.
+ * @param virtualbox a version such as `7.0.20r163906`
+ * @param vagrant a version such as `2.3.4`
  */
 export function refusedBy(virtualbox: string, vagrant: string): Warning | undefined {
   const series = virtualbox.split('.').slice(0, 2).join('.');

@@ -6,13 +6,13 @@ import { runProgram } from '../../util/run-program.ts';
 
 /** Other hypervisors that keep VirtualBox from working, although it is installed correctly. */
 export interface Rivals {
-  /** The module of KVM that took the processor's virtualisation when it was loaded, as Linux does since 6.12. */
+  /** The KVM module, if it claimed the CPU's virtualisation extensions when it was loaded. That is the default since Linux 6.12. */
   kvmModule?: string | undefined;
   hasHyperV?: boolean;
   isWsl?: boolean;
 }
 
-/** @param modules the kernel's folder of modules; elsewhere only in tests */
+/** @param modules the kernel's folder of modules; only tests override it */
 export async function findRivals(modules = '/sys/module'): Promise<Rivals> {
   if (process.platform === 'win32') {
     const question = ['-NoProfile', '-Command', '(Get-CimInstance Win32_ComputerSystem).HypervisorPresent'];

@@ -7,8 +7,8 @@ import { VBoxManageRefusal, reconnecting, refusalOf } from './refusal.ts';
 import type { VirtualBoxTools } from './tools.ts';
 
 /**
- * In VirtualBox, several snapshots can have the same name. So each has an id of the moment in its description, and machines are
- * only restored to a moment that all of them have.
+ * In VirtualBox, several snapshots can have the same name. So the snapshots that are taken together get a common id, the "moment", in their
+ * descriptions. Machines are restored only to a moment for which all of them have a snapshot.
  */
 const momentMark = 'lab moment ';
 
@@ -83,7 +83,7 @@ export async function restoreSnapshot(
       `${machines.map(({ node }) => node.name).join(', ')} have no common snapshot ${name}`,
       'run lab up to create the cluster again',
     );
-  // A restore begins with a power cut.
+  // Check this first, because a restore begins by cutting the power.
   tools.ensureCanStartPaused();
   let apartMs = Infinity;
   for (let attempt = 1; attempt <= attempts && apartMs > instantMs; attempt++)
@@ -175,7 +175,10 @@ async function take(tools: VirtualBoxTools, id: string, name: string, moment: st
     throw new InfrastructureError(`VirtualBox reported success, but ${id} has no snapshot ${name}`);
 }
 
-/** Removes the picked snapshots of this name. VirtualBox cannot remove one with several children; that one is renamed. */
+/**
+ * Deletes the snapshots with this name that `picked` selects. VirtualBox cannot delete a snapshot with several children, so such a snapshot
+ * is renamed instead.
+ */
 async function discard(
   tools: VirtualBoxTools,
   id: string,
@@ -198,7 +201,7 @@ async function discard(
   }
 }
 
-/** The UUID of each machine's snapshot, of the newest moment that all of them have. */
+/** Finds the newest moment for which all machines have a snapshot, and returns the UUID of each machine's snapshot. */
 async function commonMoment(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],
@@ -227,7 +230,7 @@ function momentOf({ description }: SnapshotInfo): string | undefined {
   return description.startsWith(momentMark) ? description.slice(momentMark.length).trim() : undefined;
 }
 
-/** Waits until all have ended, then throws the first error. */
+/** Like Promise.all, but waits until all promises have settled before it throws the first error. */
 async function all<T>(works: readonly Promise<T>[]): Promise<T[]> {
   const results = await Promise.allSettled(works);
   return results.map((result) => {

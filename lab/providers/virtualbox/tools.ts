@@ -32,7 +32,7 @@ export interface StartingMachine {
   release(): void;
 }
 
-/** Most commands answer within 0.1 s; VBoxSVC, which the first one starts, takes a few seconds. */
+/** Most commands answer within 0.1 s; the first command takes a few seconds, because it starts VBoxSVC. */
 const commandTimeoutMs = 60_000;
 
 /** The tools of the VirtualBox that is installed here. It is looked for at the first use. */
@@ -48,7 +48,7 @@ export function installedTools(env: NodeJS.ProcessEnv): VirtualBoxTools {
   return {
     nowMs: () => performance.now(),
     manage: async (args, timeoutMs = commandTimeoutMs) => {
-      // One after the other: of several that start at once, now and then one takes ten seconds to reach VBoxSVC.
+      // Commands run one at a time. If several start at once, one of them sometimes takes ten seconds to reach VBoxSVC.
       const running = before.then(() => reconnecting(() => runVBoxManage(program(), args, timeoutMs)));
       before = running.catch(() => undefined);
       return await running;
@@ -114,14 +114,14 @@ export async function runVBoxManage(
   throw refusalOf(command, `${end.stderr}\n${refusalOnStdout(end.stdout)}`, end.status);
 }
 
-/** Some refusals go to stdout, among the output proper. */
+/** Some refusals go to stdout, mixed with the normal output. */
 function refusalOnStdout(stdout: string): string {
   return /^This machine does not have any snapshots/m.exec(stdout)?.[0] ?? '';
 }
 
 /**
- * `VBoxHeadless --startvm ID --start-paused` (VBoxHeadless(1)), in a session of its own: a signal to lab's process group
- * would make it save the machine and end.
+ * `VBoxHeadless --startvm ID --start-paused` (VBoxHeadless(1)), in a session of its own: a signal to lab's process group would make
+ * VBoxHeadless save the machine and end.
  */
 async function spawnHeadless(program: string, id: string): Promise<StartingMachine> {
   const child = spawn(program, ['--startvm', id, '--start-paused'], {

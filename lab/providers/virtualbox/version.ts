@@ -1,12 +1,12 @@
-/** Parses the output of `VBoxManage --version`. */
+/** The parsed output of `VBoxManage --version`. */
 export interface VirtualBoxVersion {
-  /** As `7.0.20r163906`; undefined when there is none in the output. */
+  /** For example `7.0.20r163906`; undefined if the output has no version. */
   version: string | undefined;
-  /** What it warns of before that: a kernel module that is not loaded. */
+  /** Any text before the version, e.g. a warning that the kernel module is not loaded. */
   warning: string | undefined;
 }
 
-/** The version is the last line; a warning of the start script goes before it, on stdout too. */
+/** The version is the last line; the wrapper script may print a warning before it, also on stdout. */
 export function parseVersion(stdout: string): VirtualBoxVersion {
   const lines = stdout
     .split(/\r?\n/)

@@ -13,7 +13,7 @@ import {
   type GuestClock,
 } from './guest-clock.ts';
 
-/** The commands that wait for the clock. They decide when it runs. */
+/** The `lab` commands that use the virtual clock. They decide when the clock runs. */
 export interface Audience {
   /** Until when time may run now, on the common clock; undefined while it is paused. */
   untilNs(nowNs: number): number | undefined;
@@ -24,16 +24,16 @@ export interface Audience {
 }
 
 /**
- * One clock for all machines of a lab. It lets those that have something to do run for a quantum at a time. What a machine
- * sends within a quantum reaches others only after it, so nothing arrives late. A machine without work is left alone.
+ * One clock for all machines of a lab. In each round, the machines that have work run for one quantum (a short time slice). What a machine
+ * sends reaches the others only after that round, so nothing arrives in a machine's past. Idle machines are skipped.
  */
 export interface ClockScheduler {
   readonly clock: LabClock;
-  /** Takes the gate of a machine. A new one replaces it. */
+  /** Attaches the connection to a machine's gate, the QEMU plugin that holds its clock. A new connection replaces the old one. */
   attach: (node: string, socket: Socket) => void;
   /** Sends something to a guest, which gets it after this time. */
   send(node: string, delivery: Omit<QueuedDelivery, 'dueNs'>, afterNs: number): void;
-  /** Makes the scheduler ask the audience again, after that has changed. */
+  /** Call this after the audience has changed, so that the scheduler queries the audience again. */
   noteChange(): void;
   end: () => void;
   readonly counts: { rounds: number };
@@ -45,15 +45,15 @@ interface Timer {
   act: (() => void) | undefined;
 }
 
-/** After a pause of this length, the machines' monitors and SSH connections are served. */
+/** When the clock has been paused for this long, QEMU's main loops get to serve their monitors and SSH connections. */
 const serveAfterMs = 5;
-/** How long they are served between two steps when the clock keeps the pace of the host. */
+/** How long QEMU's main loops run between two steps while the clock is limited to real-time speed ("paced"). */
 const pacedServeMs = 2;
-/** How long machines run at most between two of these services. */
+/** While the clock is paced, the maximum virtual time that passes before the main loops run again. */
 const maxGrantNs = 20e6;
 /** A machine that works alone reports after this many rounds, so that a new command need not wait. */
 const maxSoloRounds = 80;
-/** Machines answer within milliseconds, also on a busy host. */
+/** Machines answer within milliseconds, even on a busy host. */
 const stuckAfterMs = 120_000;
 const checkEveryMs = 10_000;
 
@@ -101,14 +101,14 @@ export function startClockScheduler({
   const counts = { rounds: 0 };
   let nowNs = 0;
   let hasEnded = false;
-  /** Grows with each change of the audience and of the machines. */
+  /** Incremented whenever the audience or a machine changes. */
   let changes = 0;
   let onChange: () => void = () => undefined;
   const noteChange = (): void => {
     changes++;
     onChange();
   };
-  /** Returns false if nothing has changed since then within this time. */
+  /** Waits until `changes` differs from `seen`. Returns false if that does not happen within `limitMs`. */
   const changeSince = async (seen: number, limitMs = Infinity): Promise<boolean> => {
     if (changes !== seen) return true;
     let timer: NodeJS.Timeout | undefined;
@@ -137,12 +137,15 @@ export function startClockScheduler({
     areWorking = false;
   };
   const atGate = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'here');
-  /** `changes` at the last round, if nothing was sent and no timer rang. Otherwise the audience may be about to stop the clock. */
+  /**
+   * The value of `changes` in the last round. Undefined if a guest sent something or a timer fired, because the audience may then be about
+   * to stop the clock.
+   */
   let quietAt: number | undefined;
 
   /**
    * Runs one round: every machine that has work before `endNs` runs until one quantum after the earliest such work.
-   * @param paceNs no round begins after it. It depends on the host, so it must not shorten a round.
+   * @param paceNs the latest time at which a round may begin. This limit depends on the host's speed, so it must not shorten a round.
    */
   const step = async (endNs: number, seen: number, paceNs = Infinity): Promise<void> => {
     for (let timer = timers.first(); timer !== undefined && timer.atNs <= nowNs; timer = timers.first()) {
@@ -171,7 +174,7 @@ export function startClockScheduler({
     nowNs = untilNs;
     await whenDone(runs);
     counts.rounds++;
-    // What the machines sent came before their reports. The poll that found a report may have passed those sockets earlier.
+    // The machines sent their data before their reports, but the poll that found a report may have checked the data sockets too early.
     await pollAgain();
     quietAt = (await collect()) ? undefined : seen;
   };
@@ -202,8 +205,8 @@ export function startClockScheduler({
       if (endNs === undefined) {
         pace = undefined;
         if (!(await changeSince(seen, serveAfterMs))) await serve(seen);
-        // Reads what was sent on other sockets before the change. This turn of the event loop may have polled them too early,
-        // and the same holds for a change that comes meanwhile.
+        // Reads what was sent on other sockets before the change, because this turn of the event loop may have polled them too early.
+        // Repeats if another change arrives meanwhile.
         for (let last; last !== changes;) {
           last = changes;
           await pollAgain();
@@ -225,7 +228,7 @@ export function startClockScheduler({
         } else {
           await serve(seen, pacedServeMs);
           const realMs = performance.now();
-          // A host that is too slow does not make up for it later.
+          // The grant is capped, so that a host that has fallen behind does not catch up in a burst.
           const grantNs = Math.min((realMs - pace.grantedMs) * 1e6, maxGrantNs);
           pace = { untilNs: pace.untilNs + Math.ceil(grantNs), grantedMs: realMs };
         }

@@ -8,7 +8,7 @@ import { InfrastructureError } from '../../../util/errors.ts';
 
 /** What a machine does next. */
 const instructions = {
-  /** Run until a given time. Frames and characters come along, each with the time at which it reaches the guest. */
+  /** Run until a given time. The instruction carries frames and serial data, each with the time at which it reaches the guest. */
   run: 0,
   /** Pause the guest while QEMU's main loop serves the monitor and SSH. The next instruction is `look`. */
   serve: 1,
@@ -22,13 +22,13 @@ export interface Report {
   nowNs: number;
   /** The next time at which the guest does something by itself; Infinity if it has no timer. */
   wakeNs: number;
-  /** A paused machine is `coming` once it is resumed. Its next report needs no instruction. */
+  /** `at gate`: waiting for an instruction. `coming`: resumed after a pause, and about to send a report without being asked. */
   state: 'paused' | 'at gate' | 'coming';
-  /** A bit for each wrapper of main-loop.c that has acted. */
+  /** One bit for each wrapper function in main-loop.c that has taken effect. */
   wrappers?: number | undefined;
 }
 
-/** A frame or characters for the guest. */
+/** A frame or serial data for the guest. */
 export interface Delivery {
   dueNs: number;
   /** NIC or channel, in the order of the plugin's arguments. */
@@ -39,7 +39,8 @@ export interface Delivery {
 export interface Gate {
   /**
    * Sends an instruction and returns the report that answers it.
-   * @param soloRounds so many more rounds of the same length may follow, while the guest is busy and sends nothing
+   * @param soloRounds how many more rounds of the same length the machine may run without reporting, as long as the guest is busy and sends
+   * nothing
    * @throws InfrastructureError if the machine has ended
    */
   ask(
@@ -93,7 +94,7 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
       resolve(report);
       if (report.state === 'paused') onReport(report);
     } else if (answers === 0 && asked === undefined) {
-      // The main thread needed the guest's thread, e.g. for a reset, and goes on.
+      // QEMU's main thread needed the guest's thread, e.g. for a reset. Let the main loop continue to serve.
       if (isServing && report.state === 'at gate') send('serve');
       else onReport(report);
     }

@@ -7,20 +7,20 @@ export interface QueuedDelivery extends Delivery {
   taken: () => void;
 }
 
-/** A machine whose clock the clock scheduler holds. */
+/** A machine whose clock is controlled by the clock scheduler, through a QEMU plugin called the gate. */
 export interface GuestClock {
   readonly name: string;
   readonly gate: Gate;
-  /** `away` until its first report, and while the machine is paused. */
+  /** `away`: paused, or no report yet. `coming`: resumed, but not yet stopped at its gate. `here`: ready for instructions. */
   state: 'away' | 'coming' | 'here';
   /** True while it works on an instruction. */
   isAsked: boolean;
-  /** The common clock minus the machine's own one. It grows while the machine is paused. */
+  /** The common clock minus the machine's own clock. The offset grows while the machine is paused. */
   offsetNs: number;
-  /** Both on the common clock. */
+  /** The machine's current time, and the time at which it next has work. Both are on the common clock. */
   nowNs: number;
   wakeNs: number;
-  /** On the common clock. */
+  /** The pending deliveries. Their due times are on the common clock. */
   readonly queue: Heap<QueuedDelivery>;
 }
 
@@ -33,7 +33,7 @@ export function createQueue(): Heap<QueuedDelivery> {
   return createHeap((a, b) => a.dueNs - b.dueNs);
 }
 
-/** @param change is called when the machine has come to its gate by itself, was paused or has ended */
+/** @param change a callback that runs when the machine has come to its gate by itself, was paused or has ended */
 export function createGuestClock(
   name: string,
   socket: Socket,
@@ -98,7 +98,7 @@ export async function run(guest: GuestClock, untilNs: number, soloRounds = 0): P
   await ask(guest, 'run', untilNs - offsetNs, deliveries, soloRounds);
 }
 
-/** Ends `gate.serve`. */
+/** Ends the serving phase that `gate.serve` began, and fetches a new report from the machine. */
 export async function look(guest: GuestClock): Promise<void> {
   await ask(guest, 'look');
 }

@@ -5,7 +5,7 @@ import { lengthBytes } from '../switch.ts';
 import { maxQueueBytes } from '../port.ts';
 import type { ClockScheduler } from './clock-scheduler.ts';
 
-/** Where a guest is connected to the fabric: its NICs and serial ports, in the order of the plugin's arguments. */
+/** Identifies one NIC or serial port of a guest. `port` is its index among the arguments of the guest's QEMU plugin (the gate). */
 export interface Place {
   node: string;
   port: number;
@@ -13,8 +13,8 @@ export interface Place {
 }
 
 /**
- * The connections of all guests in virtual time. What a guest sends in a round is handled after it, one guest after the other, so that
- * it does not matter which one the host ran first. What is sent to a guest goes through its gate.
+ * The connections of all guests in virtual time. What a guest sends in a round is handled after the round, in a fixed order of guests, so
+ * that the host's scheduling does not affect the result. What is sent to a guest goes through its gate.
  */
 export interface GuestLines {
   open(place: Place, socket: Socket): Duplex;
@@ -28,10 +28,10 @@ interface Line {
   held: Buffer[];
 }
 
-/** Data for a serial port travel in pieces, because a guest may have little room. */
+/** Serial data is sent in pieces, because the guest's receive buffer may be small. */
 const pieceBytes = 32 * 1024;
 
-/** @param latencyNs between the round in which a frame was sent and its arrival */
+/** @param latencyNs the delay between the round in which a frame was sent and its arrival */
 export function createGuestLines(latencyNs: number, scheduler: () => ClockScheduler): GuestLines {
   let lines: Line[] = [];
   return {
@@ -97,7 +97,7 @@ function frameSender(deliver: Deliver): (chunk: Buffer) => void {
       const end = at + lengthBytes + chunk.readUInt32BE(at);
       const bytes = chunk.subarray(at + lengthBytes, end);
       at = end;
-      // A machine that is paused does not read.
+      // A paused machine does not read, so frames are dropped once its queue is full.
       if (waitingBytes > maxQueueBytes) continue;
       waitingBytes += bytes.length;
       deliver(bytes, () => {
@@ -109,7 +109,7 @@ function frameSender(deliver: Deliver): (chunk: Buffer) => void {
 
 function serialSender(socket: Socket, deliver: Deliver): (chunk: Buffer) => void {
   return (chunk) => {
-    // Data for a machine that has ended is dropped; otherwise its successor would get it.
+    // Data for a machine that has ended is dropped; otherwise the node's next QEMU process would get it.
     for (let at = 0; at < chunk.length && socket.readable; at += pieceBytes)
       deliver(chunk.subarray(at, at + pieceBytes));
   };

@@ -1,6 +1,6 @@
 import type { Audience } from './clock-scheduler.ts';
 
-/** A command that uses the lab. The clock is paused while one of them is busy, and while there is none. */
+/** A `lab` command that uses the virtual clock. The clock is paused while any participant is busy, and while there are no participants. */
 export interface Participant {
   /**
    * Lets time run until `untilMs`, or until there is a message for any participant.
@@ -27,7 +27,7 @@ interface Sleep {
   wake: () => void;
 }
 
-/** @param publish writes the time to the clock file; it is called before any message is sent */
+/** @param publish a callback that writes the time to the clock file; it runs before any message is sent */
 export function createParticipants({
   publish,
   changed,
@@ -47,7 +47,7 @@ export function createParticipants({
     sleep.wake();
   };
   const afterRound = (nowNs: number): void => {
-    // A participant may also wake up for something that happens on the host.
+    // Always publish the time, because an event on the host can wake a participant too.
     publish();
     for (const [participant, sleep] of participants)
       if (sleep !== undefined && (notified.has(participant) || sleep.untilNs <= nowNs)) wake(participant);

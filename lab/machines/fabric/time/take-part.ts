@@ -4,27 +4,30 @@ import { InfrastructureError } from '../../../util/errors.ts';
 import { hasHostWork, hostClock, isAtHostPace, setLabClock, type LabClock } from '../../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
 
-/** What the fabric offers to a participant. */
+/** The requests with which this process lets the fabric's virtual clock run (`sleep`) and stops it again (`wake`). */
 export interface Sleeper {
   sleep(untilMs: number, isPaced: boolean): Promise<void>;
   wake(): Promise<void>;
 }
 
+/** This process's participation in the virtual time of a lab. */
 export interface Part {
-  /** The fabric has ended. Until this process leaves, the lab's clock continues from its last time, like that of the host. */
+  /**
+   * Call this when the fabric has exited. Until `leave`, the lab's clock continues from its last value at the speed of the host's clock.
+   */
   lose(): void;
-  /** The lab's clock is that of the host again. */
+  /** Switches this process back to the host's clock. */
   leave(): void;
 }
 
 interface Timer {
   atMs: number;
   act: (() => void) | undefined;
-  /** Only after the fabric has ended. */
+  /** Cancels the host timer that replaces this timer once the fabric has exited. */
   cancelOnHost?: () => void;
 }
 
-/** Work of this process that the lab's time has to wait for. */
+/** Kinds of active Node.js resources. Virtual time stays paused while one of them is pending. */
 const busy = new Set([
   'FSReqPromise',
   'FSReqCallback',
@@ -40,11 +43,11 @@ const busy = new Set([
 /** The fabric counts in nanoseconds. */
 const resolutionMs = 1e-6;
 
-/** Clock files; a process may have several connections to a lab. */
+/** The clock file of each current connection; a process may have several connections to one lab. */
 const followed: string[] = [];
 
 /** Short work ends within this many turns of the event loop. After that, polling slows down to save CPU time. */
-const patientTurns = 100;
+const fastPollTurns = 100;
 let settling: Promise<void> | undefined;
 
 /** Waits until this process has nothing to do but to wait for others. */
@@ -53,9 +56,9 @@ async function untilIdle(): Promise<void> {
 }
 
 async function settle(): Promise<void> {
-  // This turn of the event loop may have polled the sockets before the fabric wrote to them. Only the next one reads all of it,
-  // and a socket reports its close only after the turn that read its end.
-  for (let turns = 0; turns < 3 || isBusy(); turns++) await (turns < patientTurns ? turned() : pause(1));
+  // This turn of the event loop may have polled the sockets before the fabric wrote to them. Only the next turn reads all the data, and a
+  // socket reports its close only after the turn that read its end.
+  for (let turns = 0; turns < 3 || isBusy(); turns++) await (turns < fastPollTurns ? turned() : pause(1));
   settling = undefined;
 }
 
@@ -77,7 +80,7 @@ export function takePart(clockFile: string, fabric: Sleeper): Part {
   const bytes = Buffer.alloc(8);
   const timers = createHeap<Timer>((a, b) => a.atMs - b.atMs);
   let hasLeft = false;
-  /** What this clock shows minus what the host's shows, since the fabric has ended. */
+  /** This clock minus the host's clock. Set only after the fabric has exited. */
   let aheadMs: number | undefined;
   let sleepsUntilMs: number | undefined;
 
@@ -111,7 +114,7 @@ export function takePart(clockFile: string, fabric: Sleeper): Part {
     nowMs,
     after: (ms, act) => {
       if (aheadMs !== undefined) return hostClock.after(ms, act);
-      // Time passes in every pause. Otherwise a loop that waits for the remainder of a rounding error would never end.
+      // Every positive delay advances the clock. Otherwise a loop that waits out a rounding error would never end.
       const timer: Timer = { atMs: nowMs() + (ms > 0 ? Math.max(ms, 2 * resolutionMs) : ms), act };
       timers.add(timer);
       if (sleepsUntilMs !== undefined && timer.atMs < sleepsUntilMs) {

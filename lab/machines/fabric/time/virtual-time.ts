@@ -9,7 +9,9 @@ import { startClockScheduler, type ClockScheduler } from './clock-scheduler.ts';
 import { createGuestLines, type Place } from './guest-lines.ts';
 import { createParticipants, type Participants } from './participants.ts';
 
-/** The time of a lab whose machines are emulated: it runs when somebody waits for it, and as fast as the machines can. */
+/**
+ * The virtual clock of a lab with emulated machines. It runs only while a command waits for it, and then as fast as the host can emulate.
+ */
 export interface VirtualTime
   extends Pick<Participants, 'join' | 'notify'>, Pick<ClockScheduler, 'attach' | 'end'> {
   readonly clockFile: string;

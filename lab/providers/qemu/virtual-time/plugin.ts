@@ -13,17 +13,17 @@ import { lastLines, runProgram } from '../../../util/run-program.ts';
 import { cacheDirectory, makePrivate } from '../paths.ts';
 
 /**
- * The plugin for QEMU, which is also loaded with LD_PRELOAD. QEMU starts in its folder, because the loader would split a whole path
- * at spaces and colons.
+ * The plugin for QEMU, which is also loaded with LD_PRELOAD. The path is relative and QEMU starts in the plugin's folder, because the
+ * loader would split an absolute path at spaces and colons.
  */
 export const gatePlugin = './gate.so';
 
-/** The npm package has the plugin here too. */
+/** The folder with the plugin's sources. In the npm package, it also contains the compiled plugin. */
 export const pluginSources = fileURLToPath(new URL('.', import.meta.url));
 const sourceFiles = 'build.sh main-loop.c main-loop.h flush.c flush.h gate.c qemu.h room.c room.h'.split(' ');
 const buildTimeoutMs = 120_000;
 
-/** Added to the environment of a QEMU that loads it. */
+/** Returns the environment variables for a QEMU that loads the plugin. */
 export function gateEnvironment(version: number | undefined): Record<string, string> {
   if (version === undefined) return {};
   return { LD_PRELOAD: gatePlugin, LD_BIND_NOW: '1', LAB_GATE_PLUGIN_VERSION: String(version) };
@@ -39,7 +39,7 @@ export async function pluginFolder(): Promise<string> {
   if (built !== undefined) return built;
   const folder = join(cacheDirectory(), 'plugins');
   await makePrivate(folder);
-  // Otherwise the machine that has built it would run while the others still wait for the lock.
+  // Pause virtual time during the build. Otherwise the first machine would start running while the others still wait for the build lock.
   return await hostWork(
     cachedBuild(
       {

@@ -6,7 +6,7 @@
 /** The PCI slot of the disk. */
 export const diskSlot = 4;
 
-/** Bytes of its memory that the disk sets to 0 when it has done a request. They are 0xff once the guest runs. */
+/** Guest addresses of the status bytes. The guest sets each to 0xff, and the disk sets it to 0 when the request is complete. */
 export const statusAt = { write: 0x8100, flush: 0x8104 } as const;
 
 const ports = 0xc000;
@@ -28,11 +28,11 @@ function store(address: number, value: number): number[] {
   return [0x66, 0xc7, 0x06, ...le(address, 2), ...le(value, 4)];
 }
 
-/** The list of requests follows the descriptors, whose number is QEMU's choice: mov dx, port; in ax, dx; imul bx, ax, 16 */
+/** Finds the available ring. It follows the descriptor table, whose size QEMU chooses: mov dx, port; in ax, dx; imul bx, ax, 16 */
 const findList = [0xba, ...le(ports + 12, 2), 0xed, 0x6b, 0xd8, 16];
 
 /** mov dword [bx + address], value */
-function storeInList(offset: number, value: number): number[] {
+function storeInRing(offset: number, value: number): number[] {
   return [0x66, 0xc7, 0x87, ...le(descriptorsAt + offset, 2), ...le(value, 4)];
 }
 
@@ -48,9 +48,9 @@ function descriptor(index: number, address: number, length: number, flag: number
 /** Returns the file for QEMU's -bios. */
 export function probeFirmware(): Buffer {
   const code = [
-    ...[configure(0x10, ports + 1), configure(0x04, 5)], // its ports; it may use them, and the memory
-    ...[out(ports + 18, 3, 1), out(ports + 4, 1 << 9, 4)], // here is a driver, which knows flushes
-    ...[out(ports + 8, descriptorsAt >> 12, 4), out(ports + 18, 7, 1)], // its queue; it is ready
+    ...[configure(0x10, ports + 1), configure(0x04, 5)], // set the I/O base; enable I/O and bus mastering
+    ...[out(ports + 18, 3, 1), out(ports + 4, 1 << 9, 4)], // status ACKNOWLEDGE and DRIVER; feature FLUSH
+    ...[out(ports + 8, descriptorsAt >> 12, 4), out(ports + 18, 7, 1)], // set the queue address; status DRIVER_OK
     ...[store(headerAt.write, 1), store(statusAt.write, 0xff)],
     descriptor(0, headerAt.write, 16, flags.next),
     descriptor(1, descriptorsAt, 512, flags.next),
@@ -58,11 +58,11 @@ export function probeFirmware(): Buffer {
     ...[store(headerAt.flush, 4), store(statusAt.flush, 0xff)],
     descriptor(3, headerAt.flush, 16, flags.next),
     descriptor(4, statusAt.flush, 1, flags.deviceWrites),
-    // QEMU may start its thread for disks only at the first request, so the write comes twice.
-    ...[findList, storeInList(0, 1 << 16), out(ports + 16, 0, 2)],
+    // QEMU may start its thread for disks only at the first request, so the write is submitted twice.
+    ...[findList, storeInRing(0, 1 << 16), out(ports + 16, 0, 2)],
     [0x80, 0x3e, ...le(statusAt.write, 2), 0x00, 0x75, 0xf9], // cmp byte [status], 0; jne back
-    ...[store(statusAt.write, 0xff), storeInList(8, 3)], // the third request begins at descriptor 3
-    ...[storeInList(0, 3 << 16), out(ports + 16, 0, 2)],
+    ...[store(statusAt.write, 0xff), storeInRing(8, 3)], // the third request begins at descriptor 3
+    ...[storeInRing(0, 3 << 16), out(ports + 16, 0, 2)],
     [0xf4, 0xeb, 0xfd], // hlt, again and again
   ];
   const firmware = Buffer.alloc(0x10000);

@@ -11,7 +11,7 @@ import { qemuProgram } from '../../../machines/host/qemu-versions.ts';
 import { gateEnvironment, gatePlugin, pluginFolder } from './plugin.ts';
 import { diskSlot, probeFirmware, statusAt } from './probe-guest.ts';
 
-/** QEMU 7.2 wants version 1 of its interface, 10.0 wants 4. Each accepts a range, which moves on. */
+/** The highest version of QEMU's plugin API to try. Each QEMU release accepts a different range: 7.2 needs version 1, and 10.0 needs 4. */
 const newestVersion = 9;
 const flushMs = 10;
 const lateMs = flushMs + 2;
@@ -20,8 +20,8 @@ const timeoutMs = 60_000;
 const wrappers = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
 
 /**
- * Runs a tiny guest in virtual time, and checks that the plugin holds its clock, QEMU's threads and its flush.
- * @param folder has the plugin; another one only in tests
+ * Runs a tiny guest in virtual time, and checks that the plugin (the "gate") controls the guest's clock, QEMU's threads and disk flushes.
+ * @param folder the folder that contains the plugin; only tests override it
  */
 export async function proveGate(folder?: string): Promise<{ version: number } | { why: string }> {
   if (process.platform !== 'linux' || process.arch !== 'x64')
@@ -49,7 +49,8 @@ async function flawWith(plugin: string, version: number): Promise<string | undef
     await writeFile(join(work, 'firmware'), probeFirmware());
     await writeFile(join(work, 'disk'), Buffer.alloc(4096));
     await once(server.listen(join(work, 'gate')), 'listening');
-    // env(1) keeps the environment from setpriv(1), which lacks what the plugin needs.
+    // Set the variables with env(1), so that only QEMU preloads the plugin. setpriv(1), which runs first, lacks the symbols that the plugin
+    // needs.
     const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
     qemu = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
       ...{ cwd: plugin, timeoutMs, signal: over.signal },

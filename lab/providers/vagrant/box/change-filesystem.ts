@@ -5,9 +5,9 @@ import type { BoxChanges } from './changes.ts';
 import { runTool } from './run-tool.ts';
 
 /**
- * Changes an ext4 file system that lies in a file, without mounting it and so without root.
+ * Changes an ext4 file system in an image file, without mounting it and so without root.
  * @param disk name of the file in the folder
- * @throws HostError when debugfs could not do one of the changes, or the file system is not sound after them
+ * @throws HostError when debugfs could not do one of the changes, or the file system fails e2fsck afterwards
  */
 export async function changeFileSystem(
   folder: string,
@@ -46,9 +46,9 @@ export async function ensureFiles(
 }
 
 /**
- * Commands of debugfs(8). `write` and `symlink` make names in the current folder only, so each is preceded by a `cd`. Paths have
- * to be plain words: debugfs reads quotes and spaces.
- * @param contents folder of this host with the new contents, named by their place in the list
+ * Returns the debugfs(8) commands for the changes. `write` and `symlink` create names only in the current folder, so each is preceded by a
+ * `cd`. Paths must not contain quotes or spaces, which debugfs would interpret.
+ * @param contents the host folder with the new files; each is named after its index in `changes.files`
  */
 export function editCommands(changes: BoxChanges, contents: string): string[] {
   const own = (path: string, mode: number, owner: number): string[] => [
@@ -83,7 +83,7 @@ export function editCommands(changes: BoxChanges, contents: string): string[] {
   return commands;
 }
 
-/** debugfs prints errors and its version to standard error, and always ends with status 0. */
+/** debugfs always exits with status 0, so any line on standard error other than its version counts as a failure. */
 async function debugfs(
   folder: string,
   options: readonly string[],

@@ -2,8 +2,8 @@ import { boxUser, rootLabel } from '../../qemu/image-content.ts';
 import { kernelArguments } from '../../qemu/arguments.ts';
 
 /**
- * Vagrant's well-known public key, with which it logs in to a new machine and which it then replaces. Vagrant 2.4 has a second one,
- * but earlier versions would leave that in the machine.
+ * Vagrant's well-known public key, with which it logs in to a new machine and which it then replaces. Vagrant 2.4 has a second such key. It
+ * is not included, because earlier versions would not remove it.
  * @see https://github.com/hashicorp/vagrant/tree/main/keys
  */
 const insecureKey =
@@ -14,7 +14,7 @@ export interface BoxChanges {
   /** Files of the image that must not be in a box. */
   removed: readonly string[];
   folders: readonly { path: string; mode: number; owner: number }[];
-  /** New files, or new contents of the image's. */
+  /** Files to add, or to replace in the image. */
   files: readonly { path: string; mode: number; owner: number; content: string; replaces: boolean }[];
   links: readonly { path: string; target: string }[];
 }
@@ -25,9 +25,10 @@ const hostKeyUnit = 'lab-host-key.service';
 const units = '/etc/systemd/system';
 
 /**
- * A box boots without help and lets Vagrant log in: a boot loader's menu, a root found by its label on any controller, eth0 by DHCP,
- * Vagrant's user with its well-known key and sudo. The keys of the image go; a machine makes its host key at its first boot.
- * @param hostName of machines that Vagrant gave none yet
+ * Returns the changes that let a box boot by itself and let Vagrant log in: a GRUB configuration, a root file system mounted by label, DHCP
+ * on eth0, and Vagrant's user with its well-known key and sudo. The image's SSH keys are deleted; each machine creates a host key at its
+ * first boot.
+ * @param hostName the host name of a machine until Vagrant sets one
  */
 export function boxChanges(hostName: string): BoxChanges {
   const home = `/home/${boxUser.name}`;
@@ -79,13 +80,13 @@ export function boxChanges(hostName: string): BoxChanges {
 export const bootLinks = { linux: '/vmlinuz', initrd: '/initrd.img' } as const;
 
 /**
- * No menu: one system, started at once. The last console is the one that programs write to; a machine without a serial port
- * falls back to the first, where it would otherwise have none and its init could not start.
+ * Returns a grub.cfg that boots at once, without a menu. Programs write to the last `console=`, the serial port. tty0 is listed first as a
+ * fallback, because init cannot start on a machine without any console.
  */
 function grubMenu(): string {
-  // User-Mode Linux cannot run on a processor with AMX. An emulated one starts programs much faster at fixed addresses.
-  const own = ['clearcpuid=amx_tile', 'norandmaps'];
-  const words = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments, ...own];
+  // User-Mode Linux cannot run on a processor with AMX. An emulated CPU starts programs much faster without address randomisation.
+  const boxArguments = ['clearcpuid=amx_tile', 'norandmaps'];
+  const words = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments, ...boxArguments];
   return `linux ${bootLinks.linux} ${words.join(' ')}\ninitrd ${bootLinks.initrd}\nboot\n`;
 }
 

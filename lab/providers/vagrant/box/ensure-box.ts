@@ -34,9 +34,8 @@ const BoxJson = z.strictObject({
 export type PackedBox = z.infer<typeof BoxJson> & { file: string };
 
 /**
- * The box of a platform for a provider, packed from the cached image when the cache does not hold it. The image is built
- * first where there is none.
- * @throws HostError when a program or space is missing; InterruptedError, with nothing half-made left
+ * The box of a platform for a provider, packed from the cached image when the cache does not hold it. Builds the image first if necessary.
+ * @throws HostError when a program or space is missing; InterruptedError, after removing partial files
  */
 export async function ensureBox(
   platform: Platform,
@@ -102,7 +101,7 @@ export async function boxOfImage(
   );
 }
 
-/** @returns undefined when there is none, or it is not whole */
+/** Returns undefined if the box is not in the cache, or is incomplete. */
 async function openBox(boxes: string, id: string, provider: BoxProvider): Promise<PackedBox | undefined> {
   const file = join(boxes, id, fileOf(provider));
   const box = await readJson(join(boxes, id, 'box.json'), BoxJson);
@@ -114,7 +113,9 @@ function fileOf(provider: BoxProvider): string {
   return `${provider}.box`;
 }
 
-/** Another disk layout or descriptor gets its own file in the cache. The box keeps its name, because the guest is the same. */
+/**
+ * A box with a different disk format or descriptor gets its own file in the cache. The box keeps its name, because the guest is the same.
+ */
 function formatHash(provider: BoxProvider, hostName: string): string {
   const definition = boxFormat(provider, hostName, 2 ** 30);
   return createHash('sha256').update(JSON.stringify(definition)).digest('hex').slice(0, 8);

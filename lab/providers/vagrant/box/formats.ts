@@ -13,12 +13,12 @@ export interface BoxFormat {
   texts: Readonly<Record<string, string>>;
 }
 
-/** An address of VirtualBox's own range; Vagrant gives it to the NIC on NAT, where every machine is alone. */
+/** A MAC address from VirtualBox's range. All machines can use it for their NAT NIC, because each has its own NAT network. */
 const baseMac = '0800274C4142';
 const vmdk = 'box-disk001.vmdk';
 
 /**
- * @param diskBytes size of the disk as the guest sees it, whole GiB
+ * @param diskBytes size of the disk as the guest sees it, a multiple of 1 GiB
  * @see https://developer.hashicorp.com/vagrant/docs/boxes/format and https://vagrant-libvirt.github.io/vagrant-libvirt/boxes.html
  */
 export function boxFormat(provider: BoxProvider, machineName: string, diskBytes: number): BoxFormat {
@@ -50,7 +50,7 @@ export function boxFormat(provider: BoxProvider, machineName: string, diskBytes:
   };
 }
 
-/** The Vagrantfile in the box; that of the user overrides it. */
+/** The Vagrantfile in the box; the user's Vagrantfile overrides it. */
 function vagrantfile(lines: readonly string[]): string {
   return [
     'Vagrant.configure("2") do |config|',

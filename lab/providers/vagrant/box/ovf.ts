@@ -1,4 +1,4 @@
-/** The machine that VirtualBox makes of a box. Vagrant gives it its memory, processors and further NICs. */
+/** The machine that VirtualBox imports from a box. Vagrant then sets its memory and processors, and adds NICs. */
 export interface OvfMachine {
   /** Letters, digits and hyphens. */
   name: string;

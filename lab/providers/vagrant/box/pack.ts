@@ -23,11 +23,11 @@ export interface Packing {
   /** File system of the image: ext4 without a partition table. Only read. */
   image: string;
   provider: BoxProvider;
-  /** Name of the machine until it gets one. */
+  /** The host name of a machine until Vagrant sets one. */
   hostName: string;
   /** An empty folder for temporary files, on the same disk as the box. */
   work: string;
-  /** The box. */
+  /** The path of the box file to write. */
   target: string;
 }
 
@@ -53,7 +53,7 @@ export async function packBox(packing: Packing, progress: Progress, signal: Abor
   );
 }
 
-/** @returns its size in bytes, whole GiB: vagrant-libvirt counts in these and would cut off the rest */
+/** Creates a bootable raw disk and returns its size in bytes. The size is rounded up to whole GiB, which vagrant-libvirt requires. */
 async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal): Promise<number> {
   await runTool(['cp', '--sparse=always', '--reflink=auto', '--', image, partition], { cwd: work, signal });
   await ensureFiles(work, partition, Object.values(bootLinks), signal);
@@ -80,7 +80,8 @@ async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal)
 }
 
 /**
- * Packs files into a tar archive with a gzip header. They are not compressed again: nearly all of it is the disk, which is.
+ * Packs files into a tar archive with a gzip header. The archive is not compressed, because the disk, which is nearly all of it, is
+ * compressed already.
  * @returns SHA-256 of the archive
  */
 async function archive(

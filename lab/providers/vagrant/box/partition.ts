@@ -4,20 +4,20 @@ export const sectorBytes = 512;
 /** 1 MiB: where partitioning tools put the first partition, and where GRUB's core has room before it. */
 export const firstSector = 2048;
 
-/** Of the master boot record: code, disk signature, four partitions, the mark of its end. */
+/** The layout of the master boot record: boot code, disk signature, four partition entries, and the boot signature 0x55AA. */
 const codeBytes = 440;
 const signatureOffset = 440;
 const firstEntryOffset = 446;
 const markOffset = 510;
 
-/** Start or end beyond the limits of cylinders, heads and sectors; the fields with sector numbers are used instead. */
+/** The CHS address that means "out of range", so that the LBA fields of the partition entry are used instead. */
 const noGeometry = [0xfe, 0xff, 0xff] as const;
 const linux = 0x83;
 const active = 0x80;
 
 /**
- * All that lies before the first partition: the master boot record with one Linux partition, and GRUB's core behind it, where
- * GRUB's boot sector looks for it (sector 1).
+ * Returns the sectors before the first partition: the master boot record with one Linux partition, and GRUB's core behind it, where GRUB's
+ * boot sector looks for it (sector 1).
  * @param bootSector GRUB's boot.img; its first 440 bytes are used
  * @param core GRUB's core.img
  * @param partitionBytes size of the file system, a multiple of 512

@@ -2,7 +2,7 @@ import { HostError } from '../../../util/errors.ts';
 import { lastLines, runProgram, type ProgramEnd } from '../../../util/run-program.ts';
 
 export interface ToolOptions {
-  /** Files are named relative to it, so that no path can be read as an option or as another kind of address. */
+  /** The working folder. Files are named relative to it, so that a tool cannot mistake a path for an option or a URL. */
   cwd: string;
   signal: AbortSignal;
   /** Its standard input. */

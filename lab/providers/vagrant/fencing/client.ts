@@ -11,7 +11,7 @@ import { waitFor } from '../../../util/wait.ts';
 import { fencingFiles, readFenceEvents, type FenceConfig } from './files.ts';
 import { spawnDetached } from '../../../machines/detached.ts';
 
-/** Returns false if the cluster fences, but no process does that for it. */
+/** Returns false if the cluster uses fencing, but its fence server is not running. */
 export async function isFencingServed(directory: string): Promise<boolean> {
   const { folder, lock } = fencingFiles(directory);
   return !existsSync(folder) || (await lockPurpose(lock)) !== undefined;
@@ -41,7 +41,10 @@ export async function stopFencing(directory: string): Promise<void> {
   await until(directory, 'end', async () => (await lockPurpose(lock)) === undefined);
 }
 
-/** Waits until a server can reach the fence server. Its agent proves that, once it is installed. */
+/**
+ * Waits until a server can reach the fence server. Checks with the fence agent if that is installed, and otherwise only checks that the
+ * fence device exists.
+ */
 export async function untilFencingWorks(
   directory: string,
   server: Machine,
@@ -57,12 +60,12 @@ export async function untilFencingWorks(
 async function until(
   directory: string,
   verb: string,
-  holds: () => Promise<boolean>,
+  isDone: () => Promise<boolean>,
   signal?: AbortSignal,
 ): Promise<void> {
   await waitFor(
     `the fence server to ${verb}`,
-    async () => ((await holds()) ? { done: true, value: true } : { done: false, state: 'it has not' }),
+    async () => ((await isDone()) ? { done: true, value: true } : { done: false, state: 'it has not' }),
     { timeoutMs: 120_000, everyMs: 200, signal },
   ).catch((error: unknown) => {
     if (!(error instanceof TimeoutError)) throw error;
@@ -76,7 +79,7 @@ export async function lastFencings(directory: string): Promise<Fencing[]> {
   return [...new Map(results.map((each) => [each.node, each])).values()];
 }
 
-/** Tells whether fencing is switching a server off now, or has left it off. */
+/** Returns whether fencing is switching a server off now, or has left it off. */
 export async function isFencedOff(directory: string, node: string): Promise<boolean> {
   const events = await readFenceEvents(directory);
   const last = events.findLast(({ sighting }) => sighting.kind === 'fencing' && sighting.target === node);

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { fencingSchema } from '../../../machines/fabric/fencing.ts';
 import { networkEventSchema } from '../../../machines/fabric/network-event.ts';
 
-/** Returns the files through which `lab` and the fence server of a cluster talk. The folder exists if the cluster fences. */
+/** Returns the files through which `lab` and the fence server of a cluster talk. The folder exists only if the cluster uses fencing. */
 export function fencingFiles(
   directory: string,
 ): Record<'folder' | 'config' | 'lock' | 'events' | 'log', string> {
@@ -36,11 +36,11 @@ export const FenceConfig = z.strictObject({
 });
 export type FenceConfig = z.infer<typeof FenceConfig>;
 
-/** A line of the events. One that reports a change of power also has the result. */
+/** One line of events.jsonl. `sighting` is the network event; `result` is set if the event reports a completed power action. */
 const FenceEvent = z.strictObject({ sighting: networkEventSchema, result: fencingSchema.optional() });
 export type FenceEvent = z.infer<typeof FenceEvent>;
 
-/** Returns the events since the fence server started, without a line that it is still writing. */
+/** Returns the events since the fence server started, ignoring an incomplete last line. */
 export async function readFenceEvents(directory: string): Promise<FenceEvent[]> {
   const text = await readFile(fencingFiles(directory).events, 'utf8').catch(() => '');
   return text

@@ -11,8 +11,8 @@ import type { FenceEvent, FenceConfig } from './files.ts';
 type Server = FenceConfig['servers'][number];
 
 /**
- * Puts the terminal of a login in the place of the serial port that the fence agent uses under qemu. An old login may end after
- * the new one has begun, so each removes only its own link.
+ * A shell command that links the fence device, which is a serial port under qemu, to the terminal of this SSH session. An old session may
+ * end after a new one has begun, so each session removes only its own link.
  */
 export const offerTerminal = [
   'stty raw -echo',
@@ -91,7 +91,9 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     terminals.delete(each.node);
     log(`${each.node} is disconnected`);
   };
-  /** A hypervisor that does not answer may be restarting, while its machines run on. */
+  /**
+   * When the hypervisor stopped answering. It may only be restarting while its machines keep running, so this is tolerated for `silenceMs`.
+   */
   let silentSinceMs: number | undefined;
   const haveEnded = async (): Promise<boolean> => {
     try {

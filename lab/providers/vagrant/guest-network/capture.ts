@@ -6,18 +6,18 @@ import { pause, within } from '../../../util/wait.ts';
 export interface CaptureRequest {
   machine: Machine;
   nic: string;
-  /** Of pcap-filter(7). */
+  /** A filter in the syntax of pcap-filter(7). */
   expression: string;
   /** Addresses that the node pings once a second while it listens. */
   peers: readonly string[];
   /** `hex` holds the frame's first bytes. */
   onFrame: (hex: string, atMs: number, arrivedMs: number) => void;
-  /** Frames may have been missed, and why; `count` of them where that is known, else 1. */
+  /** Called if frames may have been missed. `count` is their number if it is known, and otherwise 1. */
   onMissed: (count: number, why: string) => void;
 }
 
 export interface Capture {
-  /** Whether it listens now. */
+  /** True while the capture is running. */
   readonly listening: boolean;
   stop(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Two captures date the same frame by clocks that differ by no more than this, in milliseconds. */
+/** The timestamps that two captures give the same frame differ by at most this much. */
 const sameWithinMs = 100;
 /** How much later a capture may report a frame that another one has reported. */
 const rememberMs = 20_000;
@@ -10,8 +10,8 @@ interface ReportedFrame {
 }
 
 /**
- * Distinguishes a frame that several captures saw from one that was sent again. Each capture's copy belongs to the oldest like it,
- * dated within 100 ms, that this capture has not reported yet.
+ * Distinguishes a frame that several captures saw from one that was sent again. A frame is matched with the oldest identical frame that has
+ * a timestamp within 100 ms and that this capture has not reported yet.
  * @returns a function that returns whether another capture has reported the same frame
  */
 export function duplicates(): (capture: string, bytes: string, atMs: number, arrivedMs: number) => boolean {

@@ -1,7 +1,7 @@
 import type { Machine } from '../../../machines/machine.ts';
 import type { Nic, Node, Topology } from '../../../machines/topology.ts';
 
-/** The nodes as their network sees them. */
+/** What the network rules and captures in the guests need to know about the nodes. */
 export interface Guests {
   topology: Topology;
   machine: (node: string) => Machine;
@@ -15,7 +15,7 @@ export function nicsOn(node: Node, network: string): Nic[] {
   return node.nics.filter((nic) => nic.network === network);
 }
 
-/** The addresses that frames of a node can come from on a network: those of all its NICs there, since a bond takes one of them. */
+/** Returns the MAC addresses of all of a node's NICs on a network. A bond may send from any of these addresses. */
 export function macsOn({ macOf }: Guests, node: Node, network: string): string[] {
   const macs = nicsOn(node, network).map((nic) => macOf(node.name, nic.name).toLowerCase());
   return [...new Set(macs.filter((mac) => /^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/.test(mac)))];

@@ -14,26 +14,25 @@ import { duplicates } from './duplicates.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
 
 /**
- * Captures on the clients in place of the fabric. They see what the clients send and get and every broadcast, before rules
- * for incoming frames act. What the fabric sees and they do not:
+ * Observes the network with captures on the clients, for providers without a fabric (lab's virtual switch). The captures see the
+ * clients' own traffic and all broadcasts, before rules for incoming frames apply. Unlike the fabric, they miss:
  *
  * - frames from one server to another;
- * - frames that a server's rules drop on their way out, that a cable which is pulled swallows, or that a switch has no
- *   receiver for;
- * - anything while no client listens: one that is down is mute, and what it alone would have seen is missed;
- * - who sent a frame whose MAC address is of no NIC, as of a virtual machine inside a node: such frames are left out.
+ * - frames that a server's rules drop on their way out, that are lost on an unplugged cable, or that have no receiver;
+ * - frames that only a client that is down would have seen;
+ * - frames from a MAC address that belongs to no NIC, e.g. from a virtual machine inside a node.
  *
- * While it listens, every client pings every other node once a second on each of its networks, so that silence of a node
- * means something: an answer is a frame. A frame is dated by the clock of the client that saw it (see Machine.wallClock),
- * one that several saw is reported once, by the first.
+ * While capturing, every client pings every other node once a second on each of its networks, so that a node is silent only if it is
+ * unreachable. A frame gets its timestamp from the client that saw it (see Machine.wallClock).
+ * A frame that several clients saw is reported only once.
  */
 export function guestObserver(
   guests: Guests,
 ): Pick<LabNetwork, 'observe' | 'lastFrameFromMs'> & { close(): void } {
-  /** By node, and by node and network. */
+  /** The time of the last frame, under the keys `<node>` and `<node> <network>`. */
   const lastFrames = new Map<string, number>();
   const open = new Set<{ stop(): Promise<void> }>();
-  let own: Promise<unknown> | undefined;
+  let startingCapture: Promise<unknown> | undefined;
 
   const noteFrame = (node: string, network: string, atMs: number): void => {
     for (const key of [node, `${node} ${network}`])
@@ -59,10 +58,10 @@ export function guestObserver(
     },
     lastFrameFromMs: async (node, network) => {
       if (open.size === 0) {
-        own ??= listen({}, () => undefined).finally(() => {
-          own = undefined;
+        startingCapture ??= listen({}, () => undefined).finally(() => {
+          startingCapture = undefined;
         });
-        await own;
+        await startingCapture;
       }
       return lastFrames.get(network === undefined ? node : `${node} ${network}`) ?? null;
     },
@@ -86,7 +85,7 @@ async function startCaptures(requests: readonly CaptureRequest[]): Promise<Captu
   );
 }
 
-/** One for each NIC of each client. */
+/** Returns one capture request for each NIC of each client. */
 function requestsFor(
   guests: Guests,
   filter: NetworkEventFilter,
@@ -119,7 +118,7 @@ function requestsFor(
           watch(node, network, bytes, 0, bytes.length, atMs);
         },
         onMissed: (count: number, reason: string) => {
-          // Nothing reaches a client without power, and another one still sees the broadcasts.
+          // A powered-off client does not count as a gap: it receives nothing, and another client still sees the broadcasts.
           if (isOff(client.name) && listeners.some(({ name }) => !isOff(name))) return;
           report({ kind: 'missed', atMs: labClock.nowMs(), count, reason });
         },

@@ -18,17 +18,18 @@ import { groupBy } from '../../../util/group-by.ts';
 
 /** Emulated guests are slow, and frames that wait get up to 5 s to leave when a rule ends. */
 const changeTimeoutMs = 60_000;
+/** Time limit for listing the rules, and for each retry of a removal. */
 const lookTimeoutMs = 10_000;
 
 /** netem takes twice the jitter as a 32-bit number of nanoseconds (tabledist in net/sched/sch_netem.c). */
 const maxJitterMs = 2000;
-/** tc counts the time that its burst takes in 32 bits of 64 ns. */
+/** At lower rates, the duration of a burst would overflow tc's 32-bit counter of 64 ns ticks. */
 const minBytesPerSecond = 100;
 const maxBytesPerSecond = 1_250_000_000;
 
 const program = (): string => guestProgram(new URL('rules.pl', import.meta.url));
 
-/** Makes a new machine apply its rules again at every boot, after its cards have their names and before its cluster starts. */
+/** Makes a new machine apply its rules again at every boot, after its NICs have their names and before its cluster starts. */
 export async function keepRulesOverReboots(machine: Machine, signal: AbortSignal): Promise<void> {
   const [file, unit] = ['/usr/local/lib/lab/network-rules.pl', 'lab-network-rules.service'];
   const lines = [
@@ -46,11 +47,10 @@ export async function keepRulesOverReboots(machine: Machine, signal: AbortSignal
 }
 
 /**
- * Rules that the receiving guests keep themselves (see rules.pl): nothing of the sender takes part, so a rule acts on
- * ARP, broadcasts and every other frame that carries a MAC address of the sender. A rule with several receivers is in force
- * on each of them. Frames of virtual machines inside a sender have other addresses: only a rule without `from` hits them.
- * Nodes that do not answer are left out of the list. Rules outlast a reboot, so a node that misses the end of one is asked again
- * until `closed` fires.
+ * Implements network rules in the receiving guests (see rules.pl). The sender is not involved, so a rule affects every frame from the
+ * sender's MAC addresses, including ARP and broadcasts. A rule with several receivers is installed on each receiver. Virtual machines
+ * inside a sender have other MAC addresses, so only a rule without `from` affects them. `rules()` skips nodes that do not answer. Rules
+ * survive a reboot, so if a node misses the removal of a rule, the removal is retried until `closed` fires.
  */
 export function guestRules(
   guests: Guests,
@@ -236,7 +236,7 @@ function merge(parts: readonly ActiveRule[]): ActiveRule[] {
 
 const packageOf: Readonly<Record<string, string>> = { nft: 'nftables', tc: 'iproute2', ip: 'iproute2' };
 
-/** What an error of the program in the guest means. */
+/** Converts a failure of rules.pl into an error with a hint; returns other errors unchanged. */
 function problemOf(node: string, error: unknown): unknown {
   if (!(error instanceof CommandError)) return error;
   const { message } = error;

@@ -3,7 +3,7 @@ import type { FileStep, Plan, PlanSection, PlanStep, RunStep } from '../../../st
 import type { FaultTargets } from '../../../stack/fault-targets.ts';
 import type { Stage } from './stages.ts';
 
-/** What a cluster needs beyond its plan when it boots, sleeps and wakes without `lab`. */
+/** What a cluster needs beyond its plan when it boots, is suspended and resumes without `lab`. */
 
 const mountUnit = 'cluster-mount.service';
 const mountScript = '/usr/local/sbin/cluster-mount';
@@ -58,7 +58,7 @@ export function hooksOf(plan: Plan, targets: FaultTargets | undefined): Stage[] 
   ];
 }
 
-/** In a packed box, chrony does not start at boot. A machine that joins later would wait for its time server in vain. */
+/** Enables chrony at boot, which a packed box does not do. Otherwise a machine that joins later would wait in vain for its time server. */
 function withClockAtBoot(step: PlanStep): PlanStep[] {
   const installsChrony = step.kind === 'packages' && step.packages.includes('chrony');
   return installsChrony

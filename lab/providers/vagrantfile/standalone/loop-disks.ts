@@ -3,7 +3,7 @@ import { rubyString } from '../ruby.ts';
 
 /** A file on each server that the plan attaches as a loop device. */
 export interface LoopDisk {
-  /** As `loop0`. */
+  /** The name of the loop device, e.g. `loop0`. */
   device: string;
   file: string;
   sizeMib: number;
@@ -33,7 +33,7 @@ export function diskDefinitions(disks: readonly LoopDisk[]): string[] {
   ];
 }
 
-/** Replaces their paths and sizes in a script with the {{placeholders}} that those lines fill in. */
+/** Replaces the disks' paths and sizes in a script with {{placeholders}}, which the lines from `diskDefinitions` fill in. */
 export function withDiskPlaceholders(script: string, disks: readonly LoopDisk[]): string {
   return disks.reduce(
     (text, { device, file, sizeMib }) =>

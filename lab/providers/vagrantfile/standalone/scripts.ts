@@ -31,12 +31,15 @@ export function scriptsOf(stages: readonly Stage[], nodes: Nodes): Record<string
 }
 
 function roleOf({ steps }: Stage, nodes: Nodes): keyof typeof headings {
-  const taking = nodes.filter(({ name }) => steps.some((step) => step.nodes.includes(name)));
-  const [role = 'common', other] = new Set(taking.map((node) => node.role));
+  const involved = nodes.filter(({ name }) => steps.some((step) => step.nodes.includes(name)));
+  const [role = 'common', other] = new Set(involved.map((node) => node.role));
   return other === undefined && role !== 'helper' ? role : 'common';
 }
 
-/** Commands that run under a condition; an empty one is always met. Only the first line of a command may be indented. */
+/**
+ * Commands that run under a condition; an empty condition is always met. Only the first line of a multi-line command is indented, so that
+ * here-documents stay intact.
+ */
 interface Branch {
   condition: string;
   commands: string[];
@@ -77,7 +80,10 @@ function isForOneServer({ kind, nodes }: PlanStep, machines: Nodes): boolean {
   return (kind === 'run' || kind === 'wait') && servers.length === 1;
 }
 
-/** Clients that the plan does not know do what its last client does, so such a condition names the other machines. */
+/**
+ * Returns the shell condition that selects the machines of a step. Clients that the user adds later must behave like the plan's last
+ * client, so if a shared step includes that client, the condition lists the excluded machines instead.
+ */
 function machineCondition({ nodes }: PlanStep, machines: Nodes): string[] {
   const others = machines.map(({ name }) => name).filter((name) => !nodes.includes(name));
   if (others.length === 0) return [];

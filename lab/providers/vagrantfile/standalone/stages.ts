@@ -7,7 +7,7 @@ export interface Stage {
   steps: PlanStep[];
 }
 
-/** Cuts a plan into stages. Each section begins one. */
+/** Cuts a plan into stages. Each section begins a new stage. */
 export function stagesOf({ sections }: Pick<Plan, 'sections'>): Stage[] {
   const stages: Stage[] = [];
   for (const section of sections) {
@@ -19,7 +19,7 @@ export function stagesOf({ sections }: Pick<Plan, 'sections'>): Stage[] {
     }
     for (const [i, steps] of groups.entries()) {
       const main = steps.find(({ kind }) => kind === 'run') ?? steps[0];
-      // Without the prefix, a section would hide the program of its name, e.g. mysql.
+      // Without the prefix, the shell function would shadow a program with the same name, e.g. mysql.
       const title = i === 0 ? `set up ${section.title}` : (main?.title ?? '');
       stages.push({ name: unusedName(title, stages), steps });
     }
@@ -28,7 +28,7 @@ export function stagesOf({ sections }: Pick<Plan, 'sections'>): Stage[] {
 }
 
 function beginsStage(step: PlanStep, before: readonly PlanStep[]): boolean {
-  // A stage that fails is repeated. A wait may well time out, and commands may not be repeatable.
+  // A failed stage is run again. A wait can time out, so it gets a new stage after commands, which may not be safe to repeat.
   if (step.kind === 'wait') return before.some(({ kind }) => kind === 'run');
   if (step.kind !== 'run') return false;
   const last = before.findLast(({ kind }) => kind === 'run' || kind === 'wait');

@@ -3,7 +3,7 @@ import type { Plan } from '../../../stack/plans/plan.ts';
 import { UsageError, inQuotes } from '../../../util/errors.ts';
 import type { VagrantfileRequest } from '../request.ts';
 
-/** What the user of a standalone Vagrantfile can choose: `client_prefix` by `--client-prefix` or by `LAB_CLIENT_PREFIX`. */
+/** A setting of a standalone Vagrantfile, e.g. `client_prefix`, which users set with `--client-prefix` or `LAB_CLIENT_PREFIX`. */
 export interface Variable {
   name: string;
   value: string;
@@ -13,9 +13,9 @@ export interface Variable {
   expected: string;
 }
 
-/** Names and addresses that follow the usual scheme, in which they can be found in any text and be replaced. */
+/** Describes a cluster whose names and addresses follow the usual pattern, so that they can be found and replaced in any script. */
 export interface Scheme {
-  /** The first three numbers of the clients' network, e.g. 192.168.33. */
+  /** The first three octets of the clients' network, e.g. 192.168.33. */
   network: string;
   clientPrefix: string;
 }
@@ -51,12 +51,17 @@ export function variablesOf(
   plan: Plan,
   chosen: Readonly<Record<string, string | undefined>>,
 ): Variable[] {
-  const most = (key: 'memoryMib' | 'cpus'): number => Math.max(...topology.nodes.map((node) => node[key]));
+  const largest = (key: 'memoryMib' | 'cpus'): number => Math.max(...topology.nodes.map((node) => node[key]));
   // VirtualBox allows host-only networks only in 192.168.56.0/21, unless /etc/vbox/networks.conf names others.
   const range = provider === 'virtualbox' && chosen['host_access'] === 'on' ? '192.168.56' : undefined;
   const variables = [
-    variable('memory', most('memoryMib'), '[3-9]\\d\\d|[1-9]\\d{3,4}', 'MiB for each machine, 300 to 99999'),
-    variable('cpus', most('cpus'), '[1-9]\\d?', 'processors for each machine, 1 to 99'),
+    variable(
+      'memory',
+      largest('memoryMib'),
+      '[3-9]\\d\\d|[1-9]\\d{3,4}',
+      'MiB for each machine, 300 to 99999',
+    ),
+    variable('cpus', largest('cpus'), '[1-9]\\d?', 'processors for each machine, 1 to 99'),
     variable('box', box.name, '[\\w.\\/-]+', 'the name of a box'),
     variable('console', 'off', 'on|off', 'on or off: a screen for each machine'),
     ...layoutVariables(topology, plan, range),
@@ -76,7 +81,7 @@ function layoutVariables(topology: Topology, plan: Plan, range: string | undefin
   const scheme = schemeOf(topology);
   if (scheme === undefined) return [];
   const clients = clientsOf(topology).map(({ name }) => name);
-  // A further client cannot copy one that has something of its own, such as a LUN.
+  // Additional clients are copies of the last client. That is impossible if a step is for that client alone, e.g. to set up its LUN.
   const areAlike = plan.sections.every(({ steps }) =>
     steps.every(({ nodes }) => nodes.join() !== clients.at(-1)),
   );
