@@ -7,7 +7,7 @@ import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 /** One scenario per daemon and signal. */
-interface Death {
+interface DaemonFailure {
   name: string;
   process: string;
   signal?: 'KILL' | 'STOP';
@@ -20,7 +20,7 @@ interface Death {
 /** Time allowed for the repair to restart the service. An NFS server took 6 s on an emulated machine. */
 const restartMs = 10_000;
 
-const deaths: readonly Death[] = [
+const daemonFailures: readonly DaemonFailure[] = [
   {
     name: 'kill-heartbeat',
     process: 'heartbeat',
@@ -81,9 +81,9 @@ const deaths: readonly Death[] = [
   },
 ];
 
-export const killDaemonScenarios: readonly Scenario[] = deaths.map(scenarioOf);
+export const killDaemonScenarios: readonly Scenario[] = daemonFailures.map(scenarioOf);
 
-function scenarioOf({ name, process, signal = 'KILL', cause, title, question }: Death): Scenario {
+function scenarioOf({ name, process, signal = 'KILL', cause, title, question }: DaemonFailure): Scenario {
   return {
     name,
     title,

@@ -11,25 +11,26 @@ import { faultFolder } from './parts/reversible-command.ts';
  */
 export function interfaceDown(nic: string, bounds?: FaultBounds): Fault {
   const byNode = new Map<string, Fault>();
-  const on = ({ lab: { topology }, node }: FaultContext): Fault => {
+  const faultFor = ({ lab: { topology }, node }: FaultContext): Fault => {
     const bond = topology.nodes
       .find(({ name }) => name === node)
       ?.bonds?.find(({ slaves }) => slaves.includes(nic));
-    const fault = byNode.get(node) ?? named(bond?.name ?? guestNameOf(topology, node, nic), bounds);
+    const fault =
+      byNode.get(node) ?? faultForInterface(bond?.name ?? guestNameOf(topology, node, nic), bounds);
     byNode.set(node, fault);
     return fault;
   };
   return {
-    ...named(nic, bounds),
-    inject: (context) => on(context).inject(context),
-    proven: (context) => on(context).proven(context),
-    heal: (context) => on(context).heal(context),
-    ended: async (context) => await on(context).ended?.(context),
-    healed: (context) => on(context).healed(context),
+    ...faultForInterface(nic, bounds),
+    inject: (context) => faultFor(context).inject(context),
+    proven: (context) => faultFor(context).proven(context),
+    heal: (context) => faultFor(context).heal(context),
+    ended: async (context) => await faultFor(context).ended?.(context),
+    healed: (context) => faultFor(context).healed(context),
   };
 }
 
-function named(name: string, bounds: FaultBounds | undefined): Fault {
+function faultForInterface(name: string, bounds: FaultBounds | undefined): Fault {
   const id = `interface-down-${name}`;
   const [device, kept] = [shellQuote(name), shellQuote(`${faultFolder}/${id}.batch`)];
   const command = `[ -n "$(ip -o link show up dev ${device})" ] && echo up || echo down`;

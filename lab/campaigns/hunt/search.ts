@@ -63,25 +63,25 @@ function nextTry(
   known: readonly (Try | undefined)[],
   planned: readonly Planned[],
 ): Planned | undefined {
-  const isOwn = (n: number): boolean => n % shard.of === shard.index - 1;
+  const isInThisShard = (n: number): boolean => n % shard.of === shard.index - 1;
   const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
-  const opening = openings.filter((_, n) => isOwn(n))[planned.length];
+  const opening = openings.filter((_, n) => isInThisShard(n))[planned.length];
   if (opening !== undefined) {
     const { steps, meets = 'whole' } = opening;
     return { steps, state: healthy.state, servers: { ...healthy.servers, situations: [meets] } };
   }
   // Identifies a try by the cluster's state and the last step, to avoid duplicates. A cluster that looks healthy may have a hidden fault,
   // such as a broken fence device, so in that state the key includes the previous step, too.
-  const pairOf = (state: string, steps: readonly Step[]): string =>
+  const keyOf = (state: string, steps: readonly Step[]): string =>
     JSON.stringify([
       state,
       steps.slice(state === healthy.state ? -2 : -1).map((step) => [step.do, step.on, step.with]),
     ]);
   const tried = new Set([
-    ...planned.map(({ state, steps }) => pairOf(state, steps)),
-    ...openings.map(({ steps }) => pairOf(healthy.state, steps)),
+    ...planned.map(({ state, steps }) => keyOf(state, steps)),
+    ...openings.map(({ steps }) => keyOf(healthy.state, steps)),
   ]);
-  const own = actions.filter((each) => allowed.includes(each.do));
+  const allowedActions = actions.filter((each) => allowed.includes(each.do));
   const starts = [
     { steps: [], moments: [healthy] },
     ...known.flatMap((each) =>
@@ -92,10 +92,10 @@ function nextTry(
   ];
   const candidates = starts.flatMap(({ steps, moments }) =>
     moments.flatMap((moment) =>
-      own.flatMap((action, n) => {
-        const isOthers = steps.length === 0 && !isOwn(n);
+      allowedActions.flatMap((action, n) => {
+        const isInOtherShard = steps.length === 0 && !isInThisShard(n);
         const all = [...steps, { ...moment.when, ...action }];
-        if (isOthers || !fits(action, steps, moment) || tried.has(pairOf(moment.state, all))) return [];
+        if (isInOtherShard || !fits(action, steps, moment) || tried.has(keyOf(moment.state, all))) return [];
         // The score of untried single faults rises with every try, so that long sequences do not crowd them out.
         const score =
           steps.length === 0

@@ -58,7 +58,7 @@ interface PipelineOptions {
 }
 
 /** Minutes that a GitLab job needs outside lab, to prepare the container and to upload the results. */
-const aroundMinutes = 15;
+const overheadMinutes = 15;
 
 /** Minutes that a night may need beyond its budget: for its last run, the host packages and the report. */
 const afterBudgetMinutes = 45;
@@ -78,7 +78,7 @@ export function gitlabPipeline(
         stage: 'nightly',
         // Exit codes 1 and 2 are verdicts of this shard. Only the verdict of the merged night counts.
         script: [`${command} nightly ${args} || test $? -le 2`],
-        timeout: `${script + aroundMinutes} minutes`,
+        timeout: `${script + overheadMinutes} minutes`,
         variables: {
           LAB_SHARD: `${shard.index}of${shard.of}`,
           // A job that reaches its timeout uploads no artifacts. So the script gets a shorter timeout, after which the upload still runs.

@@ -56,7 +56,7 @@ export async function newNight(
       'nothing to run: no scenario applies to these stacks',
       without.map(({ cell, why }) => `${cell}: ${why}`).join('; '),
     );
-  const cells = shard === null ? all : partOf(all, shard);
+  const cells = shard === null ? all : cellsOfShard(all, shard);
   const plan = await planNight(host, cells, provider, await openStore(host.out).summaries());
   const night = nightOf(plan, provider, {
     seed: seed ?? seedOfNight(plan.hostClass),
@@ -123,7 +123,7 @@ export function failedCells(
   });
 }
 
-function partOf(planned: readonly PlannedCell[], { index, of }: Shard): PlannedCell[] {
+function cellsOfShard(planned: readonly PlannedCell[], { index, of }: Shard): PlannedCell[] {
   const cells = planned.map(({ cell }) => cell);
   const part = splitCells(cells, of)[index - 1] ?? [];
   return planned.filter(({ cell }) => part.includes(cell));
@@ -145,7 +145,7 @@ export async function resumedNight(
   const provider = await open(begun);
   const plan = await planNight(host, planned, provider, runs);
   ensureSameHost(begun, plan.hostClass);
-  const night = withFoundRuns(begun, await unnotedRuns(host.out, begun, planned));
+  const night = withFoundRuns(begun, await unlistedRuns(host.out, begun, planned));
   return { night: { ...night, cells: plan.cells, hostClass: plan.hostClass }, plan, provider, without: [] };
 }
 
@@ -180,7 +180,7 @@ function plannedAgain({ stacks, scenarios }: NightHost, cells: readonly NightCel
 }
 
 /** Returns the runs that finished just before the night was killed, and are therefore missing from night.json. */
-async function unnotedRuns(out: string, night: Night, planned: readonly PlannedCell[]): Promise<FoundRun[]> {
+async function unlistedRuns(out: string, night: Night, planned: readonly PlannedCell[]): Promise<FoundRun[]> {
   const store = openStore(out);
   const noted = new Set(night.attempts.map(({ run }) => run));
   const runs = (await store.summaries()).filter((run) => run.night === night.id && !noted.has(run.id));

@@ -56,7 +56,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
       remedy:
         configuration.cib === undefined
           ? `Start it after ${data.id}, in the same line or script.`
-          : `Colocate it with ${leader} with the score INFINITY, and order it after the ${isPromotable(data) ? 'promotion' : 'start'} of that.`,
+          : `Colocate it with ${leader} with the score INFINITY, and order it to start after that resource is ${isPromotable(data) ? 'promoted' : 'started'}.`,
       about: ['drbd', 'filesystem'].includes(kindOf(data)) && !isPromotable(resource) ? [resource.id] : [],
     });
   });

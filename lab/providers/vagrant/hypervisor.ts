@@ -3,7 +3,7 @@ import type { Node } from '../../machines/topology.ts';
 /** A machine as a hypervisor's own tools name it. */
 export interface MachineId {
   node: Node;
-  /** What the hypervisor's command line takes: a libvirt domain name, a VirtualBox UUID. */
+  /** The UUID of the machine, which the hypervisor's commands take. */
   id: string;
 }
 

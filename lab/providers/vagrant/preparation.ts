@@ -7,7 +7,7 @@ import { daemonSettings, quietSystem } from '../qemu/image-content.ts';
 import { installOwnPackages, ownPackagesFolder } from '../qemu/own-packages.ts';
 
 /** Packages that are not installed, because a box already has its own kernel, boot loader and DHCP client. */
-const ofTheBox = /^(?:linux-image-|grub-|isc-dhcp-client$)/;
+const packagesTheBoxHas = /^(?:linux-image-|grub-|isc-dhcp-client$)/;
 
 /**
  * Returns the scripts that prepare a box and verify the result.
@@ -20,7 +20,7 @@ export function preparationScripts(
 ): { prepare: string; prove: string } {
   const console = arch === 'arm64' ? 'ttyAMA0' : 'ttyS0';
   const packages = (image?.packages ?? []).filter(
-    (name) => !ofTheBox.test(name) && (arch === 'x64' || name !== 'user-mode-linux'),
+    (name) => !packagesTheBoxHas.test(name) && (arch === 'x64' || name !== 'user-mode-linux'),
   );
   // The box keeps its NIC naming, because Vagrant could not reach it with other NIC names. The last console is the one that programs write
   // to.

@@ -40,10 +40,10 @@ export async function readState(
   topology: Topology,
 ): Promise<VagrantState | undefined> {
   const state = await readJson(join(directory, stateFile), VagrantState);
-  const whole = topology.nodes.every(({ name, nics }) =>
+  const isComplete = topology.nodes.every(({ name, nics }) =>
     nics.every((nic) => state?.nodes[name]?.macs[nic.name] !== undefined),
   );
-  return state?.provider === provider && whole ? state : undefined;
+  return state?.provider === provider && isComplete ? state : undefined;
 }
 
 export async function writeState(directory: string, state: VagrantState): Promise<void> {

@@ -30,7 +30,7 @@ export async function destroyMachines(
   const nodes = await knownNodes(directory);
   if (nodes.length > 0) {
     const file = join(directory, 'Vagrantfile');
-    if (!existsSync(file)) await writeFile(file, standIn(nodes));
+    if (!existsSync(file)) await writeFile(file, minimalVagrantfile(nodes));
     await vagrant(['destroy', '--force'], { cwd: directory, progress, signal, timeoutMs: 10 * 60_000 });
   }
   // Delete the state file only after the machines. Without this file, the next `up` would mistake provisioned machines for new ones.
@@ -46,7 +46,7 @@ async function knownNodes(directory: string): Promise<string[]> {
 }
 
 /** Returns a minimal Vagrantfile. Vagrant only destroys machines that a Vagrantfile defines. */
-function standIn(nodes: readonly string[]): string {
+function minimalVagrantfile(nodes: readonly string[]): string {
   return [
     "Vagrant.configure('2') do |config|",
     "  config.vm.box = 'none'",

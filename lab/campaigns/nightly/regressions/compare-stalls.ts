@@ -23,7 +23,7 @@ export interface Comparison {
 /** Relative changes are calculated from at least this stall, the usual write interval. For shorter stalls they would be meaningless. */
 const leastBaseSeconds = 0.1;
 /** The t-test is only used if the p-value of the rank test is at most this, or is the lowest possible for so few runs. */
-const ranksAtLeast = 0.01;
+const rankTestThreshold = 0.01;
 
 /**
  * Compares stalls in seconds. A change counts if it is large enough to matter and unlikely to be chance.
@@ -37,7 +37,7 @@ export function compareStalls(
 ): Comparison | null {
   if (now.length === 0 || before.length === 0) return null;
   const change = changeOf(now, before, rules);
-  const pValue = chanceOf(now, before, change.seconds >= 0, { level, spread }, rules);
+  const pValue = pValueOf(now, before, change.seconds >= 0, { level, spread }, rules);
   return { ...change, pValue, way: pValue > level ? 'same' : change.way };
 }
 
@@ -59,7 +59,7 @@ export function changeOf(
  * Returns the p-value of a change. Uses the rank test if there are enough runs to reach the significance level. With fewer runs, uses
  * Student's t-test with the pooled spread of all cells, but only if the two samples barely overlap.
  */
-function chanceOf(
+function pValueOf(
   now: readonly number[],
   before: readonly number[],
   up: boolean,
@@ -70,8 +70,9 @@ function chanceOf(
   const ranks = rankTest(corrected, before);
   const side = up ? 'higher' : 'lower';
   // Tolerance for rounding errors.
-  const hardly = 1 + 1e-9;
-  if (ranks.least <= level || ranks[side] > Math.max(ranksAtLeast, ranks.least * hardly)) return ranks[side];
+  const roundingFactor = 1 + 1e-9;
+  if (ranks.least <= level || ranks[side] > Math.max(rankTestThreshold, ranks.least * roundingFactor))
+    return ranks[side];
   return spreadTest(corrected, before, spread)[side];
 }
 
@@ -86,10 +87,10 @@ export function isSuspicious(
   const { seconds, share } = changeOf(now, before, rules);
   if (share < rules.shiftShare / 2 || seconds < rules.shiftSeconds / 2) return false;
   const mild = { level: rules.suspicion, spread: testing.spread };
-  if (chanceOf(now, before, true, mild, { ...rules, nightShare: 0 }) > rules.suspicion) return false;
+  if (pValueOf(now, before, true, mild, { ...rules, nightShare: 0 }) > rules.suspicion) return false;
   const compared = compareStalls(now, before, testing, rules);
-  return !(compared?.way === 'slower' && compared.pValue <= testing.level * beyondDoubt);
+  return !(compared?.way === 'slower' && compared.pValue <= testing.level * certaintyFactor);
 }
 
 /** A slowdown is certain once its p-value is below this fraction of the level. The margin is needed because the test is repeated. */
-const beyondDoubt = 0.1;
+const certaintyFactor = 0.1;

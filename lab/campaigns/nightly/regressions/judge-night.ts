@@ -64,7 +64,7 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
     ...shortOverlaps(figures),
     ...verdictRate(figures, failLevel, rules),
     ...newErrors(figures, rules),
-    ...stalls.findings.map((finding) => unlessByLab(finding, onlyChangeOfLab(suspects))),
+    ...stalls.findings.map((finding) => downgradeIfCausedByLab(finding, onlyChangeOfLab(suspects))),
     ...firstFails(figures, rules.leastHistory),
     ...outsidePrediction(figures),
     ...infrastructure(figures),
@@ -86,7 +86,7 @@ function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): Cell
 }
 
 /** Downgrades a finding to a notice if a change in `lab` itself explains it. */
-function unlessByLab(finding: NightFinding, reason: string | undefined): NightFinding {
+function downgradeIfCausedByLab(finding: NightFinding, reason: string | undefined): NightFinding {
   if (reason === undefined) return finding;
   return {
     ...finding,
@@ -128,12 +128,12 @@ export function confirmations(asked: NightRuns): { cell: string; repeats: number
     // In virtual time, another run would give exactly the same result.
     if (isVirtual) return [];
     // Several attempts at one repeat count once.
-    const had = new Set(
+    const extraRepeatsDone = new Set(
       night.attempts.flatMap((attempt) =>
         attempt.cell === cell.key && attempt.repeat > cell.repeats ? attempt.repeat : [],
       ),
     ).size;
-    const repeats = Math.min(cell.repeats, rules.confirmRepeats - had);
+    const repeats = Math.min(cell.repeats, rules.confirmRepeats - extraRepeatsDone);
     // Only the first window is confirmed, to save time.
     const first = series.find(({ window }) => window === null);
     if (repeats <= 0 || first === undefined || !isComparable(first, rules)) return [];

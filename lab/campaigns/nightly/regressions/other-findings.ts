@@ -20,7 +20,7 @@ const stallCheck = 'stall-within-budget';
  */
 export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules): NightFinding[] {
   const losing = [...runs, ...unknown].filter((run) => lossOf(run) > 0);
-  if (losing.length > 0 && losing.every((run) => wasUnseen(run, history)))
+  if (losing.length > 0 && losing.every((run) => wasUndetectable(run, history)))
     return [
       lossFinding(losing, 'notice', '; the NFS writer of the accepted runs could not see so small a loss'),
     ];
@@ -106,7 +106,7 @@ export function verdictRate({ runs, history }: CellFigures, level: number, rules
   if (history.length < rules.leastHistory || runs.length === 0) return [];
   const failsOf = (run: RunSummary): string[] => comparableFails(run, history, rules);
   const fails = runs.filter((run) => run.verdict === 'fail' && failsOf(run).length > 0);
-  const before = history.map((run) => failedByNow(run, runs[0]?.budgets ?? []));
+  const before = history.map((run) => failedUnderCurrentRules(run, runs[0]?.budgets ?? []));
   const failedBefore = before.filter((names) => names.length > 0).length;
   const knownChecks = new Set(before.flat());
   const newChecks = new Set(fails.flatMap(failsOf).filter((name) => !knownChecks.has(name)));
@@ -196,7 +196,7 @@ function lossOf({ lost, damaged }: Pick<RunSummary, 'lost' | 'damaged'>): number
 }
 
 /** Returns true for a loss that is so small that no accepted run could have seen it. */
-function wasUnseen(run: RunSummary, history: readonly RunSummary[]): boolean {
+function wasUndetectable(run: RunSummary, history: readonly RunSummary[]): boolean {
   return (
     run.unseenLoss === 0 &&
     history.length > 0 &&
@@ -218,7 +218,7 @@ function wasIgnored({ overlapMs }: RunSummary, history: readonly RunSummary[]): 
  * which clients lost locks or writes or got errors. Without this correction, an unchanged cluster would appear to have regressed.
  * @param budgets the stall budgets of tonight's runs, one for each window
  */
-function failedByNow(run: RunSummary, budgets: readonly number[]): string[] {
+function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): string[] {
   const { errors, lock } = run;
   const stalls = [run.stallSeconds, ...run.windows.map(({ stallSeconds }) => stallSeconds)];
   // A summary does not show whether the scenario filled the disk, so assume that it did.
@@ -249,7 +249,7 @@ function comparableFails(
   const skipped = [
     ...(history.some(({ lock }) => lock !== null) ? [] : [lockCheck]),
     ...(Object.keys(run.errors).every((name) => ignoredErrors.includes(name)) ? [errorCheck] : []),
-    ...(wasUnseen(run, history) ? [lossCheck] : []),
+    ...(wasUndetectable(run, history) ? [lossCheck] : []),
     ...(wasIgnored(run, history) ? [overlapCheck] : []),
   ];
   return failedChecks(run).filter((name) => !skipped.includes(name));

@@ -36,15 +36,15 @@ function midranks(values: readonly number[]): number[] {
   return values.map((value) => (sorted.indexOf(value) + sorted.lastIndexOf(value)) / 2 + 1);
 }
 
-const counted = new Map<string, Float64Array>();
-const mostCounted = 200;
+const cache = new Map<string, Float64Array>();
+const maxCacheSize = 200;
 
 /** Counts the subsets of `size` ranks that have each sum. Without ties, the result depends only on the sample sizes, so it is cached. */
 function subsetSums(ranks: readonly number[], size: number): Float64Array {
   const sorted = [...ranks].sort((a, b) => a - b);
   const distinct = sorted.every((rank, i) => rank === 2 * (i + 1));
   const key = `${size} of ${ranks.length}`;
-  const known = distinct ? counted.get(key) : undefined;
+  const known = distinct ? cache.get(key) : undefined;
   if (known !== undefined) return known;
   const most = sorted.slice(-size).reduce((sum, rank) => sum + rank, 0);
   const width = most + 1;
@@ -62,8 +62,8 @@ function subsetSums(ranks: readonly number[], size: number): Float64Array {
   }
   const counts = table.slice(size * width);
   if (distinct) {
-    if (counted.size >= mostCounted) counted.clear();
-    counted.set(key, counts);
+    if (cache.size >= maxCacheSize) cache.clear();
+    cache.set(key, counts);
   }
   return counts;
 }
