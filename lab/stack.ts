@@ -73,7 +73,7 @@ export interface SmbAppend extends Omit<NfsAppend, 'kind'> {
   kind: 'smb-append';
 }
 
-/** Like `NfsAppend`, but on a block device of the client, such as an iSCSI disk. Each record has its own sector. */
+/** Like `NfsAppend`, but to a file system on a block device of the client, such as an iSCSI disk. Each record has its own sector. */
 export interface BlockAppend extends Omit<NfsAppend, 'kind'> {
   kind: 'block-append';
 }
@@ -139,7 +139,7 @@ export interface Waits {
   startMs: number;
   /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
-  /** For each of the takeover phases `wait-for-peer` and `form`, the settings that determine its length. */
+  /** The settings that determine how long a booted server waits for its peer (`wait-for-peer`) and for a membership (`form`). */
   governedBy: Readonly<Record<string, string>>;
 }
 
@@ -224,7 +224,7 @@ export interface Stack {
   workload(settings: Settings): Workload;
   /** Returns all services, if there are several. The other methods describe the first one, which is the target of scenarios. */
   services?(settings: Settings): readonly MeasuredService[];
-  /** Returns the time until a silent server is declared dead: heartbeat's deadtime, or Corosync's token timeout. */
+  /** Returns the time until a silent server is declared dead: heartbeat's deadtime, or Corosync's token plus consensus. */
   detectionMs(settings: Settings): number;
   /** Returns the longest time between two heartbeats: heartbeat's keepalive, or Corosync's token retransmit interval. */
   heartbeatIntervalMs(settings: Settings): number;

@@ -53,7 +53,7 @@ function cluster(values: Settings): ClusterModel {
     networks: ['cluster'],
     links: [layout.nic],
     log: layout.haLog,
-    furtherScripts: ha ? 1 : 0,
+    extraResourceCount: ha ? 1 : 0,
   });
   return {
     // Without iscsi.ha, no timer ends the stall: the clients wait until the failed server returns.

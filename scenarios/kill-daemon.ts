@@ -49,20 +49,21 @@ const daemonFailures: readonly DaemonFailure[] = [
     signal: 'STOP',
     cause: 'node-lost',
     title: 'Corosync on the active server hangs (SIGSTOP), and resumes after the time for a takeover',
-    question: 'What happens to a service whose server hangs in the membership, then resumes?',
+    question: 'What happens to a service when Corosync on its server hangs, then resumes?',
   },
   {
     name: 'kill-pacemakerd',
     process: 'pacemakerd',
     cause: 'none',
-    title: 'Pacemakerd on the active server is killed; the daemons that it supervises keep running',
+    title:
+      'The process pacemakerd on the active server is killed; the daemons that it supervises keep running',
     question: 'Do clients notice when the main process of Pacemaker dies and comes back?',
   },
   {
     name: 'kill-mountd',
     process: 'rpc.mountd',
     cause: 'none',
-    title: 'Rpc.mountd on the active server is killed, and restarted later',
+    title: 'The daemon rpc.mountd on the active server is killed, and restarted later',
     question: 'Do clients that have already mounted notice that new mounts fail?',
   },
   {

@@ -84,7 +84,7 @@ function printError(error: unknown, context: CliContext, verbose: boolean): numb
   const hint = known ? error.hint : 'this is a bug in lab; please report it with the output of --verbose';
   tell(context, `error: ${messageOf(error)}`);
   if (hint !== undefined) tell(context, `hint: ${hint}`);
-  if (verbose) tell(context, stackOf(error));
+  if (verbose) tell(context, stackTraceOf(error));
   return known ? error.exitCode : exitCode.bug;
 }
 
@@ -101,10 +101,10 @@ function usageErrorOf(error: CommanderError, command = ''): UsageError {
   return new UsageError(first, other ?? suggestion ?? help);
 }
 
-function stackOf(error: unknown): string {
+function stackTraceOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const own = error.stack ?? error.message;
-  return error.cause === undefined ? own : `${own}\ncaused by: ${stackOf(error.cause)}`;
+  return error.cause === undefined ? own : `${own}\ncaused by: ${stackTraceOf(error.cause)}`;
 }
 
 /** The first Ctrl-C makes lab heal its faults and clean up; the second exits at once. */

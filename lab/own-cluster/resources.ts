@@ -125,7 +125,7 @@ export function membersOf(configuration: Configuration, id: string): Resource[] 
   return linksOf(configuration).members.get(id) ?? [];
 }
 
-/** Returns true if a resource runs on every server. */
+/** Returns true if a resource is in a clone that is not promotable. */
 export function isCloned({ parents }: Resource): boolean {
   return parents.some(({ kind }) => kind === 'clone');
 }

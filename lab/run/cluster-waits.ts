@@ -9,7 +9,7 @@ export interface Waiting {
   /** Prints a progress message during the wait. */
   tell: (text: string) => void;
   /** Returns true if no other step of the scenario is running, which could still change the cluster. */
-  isAlone: () => boolean;
+  isOnlyRunningStep: () => boolean;
   /** The polling interval, used when the events alone do not show the cluster's state. */
   everyMs?: number;
 }
@@ -21,7 +21,7 @@ export interface Awaited<T> {
   /** Polls the servers once for the awaited state. */
   look: () => Promise<Seen<T>>;
   /** Returns true if the events suggest that the awaited state is reached. */
-  isLikely: (state: ClusterState) => boolean;
+  eventsSuggestDone: (state: ClusterState) => boolean;
   /** Returns the time at which another check is due, if any. */
   dueMs?: () => number | undefined;
 }
@@ -36,13 +36,14 @@ const longestMs = 30_000;
  * @throws NotRecoveredError if the cluster comes to rest in another state, or the time limit expires
  */
 export async function waitForCluster<T>(
-  { what, timeoutMs, look, isLikely, dueMs }: Awaited<T>,
+  { what, timeoutMs, look, eventsSuggestDone, dueMs }: Awaited<T>,
   waiting: Waiting,
 ): Promise<T> {
-  const { watch, signal, tell, isAlone, everyMs = 1000 } = waiting;
+  const { watch, signal, tell, isOnlyRunningStep, everyMs = 1000 } = waiting;
   const beganMs = watch.nowMs();
   const deadlineMs = beganMs + timeoutMs;
-  const restMs = (): number => (isAlone() && dueMs?.() === undefined ? watch.restMs(deadlineMs) : Infinity);
+  const restMs = (): number =>
+    isOnlyRunningStep() && dueMs?.() === undefined ? watch.restMs(deadlineMs) : Infinity;
   let [askedMs, askedAbout, shown] = [0, watch.state, ''];
   const between = async (found: string): Promise<void> => {
     if (askedMs >= restMs()) throw atRest(what, found, watch);
@@ -51,9 +52,9 @@ export async function waitForCluster<T>(
     const answeredMs = watch.nowMs();
     while (watch.isComplete) {
       const isNew = watch.state !== askedAbout;
-      if (isNew && isLikely(watch.state)) return;
+      if (isNew && eventsSuggestDone(watch.state)) return;
       // If the servers contradict the events, they are polled again at growing intervals.
-      const againMs = isLikely(watch.state)
+      const againMs = eventsSuggestDone(watch.state)
         ? answeredMs + Math.max(everyMs, answeredMs - watch.changedMs)
         : Infinity;
       const quietMs = Math.max(beganMs, watch.changedMs) + lullMs;

@@ -46,7 +46,12 @@ export async function gatherFinalState(
       ? { done: true, value: undefined }
       : { done: false, state: problems.join('; ') };
   };
-  const awaited = { what: 'a healthy cluster', timeoutMs: healthyWithinMs, look, isLikely: isRedundant };
+  const awaited = {
+    what: 'a healthy cluster',
+    timeoutMs: healthyWithinMs,
+    look,
+    eventsSuggestDone: isRedundant,
+  };
   if (replicas !== null || lacksReplicas(stack.twin?.(settings)))
     await waitForCluster(awaited, waiting).catch((error: unknown) => {
       if (!(error instanceof NotRecoveredError)) throw error;

@@ -50,7 +50,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     timeoutMs: number,
     accept: (holders: string[]) => T | undefined,
     {
-      isLikely = (holders: string[]) => accept(holders) !== undefined,
+      eventsSuggestDone = (holders: string[]) => accept(holders) !== undefined,
       dueMs = (): number | undefined => undefined,
     } = {},
   ): Promise<T> => {
@@ -60,7 +60,13 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       return value === undefined ? { done: false, state: describe(holders) } : { done: true, value };
     };
     return waitForCluster(
-      { what, timeoutMs, look, dueMs, isLikely: (state) => isLikely(serversThat(state, isActive)) },
+      {
+        what,
+        timeoutMs,
+        look,
+        dueMs,
+        eventsSuggestDone: (state) => eventsSuggestDone(serversThat(state, isActive)),
+      },
       waiting,
     );
   };
@@ -116,7 +122,8 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       };
       const node = await log.step('wait until a single server is active', () =>
         untilActive(`a single server to be active for ${forMs / 1000} s`, timeoutMs, accept, {
-          isLikely: (holders) => (held === undefined ? holders.length === 1 : holders.join() !== held.by),
+          eventsSuggestDone: (holders) =>
+            held === undefined ? holders.length === 1 : holders.join() !== held.by,
           dueMs: () => held && held.sinceMs + forMs,
         }),
       );
@@ -143,7 +150,10 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       };
       const what = 'both replicas to be connected and up to date';
       const end = await log.step('wait until both replicas are up to date', () =>
-        waitForCluster({ what, timeoutMs, look, isLikely: isRedundant, dueMs: () => giveUpMs }, waiting),
+        waitForCluster(
+          { what, timeoutMs, look, eventsSuggestDone: isRedundant, dueMs: () => giveUpMs },
+          waiting,
+        ),
       );
       if (!end.ok) throw new NotRecoveredError(`the replicas refuse to reconnect: ${end.found}`);
     },

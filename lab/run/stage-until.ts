@@ -13,7 +13,7 @@ const lateMs = 10;
 /** Makes `stage.until`. It runs nothing in the guests. `forget` drops the events so far; call it before each action. */
 export function stageUntil(
   journal: Journal,
-  { watch, signal, isAlone }: Waiting,
+  { watch, signal, isOnlyRunningStep }: Waiting,
   log: StageLog,
   usualTimeoutMs: number,
 ): { until: Stage['until']; forget: () => void } {
@@ -42,7 +42,7 @@ export function stageUntil(
         const find = (): number | undefined => ('what' in awaited ? reached(awaited) : take(awaited));
         let atMs = find();
         for (; atMs === undefined; atMs = find()) {
-          const restMs = isAlone() ? watch.restMs(deadlineMs) : Infinity;
+          const restMs = isOnlyRunningStep() ? watch.restMs(deadlineMs) : Infinity;
           if (watch.nowMs() >= deadlineMs)
             throw new Failure(new TimeoutError(what, timeoutMs, serversInWords(watch.state)).message);
           if (watch.nowMs() >= restMs)

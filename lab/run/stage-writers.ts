@@ -23,7 +23,7 @@ export function stageWriters(
   { takeoverMs }: Timeouts,
   intervalMs: number,
   log: StageLog,
-  { watch, signal, isAlone, tell }: Waiting,
+  { watch, signal, isOnlyRunningStep, tell }: Waiting,
 ): StageWriters {
   const boundsOf = (timeoutMs: number): Bounds => {
     const deadlineMs = watch.nowMs() + timeoutMs;
@@ -35,7 +35,7 @@ export function stageWriters(
       // While a server is primary, a client's own timers can still end the wait. `takeoverMs` is three times the stall budget.
       const clientsMs =
         serversThat(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
-      if (isAlone() && watch.nowMs() >= watch.restMs(deadlineMs) + clientsMs)
+      if (isOnlyRunningStep() && watch.nowMs() >= watch.restMs(deadlineMs) + clientsMs)
         throw atRest(awaited, `${found}; ${servers}`, watch, ClientsBlockedError);
     };
     return { timeoutMs, signal, whileBlocked };

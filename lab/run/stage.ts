@@ -58,7 +58,7 @@ export function openStage(parts: StageParts): OpenStage {
     tell: (text) => {
       progress.note(text);
     },
-    isAlone: () => log.running() <= 1,
+    isOnlyRunningStep: () => log.running() <= 1,
   };
   const { watch } = waiting;
   const { until, forget } = stageUntil(journal, waiting, log, timeouts.failbackMs);

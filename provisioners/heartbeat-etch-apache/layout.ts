@@ -21,7 +21,7 @@ export const layout = {
   drbdPort: 7788,
   dataImage: '/var/lib/lab/drbd-repl.img',
   mountPoint: '/mnt/repl',
-  copyMount: '-t ext4',
+  snapshotMountOptions: '-t ext4',
   documentRoot: '/mnt/repl/www',
   /** The URL path of the folder that accepts uploads. */
   uploads: '/lab',

@@ -14,7 +14,7 @@ import {
   haResourcesStep,
   seeEachOther,
   startClusterSteps,
-  wholeMessagesStep,
+  patchMessageWritesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
 import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
 import {
@@ -97,7 +97,7 @@ function heartbeat(settings: Settings): PlanSection {
     text: 'ha.cf contains the address of the other server, so it differs between the servers.',
     steps: [
       packages(servers, ['heartbeat']),
-      wholeMessagesStep(servers),
+      patchMessageWritesStep(servers),
       ...servers.map((name) =>
         file(
           [name],

@@ -19,7 +19,7 @@ export const layout = {
   drbdPort: 7789,
   dataImage: '/var/lib/lab/drbd-r0.img',
   mountPoint: '/data',
-  copyMount: '-t ext4',
+  snapshotMountOptions: '-t ext4',
   port: 80,
   crossoverNic: 'eth2',
   /** The tap interface that connects the server to the virtual machine. */

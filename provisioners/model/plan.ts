@@ -23,8 +23,8 @@ export function completePlan(
  * Adds a step that preallocates the disk images and logs, so that they can be written when the root file system is full. An image stays
  * sparse if allocating it would leave less than 256 MiB free.
  */
-export function withReservedSpace(plan: Plan, keptFiles: readonly string[]): Plan {
-  const logs = keptFiles.filter((path) => path.startsWith('/var/log/')).join(' ');
+export function withReservedSpace(plan: Plan, logFilesToSave: readonly string[]): Plan {
+  const logs = logFilesToSave.filter((path) => path.startsWith('/var/log/')).join(' ');
   const commands = [
     'for disk in $(losetup -nO BACK-FILE); do',
     `  bytes=$(stat -c %s $disk); [ $(($(stat -f -c '%a * %S' $disk) - bytes >> 20)) -lt 256 ] || fallocate -l $bytes $disk`,

@@ -21,7 +21,7 @@ export interface Replica {
   /** Where the active server mounts the device; absent if the device has no file system. */
   mountPoint?: string;
   /** The arguments of mount(8) for mounting a snapshot while the original is still mounted. */
-  copyMount?: string;
+  snapshotMountOptions?: string;
 }
 
 /** Returns a command that prints each file as one line of base64, which preserves damaged bytes, or `-` if the file is missing. */
@@ -148,7 +148,11 @@ const changesMib = 64;
 export async function onReplica(
   lab: Reachable,
   node: string,
-  { dataImage, dataOffsetMib, copyMount }: Pick<Replica, 'dataImage' | 'dataOffsetMib' | 'copyMount'>,
+  {
+    dataImage,
+    dataOffsetMib,
+    snapshotMountOptions,
+  }: Pick<Replica, 'dataImage' | 'dataOffsetMib' | 'snapshotMountOptions'>,
   script: string,
   signal: AbortSignal,
 ): Promise<string> {
@@ -167,7 +171,9 @@ export async function onReplica(
         'changes=$(losetup -f --show "$file")',
         'rm "$file"',
         'dmsetup create $name --table "0 $(blockdev --getsz $original) snapshot $original $changes N 8"',
-        ...(copyMount === undefined ? [] : [`mount ${copyMount} $snapshot "$folder"`, 'cd "$folder"']),
+        ...(snapshotMountOptions === undefined
+          ? []
+          : [`mount ${snapshotMountOptions} $snapshot "$folder"`, 'cd "$folder"']),
         script,
       ].join('\n'),
       { timeoutMs: 50_000, signal },

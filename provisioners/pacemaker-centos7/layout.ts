@@ -11,7 +11,7 @@ export const layout = {
   drbdPort: 7791,
   dataImage: '/var/opt/drbddisk',
   mountPoint: '/drbd/nfs',
-  copyMount: '-t xfs -o nouuid',
+  snapshotMountOptions: '-t xfs -o nouuid',
   exported: '/drbd/nfs/nfsroot',
   infoDirectory: '/drbd/nfs/var-lib-nfs',
   /** With nfsdcld=on, this lists the clients that may reclaim locks after a takeover. */

@@ -11,7 +11,7 @@ export const layout = {
   dataImage: '/var/lib/lab/drbd-nfs.img',
   drbdPort: 7788,
   mountPoint: '/data',
-  copyMount: '-t ext4',
+  snapshotMountOptions: '-t ext4',
   exported: '/data/export',
   /** Where nfsdcld lists the clients that may reclaim locks after a takeover. */
   clientsDirectory: '/data/nfs/nfsdcld',

@@ -148,7 +148,7 @@ function auditFacts(
   );
   const optionIn = (setting = ''): string => setting.replace(/=.*/, '').replace(/.*\./, '');
   const isOpen = (each: AuditFinding): boolean =>
-    each.isLostInTwin !== true &&
+    each.isNotReproducedByTwin !== true &&
     !places.includes(placeText(each)) &&
     !changed.some(({ name }) => optionIn(name) === optionIn(each.set?.[0]));
   return {

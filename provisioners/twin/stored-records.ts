@@ -27,7 +27,7 @@ export function storedRecords(layout: Layout, records: Records): Stored {
       ...(mount && {
         mountPoint: mount.directory,
         // XFS refuses a second file system with the same UUID.
-        copyMount: mount.type === 'xfs' ? '-t xfs -o nouuid' : `-t ${mount.type}`,
+        snapshotMountOptions: mount.type === 'xfs' ? '-t xfs -o nouuid' : `-t ${mount.type}`,
       }),
     };
     const place =

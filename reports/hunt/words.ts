@@ -40,7 +40,7 @@ export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: Hun
       ? 'It has not been shrunk and replayed yet.'
       : replay.isIdentical
         ? 'A second run was identical.'
-        : 'A second run was NOT identical, which is a fault of lab.',
+        : 'A second run was NOT identical, which is a bug in lab.',
     ...(remedy === undefined ? [] : [`With ${remedy.setting}, ${effectOf(remedy)}.`]),
   ];
 }
@@ -73,11 +73,11 @@ export function gapsOf({ tries, actions }: Hunt): string[] {
     ...(excused.length === 0
       ? []
       : [
-          `Writes failed or a lock was lost in ${excused.join(', ')}. That is no finding, because for a time no server could serve safely.`,
+          `Writes failed or a lock was lost in ${excused.join(', ')}. That is not a finding, because for a time no server could serve safely.`,
         ]),
     ...(unused.length === 0 ? [] : [`Never tried: ${unused.join(', ')}.`]),
     ...(unseen.length === 0 ? [] : [`No step came ${unseen.join('; nor ')}.`]),
-    'A hunt cannot see races between several processors of a server, or writes that a disk loses from its cache.',
+    'A hunt cannot see races between several processors of a server, or disks that ignore flushes.',
   ];
 }
 

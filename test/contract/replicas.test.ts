@@ -35,11 +35,11 @@ describe('a replica whose server died, on a real lab', () => {
     await here.machine(node).exec(`rm -rf ${folder}`, { timeoutMs: 30_000, signal });
   });
 
-  const look = async (copyMount: string): Promise<string> =>
+  const look = async (snapshotMountOptions: string): Promise<string> =>
     onReplica(
       await lab(),
       node,
-      { dataImage: image, copyMount },
+      { dataImage: image, snapshotMountOptions },
       'if [ -r record ]; then cat record; else echo missing; fi',
       signal,
     );

@@ -9,7 +9,7 @@ export function blindWaiting(journal = startJournal()): Waiting {
     watch,
     signal: new AbortController().signal,
     tell: () => undefined,
-    isAlone: () => true,
+    isOnlyRunningStep: () => true,
     everyMs: 2,
   };
 }

@@ -32,7 +32,7 @@ describe('examples/lost-locks', () => {
     expect(failed.checks.filter(({ verdict }) => verdict !== 'pass').map(({ name }) => name)).to.deep.equal([
       'locks-kept',
     ]);
-    const remedy = ['server.nfs_shared_infodir=/srv/nfs/nfsinfo', 'server.nfs_server_scope=nfs'];
+    const remedy = ['nfsd.nfs_shared_infodir=/srv/nfs/nfsinfo', 'nfsd.nfs_server_scope=nfs'];
     expect(notPassed(await runOnTwin('hard-halt', example('lost-locks'), ...remedy))).to.deep.equal([]);
   });
 });

@@ -2,7 +2,7 @@ import type { Fault } from '../../fault.ts';
 import { lastingFaultFolder } from '../../faults/parts/reversible-command.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 
-/** The service cannot start while this file exists. The file contains the command that heals the fault, so that `lab heal` finds it. */
+/** The start of the service hangs while this file exists. It contains the command that heals the fault, for `lab heal`. */
 const marker = `${lastingFaultFolder}/slow-start.undo`;
 const dropIn = `[Service]
 ExecStartPre=-/usr/bin/timeout 3600 /bin/sh -c 'while [ -e ${marker} ]; do sleep 0.5; done'

@@ -76,9 +76,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         scenarioNamed(scenario).unsuited?.(subject) !== undefined
           ? undefined
           : `lab scenario ${scenario} --stack ${stack.map(shellQuote).join(' ')}`;
-      const found = all.map(({ isLostInTwin, ...each }) => {
+      const found = all.map(({ isNotReproducedByTwin, ...each }) => {
         const command =
-          each.severity === 'note' || isLostInTwin === true
+          each.severity === 'note' || isNotReproducedByTwin === true
             ? undefined
             : scenarioCommand(catalogue[each.id].scenario);
         delete each.about;

@@ -1,5 +1,5 @@
 import { labClock } from '../../util/lab-clock.ts';
-import { cutOf, passesAtOnce, pathBetween, type Path } from './path.ts';
+import { dropRuleOf, passesAtOnce, pathBetween, type Path } from './path.ts';
 import { maxQueueBytes, writeFrame, type Port } from './port.ts';
 
 /** Delayed frames, and the timer that releases them. Node's timers are accurate to about 1 ms. */
@@ -61,7 +61,7 @@ export function stopDelayLine(line: DelayLine): void {
 }
 
 function send(path: Path, frames: Path['waiting']): void {
-  const cut = cutOf(path);
+  const cut = dropRuleOf(path);
   dequeue(path, frames);
   if (cut !== undefined) cut.hits += frames.length;
   else {

@@ -10,10 +10,10 @@ import {
   readTcp,
 } from './frame.ts';
 
-/** New data is reported if the peer has been silent for longer than this, because the sender is then trying to reach the peer. */
+/** Ordinary data is reported only after the peer has been silent this long. It then shows that the sender waits for an answer. */
 const silenceMs = 1000;
 
-/** Maximum number of connections to remember; the oldest are dropped. */
+/** Maximum number of flows (two for each connection) to remember; the oldest are dropped. */
 const maxDirections = 65_536;
 
 /** Examines a frame that a node sent to a network, in bytes [start, end) of the chunk, and reports its content. */
@@ -86,7 +86,7 @@ export function frameWatch(
 }
 
 /**
- * Records that a node or MAC address uses an IP address. If the user has changed, returns the previous user (null if there was none);
+ * Records that a node or MAC address uses an IP address. If another node or MAC address uses it now, returns the previous user (null if there was none);
  * otherwise returns undefined. Frames that arrive out of order are ignored.
  */
 type ChangeWatch = (address: number, who: string, atMs: number) => string | null | undefined;

@@ -85,6 +85,6 @@ export function passesAtOnce(path: Path): boolean {
 }
 
 /** Returns the drop rule of this path, if any. That rule also drops the frames that are being delayed. */
-export function cutOf(path: Path): RuleState | undefined {
+export function dropRuleOf(path: Path): RuleState | undefined {
   return path.steps.find(({ rule }) => rule.effect.kind === 'drop')?.rule;
 }

@@ -133,7 +133,7 @@ export const sameController: Rule = (configuration) => {
           consequence:
             'Unless the address is made up, it belongs to one of them. When the other one fails, the wrong server is switched off.',
           remedy: 'Give each device the address of its own server.',
-          isLostInTwin: true,
+          isNotReproducedByTwin: true,
         });
       }),
   );

@@ -22,7 +22,7 @@ export interface AuditFinding extends Place {
   /** The command that shows the consequence in the twin. */
   command?: string;
   /** True if the twin does not reproduce the cause, so a run on the twin would pass. This is not printed. */
-  isLostInTwin?: boolean;
+  isNotReproducedByTwin?: boolean;
   /** The servers, resources or values that a run must show to confirm the finding. This is not printed. */
   about?: string[];
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
@@ -37,7 +37,7 @@ export function finding(
   id: FindingId,
   severity: AuditFinding['severity'],
   { file, line }: Place,
-  words: Pick<AuditFinding, 'message' | 'consequence' | 'remedy' | 'isLostInTwin' | 'about' | 'set'>,
+  words: Pick<AuditFinding, 'message' | 'consequence' | 'remedy' | 'isNotReproducedByTwin' | 'about' | 'set'>,
 ): AuditFinding {
   const [message, remedy] = [withoutMadeUp(words.message), withoutMadeUp(words.remedy)];
   return { id, severity, file, line, ...words, message, remedy };

@@ -25,7 +25,7 @@ export const weightWithoutPreemption: Rule = ({ keepalived }) =>
         message: `The check ${name} has a weight, so it only changes the priority, and nopreempt ignores that.`,
         consequence: 'When the check fails, nothing takes over.',
         remedy: 'Remove the weight, so that the server gives up the address.',
-        isLostInTwin: true,
+        isNotReproducedByTwin: true,
       }),
     );
 

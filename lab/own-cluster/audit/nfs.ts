@@ -40,7 +40,7 @@ export const stateStaysBehind: Rule = (configuration) => {
         finding('state-stays-behind', 'warning', server.at, {
           message: isCloned(server)
             ? `${server.id} runs on both servers, and each keeps its own NFS state.`
-            : `These files do not put the NFS state of the resource ${server.id} on the replicated disk.`,
+            : `These files do not put the NFS state of ${server.id} on the replicated disk.`,
           consequence,
           remedy:
             configuration.cib === undefined

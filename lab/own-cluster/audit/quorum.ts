@@ -6,7 +6,7 @@ import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
-/** Counts the votes; undefined if corosync.conf has no quorum section (Corosync 2 or 3). `heavy` is a node with at least half the votes. */
+/** Counts the votes of Corosync 2 or 3; undefined without a quorum section. `heavy` is a node with at least half the votes. */
 export function votesOf(configuration: Configuration) {
   const { corosync } = configuration;
   const [quorum] = sectionsOf(corosync, 'quorum');
@@ -53,7 +53,7 @@ export const votes: Rule = (configuration) => {
         message: `two_node is on, but there are ${total} votes.`,
         consequence: 'A node that is cut off keeps quorum, and can fence the majority or write beside it.',
         remedy: 'Remove two_node.',
-        isLostInTwin: true,
+        isNotReproducedByTwin: true,
       }),
     );
   if (heavy !== undefined && twoNode === undefined && !ignores)

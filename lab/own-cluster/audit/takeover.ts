@@ -106,7 +106,7 @@ export const noTakeover: Rule = (configuration, answers) => {
             ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
             : `The likely cause is ${cause.text}.`,
         about: matters && failed !== undefined ? [failed] : [],
-        isLostInTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
+        isNotReproducedByTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
       },
     );
   });

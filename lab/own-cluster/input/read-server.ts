@@ -27,7 +27,7 @@ export function folderOfServer(destination: string): string {
   const [, host] = /^(?:\w[\w.@-]*@)?(\w[\w.:-]*)$/.exec(destination) ?? [];
   if (host === undefined)
     throw new UsageError(
-      `${inQuotes(destination)} is no host name`,
+      `${inQuotes(destination)} is not a host name`,
       'write host or user@host; put ports and other options into ~/.ssh/config',
     );
   return host;

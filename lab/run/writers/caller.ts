@@ -38,8 +38,8 @@ export async function startCaller(lab: Lab, wanted: Wanted, zeroMs: number) {
     Object.assign(seen, { calls: sample.sequence + 1, lastCallMs: sample.endMs - sample.startMs });
     open = undefined;
   };
-  const further = [`cd ${folder} || exit\n${command}`, ...Object.entries(environment).flat()];
-  const program = { program: clientProgram('application'), path: '', intervalMs, further, onLine };
+  const extraArguments = [`cd ${folder} || exit\n${command}`, ...Object.entries(environment).flat()];
+  const program = { program: clientProgram('application'), path: '', intervalMs, extraArguments, onLine };
   const writer = await startWriterProgram(lab, client, program, zeroMs);
   let stopped: Promise<number[]> | undefined;
   const stop = async (): Promise<number[]> => {

@@ -20,29 +20,29 @@ function programFor(
   lab: Lab,
   client: string,
   workload: Workload,
-): Pick<WriterProgram, 'program' | 'further' | 'operationMs'> {
+): Pick<WriterProgram, 'program' | 'extraArguments' | 'operationMs'> {
   switch (workload.kind) {
     case 'nfs-append':
     case 'smb-append':
-      return { program: clientProgram('file-writer'), further: [0] };
+      return { program: clientProgram('file-writer'), extraArguments: [0] };
     case 'block-append':
-      return { program: clientProgram('file-writer'), further: [allocatedSectors] };
+      return { program: clientProgram('file-writer'), extraArguments: [allocatedSectors] };
     case 'sql-insert': {
       const { engine, address, port, timeoutMs } = workload;
-      return { program: clientProgram('sql-writer'), further: [engine, address, port, timeoutMs] };
+      return { program: clientProgram('sql-writer'), extraArguments: [engine, address, port, timeoutMs] };
     }
     case 'connect': {
       const { http, address, port, timeoutMs } = workload;
       return {
         program: clientProgram('connection-probe'),
-        further: [http ? 'http' : 'tcp', address, port, timeoutMs],
+        extraArguments: [http ? 'http' : 'tcp', address, port, timeoutMs],
       };
     }
     case 'http-put': {
       const { port, timeoutMs, readEvery } = workload;
       return {
         program: clientProgram('http-writer'),
-        further: [addressFor(lab, client, workload), port, timeoutMs, readEvery],
+        extraArguments: [addressFor(lab, client, workload), port, timeoutMs, readEvery],
         operationMs: timeoutMs,
       };
     }

@@ -30,7 +30,7 @@ export interface WriterProgram {
   path: string;
   intervalMs: number;
   /** Additional arguments of the program. */
-  further?: readonly (string | number)[];
+  extraArguments?: readonly (string | number)[];
   /** Time limit of an operation, where the program has one. */
   operationMs?: number;
   /** Called with each line of the program's output. */
@@ -45,7 +45,7 @@ export interface WriterProgram {
 export async function startWriterProgram(
   lab: Lab,
   client: string,
-  { program, path, intervalMs, further = [], operationMs = 0, onLine }: WriterProgram,
+  { program, path, intervalMs, extraArguments = [], operationMs = 0, onLine }: WriterProgram,
   zeroMs: number,
 ): Promise<RunningWriter & { tell(text: string): void }> {
   const machine = lab.machine(client);
@@ -68,7 +68,7 @@ export async function startWriterProgram(
       startedMs: labClock.nowMs(),
       first,
     };
-    const command = perlCommand(program, client, path, intervalMs, lifetimeSeconds, first, ...further);
+    const command = perlCommand(program, client, path, intervalMs, lifetimeSeconds, first, ...extraArguments);
     const started = await machine.stream(`exec ${command}`, (line, hostMs) => {
       onLine?.(line, hostMs);
       if (/^A \d+$/.test(line)) confirmed.add(Number(line.slice(2)));

@@ -68,7 +68,7 @@ type Written = Pick<WriterData, 'client' | 'ledger'>;
 
 /**
  * Compares a client's acknowledged writes with what each reader found. A write counts as lost or damaged if any reader found it so.
- * Outdated replicas (`cutOff`) are ignored, and both counts are null if there is no other reader.
+ * Outdated replicas (`cutOff`) are ignored, and both counts are null if no reader with current data is left.
  */
 export function readBacksOf(
   written: Written,

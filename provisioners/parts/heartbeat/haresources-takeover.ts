@@ -10,7 +10,7 @@ export interface TakeoverOptions {
   baud?: number;
   fences?: boolean;
   /** How many resources haresources has beyond address, DRBD, file system and server. */
-  furtherScripts?: number;
+  extraResourceCount?: number;
 }
 
 /**
@@ -74,11 +74,11 @@ export function storagePhases(on: string, next: string): PhaseMarker[] {
 export function takeoverDelays(
   { cause, emulated }: Takeover,
   settings: Settings,
-  { baud = defaultBaud, fences = false, furtherScripts = 0 }: TakeoverOptions,
+  { baud = defaultBaud, fences = false, extraResourceCount = 0 }: TakeoverOptions,
   starts: readonly string[],
 ): Delay[] {
   const host = emulated ? 'emulated' : 'accelerated';
-  const furtherSeconds = furtherScripts * furtherScriptSeconds[host];
+  const furtherSeconds = extraResourceCount * furtherScriptSeconds[host];
   const start = {
     name: 'takeover',
     seconds: scriptsSeconds[host] + furtherSeconds,

@@ -49,7 +49,7 @@ export function authKeysStep(servers: readonly string[], secrets: Secrets): Plan
  * interleave or be read as empty (https://github.com/ClusterLabs/resource-agents/issues/396). With auto_failback off, one such message
  * makes the first server acquire its resources, and it is never resent.
  */
-export function wholeMessagesStep(servers: readonly string[]): PlanStep {
+export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
   const file = '/etc/ha.d/shellfuncs';
   return run(
     servers,

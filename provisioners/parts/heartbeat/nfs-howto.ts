@@ -22,7 +22,7 @@ export const howtoLayout = {
   dataImage: '/var/lib/lab/drbd-r0.img',
   metaImage: '/var/lib/lab/drbd-meta.img',
   mountPoint: '/data',
-  copyMount: '-t ext4',
+  snapshotMountOptions: '-t ext4',
   exported: '/data/export',
   /** Folder below the export for files of the clients. */
   recordsFolder: 'lab',

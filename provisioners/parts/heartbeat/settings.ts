@@ -42,11 +42,11 @@ export function autoFailbackSetting(value: boolean, note = ''): Setting {
 
 /** Returns a message for each conflict between the times, media and safeguards of heartbeat. */
 export function brokenHeartbeat(values: Settings, baud = defaultBaud): string[] {
-  return [...brokenTimes(values), ...brokenMedia(values, baud), ...brokenSafeguards(values)];
+  return [...timerProblems(values), ...brokenMedia(values, baud), ...brokenSafeguards(values)];
 }
 
 /** Returns a message for each conflict between the times of heartbeat. */
-export function brokenTimes(values: Settings): string[] {
+export function timerProblems(values: Settings): string[] {
   const value = (name: string): number => numberSetting(values, name);
   const broken: string[] = [];
   // Otherwise heartbeat does not start: "Dead time [3000] is too small compared to keeplive [2000]".

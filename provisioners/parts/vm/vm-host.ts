@@ -29,8 +29,9 @@ export const consoleLog = '/var/log/vm-console.log';
 export const consoleLogging = `:programname, isequal, "${consoleTag}" -${consoleLog}\n& stop\n`;
 
 /**
- * Returns the unit of the virtual machine. It is not enabled, because heartbeat starts it. The memory is a file in TMPDIR, which stays
- * within its size only without address space randomisation (setarch -R). `ubd0s` opens the disk with O_SYNC: the driver of Linux 6.1
+ * Returns the unit of the virtual machine. It is not enabled, because heartbeat starts it. The guest's memory is a file in TMPDIR.
+ * `setarch -R` turns off address space randomisation, with which that file would grow beyond the size of the memory.
+ * `ubd0s` opens the disk with O_SYNC: the driver of Linux 6.1
  * drops flushes, so a power cut of the node would otherwise lose data that the virtual machine had synced.
  */
 export function vmUnit(vm: VmHost): string {

@@ -4,7 +4,7 @@ import { parseLog } from '../../../lab/results/log-lines.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { wait } from '../../parts/guest/steps.ts';
 import { heartbeat } from '../../parts/heartbeat/manager.ts';
-import { brokenTimes } from '../../parts/heartbeat/settings.ts';
+import { timerProblems } from '../../parts/heartbeat/settings.ts';
 import type { Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { serverNamed } from '../servers.ts';
@@ -48,7 +48,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
     preferred,
     // Check only the rules that keep heartbeat from starting; for the other rules it just logs a warning.
     validate: (settings) => [
-      ...brokenTimes({ ...settings, warntime: 0, initdead: Infinity }),
+      ...timerProblems({ ...settings, warntime: 0, initdead: Infinity }),
       ...(numberSetting(settings, 'initdead') < numberSetting(settings, 'deadtime')
         ? ['heartbeat does not start if initdead is below deadtime']
         : []),
@@ -78,7 +78,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         links: [],
         log: clusterLog,
         fences: hasFenceDevice(layout),
-        furtherScripts: Math.max(0, group.length - 4),
+        extraResourceCount: Math.max(0, group.length - 4),
         drbdWait: {
           seconds,
           from: `${name}=${seconds} of DRBD${seconds === 0 ? ', which waits for ever' : ''}`,

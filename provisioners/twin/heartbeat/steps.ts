@@ -11,7 +11,7 @@ import { serialPort } from '../../parts/heartbeat/heartbeat-media.ts';
 import {
   authKeysStep,
   startClusterSteps,
-  wholeMessagesStep,
+  patchMessageWritesStep,
   startHeartbeatStep,
 } from '../../parts/heartbeat/heartbeat-steps.ts';
 import { dopdSteps } from '../../parts/heartbeat/safeguards.ts';
@@ -65,7 +65,7 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
     ...(hasFenceDevice(layout) ? [...fenceAgentSteps(nodes), ...plugins] : []),
     ...scriptSteps(layout, settings),
     ...(correctsAgents(settings)
-      ? [wholeMessagesStep(nodes), ...startClusterSteps(nodes)]
+      ? [patchMessageWritesStep(nodes), ...startClusterSteps(nodes)]
       : [startHeartbeatStep(nodes)]),
   ];
 }

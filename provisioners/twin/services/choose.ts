@@ -7,12 +7,12 @@ import { nfsUsage } from './nfs-clients.ts';
 import { recordUsage, standInUsage } from './record-server.ts';
 import { connectionUsage, databaseUsage } from './request-clients.ts';
 import { sambaUsage } from './samba.ts';
-import type { Usage } from './service.ts';
+import type { ClientSetup } from './service.ts';
 
 export interface UsedService {
   /** The layout as seen from this service: its address, its group and its offer. */
   layout: Layout;
-  usage: Usage;
+  usage: ClientSetup;
 }
 
 /** Returns what the clients do with each service. The first service has two clients, and each additional service has one. */
@@ -32,7 +32,7 @@ export function usedServices(layout: Layout): [UsedService, ...UsedService[]] {
   return [first, ...further];
 }
 
-function usageOf(layout: Layout, clients: Client[]): Usage {
+function usageOf(layout: Layout, clients: Client[]): ClientSetup {
   const { use, resource } = layout.offer;
   if (use === 'nfs') return nfsUsage(layout, clients);
   if (use === 'iscsi') return iscsiUsage(layout, clients);

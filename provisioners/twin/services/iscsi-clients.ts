@@ -14,11 +14,11 @@ import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { lunsOf, partMib } from './iscsi-targets.ts';
-import { clientsCanUse, printEach, type Usage } from './service.ts';
+import { clientsCanUse, printEach, type ClientSetup } from './service.ts';
 
 const part = '/dev/mapper/lab-part';
 
-export function iscsiUsage(layout: Layout, clients: Client[]): Usage {
+export function iscsiUsage(layout: Layout, clients: Client[]): ClientSetup {
   const lun = lunsOf(layout).find(({ user }) => layout.group.includes(user));
   if (lun === undefined)
     throw new NoTwinError(

@@ -17,11 +17,11 @@ import { NoTwinError } from '../input.ts';
 import { commonPrefix, prefixOfMask, takeAddress } from '../ipv4.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
-import { clientsCanUse, printEach, recordsFolder, recordsIn, type Usage } from './service.ts';
+import { clientsCanUse, printEach, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
 
 const directory = `/mnt/${recordsFolder}`;
 
-export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Usage {
+export function nfsUsage(layout: Layout, plainClients: readonly Client[]): ClientSetup {
   const { configuration, storage, group, networks } = layout;
   const all = exportsOf(configuration);
   const mounts = storage.mounts.filter(({ resource }) => group.includes(resource));

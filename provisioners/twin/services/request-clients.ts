@@ -8,7 +8,7 @@ import { impatientClients } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { databasePort, dataFolderOf, postgresPrograms } from './database-servers.ts';
-import { clientsCanUse, printEach, type Usage } from './service.ts';
+import { clientsCanUse, printEach, type ClientSetup } from './service.ts';
 
 const timeout = 'client.timeout';
 
@@ -36,7 +36,7 @@ const dump = {
     `rm -f ${folder}/postmaster.pid; echo "COPY records (record) TO '${file}'" | setpriv --reuid=postgres --regid=postgres --init-groups ${programs}/postgres --single -D ${folder} postgres`,
 };
 
-export function databaseUsage(layout: Layout, clients: Client[], resource: Resource): Usage {
+export function databaseUsage(layout: Layout, clients: Client[], resource: Resource): ClientSetup {
   const address = layout.networks.service;
   const engine = kindOf(resource) === 'mariadb' ? 'mariadb' : 'postgresql';
   const port = databasePort(resource);
@@ -79,7 +79,7 @@ export function connectionUsage(
   { networks: { service: address }, options, start, standIn }: Layout,
   clients: Client[],
   http: boolean,
-): Usage {
+): ClientSetup {
   const { port = 80 } = options;
   standIn(
     start,

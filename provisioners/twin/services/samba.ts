@@ -8,7 +8,7 @@ import { both, oneOf, wholeSecondsBetween } from '../../parts/guest/setting-valu
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
-import { clientsCanUse, recordsFolder, recordsIn, type Usage } from './service.ts';
+import { clientsCanUse, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
 
 const settings: Setting[] = [
   {
@@ -31,7 +31,7 @@ export function sambaUsage(
   { nodes, networks, offer, address, standIn }: Layout,
   clients: Client[],
   mountPoint: string,
-): Usage {
+): ClientSetup {
   const folder = posix.join(mountPoint, recordsFolder);
   const share = `lab${offer.number}`;
   standIn(

@@ -38,7 +38,7 @@ export function recordsIn(folder: string): Records {
 }
 
 /** How the clients use the measured service. Commands run on a client. */
-export interface Usage {
+export interface ClientSetup {
   title: string;
   port: number;
   clients: Client[];

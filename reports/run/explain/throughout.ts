@@ -25,22 +25,22 @@ export function throughoutSentences(record: RunRecord): string[] {
   return [...holderSentences(record), ...lockSentences(record), ...delaySentences(record)];
 }
 
-export function delaySentences({ blow }: RunRecord): string[] {
-  if (blow === null) return [];
+export function delaySentences({ blow: delay }: RunRecord): string[] {
+  if (delay === null) return [];
   return [
-    `The first fault was delayed by ${shortSeconds(blow.waitMs / 1000)}, a random part of the ${shortSeconds(blow.heartbeatIntervalMs / 1000)} between two heartbeats (seed ${blow.seed}, run ${blow.run} of ${blow.of}).`,
+    `The first fault was delayed by ${shortSeconds(delay.waitMs / 1000)}, a random part of the ${shortSeconds(delay.heartbeatIntervalMs / 1000)} between two heartbeats (seed ${delay.seed}, run ${delay.run} of ${delay.of}).`,
   ];
 }
 
-function holderSentences({ tenures, durationMs }: RunRecord): string[] {
-  const overlaps = overlapsOf(tenures);
-  const watched = holdingKinds.filter((of) => tenures.some((period) => period.of === of));
+function holderSentences({ tenures: periods, durationMs }: RunRecord): string[] {
+  const overlaps = overlapsOf(periods);
+  const watched = holdingKinds.filter((of) => periods.some((period) => period.of === of));
   if (watched.length === 0) return [];
   // ARP announcements add nothing to the row for the address, so they are shown only if two servers announce it at once.
   const shown = watched.filter((of) => of !== 'announcement' || overlaps.some((each) => each.of === of));
   return [
     ...shown.map((of) => {
-      const held = tenures.filter((period) => period.of === of);
+      const held = periods.filter((period) => period.of === of);
       const several = new Set(held.map((each) => each.subject)).size > 1;
       return `${titles[of]}: ${held.map((each) => spanOf(each, durationMs, several)).join(', ')}.`;
     }),

@@ -79,7 +79,7 @@ describe('lab collect', () => {
 
   const answering = (text: string): string => `cat >/dev/null; printf '${text}'`;
   const failures: [string, string[], string | undefined, number, RegExp][] = [
-    ['an option in place of a host', ['--', '-oProxyCommand=x'], undefined, 64, /is no host name/],
+    ['an option in place of a host', ['--', '-oProxyCommand=x'], undefined, 64, /is not a host name/],
     ['a server that is named twice', ['one', 'root@one'], undefined, 64, /named twice/],
     ['a folder that exists', ['one', '--out', 'server'], undefined, 64, /server exists/],
     [

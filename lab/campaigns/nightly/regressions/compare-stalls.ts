@@ -3,7 +3,7 @@ import type { Rules } from '../../../results/judgement.ts';
 import { rankTest, shiftBetween } from './rank-test.ts';
 import { spreadTest, type Spread } from './small-samples.ts';
 
-export interface Testing {
+export interface Significance {
   /** Accepted probability of a false alarm in each comparison. */
   level: number;
   /** Spread of the stalls, from all cells. */
@@ -32,7 +32,7 @@ const rankTestThreshold = 0.01;
 export function compareStalls(
   now: readonly number[],
   before: readonly number[],
-  { level, spread }: Testing,
+  { level, spread }: Significance,
   rules: Rules,
 ): Comparison | null {
   if (now.length === 0 || before.length === 0) return null;
@@ -63,7 +63,7 @@ function pValueOf(
   now: readonly number[],
   before: readonly number[],
   up: boolean,
-  { level, spread }: Testing,
+  { level, spread }: Significance,
   { nightShare }: Rules,
 ): number {
   const corrected = now.map((stall) => (up ? stall / (1 + nightShare) : stall * (1 + nightShare)));
@@ -80,7 +80,7 @@ function pValueOf(
 export function isSuspicious(
   now: readonly number[],
   before: readonly number[],
-  testing: Testing,
+  testing: Significance,
   rules: Rules,
 ): boolean {
   if (now.length === 0 || before.length === 0) return false;

@@ -28,7 +28,7 @@ export interface NightSources {
 
 /** A night and its history. This is everything in the night's report except the judgement. */
 export interface GatheredNight extends Omit<NightReport, 'judgement'> {
-  /** Runs that slow growth is measured against. */
+  /** Fixed reference runs, which reveal a slow drift. */
   anchors: ReadonlyMap<string, readonly RunSummary[]>;
 }
 

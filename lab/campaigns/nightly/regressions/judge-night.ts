@@ -1,7 +1,13 @@
 import type { CellJudgement, NightFinding, Judgement } from '../../../results/judgement.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import { isSuspicious, type Testing } from './compare-stalls.ts';
-import { figuresOf, isComparable, testingOf, type CellFigures, type NightRuns } from './night-figures.ts';
+import { isSuspicious, type Significance } from './compare-stalls.ts';
+import {
+  figuresOf,
+  isComparable,
+  significanceOf,
+  type CellFigures,
+  type NightRuns,
+} from './night-figures.ts';
 import {
   infrastructure,
   lostLocks,
@@ -28,7 +34,7 @@ export interface Judged extends NightRuns {
 export function judgeNight(judged: Judged): Judgement {
   const { night, rules } = judged;
   const figures = figuresOf(judged);
-  const testing = testingOf(figures, rules);
+  const testing = significanceOf(figures, rules);
   const cells = figures.map((each) => judgeCell(each, testing, judged));
   const finished = night.endedAt !== null;
   const verdict = nightVerdict(cells, { finished, isPart: night.shard !== null });
@@ -48,7 +54,7 @@ function nightVerdict(
   return cells.every(({ verdict }) => verdict === 'first-night') ? 'first-night' : 'unchanged';
 }
 
-function judgeCell(figures: CellFigures, testing: Testing, judged: Judged): CellJudgement {
+function judgeCell(figures: CellFigures, testing: Significance, judged: Judged): CellJudgement {
   const { night, anchors, versionsOf } = judged;
   const { cell, series, isVirtual } = figures;
   // A single run in virtual time is enough to compare with.
@@ -123,7 +129,7 @@ function cellVerdict(
 export function confirmations(asked: NightRuns): { cell: string; repeats: number }[] {
   const { night, rules } = asked;
   const figures = figuresOf(asked);
-  const testing = testingOf(figures, rules);
+  const testing = significanceOf(figures, rules);
   return figures.flatMap(({ cell, series, isVirtual }) => {
     // In virtual time, another run would give exactly the same result.
     if (isVirtual) return [];

@@ -2,7 +2,7 @@ import type { Rules } from '../../../results/judgement.ts';
 import { isVirtual } from '../../../results/host-class.ts';
 import { isRunOf, type Night, type NightCell } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import type { Testing } from './compare-stalls.ts';
+import type { Significance } from './compare-stalls.ts';
 import { pooledSpread, spreadWithin } from './small-samples.ts';
 import { groupBy } from '../../../util/group-by.ts';
 
@@ -114,7 +114,7 @@ export function isComparable({ now, before }: Series, { leastHistory }: Rules): 
 }
 
 /** Shares the accepted rate of false alarms among all comparisons of the night (Bonferroni). */
-export function testingOf(figures: readonly CellFigures[], rules: Rules): Testing {
+export function significanceOf(figures: readonly CellFigures[], rules: Rules): Significance {
   const comparable = figures.flatMap(({ series }) => series).filter((each) => isComparable(each, rules));
   return {
     level: rules.falseAlarmsPerNight / Math.max(1, comparable.length),

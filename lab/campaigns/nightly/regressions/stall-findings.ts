@@ -1,7 +1,7 @@
 import type { CellJudgement, NightFinding, Rules } from '../../../results/judgement.ts';
 import { phaseLabel } from '../../../results/phases.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import { changeOf, compareStalls, type Testing } from './compare-stalls.ts';
+import { changeOf, compareStalls, type Significance } from './compare-stalls.ts';
 import { isComparable, sameMoment, stallsOf, type CellFigures } from './night-figures.ts';
 import { median } from '../../../util/statistics.ts';
 import { counted } from '../../../util/counted.ts';
@@ -17,7 +17,7 @@ interface StallFindings {
 }
 
 /** Returns a finding for each window whose stalls have changed. */
-export function stallFindings(figures: CellFigures, testing: Testing, rules: Rules): StallFindings {
+export function stallFindings(figures: CellFigures, testing: Significance, rules: Rules): StallFindings {
   const found: StallFindings = { findings: [], shift: null, phase: null };
   for (const series of figures.series) {
     if (!isComparable(series, rules)) continue;
@@ -95,7 +95,7 @@ const recentRuns = 20;
 export function creepFinding(
   { runs, history, isVirtual }: CellFigures,
   anchor: readonly RunSummary[],
-  testing: Testing,
+  testing: Significance,
   rules: Rules,
 ): NightFinding | null {
   const anchored = new Set(anchor.map(({ id }) => id));

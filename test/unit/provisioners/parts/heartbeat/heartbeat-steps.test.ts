@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { stacks } from '../../../../../lab/cli/registry.ts';
 import { resolveSettings } from '../../../../../lab/stack/settings.ts';
-import { wholeMessagesStep } from '../../../../../provisioners/parts/heartbeat/heartbeat-steps.ts';
+import { patchMessageWritesStep } from '../../../../../provisioners/parts/heartbeat/heartbeat-steps.ts';
 
 /** The function of heartbeat 3.0.6 that sends a message, between two others. */
 const packaged = [
@@ -30,7 +30,7 @@ describe('messages of heartbeat’s scripts', () => {
   function mend(text: string): string {
     const file = join(folder, 'shellfuncs');
     writeFileSync(file, text);
-    const step = wholeMessagesStep(['nfs01']);
+    const step = patchMessageWritesStep(['nfs01']);
     const commands = step.kind === 'run' ? step.commands : [];
     execFileSync('sh', ['-e', '-s'], {
       input: commands.join('\n').replaceAll('/etc/ha.d/shellfuncs', file),
