@@ -7,7 +7,7 @@ import type { Topology } from './machines/topology.ts';
 
 /**
  * What a provider can do. If a scenario needs a capability that is missing, its verdict is `unknown` and no machine boots.
- * - `network-rules`: drop, lose, delay or throttle frames in each direction.
+ * - `network-rules`: drop all frames or a share of them, delay them or throttle them, in each direction.
  * - `fabric`: observe and capture frames outside the guests. The fabric is the virtual switch that `lab` itself runs.
  * - `fence`: a server can ask the host to power another server off and on.
  */

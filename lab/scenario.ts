@@ -26,7 +26,7 @@ export const scenarioFiles = new WeakMap<Scenario, { path: string; changedMs: nu
 
 /**
  * The actions and waits that a scenario can use. Every call becomes an event of the record. A wait without a `timeoutMs` takes its time
- * limit from `timeouts`, and ends early if the cluster settles in a state other than the expected one.
+ * limit from `timeouts`, and (except for `see`) ends early if the cluster settles in a state other than the expected one.
  */
 export interface Stage {
   readonly settings: Settings;
@@ -131,7 +131,7 @@ export interface ServiceStays extends AnyWindow {
   mayMove?: true;
   /** How long the fault blocks the clients (default: not noticeably). */
   outageMs?: number;
-  /** For a repeating fault, how long it blocks the clients each time. Use 0 if they might not be blocked at all. */
+  /** How long one outage lasts, if the fault repeats or may block the clients for less than `outageMs`. 0 if it need not block them. */
   eachOutageMs?: number;
   /**
    * The event that ends the outage (default: `fault-lifted`, the fault is healed). `replication-lost`: the server stops waiting for

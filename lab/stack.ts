@@ -48,6 +48,7 @@ export interface PhaseMarker {
   name: string;
   /** @param client the client whose stall is being divided into phases */
   matches(event: Omit<TimelineEvent, 'kind'> & { kind: string }, client?: string): boolean;
+  /** What determines the length of the phase, as reports show it, e.g. `deadtime=10`. */
   governedBy?: string;
   /** The name of the setting in `governedBy`. */
   setting?: string | undefined;
@@ -139,7 +140,7 @@ export interface Waits {
   startMs: number;
   /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
-  /** The settings that determine how long a booted server waits for its peer (`wait-for-peer`) and for a membership (`form`). */
+  /** The settings that determine the length of two phases, by their names: `wait-for-peer`, and `form` (forming the membership). */
   governedBy: Readonly<Record<string, string>>;
 }
 

@@ -24,7 +24,7 @@ export const bothDisksFail: Scenario = {
     const server = await stage.active();
     const standby = stage.peerOf(server);
     /** Returns true if the node is DRBD primary. If there are no DRBD events, assumes that the service has not moved. */
-    const hasMounted = (node: string): boolean => {
+    const isDrbdPrimary = (node: string): boolean => {
       const state = stage.state().servers[node];
       return state === undefined || Object.keys(state.replicas).length === 0
         ? node === server
@@ -46,13 +46,13 @@ export const bothDisksFail: Scenario = {
         await stage.inject(first, server);
         await stage.clientsWrite();
         await stage.inject(second, standby);
-        const holders = [server, standby].filter(hasMounted);
+        const holders = [server, standby].filter(isDrbdPrimary);
         await stage.observe(withoutDiskMs);
         // The disk that failed last has the newest data.
         await repairDisk(stage, second, standby);
         await repairDisk(stage, first, server);
         // The cluster may have already stopped the service, or shut down the server that ran it.
-        from = holders.find(hasMounted);
+        from = holders.find(isDrbdPrimary);
         await stage.redundant();
         if (from === undefined) await stage.settled();
         else {

@@ -15,7 +15,7 @@ import type { Observers } from './observers.ts';
 interface ActiveFault {
   fault: Fault;
   context: FaultContext;
-  /** On the host's monotonic clock. */
+  /** On `labClock`. */
   injectedMs: number;
   result: FaultResult;
 }

@@ -19,6 +19,7 @@ import { stageWriters } from './stage-writers.ts';
 /** A period of the run whose stalls are measured. */
 export type OpenedWindow = WindowRequest & {
   startMs: number;
+  /** 0 while the window is still open. */
   endMs: number;
   /** The expected takeover. The actual takeover is derived from the events. */
   takeover: Takeover;

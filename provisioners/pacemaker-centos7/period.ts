@@ -21,13 +21,13 @@ const servers = ['nfs01', 'nfs02'];
 const attachLoop = 'sudo losetup /dev/loop0 /var/opt/drbddisk';
 const agentFile = '/usr/lib/ocf/resource.d/heartbeat/nfsserver';
 
-/** The article's own commands and files. They are only printed, because the package repositories for CentOS 7 and its DRBD are closed. */
+/** The article's own commands and files. They are only printed, never run. */
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'High availability NFS with DRBD, Pacemaker and Corosync, on CentOS 7.2',
     introduction: [
       'These are the original commands and files of the article, which have not been run. See the errata for its mistakes.',
-      'The commands call for machines of 2016; the network card is enp0s8, as in the article. What the article writes with tee is a file here.',
+      'The commands assume CentOS as it was in 2016, with the network card enp0s8. Files that the article creates with tee are shown as files.',
     ],
     sections: [
       {
@@ -67,9 +67,9 @@ export function periodPlan(settings: Settings): PlanContent {
         ],
       },
       {
-        title: 'monitor of the agent starts the NFS server',
+        title: 'A bug: the agent’s monitor action starts the NFS server',
         articleSection: section.monitorStarts,
-        text: 'The article comes to it when the service runs already.',
+        text: 'The article applies this patch later, when the service is already running.',
         steps: [
           run(servers, 'Patch the agent', [
             `sudo cp -a ${agentFile}{,.orig}`,
@@ -136,10 +136,10 @@ function drbd(settings: Settings): PlanSection {
         'sudo drbdadm secondary nfs',
       ]),
       wait(['nfs02'], 'the sync to end', "cat /proc/drbd; grep -q 'ds:UpToDate/UpToDate' /proc/drbd", {
-        why: 'The article looks into /proc/drbd once and hopes.',
+        why: 'The article checks /proc/drbd only once; this step waits.',
         timeoutMs: 3_600_000,
       }),
-      run(['nfs02'], 'Find the directories on nfs02', [
+      run(['nfs02'], 'Check that nfs02 has the directories', [
         'cat /proc/drbd',
         'sudo drbdadm primary nfs',
         'sudo mkdir -p /drbd/nfs',
@@ -153,7 +153,7 @@ function drbd(settings: Settings): PlanSection {
         'Stop DRBD',
         ['sudo systemctl stop drbd.service', 'sudo systemctl status drbd.service || true'],
         {
-          why: 'Pacemaker starts it. The status of a stopped service ends with 3, which would end a script.',
+          why: 'Pacemaker starts it. systemctl status exits with 3 for a stopped service, which would abort a script.',
         },
       ),
     ],
@@ -175,7 +175,7 @@ function corosync(settings: Settings): PlanSection {
         'sudo systemctl start pacemaker.service',
         'sudo systemctl status pacemaker.service',
       ]),
-      run(['nfs01'], 'Find both nodes online', ['sudo crm_mon -1']),
+      run(['nfs01'], 'Check that both nodes are online', ['sudo crm_mon -1']),
     ],
   };
 }
@@ -201,7 +201,7 @@ function pacemaker(settings: Settings): PlanSection {
           ]
         : []),
       run(['nfs01'], 'Apply it', ['sudo pcs cluster cib-push output.cib']),
-      run(['nfs01'], 'Find everything started', ['sudo pcs status']),
+      run(['nfs01'], 'Check that everything has started', ['sudo pcs status']),
     ],
   };
 }
@@ -227,7 +227,7 @@ function cloned(settings: Settings): PlanSection {
   return {
     title: 'An NFS server on both nodes',
     articleSection: section.cloned,
-    text: 'The article’s two other forms are the settings nfsserver=cloned and nfsserver=cloned-subdir.',
+    text: 'The article also has two variants with a cloned NFS server. Select them with nfsserver=cloned or nfsserver=cloned-subdir.',
     steps: commands.length === 0 ? [] : [run(['nfs01'], 'Let the NFS server run on both nodes', commands)],
   };
 }

@@ -3,7 +3,7 @@ import type { RunSummary } from '../../results/run-summary.ts';
 
 /**
  * Decides whether a run counts. A run does not count if something other than the cluster failed, or if the host was too busy to measure. A
- * run with a failed check always counts: a lost write is lost, however busy the host was.
+ * busy host does not excuse a failed check: a lost write is lost, however busy the host was.
  */
 export function outcomeOf(
   run: Pick<RunSummary, 'verdict' | 'broken'> & { failed: readonly { name: string }[] },

@@ -36,7 +36,7 @@ export function isUnknownStorage({ type }: Resource): boolean {
 export const withoutData =
   /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
 
-/** Returns true if a resource may store data. Web servers do not count, because their file system is a separate resource. */
+/** Returns true if a resource may store data. Web servers are assumed to store none. */
 export function mayKeepData(resource: Resource): boolean {
   return (
     !['address', 'ping', 'fence', 'apache', 'nginx'].includes(kindOf(resource)) &&
@@ -89,7 +89,7 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
         : [name, 'all'].includes(valueOf(params, 'drbd_resource') ?? 'all'),
     );
   };
-  const groupsUnder = (device = ''): Resource[] =>
+  const volumeGroupsUnder = (device = ''): Resource[] =>
     groups.filter(({ params }) => {
       const name = valueOf(params, 'volgrpname', 'vgname') ?? '';
       return (
@@ -97,7 +97,7 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
       );
     });
   const used = new Set(
-    all.map(deviceOf).flatMap((device) => [...disksUnder(device), ...groupsUnder(device)]),
+    all.map(deviceOf).flatMap((device) => [...disksUnder(device), ...volumeGroupsUnder(device)]),
   );
   const unusedDisks = disks.filter((each) => !used.has(each));
   const needs = (resource: Resource): Need[] => {
@@ -117,7 +117,7 @@ export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
     );
     const sure = [
       disksUnder(device),
-      groupsUnder(device),
+      volumeGroupsUnder(device),
       kind === 'volumes' && used.has(resource) ? unusedDisks : [],
       ...groupBy(parentMounts, directory).values(),
     ].filter(({ length }) => length > 0);

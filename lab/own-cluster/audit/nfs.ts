@@ -19,7 +19,7 @@ export const waitsForLease: Rule = (configuration) => {
   return waiting.map(({ id, at }) =>
     finding('waits-for-lease', 'warning', at, {
       message: `${id} waits for the NFSv4 lease when it stops.`,
-      consequence: `A planned move takes ${lease} s longer for each such export${total}. With a shorter stop timeout, the stop fails.`,
+      consequence: `A planned move takes ${lease} s longer for each such export${total}. If the stop timeout is shorter than that, the stop fails.`,
       remedy: 'Let the NFS server move with its state, and remove wait_for_leasetime_on_stop.',
       about: [id],
       set: [`${id}.wait_for_leasetime_on_stop=false`],
@@ -44,7 +44,7 @@ export const stateStaysBehind: Rule = (configuration) => {
           consequence,
           remedy:
             configuration.cib === undefined
-              ? 'Link /var/lib/nfs to a folder on the replicated disk. If it is such a link, add it to these files.'
+              ? 'Link /var/lib/nfs to a folder on the replicated disk. If it already is such a link, include it in the files that you audit.'
               : 'Start ocf:heartbeat:nfsserver after the file system, with nfs_shared_infodir on it.',
           set: sharedState(configuration, server),
         }),
@@ -78,7 +78,7 @@ export const serverScope: Rule = (configuration) =>
         consequence:
           'Clients with NFSv4.1 or later then lose their locks at a failover, although the NFS state moves.',
         remedy:
-          'Set nfs_server_scope, or scope in [nfsd] of nfs.conf, to any one name, unless nfs-server.service does that already.',
+          'Set nfs_server_scope, or scope in [nfsd] of nfs.conf, to the same name on all servers, unless nfs-server.service does that already.',
         set: agent.startsWith('ocf:') ? [`${id}.nfs_server_scope=nfs`] : [],
       }),
     );

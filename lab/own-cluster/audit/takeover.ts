@@ -58,7 +58,7 @@ export const noTakeover: Rule = (configuration, answers) => {
   const started = new Set(rehearsals.flatMap(({ start, loss }) => resourcesIn([...start, ...loss])));
   const lacking = ({ start }: Rehearsal): Resource[] =>
     [...started].filter((one) => !start.some(({ resource }) => resource === one));
-  // A node that runs everything once the others have failed lacked a resource only because another node was running it.
+  // If a node starts the missing resources after another node has failed, it can run them. At first they were only placed elsewhere.
   const copesAlone = (holder: Rehearsal): boolean =>
     lacking(holder).every((one) =>
       rehearsals.some(({ loss }) =>

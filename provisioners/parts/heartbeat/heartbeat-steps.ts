@@ -46,8 +46,8 @@ export function authKeysStep(servers: readonly string[], secrets: Secrets): Plan
 
 /**
  * Patches heartbeat's scripts to send each message in one write. The packaged scripts write to the FIFO in three pieces, so messages can
- * interleave or be read as empty (https://github.com/ClusterLabs/resource-agents/issues/396). With auto_failback off, one such message
- * makes the first server acquire its resources, and it is never resent.
+ * interleave or be read as empty (https://github.com/ClusterLabs/resource-agents/issues/396). With auto_failback off, the message that
+ * tells the first server to acquire its resources is sent only once. If it is garbled, the service never starts.
  */
 export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
   const file = '/etc/ha.d/shellfuncs';

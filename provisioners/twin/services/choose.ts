@@ -4,7 +4,7 @@ import { foldersOf, layoutFor, type Layout } from '../layout.ts';
 import { clientsOf, type Client } from '../machines.ts';
 import { iscsiUsage } from './iscsi-clients.ts';
 import { nfsUsage } from './nfs-clients.ts';
-import { recordUsage, standInUsage } from './record-server.ts';
+import { recordClientSetup, standInClientSetup } from './record-server.ts';
 import { connectionUsage, databaseUsage } from './request-clients.ts';
 import { sambaUsage } from './samba.ts';
 import type { ClientSetup } from './service.ts';
@@ -41,12 +41,12 @@ function usageOf(layout: Layout, clients: Client[]): ClientSetup {
   const [folder] = foldersOf(layout);
   if (use === 'connect' || (use === 'http' && (folder === undefined || layout.options.port !== undefined)))
     return connectionUsage(layout, clients, use === 'http');
-  if (use === 'records' && keepsNoData(layout.configuration)) return standInUsage(layout, clients);
+  if (use === 'records' && keepsNoData(layout.configuration)) return standInClientSetup(layout, clients);
   if (folder === undefined)
     throw new NoTwinError(
       layout.address.at,
       `no file system moves with the address; found ${layout.group.map(({ type }) => type).join(', ')}`,
       'add the resource that mounts it; for a service without one, add its script or unit, and set twin.port in lab.yaml',
     );
-  return (use === 'smb' ? sambaUsage : recordUsage)(layout, clients, folder);
+  return (use === 'smb' ? sambaUsage : recordClientSetup)(layout, clients, folder);
 }

@@ -17,7 +17,7 @@ const program = '/usr/local/lib/lab/record-server.pl';
  * Clients upload records to lab's own server, which stores them below `mountPoint`. That server either replaces an unknown service or runs
  * behind the user's web server.
  */
-export function recordUsage(layout: Layout, clients: Client[], mountPoint: string): ClientSetup {
+export function recordClientSetup(layout: Layout, clients: Client[], mountPoint: string): ClientSetup {
   const { offer, networks, address, standIn } = layout;
   const { use, resource, number } = offer;
   const [port, uploads] = [firstPort + number, `/lab${number}`];
@@ -49,7 +49,7 @@ export function recordUsage(layout: Layout, clients: Client[], mountPoint: strin
 }
 
 /** Replaces a service that keeps no data with lab's own server. The clients only connect, and write nothing. */
-export function standInUsage(layout: Layout, clients: Client[]): ClientSetup {
+export function standInClientSetup(layout: Layout, clients: Client[]): ClientSetup {
   const { resource } = layout.offer;
   layout.standIn(
     (resource ?? layout.address).at,

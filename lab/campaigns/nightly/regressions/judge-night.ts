@@ -19,14 +19,14 @@ import {
   verdictRate,
 } from './other-findings.ts';
 import { verdictSentence } from './sentence.ts';
-import { creepFinding, repeatedRunFindings, stallFindings } from './stall-findings.ts';
+import { driftFinding, repeatedRunFindings, stallFindings } from './stall-findings.ts';
 import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
 import { counted } from '../../../util/counted.ts';
 
 export interface Judged extends NightRuns {
   /** Runs that a person accepted last, by the key of the cell, to find stalls that grow slowly. */
   anchors?: ReadonlyMap<string, readonly RunSummary[]>;
-  /** Called only for `runsWithOtherVersions`. */
+  /** Returns the package versions of a run. It is called only for runs whose versions differ from those of the accepted run. */
   versionsOf: VersionsOf;
 }
 
@@ -41,7 +41,7 @@ export function judgeNight(judged: Judged): Judgement {
   return { night: night.id, verdict, sentence: verdictSentence(verdict, cells, { finished }), cells, rules };
 }
 
-/** A night without cells is incomplete, unless it is a shard (`isPart`): there can be more shards than labs, so a shard may be empty. */
+/** A night without cells is incomplete, unless it is a shard (`isPart`). With more shards than clusters, some shards may be empty. */
 function nightVerdict(
   cells: readonly CellJudgement[],
   { finished, isPart }: { finished: boolean; isPart: boolean },
@@ -77,7 +77,7 @@ function judgeCell(figures: CellFigures, testing: Significance, judged: Judged):
     ...notRun(figures, night),
   ];
   const anchor = anchors?.get(cell.key) ?? [];
-  const creep = creepFinding(figures, anchor, testing, rules);
+  const creep = driftFinding(figures, anchor, testing, rules);
   if (creep !== null && stalls.findings.every(({ weight }) => weight === 'notice')) findings.push(creep);
   return {
     cell: cell.key,

@@ -92,7 +92,7 @@ const recentRuns = 20;
  * Finds a stall that has grown slowly since a person last accepted it, without a regression in any single night. Such a night is not
  * added to the history, so that further growth becomes a regression.
  */
-export function creepFinding(
+export function driftFinding(
   { runs, history, isVirtual }: CellFigures,
   anchor: readonly RunSummary[],
   testing: Significance,
@@ -162,7 +162,9 @@ function changedRuns(
   const [moved] = shown.differences;
   const stall = shown.differences.find((each) => each.isStall && each !== moved);
   const texts = [moved, stall].flatMap((each) => (each === undefined ? [] : textOf(each)));
-  const cause = isExplained ? '' : '; settings and versions are the same, so the cluster or lab changed';
+  const cause = isExplained
+    ? ''
+    : '; settings and versions are the same, so the cluster behaves differently, or lab itself has changed';
   return [
     {
       kind: way === 'same' ? 'moved' : way,
