@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix';
 import { UsageError } from '../util/errors.ts';
-import { kindByPath, ofPacemaker, type Kind } from './input/file-kinds.ts';
+import { kindByPath, pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { nameOf, unreadable, valueOf, type Source } from './source.ts';
 import type { Configuration } from './cluster.ts';
 import { isSameMachine, nodeLists, type NamedNode } from './nodes.ts';
@@ -48,7 +48,7 @@ function folderOf({ file }: Source): string {
 
 /** Groups files by server: folders with the same file formats are taken to be servers. Missing files are taken from the other folders. */
 export function byServer(sources: readonly Source[]): [string, Source[]][] {
-  const formatOf = ({ kind }: Source): Kind => (ofPacemaker.includes(kind) ? 'cib' : kind);
+  const formatOf = ({ kind }: Source): Kind => (pacemakerKinds.includes(kind) ? 'cib' : kind);
   // Scripts with different names, and files of Ansible roles, may be parts of one setup, so they do not indicate another server.
   const isCounterpart = (one: Source, other: Source): boolean =>
     formatOf(other) === formatOf(one) &&

@@ -9,7 +9,7 @@ import { readHaCf, readHaresources } from './formats/heartbeat.ts';
 import { readExports, readNfsConf } from './formats/nfs.ts';
 import { readPcsScript } from './formats/pcs.ts';
 import type { Collected } from './input/collect.ts';
-import { ofPacemaker, type Kind } from './input/file-kinds.ts';
+import { pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
 import { asSentence } from '../util/sentence.ts';
 import { UnreadableError, nameOf, startOf, unreadable, type Line, type Source } from './source.ts';
@@ -120,7 +120,7 @@ async function readConfiguration(
     const source = best(all(kind));
     return attempt(() => source && read(source));
   };
-  const [pacemaker, ...later] = only(stepsAmong(ofPacemaker.flatMap(all)), ofPacemaker.flatMap(all));
+  const [pacemaker, ...later] = only(stepsAmong(pacemakerKinds.flatMap(all)), pacemakerKinds.flatMap(all));
   for (const name of new Set(all('drbd').map(nameOf)))
     best(all('drbd').filter((each) => nameOf(each) === name));
   /** Reads the DRBD files. If drbdadm refuses a file, tries again without that file, because the others may be fine. */

@@ -24,7 +24,7 @@ const disk = belowRoot(guest.image, layout);
 const bootSeconds = { emulated: 45, accelerated: 10 };
 
 const skipCleanCheck: Advice = {
-  change: 'no setting: without -f, e2fsck skips a file system that is marked clean',
+  change: 'run e2fsck without -f, so that it skips a clean file system; lab has no setting for this',
   risk: 'damage that the journal does not record stays undetected',
   source: 'e2fsck(8), -f',
 };
@@ -41,8 +41,8 @@ export function vmService(settings: Settings): ServiceModel {
     parts: [
       mountPart(layout.mountPoint, layout.device),
       partShownBy('route', `ip -4 route show ${address}`, new RegExp(` dev ${layout.tap} `), [
-        `has the way to ${address}`,
-        `lacks the way to ${address}`,
+        `has a route to ${address}`,
+        `has no route to ${address}`,
       ]),
       partShownBy('vm', `/etc/ha.d/resource.d/vm ${vm} status`, /^running$/, [
         `${vm} runs`,

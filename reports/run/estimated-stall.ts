@@ -41,14 +41,14 @@ export function savedByDetection(
   const startMs = window.stalls.find(({ client }) => client === window.worst)?.startMs ?? window.startMs;
   // The stall began some time after the fault, when the next write was due.
   const lateSeconds = Math.min(Math.max(0, startMs - window.startMs) / 1000, leastSeconds);
-  const servedSeconds = stallSeconds - clientSeconds - detectSeconds;
+  const takeoverSeconds = stallSeconds - clientSeconds - detectSeconds;
   const address = window.phases.findIndex(({ name }) => name === 'address');
   const addressSeconds =
     address === -1
-      ? servedSeconds
+      ? takeoverSeconds
       : sum(window.phases.slice(0, address + 1).map(({ seconds }) => seconds ?? 0)) - detectSeconds;
   const stallFor = (detected: number): number => {
-    const back = detected + servedSeconds;
+    const back = detected + takeoverSeconds;
     if (retries.length === 0) return back + clientSeconds;
     let tried = retries.find((at) => at >= detected + addressSeconds) ?? stallSeconds;
     while (tried < back) tried += refusedSeconds;

@@ -50,6 +50,6 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 /** @throws UsageError if the run measured nothing */
 function checkedForWindows(record: RunRecord): RunRecord {
   if (record.windows.length > 0) return record;
-  const why = record.broken?.split('\n')[0] ?? 'it broke nothing';
+  const why = record.broken?.split('\n')[0] ?? 'its scenario measured no window';
   throw new UsageError(`${record.id} has no stall to explain: ${why}`, `see 'lab report ${record.id}'`);
 }

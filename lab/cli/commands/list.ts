@@ -114,7 +114,7 @@ async function listingOf(topic: Topic, context: CliContext, asked: ListRequest):
         providers.map(({ name, title }) => ({ name, title, capabilities: [...providerCapabilities[name]] })),
       );
     case 'settings':
-      return plain(settingRows(await stackOf(context, asked.stack)));
+      return plain(settingRows(await loadStack(context, asked.stack)));
     case 'labs': {
       const labs = await (await import('../labs/known-labs.ts')).listLabs(labsHome(context.cwd));
       return plain(
@@ -205,7 +205,7 @@ function runRow(run: RunSummary): Row {
   };
 }
 
-async function stackOf(context: CliContext, asked: string | undefined): Promise<Stack> {
+async function loadStack(context: CliContext, asked: string | undefined): Promise<Stack> {
   const { stackFrom } = await import('../load/own-stack.ts');
   if (asked !== undefined) return (await stackFrom(asked, context)).stack;
   const { configFile, readConfig } = await import('../labs/config.ts');

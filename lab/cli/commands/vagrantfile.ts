@@ -46,7 +46,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('--servers <one,other>', 'standalone: names of the servers (default: nfs01,nfs02)')
     .option('--network <a.b.c>', 'standalone: address range, a /24 (default: 192.168.33)')
     .option('--host-access', 'standalone: let this host reach the service')
-    .option('--console', 'standalone: give each machine a screen')
+    .option('--console', 'standalone: open a graphical console for each machine')
     .option('--disk', 'standalone: real disks for DRBD instead of loop devices')
     .option('--out <dir>', 'write to this folder instead of standard output')
     .option('--force', 'with --out: overwrite existing files')

@@ -112,7 +112,7 @@ export function labJsonSchema(): z.core.JSONSchema.BaseSchema {
     .record(z.string(), Box)
     .optional()
     .describe('Vagrant boxes instead of the default ones, by guest system, e.g. debian-12');
-  return { ...z.toJSONSchema(Config.extend({ boxes }), { io: 'input' }), title: 'lab.yaml of lab' };
+  return { ...z.toJSONSchema(Config.extend({ boxes }), { io: 'input' }), title: 'lab.yaml' };
 }
 
 /** The provider from `--provider`, LAB_PROVIDER or lab.yaml, in this order. */

@@ -10,9 +10,9 @@ import {
   isNeverRead,
   kindByPath,
   kindOf,
-  ofCluster,
-  ofReactor,
-  ofReport,
+  clusterKinds,
+  reactorDescription,
+  reportPath,
   otherContent,
 } from './file-kinds.ts';
 import { withoutSecrets } from '../../util/secrets.ts';
@@ -45,7 +45,7 @@ export const collectHint = "'lab collect <host>...' copies the files from the se
  */
 export async function collect(path: string): Promise<Collected> {
   const { texts, links } = await readTexts(path);
-  const isReport = [...texts.keys()].some((file) => ofReport.test(file));
+  const isReport = [...texts.keys()].some((file) => reportPath.test(file));
   const files = [...texts].map(([file, text = '']) => ({ file, text }));
   const roots = files.filter(({ file, text }) => kindOf(file, text) === 'keepalived');
   const called = new Set(
@@ -68,7 +68,7 @@ export async function collect(path: string): Promise<Collected> {
     const at = { file, line: 1 };
     const named = kindByPath(file);
     const isText = text !== undefined && !text.includes('\0');
-    if (named !== undefined && ofCluster.includes(named) && (!isText || text.trim() === '')) {
+    if (named !== undefined && clusterKinds.includes(named) && (!isText || text.trim() === '')) {
       const notText =
         link === undefined ? 'not a text file' : `a link to ${link}, which is not among the files`;
       const what = isText ? 'empty' : notText;
@@ -83,7 +83,7 @@ export async function collect(path: string): Promise<Collected> {
     const content = otherContent(file, text);
     if (link !== undefined && nfsStatePath.test(file))
       collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
-    else if (content === ofReactor) collected.unchecked.push({ text: reactorManages, at });
+    else if (content === reactorDescription) collected.unchecked.push({ text: reactorManages, at });
     else if (sources.length === 0) collected.others.push({ file, content });
     else collected.sources.push(...sources);
     if (isText && sources.length > 0 && isTaskFile(file, text))
@@ -92,11 +92,11 @@ export async function collect(path: string): Promise<Collected> {
         at,
       });
   }
-  if (collected.sources.some(({ kind, text }) => ofCluster.includes(kind) && text.trim() !== ''))
+  if (collected.sources.some(({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== ''))
     return collected;
   if (collected.unread[0] !== undefined) throw collected.unread[0];
   const found = [
-    ...collected.unchecked.map(({ at }) => `${at.file} (${ofReactor})`),
+    ...collected.unchecked.map(({ at }) => `${at.file} (${reactorDescription})`),
     ...othersInWords(collected),
     ...collected.sources.map(({ file, text }) => (text.trim() === '' ? `${file} (empty)` : file)),
   ];
@@ -137,7 +137,7 @@ function sourcesIn(
       file,
       kind,
       ...part,
-      ...([...ofCluster, 'copied', 'fstab'].includes(kind) && { text: withoutSecrets(part.text) }),
+      ...([...clusterKinds, 'copied', 'fstab'].includes(kind) && { text: withoutSecrets(part.text) }),
     };
   });
 }

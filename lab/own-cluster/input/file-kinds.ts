@@ -4,9 +4,9 @@ import { basename } from 'node:path/posix';
 export type Kind = (typeof byPath)[number][1] | 'pcs' | 'pcs-config' | 'copied' | 'nfs-state';
 
 /** The kinds of files that hold Pacemaker's configuration, the most reliable first. */
-export const ofPacemaker: readonly Kind[] = ['cib', 'crmsh', 'pcs-config', 'pcs'];
+export const pacemakerKinds: readonly Kind[] = ['cib', 'crmsh', 'pcs-config', 'pcs'];
 /** The kinds of files that define a cluster. The input must have at least one such file. */
-export const ofCluster = [...ofPacemaker, 'ha.cf', 'haresources', 'corosync', 'keepalived', 'drbd'];
+export const clusterKinds = [...pacemakerKinds, 'ha.cf', 'haresources', 'corosync', 'keepalived', 'drbd'];
 
 const byPath = [
   [/\/ha\.cf$/, 'ha.cf'],
@@ -55,7 +55,7 @@ const neverOpened =
   /\/(?:authkeys?|debian\.cnf|readme[^/]*|shellfuncs|harc|messages|syslog|ha-log|ha-debug)$|\/rc\.d\/|\.(?:md|html|log|key|pem|deb|ts|raw|sig|bak|old|orig|example|dpkg-\w+|rpm\w*)$|~$|\/\.[^/]*$/;
 
 /** Matches a path that identifies a sosreport or crm report. Such a report has thousands of files, so only known file names are used. */
-export const ofReport = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
+export const reportPath = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
 
 export const isNeverRead = (file: string): boolean => neverOpened.test(`/${file.toLowerCase()}`);
 
@@ -93,7 +93,7 @@ export function otherContent(file: string, text: string | undefined): string {
   if (text === undefined) return '';
   if (text.includes('\0')) return 'a binary file';
   if (/^apiVersion:/m.test(text) && /^kind:/m.test(text)) return 'a Kubernetes manifest';
-  if (/^\s*\[\[promoter\]\]/m.test(text)) return ofReactor;
+  if (/^\s*\[\[promoter\]\]/m.test(text)) return reactorDescription;
   return /^[\s$#>]*(?:\[.*\][#$] )?(?:sudo )?(?:pcs (?:resource|stonith|constraint|property)|crm configure|drbdadm) /m.test(
     text,
   )
@@ -102,4 +102,4 @@ export function otherContent(file: string, text: string | undefined): string {
 }
 
 /** The description that `otherContent` returns for a configuration file of drbd-reactor. */
-export const ofReactor = 'a promoter of drbd-reactor';
+export const reactorDescription = 'a promoter of drbd-reactor';

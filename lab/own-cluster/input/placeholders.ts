@@ -1,5 +1,5 @@
 import { linesOf, uncommented, type Line, type Source } from '../source.ts';
-import { ofCluster } from './file-kinds.ts';
+import { clusterKinds } from './file-kinds.ts';
 
 const templateMarker =
   /\{\{[^}]*\}\}|\{%.*?%\}|<%[^%]*%>|%[A-Z]\w{2,}%|@[A-Z][A-Z\d_]{2,}@|\b(?=[\d.]*[xy])(?:(?:\d{1,3}|[xy]{1,3})\.){3}(?:\d{1,3}|[xy]{1,3})\b|\b(?:change_?me|replace_?me|your[_-]\w+)\b/i;
@@ -45,7 +45,7 @@ export function madeUpValue(placeholder: string, before: string): string {
 export function withoutPlaceholders(source: Source): { source: Source; placeholders: Line[] } {
   const { kind } = source;
   const placeholders: Line[] = [];
-  if (![...ofCluster, 'exports'].includes(kind) || kind === 'pcs-config') return { source, placeholders };
+  if (![...clusterKinds, 'exports'].includes(kind) || kind === 'pcs-config') return { source, placeholders };
   const find = (text: string): string | undefined => {
     const code = uncommented(text);
     // Ignore quoted text with a space: it is a command, which may use variables. pcs scripts and keepalived also define variables.

@@ -111,7 +111,7 @@ describe('the state of heartbeat-lenny-vm', () => {
       { ...well, nfs01: stateText({ vm: 'stopped' }) },
       /vm1 does not run, DRBD Primary$/,
     ],
-    ['no way to it', { ...well, nfs01: stateText({ routed: false }) }, /lacks the way to 192\.168\.33\.20/],
+    ['no way to it', { ...well, nfs01: stateText({ routed: false }) }, /has no route to 192\.168\.33\.20/],
     ['nothing mounted', { ...well, nfs01: stateText({ mounted: false }) }, /\/data not mounted/],
     [
       'a second virtual machine',

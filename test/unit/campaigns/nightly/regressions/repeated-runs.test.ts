@@ -50,7 +50,7 @@ describe('a night in virtual time', () => {
     const [finding] = cells[0]?.findings ?? [];
     expect(finding).to.deep.include({ kind: 'moved', weight: 'notice', runs: ['tonight-2'] });
     expect(finding?.message).to.match(/^run 2: detect failure 10\.700 s, was 10\.400 s \(\+300 ms\)/);
-    expect(finding?.message).to.contain('the cluster or lab changed');
+    expect(finding?.message).to.contain('lab itself has changed');
     expect(sentence).to.contain(`${key}: run 2: detect failure`);
   });
 
