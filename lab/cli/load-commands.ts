@@ -61,7 +61,7 @@ export const knownCommands: KnownCommand[] = commandGroups.flatMap((group) =>
 
 const optionsWithValue = new Set(['--name', '--provider']);
 
-/** The first operand of the command line; undefined when there is none, as in `lab --help`. */
+/** Returns the command to load: the first operand, or the one after `help`. Undefined if there is none, as in `lab --help`. */
 export function commandNameOf(argv: readonly string[]): string | undefined {
   const operands = argv.filter(
     (argument, i) => !argument.startsWith('-') && !optionsWithValue.has(argv[i - 1] ?? ''),

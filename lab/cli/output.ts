@@ -67,7 +67,7 @@ export function painter(hasColour: boolean): Paint {
   return (style, text) => (hasColour ? styleText(style, text) : text);
 }
 
-/** Left-aligned columns, the last one unpadded. The first row is the heading. */
+/** Formats rows as left-aligned columns. A heading, if there is one, is just the first row. */
 export function table(rows: readonly (readonly string[])[]): string {
   const cells = rows.map((row) => row.map(printable));
   const widths: number[] = [];

@@ -12,7 +12,7 @@ export interface CachedBuild<T> {
   id: string;
   /** Name of the folder that the finished build gets; an older one of this name is replaced. */
   target: string;
-  /** Prefix of the temporary build folder, e.g. `building-<id>-<random>`. */
+  /** The verb that waiting processes show before `what`. It also begins the name of the temporary folder: `building-<id>-<random>`. */
   activity: 'building' | 'booting' | 'packing';
   /** What is being built, e.g. `the Debian 12 image`. Other processes show this while they wait for the build. */
   what: string;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** After an abort, how long to wait for the work to end. */
+/** How long `unlessBroken` waits for aborted work to end before it throws anyway. */
 const settleMs = 10_000;
 
 /** Runs tasks concurrently. The first failure aborts the others, and is thrown once all of them have ended. */

@@ -41,7 +41,7 @@ export class HostError extends LabError {
   }
 }
 
-/** The test setup failed: a virtual machine, the virtual network or a connection. */
+/** A machine, the virtual network or a connection failed. This is a failure of the test setup, unless it is a `NotRecoveredError`. */
 export class InfrastructureError extends LabError {
   constructor(message: string, hint?: string, cause?: unknown) {
     super(message, { exitCode: exitCode.unknown, cause, ...(hint === undefined ? {} : { hint }) });
@@ -88,8 +88,8 @@ export class StartError extends InfrastructureError {
 }
 
 /**
- * The cluster did not recover in time: its clients stay blocked, or the service does not come back. This is a result for the
- * checks to judge, not a failure of the test setup.
+ * The cluster did not recover in time: its clients stay blocked, or the service does not come back. When a scenario throws this,
+ * the run goes on and the checks judge it. Any other `InfrastructureError` marks the run as broken.
  */
 export class NotRecoveredError extends InfrastructureError {}
 

@@ -107,7 +107,7 @@ function endChildren(pid: string, signal = 'TERM'): void {
   if (process.platform === 'darwin') execaSync('pkill', [`-${signal}`, '-P', pid], options);
 }
 
-/** This is a function because TypeScript assumes that `aborted` cannot change during an await. */
+/** Reads `aborted` through a function, because TypeScript assumes that it cannot change during an await and rejects a second test. */
 function isAborted(signal: AbortSignal | undefined): boolean {
   return signal?.aborted === true;
 }

@@ -74,8 +74,8 @@ function replaced(text: string, before: string, secret: string, flags = 'gim'): 
 }
 
 /**
- * Replaces the paths of HTTPS URLs with a host name, because a webhook's path is its secret. Other URLs, such as links in comments and local health
- * checks, are changed only if the path contains something like a token.
+ * Replaces the paths of HTTPS URLs with a host name, because a webhook's path is its secret. Other URLs, such as links in comments and
+ * local health checks, are changed only if the path contains something like a token.
  */
 function withoutWebhookSecrets(line: string): string {
   return line.replace(

@@ -57,7 +57,7 @@ export const servedWhenOwed: Check = {
         verdict: 'unknown',
         message: 'the clients were blocked, and the states of the servers were not recorded',
       };
-    // A fence device that is only slow does not justify an outage.
+    // A fence device that is only slow does not justify an outage, so `faultsOf` leaves that fault out.
     const isOnlySlow = record.events.every(
       ({ kind, subject, shows }) =>
         kind !== 'fault-injected' || subject !== 'fence-device' || shows === 'only-slow',

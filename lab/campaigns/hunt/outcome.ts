@@ -88,17 +88,17 @@ function waitedInVain({ events }: RunRecord): boolean {
 /** Returns why a run that found no violation is inconclusive; undefined if it is conclusive. */
 function whyInconclusive(record: RunRecord, isMissed: boolean): string | undefined {
   const { checks, events } = record;
-  const excused = isMissed
+  const mayBeUnknown = isMissed
     ? [stepsTaken, servedWhenOwed]
     : skippedStep(record)
       ? [stepsTaken, faultsProven]
       : [];
-  const open = checks.find(({ name, verdict }) =>
+  const doubtful = checks.find(({ name, verdict }) =>
     verdict === 'fail'
       ? !Object.values(checkByViolation).includes(name)
-      : verdict === 'unknown' && !excused.some((check) => check.name === name),
+      : verdict === 'unknown' && !mayBeUnknown.some((check) => check.name === name),
   );
-  if (open !== undefined) return `${open.name}: ${open.message}`;
+  if (doubtful !== undefined) return `${doubtful.name}: ${doubtful.message}`;
   return isMissed ? undefined : events.find(({ kind }) => kind === 'not-recovered')?.text;
 }
 
@@ -263,7 +263,7 @@ function situationOf(server: ServerState): string {
   return [
     stateInWords(server),
     power !== 'up' && isBehind(server, Infinity) && 'old data',
-    // Fencing begins at this point, although a slow fence device sends its request to the host much later.
+    // `declared dead` is a state of its own because fencing begins then. With a slow fence device, `being fenced` follows much later.
     power === 'up' && joining === null && declaredDead && 'declared dead',
     fencing !== null && 'being fenced',
     lostQuorum && 'no quorum',

@@ -121,8 +121,8 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   const heal = async (nodes: readonly string[]): Promise<void> => {
     const own = activeFaults.filter(({ node }) => nodes.includes(node));
     activeFaults = activeFaults.filter((each) => !own.includes(each));
-    const first = own.filter(({ fault }) => stoppingFaults.includes(fault.name));
-    await Promise.all(first.map(({ fault, node }) => stage.heal(fault, node)));
+    const stopping = own.filter(({ fault }) => stoppingFaults.includes(fault.name));
+    await Promise.all(stopping.map(({ fault, node }) => stage.heal(fault, node)));
     // Also power on any server that halted itself, or that was fenced and left off.
     const states = stage.state().servers;
     for (const node of nodes.filter((each) => states[each]?.power === 'down'))
@@ -132,7 +132,8 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
         what: 'the servers to run',
         state: (state) => nodes.every((each) => state.servers[each]?.power === 'up'),
       });
-    for (const { fault, node } of own.filter((each) => !first.includes(each))) await stage.heal(fault, node);
+    for (const { fault, node } of own.filter((each) => !stopping.includes(each)))
+      await stage.heal(fault, node);
   };
   const restart = async (fault: Fault, node: string): Promise<void> => {
     await stage.inject(fault, node);
@@ -196,13 +197,13 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
             ),
           ));
     }
-    // Healing at once would hide a cluster that cannot recover without help.
+    // Wait until the cluster is at rest before the repair. Healing at once would hide a cluster that cannot recover without help.
     await stage.rest();
     await stage
       .clientsWrite()
       .catch(async (error: unknown) => {
         ignoreNotRecovered(error);
-        // A server is not expected to take over while an operator has banned the service from it.
+        // The clients may be blocked only because a `move` step banned the service from the healthy server. Lift the ban and wait again.
         if (await removeBans()) await stage.clientsWrite();
       })
       .catch(ignoreNotRecovered);

@@ -21,6 +21,7 @@ export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom'
 
 interface SearchWork {
   run: (steps: Step[]) => Promise<Outcome>;
+  /** Called before each try, with its steps and its number (from 1). Returns false to end the search. */
   goesOn: (steps: Step[], number: number) => Promise<boolean>;
 }
 
@@ -37,6 +38,7 @@ export async function search(
   const planned: Planned[] = [];
   const running: Promise<unknown>[] = [];
   const failures: unknown[] = [];
+  // The next try is chosen from the results of the first `known` tries. The newest `lag - 1` tries may still be running.
   for (let known = 0; ;) {
     known = Math.max(known, planned.length - setup.lag + 1);
     await Promise.all(running.slice(0, known));

@@ -76,12 +76,13 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
   const ready = readyLabs(work.tasks);
   const running = new Map<Task, Promise<Ended>>();
   const labsOf = (tasks: Iterable<Task>): string[] => [...tasks].map(({ lab }) => lab);
+  /** Labs on which a run has just ended. Each is stopped unless another run uses it. */
   const idle = new Set<string>();
   const stop = new AbortController();
   const combinedSignal = AbortSignal.any([signal, stop.signal]);
   let failure: { error: unknown } | undefined;
 
-  const leave = (task: Task, why: string): void => {
+  const skip = (task: Task, why: string): void => {
     pending.splice(pending.indexOf(task), 1);
     skipped.push({ task, why });
     watch.leftOut?.(task, why);
@@ -97,7 +98,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
       const labs = labsOf([...running.keys(), ...starting]);
       const step = nextStep(pending, { ready, running: labs, leftSeconds }, work.fits);
       if (step.kind === 'wait') return starting;
-      if (step.kind === 'leave') leave(step.task, step.why);
+      if (step.kind === 'leave') skip(step.task, step.why);
       else {
         pending.splice(pending.indexOf(step.task), 1);
         starting.push(step.task);
@@ -131,7 +132,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     if (nextAttempt(night, task.cell.key, task.repeat) !== null) pending.unshift(task);
     else if (result.isLabBroken)
       for (const each of pending.filter(({ lab }) => lab === task.lab))
-        leave(each, `its cluster did not start: ${result.why ?? 'unknown reason'}`);
+        skip(each, `its cluster did not start: ${result.why ?? 'unknown reason'}`);
     await work.keep(night);
     watch.ended?.(task, attempt, result);
   };

@@ -12,7 +12,7 @@ export interface Task {
 }
 
 export interface CellPast {
-  /** True if the cell's last run failed, lost writes or stalled longer than predicted. */
+  /** True if the cell's last run did not pass, lost writes or stalled longer than predicted. */
   conspicuous: boolean;
   /** Position of the cell's newest run in the history; null if it never ran with these settings on this kind of host. */
   lastRun: number | null;

@@ -134,6 +134,7 @@ function expectedAccelerator(
 ): string {
   const [, ...rest] = hostClassOf({ accelerator: '', host: thisHost() }).split(' / ');
   const ending = ` / ${rest.join(' / ')}`;
+  // A host class that starts with `none` belongs to a run whose machines never started.
   const known = runs.findLast(
     (run) =>
       run.provider === provider.name && run.hostClass.endsWith(ending) && !run.hostClass.startsWith('none'),

@@ -78,7 +78,7 @@ async function runWith(
     fits: plan.fits,
     budgetSeconds,
     watch: display,
-    runOne: async (task, _attempt, either) => {
+    runOne: async (task, _attempt, runSignal) => {
       const { cell, lab: name } = task;
       const planned = plan.planned.get(cell.key);
       if (planned === undefined) throw new TypeError(`${cell.key} is not planned`);
@@ -99,7 +99,7 @@ async function runWith(
         // The records are read again for each run, because keeping those of all cells would take too much memory.
         const earlier = await earlierRuns(out, stack.name, scenario.name, display.note);
         const repeat = { seed: night.seed, run: task.repeat, of: Math.max(task.repeat, cell.repeats) };
-        const options = { outDirectory: out, night: night.id, earlier, repeat, progress, signal: either };
+        const options = { outDirectory: out, night: night.id, earlier, repeat, progress, signal: runSignal };
         return await runUnattended(spec, scenario, options, runner);
       });
       return resultOf(record);
@@ -156,6 +156,7 @@ async function timed(
   const steps: (StepId | undefined)[] = [];
   let startedMs = hostClock.nowMs();
   const noteStep = (id: StepId | undefined): void => {
+    // Restart the timer after a wait for another worker's cluster, because that wait is not part of this attempt.
     if (steps.at(-1) === 'wait-for-lab') startedMs = hostClock.nowMs();
     steps.push(id);
   };

@@ -46,5 +46,5 @@ export interface SentError {
   stack: string | undefined;
 }
 
-/** After it is told to stop, a worker has this long to heal its faults. */
+/** A worker is killed this long after it is told to stop. It stops healing its faults after half of this time, and exits. */
 export const stopLimitMs = 120_000;

@@ -30,6 +30,7 @@ export interface PoolOptions {
 }
 
 interface PooledCluster {
+  /** The folder for the snapshot from which workers make their copies. `isShared` is true once the snapshot is there. */
   shared: string;
   isShared: boolean;
   /** Resolves when the first run has copied the cluster to the folder `shared`, or has ended without doing so. */
@@ -82,6 +83,7 @@ export async function openPool({ home, program, sourceOf, keepsClusters }: PoolO
           ? spec.isTemporary === true && down(spec, { purge: false })
           : removeHome(place.home);
       await Promise.allSettled([cleaning]);
+      // The first run ended without a complete snapshot. The next run becomes the first, and copies into a new folder.
       if (isFirst && !cluster.isShared) Object.assign(cluster, { shared: newHome(), building: undefined });
       release();
     }

@@ -10,6 +10,7 @@ export interface WorkerOptions {
   program: URL;
   progress: Progress;
   signal: AbortSignal;
+  /** Called when the worker has copied the cluster's snapshot to `job.shared`, so that other runs can start. */
   onShared: () => void;
 }
 
@@ -42,10 +43,10 @@ export async function runInWorker(
     stream?.setEncoding('utf8').on('data', (text: string) => {
       progress.note(text.trimEnd());
     });
-  let limit: NodeJS.Timeout | undefined;
+  let killTimer: NodeJS.Timeout | undefined;
   const stop = (): void => {
     child.kill('SIGTERM');
-    limit = setTimeout(() => child.kill('SIGKILL'), stopLimitMs);
+    killTimer = setTimeout(() => child.kill('SIGKILL'), stopLimitMs);
   };
   signal.addEventListener('abort', stop, { once: true });
   const exitDescription = await new Promise<string>((resolve) => {
@@ -58,10 +59,10 @@ export async function runInWorker(
     });
   });
   signal.removeEventListener('abort', stop);
-  clearTimeout(limit);
+  clearTimeout(killTimer);
   await steps.end();
   if (received.run !== undefined) return received.run;
-  if (limit !== undefined) throw new InterruptedError();
+  if (killTimer !== undefined) throw new InterruptedError();
   // The worker was interrupted, but this command was not: somebody sent a signal to the worker only.
   if (received.error?.exitCode === exitCode.interrupted) return { died: 'was interrupted' };
   if (received.error !== undefined) throw errorOf(received.error);

@@ -24,9 +24,7 @@ export async function work(load: Load): Promise<void> {
   if (job === undefined) return;
   const overdue = once(signal, 'abort').then(() => pause(stopLimitMs / 2, undefined, { ref: false }));
   const provider = qemuProvider({ ...job.provider, home: job.spec.home });
-  /**
-   * Counts the progress steps. Before the first step, another command may hold the cluster's lock, so the cluster must not be destroyed.
-   */
+  /** Counts the progress steps. While it is 0, another command may still hold the cluster's lock, so the cleanup below spares it. */
   let steps = 0;
   const run = async (): Promise<void> => {
     const { home, name } = job.spec;

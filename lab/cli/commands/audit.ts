@@ -81,6 +81,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           each.severity === 'note' || isNotReproducedByTwin === true
             ? undefined
             : scenarioCommand(catalogue[each.id].scenario);
+        // These two fields are internal to the audit, and are not printed.
         delete each.about;
         delete each.set;
         return command === undefined ? each : { ...each, command };

@@ -35,7 +35,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
       const findings = await withProgress(context, options, async (progress) => {
-        // Virtual time is optional, so a user who cannot install the compiler gets only a note.
+        // Only virtual time needs the compiler, so --fix asks for it only as root. For other users, its absence is a note, not an error.
         const compiler = thisHost(context.env).root && (await lacksCompiler()) ? compilerRequirements : [];
         if (options.fix === true && process.platform === 'linux')
           await ensureHostPackages({

@@ -10,7 +10,7 @@ import { withProgress } from '../terminal/progress.ts';
 import { checkedNode, existingLab, specOf } from '../labs/request.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
 
-/** Some faults expire even without `lab heal`. This is their minimum lifetime. */
+/** Some faults expire even without `lab heal`. They last this long, or twice the time of --for if that is longer. */
 const minimumTtlMs = 900_000;
 
 export const examples: Examples = [
@@ -35,6 +35,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const options = command.optsWithGlobals();
       const wanted = faultNamed(name);
       const holdMs = options.for === undefined ? undefined : secondsOf('--for', options.for);
+      // A fault that `needsCompany`, such as `flap`, is driven by this process and cannot outlive it.
       if (wanted.needsCompany === true && holdMs === undefined)
         throw new UsageError(`${name} needs --for, because it ends with this command`, 'e.g. --for 30');
       const spec = await specOf(await existingLab(context, options), context);

@@ -18,6 +18,7 @@ export interface CommandModel {
   name: string;
   summary: string;
   options: readonly OptionModel[];
+  /** The completions of the first operand; null if there are none. */
   operands: Values | null;
 }
 

@@ -32,6 +32,7 @@ interface HuntedCluster {
 export interface HuntRig {
   folder: string;
   jobs: number;
+  /** If true, the steps that a finding does not need are removed after the search. */
   shrinks: boolean;
   cluster: HuntedCluster;
   /** Returns the same cluster with settings that should prevent these violations; undefined if no such settings are known. */
@@ -44,7 +45,7 @@ export interface HuntRig {
 export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   const slots = slotsFor(rig.jobs);
   const run = stepsRunner(hunt, rig, slots);
-  const [beganMs, before] = [performance.now(), hunt.seconds];
+  const [beganMs, earlierSeconds] = [performance.now(), hunt.seconds];
   const tries: (Try | undefined)[] = [];
   let number = 0;
   hunt.isComplete = false;
@@ -54,12 +55,14 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
       {
         run: async (steps) => {
           const outcome = await run(`try ${++number}`, steps);
-          hunt.seconds = before + Math.round((performance.now() - beganMs) / 1000);
+          hunt.seconds = earlierSeconds + Math.round((performance.now() - beganMs) / 1000);
           return outcome;
         },
         goesOn: async (steps, next) => {
           await slots.untilFree();
-          const hasTime = before + (performance.now() - beganMs) / 1000 < (hunt.limit.seconds ?? Infinity);
+          const hasTime =
+            earlierSeconds + (performance.now() - beganMs) / 1000 < (hunt.limit.seconds ?? Infinity);
+          // A resumed hunt goes through its stored tries even when the time is up, because they need not run again.
           return next <= (hunt.limit.tries ?? Infinity) && (hasTime || keyOf('', steps) in hunt.runs);
         },
       },

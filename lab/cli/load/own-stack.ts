@@ -94,8 +94,9 @@ const StackShape = strictShape({
  */
 export async function stackFrom(text: string, context: CliContext, namedIn?: string): Promise<ChosenStack> {
   const { cwd } = context;
-  const isFolder = !stacks.some(({ name }) => name === text) && text !== '' && existsSync(resolve(cwd, text));
-  if (!isPath(text) && !isFolder) return { stack: stackNamed(text) };
+  const isExistingPath =
+    !stacks.some(({ name }) => name === text) && text !== '' && existsSync(resolve(cwd, text));
+  if (!isPath(text) && !isExistingPath) return { stack: stackNamed(text) };
   if (namedIn !== undefined)
     ensureTrusted(resolve(cwd, namedIn), text, `if you trust it, name it on the command line: ${text}`);
   const file = resolve(cwd, text);

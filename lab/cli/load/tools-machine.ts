@@ -85,7 +85,7 @@ export async function withMachineTools<T>(
       const { stdout } = await (
         await (machine ??= start())
       ).exec(line, { input, signal, timeoutMs: 600_000 });
-      // A timeout in Python is caused by this host, not by the files, so the answer is not cached.
+      // The Python scripts that run the tools report a hung tool with these words. That may be a busy host, so do not cache the answer.
       if (stdout.includes(' timed out after ')) return stdout;
       // The cache is private, because answers quote the user's files.
       await makeFolder(folder, { mode: 0o700 });

@@ -144,7 +144,7 @@ export async function withOwnParts(
     const stack = await stackName(entry.stack, file);
     return { ...entry, stack, scenarios: entry.scenarios && (await inFile(entry.scenarios)) };
   });
-  // Without a list, all built-in scenarios run.
+  // Without a list, every known scenario would run, including the files loaded above. So in that case, list the built-in ones.
   const listed =
     config.scenarios ?? (own.scenarios.size === 0 ? undefined : scenarios.map(({ name }) => name));
   const changed = {

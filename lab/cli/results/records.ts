@@ -13,6 +13,7 @@ import { judgeRun } from '../../run/judge-run.ts';
 import { withProvenPhases } from '../../run/analysis/proven-phases.ts';
 import { scenarios } from '../registry.ts';
 
+/** A record and the folder in which it is stored. */
 export interface KeptRecord {
   record: RunRecord;
   directory: string;

@@ -59,14 +59,14 @@ export async function runBatch(
     const isTemporary = takeDown && options.keepFailed !== true;
     const jobs = await jobsOf(context, options, spec, tasks.length);
     const view = progressOfRuns(context, options, { runs: tasks.length, jobs }, progress);
-    const known = new Map<Scenario, Promise<RunRecord[]>>();
+    const earlierByScenario = new Map<Scenario, Promise<RunRecord[]>>();
     const schedule = { jobs, clusterOf: () => spec, isWanted: () => failed.length === 0 };
     await withRunner(context, { home: spec.home, inWorkers: jobs > 1, keepsClusters: true, view }, (runner) =>
       sideBySide(tasks, schedule, async (task) => {
         const { scenario, repeat, title } = task;
         const reading =
-          known.get(scenario) ?? earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
-        known.set(scenario, reading);
+          earlierByScenario.get(scenario) ?? earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
+        earlierByScenario.set(scenario, reading);
         const earlier = await reading;
         const { record, directory } = await view.step(`scenario ${title}`, (inner) =>
           runner.run({ ...spec, isTemporary }, scenario, {

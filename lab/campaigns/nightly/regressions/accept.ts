@@ -9,12 +9,17 @@ import { UsageError } from '../../../util/errors.ts';
 import { judgeNight } from './judge-night.ts';
 import { nightsInOrder } from './read-nights.ts';
 
-/** The anchor is a fixed set of runs against which slow growth of a stall is measured. After a reset, it is the first this many runs. */
+/**
+ * The anchor is the set of runs against which slow growth of a stall is measured. Accepting a night by hand replaces it with that night's
+ * runs. Automatically accepted runs are added only until it has this many.
+ */
 const anchorRuns = 10;
 
 export interface Acceptance {
   baseline: Baseline;
+  /** `afresh` is true if the runs replaced the cell's earlier history. */
   accepted: { cell: string; runs: number; afresh: boolean }[];
+  /** The cells that were not accepted. */
   left: { cell: string; why: string }[];
 }
 

@@ -11,7 +11,9 @@ export interface Significance {
 }
 
 export interface Comparison {
+  /** How much longer the stalls are now; negative if they are shorter. */
   seconds: number;
+  /** The same change as a fraction of `beforeMedian`. */
   share: number;
   /** The one-sided p-value, in the direction of the shift. */
   pValue: number;
@@ -20,7 +22,7 @@ export interface Comparison {
   nowMedian: number;
 }
 
-/** Relative changes are calculated from at least this stall, the usual write interval. For shorter stalls they would be meaningless. */
+/** `share` is divided by at least this, the usual write interval, so that a tiny earlier stall does not give a huge percentage. */
 const leastBaseSeconds = 0.1;
 /** The t-test is only used if the p-value of the rank test is at most this, or is the lowest possible for so few runs. */
 const rankTestThreshold = 0.01;
@@ -62,13 +64,14 @@ export function changeOf(
 function pValueOf(
   now: readonly number[],
   before: readonly number[],
-  up: boolean,
+  isSlower: boolean,
   { level, spread }: Significance,
   { nightShare }: Rules,
 ): number {
-  const corrected = now.map((stall) => (up ? stall / (1 + nightShare) : stall * (1 + nightShare)));
+  // Move tonight's stalls towards the earlier ones by the normal variation between nights, so that only a larger change is evidence.
+  const corrected = now.map((stall) => (isSlower ? stall / (1 + nightShare) : stall * (1 + nightShare)));
   const ranks = rankTest(corrected, before);
-  const side = up ? 'higher' : 'lower';
+  const side = isSlower ? 'higher' : 'lower';
   // Tolerance for rounding errors.
   const roundingFactor = 1 + 1e-9;
   if (ranks.least <= level || ranks[side] > Math.max(rankTestThreshold, ranks.least * roundingFactor))

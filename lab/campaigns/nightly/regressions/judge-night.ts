@@ -24,7 +24,7 @@ import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
 import { counted } from '../../../util/counted.ts';
 
 export interface Judged extends NightRuns {
-  /** Runs that a person accepted last, by the key of the cell, to find stalls that grow slowly. */
+  /** By the key of the cell, the runs against which slow growth is measured: those last accepted by hand, or else its first runs. */
   anchors?: ReadonlyMap<string, readonly RunSummary[]>;
   /** Returns the package versions of a run. It is called only for runs whose versions differ from those of the accepted run. */
   versionsOf: VersionsOf;
@@ -77,8 +77,8 @@ function judgeCell(figures: CellFigures, testing: Significance, judged: Judged):
     ...notRun(figures, night),
   ];
   const anchor = anchors?.get(cell.key) ?? [];
-  const creep = driftFinding(figures, anchor, testing, rules);
-  if (creep !== null && stalls.findings.every(({ weight }) => weight === 'notice')) findings.push(creep);
+  const drift = driftFinding(figures, anchor, testing, rules);
+  if (drift !== null && stalls.findings.every(({ weight }) => weight === 'notice')) findings.push(drift);
   return {
     cell: cell.key,
     verdict: cellVerdict(figures, findings, rules.leastHistory),

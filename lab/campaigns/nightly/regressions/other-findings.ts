@@ -7,7 +7,6 @@ import { counted, listed } from '../../../util/counted.ts';
 import { secondsText } from './words.ts';
 import { harmfulErrors } from '../../../results/client-errors.ts';
 
-/** The check that forbids losses. */
 const lossCheck = 'no-acknowledged-write-lost';
 const lockCheck = 'locks-kept';
 const errorCheck = 'no-failed-operation';

@@ -85,12 +85,12 @@ function governedBy(runs: readonly RunSummary[], name: string): string | null {
   return null;
 }
 
-/** To find slow growth, this many of the newest runs are compared with the anchor: the runs that were last accepted by hand. */
+/** To find slow growth, this many of the newest runs are compared with the anchor (see `anchorRuns` in accept.ts). */
 const recentRuns = 20;
 
 /**
- * Finds a stall that has grown slowly since a person last accepted it, without a regression in any single night. Such a night is not
- * added to the history, so that further growth becomes a regression.
+ * Finds a stall that has grown slowly since the runs in `anchor`, without a regression in any single night. Tonight's runs of such a cell
+ * are not added to the history automatically, so that further growth becomes a regression.
  */
 export function driftFinding(
   { runs, history, isVirtual }: CellFigures,
