@@ -5,7 +5,7 @@ import { nameOf, unreadable, valueOf, type Source } from './source.ts';
 import type { Configuration } from './cluster.ts';
 import { isSameMachine, nodeLists, type NamedNode } from './nodes.ts';
 
-const isCopy = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
+const backupPath = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
 
 export const hasOddName = ({ file, path = file }: Source): boolean => kindByPath(path) === undefined;
 
@@ -15,17 +15,17 @@ export const isScript = (source: Source): boolean =>
 
 /** Sorts files by preference: originals before backups, then usual names before odd ones, then files in higher folders first. */
 export function bestFirst(among: readonly Source[]): Source[] {
-  const rank = (each: Source): number => 2 * Number(isCopy.test(each.file)) + Number(hasOddName(each));
+  const rank = (each: Source): number => 2 * Number(backupPath.test(each.file)) + Number(hasOddName(each));
   const depth = ({ file }: Source): number => file.split('/').length;
   return among.toSorted((a, b) => rank(a) - rank(b) || (a.kind === b.kind ? depth(a) - depth(b) : 0));
 }
 
-/** Returns the scripts that make up one setup, in name order. Of two that define the same resource, the one with more resources is used. */
+/** Returns the best file; if it is a script, all scripts of its setup. If two define the same resource, the one that defines more wins. */
 export function stepsAmong(sources: readonly Source[]): Source[] {
   const [best] = bestFirst(sources);
   if (best === undefined || !isScript(best)) return best === undefined ? [] : [best];
   const scripts = sources.filter(
-    (each) => each === best || (each.kind === best.kind && isScript(each) && !isCopy.test(each.file)),
+    (each) => each === best || (each.kind === best.kind && isScript(each) && !backupPath.test(each.file)),
   );
   const idsOf = ({ text }: Source): string[] =>
     [...text.matchAll(/^[^#\n]*?\b(?:primitive|(?:resource|stonith) create)[\s\\]+([\w.-]+)\s/gm)].map(
@@ -61,7 +61,7 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
   ];
   const folders = all.filter(
     (folder) =>
-      folder !== '' && !isCopy.test(`${folder}/`) && !all.some((other) => other.startsWith(`${folder}/`)),
+      folder !== '' && !backupPath.test(`${folder}/`) && !all.some((other) => other.startsWith(`${folder}/`)),
   );
   if (folders.length < 2) return [['', [...sources]]];
   if (folders.length > 5)
@@ -83,7 +83,7 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
 
 const oneClusterHint = 'give the files of one cluster: in one folder, or in one folder for each server';
 
-/** @throws UsageError if the files describe several clusters, or only a single server */
+/** @throws UsageError if the files describe several clusters, or only one server although they have no placeholders (`isTemplate`) */
 export function ensureOneCluster(configurations: readonly Configuration[], isTemplate: boolean): void {
   const lists = configurations.flatMap(nodeLists);
   for (const { name, at } of lists.flat())

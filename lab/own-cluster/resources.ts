@@ -72,11 +72,13 @@ export function resourcesOf(configuration: Configuration, ...wanted: ResourceKin
 
 /** How the resources of a configuration depend on each other. It is cached, because large configurations would be slow. */
 interface Links {
+  /** For the id of each primitive, group and clone, the primitives that it stands for. */
   members: Map<string, Resource[]>;
   /** For each resource, the resources that start directly before it. */
   before: Map<Resource, Resource[]>;
   /** For each resource, the resources that are directly colocated with it. */
   beside: Map<Resource, Resource[]>;
+  /** The results of `movingWith` so far. */
   together: Map<Resource, Resource[]>;
 }
 
@@ -141,7 +143,7 @@ export function startedBefore(configuration: Configuration, resource: Resource):
   return reachable(resource, linksOf(configuration).before);
 }
 
-/** Returns the resource and all resources that move with it, in start order. */
+/** Returns the resource and all that move with it, in start order. They all get the same array, so a Set can remove duplicates. */
 export function movingWith(configuration: Configuration, resource: Resource): Resource[] {
   const { beside, together } = linksOf(configuration);
   if (!together.has(resource)) {

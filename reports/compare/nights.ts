@@ -26,6 +26,7 @@ export interface ComparedNight {
 /** A cell of one night, with the verdicts of its measured runs. */
 export interface CellSide extends Record<Verdict, number> {
   runs: number;
+  /** The number of attempts that ended in an infrastructure failure. They are not counted in `runs`. */
   infrastructure: number;
   lost: number;
   damaged: number;
@@ -45,6 +46,7 @@ export interface CellComparison {
   mostChanged: string | null;
   errors: RunComparison['errors'];
   settings: Difference[];
+  /** The packages that differ between the last runs of the nights; null if some differ, but the records that list them are missing. */
   versions: Difference[] | null;
 }
 

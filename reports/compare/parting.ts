@@ -5,7 +5,7 @@ import type { RunRecord } from '../../lab/results/record.ts';
 /** The first difference between two runs in virtual time. */
 export interface Parting {
   atMs: number;
-  /** The next event in each run; null if the run had no more events. */
+  /** The next event in each run; null if the run had no more events. Both are null if the runs differ only in other data, e.g. writes. */
   a: string | null;
   b: string | null;
 }
@@ -14,7 +14,7 @@ type Event = RunRecord['events'][number];
 
 /**
  * Compares what happened in two runs of the same experiment, to the microsecond.
- * @returns `identical`, or the first difference; null unless both runs were in virtual time, because only such runs can be identical
+ * @returns `identical`, or the first difference; null if the runs cannot be identical: another experiment, or not in virtual time
  */
 export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical' | Parting | null {
   if (a?.accelerator !== 'virtual' || b?.accelerator !== 'virtual') return null;

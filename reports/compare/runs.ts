@@ -61,7 +61,7 @@ export interface RunComparison {
   settings: Difference[];
   /** Packages, e.g. `drbd-utils on nfs01`; null if they differ and the records with the details are missing. */
   versions: Difference[] | null;
-  /** Where the runs first differ; null if they were not both in virtual time. */
+  /** Where the runs first differ; null if they are different experiments, or were not both in virtual time. */
   parting: 'identical' | Parting | null;
   /** Hashes of the events; null for a run that was not in virtual time. */
   digests: { a: string | null; b: string | null };

@@ -32,7 +32,7 @@ function runBlocks(comparison: RunComparison, width: number, paint: Paint): stri
     warningLines(comparison.warnings, width, paint),
     partingLines(comparison.parting, width),
     ...windows.map((window) => windowLines(window, paint)),
-    clientLines(comparison),
+    dataAndLockLines(comparison),
     errors.length === 0 ? [] : aligned([['errors', 'A', 'B'], ...errorRows]),
     titled('Different settings', differenceLines(settings, width), paint),
     titled('Different versions', differenceLines(versions, width), paint),
@@ -100,7 +100,7 @@ function alignedWithNotes(rows: readonly (readonly string[])[]): string[] {
 }
 
 /** Returns a table of the acknowledged writes and the locks that clients lost. */
-function clientLines({ a, b }: RunComparison): string[] {
+function dataAndLockLines({ a, b }: RunComparison): string[] {
   const count = (value: number | null): string => (value === null ? 'not checked' : String(value));
   return aligned([
     ['data and locks', 'A', 'B'],

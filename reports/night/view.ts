@@ -34,6 +34,7 @@ export interface CellView {
   measured: readonly RunView[];
   infrastructure: readonly RunView[];
   verdicts: Readonly<Record<Verdict, number>>;
+  /** The median stall tonight, and in the accepted history; null if no stall was measured. */
   medianSeconds: number | null;
   beforeSeconds: number | null;
   history: readonly RunSummary[];

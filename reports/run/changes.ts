@@ -27,6 +27,7 @@ export interface Change {
   seconds: number;
   /** The setting that determines the phase's length, e.g. `deadtime=10`. */
   governedBy: string | null;
+  /** What to do: assignments such as `deadtime=5 keepalive=1`, or advice in words if `option` is null. */
   change: string;
   /** Why clients waited. */
   reason: string;
@@ -42,7 +43,7 @@ export interface Change {
   savesSeconds: number | null;
   /** How much shorter the time without new file locks would have been. */
   savesLockSeconds: number;
-  /** The window whose stall would be shorter; null if only file locks benefit. */
+  /** The window whose stall would be shorter; null if only file locks benefit, or if the gain is not known. */
   window: string | null;
   /** The runs that tested this advice; null if none did. */
   trial: Trial | null;
@@ -161,7 +162,7 @@ function gainOf(phase: Phase, window: Window, record: Changeable): Gain | undefi
   // No gain can be estimated for a stall that has not ended, because its real length is unknown.
   if (stillOpen(window) || isInterrupted(window)) return undefined;
   const gains = gainsOf(phase, window, record).filter(({ savesSeconds }) => savesSeconds >= leastGainSeconds);
-  // The first gain has the least risk, but may save far less than expected if the client does not retry sooner.
+  // Take the first gain, which has the least risk, that saves at least half of what its timer promises. Otherwise take the largest.
   return (
     gains.find(({ savesSeconds, shouldSaveSeconds }) => savesSeconds >= shouldSaveSeconds / 2) ??
     gains.sort((a, b) => b.savesSeconds - a.savesSeconds)[0]
@@ -181,12 +182,12 @@ function gainsOf(phase: Phase, window: Window, { settings, events }: Changeable)
     const tuning = noFailback(settings);
     return tuning === undefined ? [] : [{ tuning, savesSeconds: stallSeconds, shouldSaveSeconds: 0 }];
   }
-  const repeated = phase.name === 'reconnect' ? soonerRepeated(settings) : undefined;
+  const shorterTimeo = phase.name === 'reconnect' ? soonerRepeated(settings) : undefined;
   // A shorter timeo helps only if the client waited for the full timeo.
-  if (repeated === undefined || Math.abs(stallSeconds - repeated.timeoSeconds) > 2) return [];
+  if (shorterTimeo === undefined || Math.abs(stallSeconds - shorterTimeo.timeoSeconds) > 2) return [];
   const retrySeconds =
-    repeated.repeatedAfterSeconds.find((at) => at > stallSeconds - seconds) ?? stallSeconds;
-  return [{ tuning: repeated, savesSeconds: stallSeconds - retrySeconds, shouldSaveSeconds: 0 }];
+    shorterTimeo.repeatedAfterSeconds.find((at) => at > stallSeconds - seconds) ?? stallSeconds;
+  return [{ tuning: shorterTimeo, savesSeconds: stallSeconds - retrySeconds, shouldSaveSeconds: 0 }];
 }
 
 function aboutPhase({ name, seconds, governedBy }: Phase): Pick<Change, 'phase' | 'seconds' | 'governedBy'> {

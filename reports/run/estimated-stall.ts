@@ -50,6 +50,7 @@ export function savedByDetection(
   const stallFor = (detected: number): number => {
     const back = detected + takeoverSeconds;
     if (retries.length === 0) return back + clientSeconds;
+    // Start at the first recorded retry after the address is up. The server refuses the client until the service is back.
     let tried = retries.find((at) => at >= detected + addressSeconds) ?? stallSeconds;
     while (tried < back) tried += refusedSeconds;
     return tried;

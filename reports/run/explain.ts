@@ -40,7 +40,7 @@ export interface Explanation {
   /** What could be changed to shorten the stalls, most effective first. */
   changes: Change[];
   ungoverned: Ungoverned;
-  /** How to prevent two active servers, or a takeover with old data; empty if neither happened. */
+  /** How to prevent two active servers, or a takeover with old data; empty if neither happened, or if no further advice applies. */
   prevention: string;
   /** Settings that people often blame, but that had no effect on this run. */
   ineffective: { setting: string; value: string; why: string }[];

@@ -10,7 +10,10 @@ const crashes = ['power-off', 'halt', 'reset'];
 /** A working cluster reacts to a failure within this time of detecting it. */
 const reactionMs = 10_000;
 
-/** Extracts the facts from a run that are needed to confirm audit findings. `split` is the first period with two DRBD primaries. */
+/**
+ * Extracts the facts from a run that are needed to confirm audit findings. `split` is the first period with two DRBD primaries. If the run
+ * has exactly one fault, `sole` is that fault, `crashed` is the node that it took down, and `during` only returns events while it lasted.
+ */
 export function factsOf(record: RunRecord) {
   const { events, faults, tenures, clients, windows } = record;
   const history = historyOf(record);
@@ -20,7 +23,7 @@ export function factsOf(record: RunRecord) {
   const isLost = clients.some(({ lost }) => (lost ?? 0) > 0);
   const stale = isLost && split === undefined ? history.find(promotesOldData) : undefined;
   const { node: taker = '', atMs: takenMs = 0 } = stale?.event ?? {};
-  const isAlone = history.findLast(
+  const joining = history.findLast(
     ({ event, state }) =>
       event.atMs <= takenMs &&
       (state.servers[taker]?.joining === 'alone' ||
@@ -40,7 +43,7 @@ export function factsOf(record: RunRecord) {
     ...{ record, history, all, held, split, isLost, moves, sole, during, crashed },
     isFenced: all('fence-asked', 'fence-failed', 'fenced', 'fence-confirmed').length > 0,
     /** Set if a server took over with old data, and writes were lost. `isAlone` is true if it had not seen its peer since booting. */
-    stale: stale && { node: taker, server: stale.before.servers[taker], isAlone: isAlone === 'alone' },
+    stale: stale && { node: taker, server: stale.before.servers[taker], isAlone: joining === 'alone' },
     /** True if the only fault took the active server down, and no other server took over its address. */
     isStranded:
       addresses.some((each) => each.node === crashed && each.fromMs < fromMs) &&
@@ -57,7 +60,7 @@ type Facts = ReturnType<typeof factsOf>;
 /** Returns a clause that describes the harm, if the run shows that harm and the finding is its cause. */
 type Evidence = (facts: Facts, about: readonly string[]) => string | false | undefined;
 
-const has = ({ record }: Facts, id: FindingId): boolean =>
+const hasFinding = ({ record }: Facts, id: FindingId): boolean =>
   record.twin?.findings?.some((each) => each.id === id) === true;
 
 /** Returns true if the run overrode such a setting with `--set`. The user's files are then not to blame for its effect. */
@@ -165,7 +168,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
   'async-replication': (facts, about) =>
     about.includes('A') &&
     lostByCrash(facts, 'delay', 'rate', 'port-cut', 'link-cut') &&
-    !has(facts, 'async-export') &&
+    !hasFinding(facts, 'async-export') &&
     'DRBD acknowledges writes before its peer has them',
   'stale-takeover': tookOverStale,
   'handler-never-called': tookOverStale,

@@ -39,13 +39,13 @@ export function storiesOf(record: RunRecord): Story[] {
     const title = 'What happened, since the run began';
     return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(happenings, 0) }];
   }
-  const longest = mainOutage(record);
+  const worstOutage = mainOutage(record);
   const shown = outages.filter(
-    (each) => !each.isClean || (each === longest && isTooLong(record) && each.causes.length > 0),
+    (each) => !each.isClean || (each === worstOutage && isTooLong(record) && each.causes.length > 0),
   );
   const main =
     shown.find(({ story }) => story.some(({ risksData }) => risksData)) ??
-    shown.find((each) => each === longest) ??
+    shown.find((each) => each === worstOutage) ??
     shown.find(({ story }) => story.some(isTrouble));
   return shown.map((outage) => {
     const { service, seconds, open, startMs, windows, story } = outage;
@@ -130,6 +130,7 @@ export function storyLines({ title, rows }: Story, most: number, width: number, 
     (row.quotes?.length ?? 0) > 0 ||
     weights.includes(row.weight ?? '') ||
     (row.note !== '' && weights.includes('noted'));
+  // The first cut that fits is used. Each gives the quotes per row and the weights to keep; `noted` keeps all rows that have a note.
   const cuts: [quotes: number, weights: string, wraps?: boolean][] = [
     [2, 'trigger repair serious trouble step detail', true],
     [2, 'trigger repair serious trouble step', true],

@@ -198,7 +198,7 @@ export function stillOpen(window: Window): boolean {
   return window.stalls.some((stall) => stall.client === window.worst && stall.open);
 }
 
-/** How long no client could lock a file, and the settings behind most of that time; empty if writes waited longer. */
+/** How long no client could lock a file, and the settings behind most of that time; empty unless it exceeds the longest stall by 1 s. */
 export function lockWaitSentence(record: RunRecord): string {
   const wait = longestLockWait(record);
   if (wait === undefined || wait.seconds <= (worstOf(record.windows)?.stallSeconds ?? 0) + 1) return '';

@@ -32,7 +32,7 @@ export const verdictStyle: Readonly<Record<Verdict, Style>> = {
   unknown: 'yellow',
 };
 
-/** Breaks a text into lines of at most `width` characters; a longer word gets lines of its own. */
+/** Breaks a text into lines of at most `width` characters; a longer word is split across lines. */
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = '';

@@ -85,10 +85,10 @@ function sweepCharts(sweep: Sweep, window: string): Html[] {
   if (axis === undefined) return [];
   const numbers = axis.values.filter((value) => typeof value === 'number');
   const numeric = numbers.length === axis.values.length;
-  const last = Math.max(...numbers);
+  const largest = Math.max(...numbers);
   const placeOf = (value: unknown): number =>
     numeric
-      ? Number(value) / (last * 1.06)
+      ? Number(value) / (largest * 1.06)
       : (axis.values.findIndex((each) => each === value) + 0.5) / axis.values.length;
   const others = sweep.axes.filter((each) => each !== axis);
   const points = sweep.cells.flatMap((cell) => {

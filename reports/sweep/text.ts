@@ -43,11 +43,11 @@ export function figureCells(
 ): string[] {
   const { distribution: found, predicted, measured = [] } = window ?? {};
   const text = (seconds: number | null = null): string => (seconds === null ? none : shortSeconds(seconds));
-  const least = found && measured.some((each) => each.open) ? '> ' : '';
+  const openStallMark = found && measured.some((each) => each.open) ? '> ' : '';
   const band = predicted?.band;
   return [
     text(found?.median),
-    `${least}${text(found?.worst)}`,
+    `${openStallMark}${text(found?.worst)}`,
     text(found?.count === 1 ? null : found?.spread),
     text(predicted?.floorSeconds),
     text(predicted?.expectedSeconds),

@@ -15,7 +15,7 @@ import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isUnknownStorage } from './needs.ts';
 import { optionSets } from './replication.ts';
 
-const areNodes = (configuration: Configuration, hosts: readonly Host[]): boolean =>
+const areClusterNodes = (configuration: Configuration, hosts: readonly Host[]): boolean =>
   hosts.length > 0 && hosts.every((host) => isAmong(membersNamed(configuration), host));
 
 const writableExports = (configuration: Configuration) =>
@@ -38,7 +38,7 @@ export const earlyAcknowledgement: Rule = (configuration) => [
     if (protocol === undefined || !/^[AB]$/i.test(protocol.value)) return [];
     // Protocols A and B are the usual choice for a remote replica outside the cluster, so that case is only a warning.
     const { hosts = [] } = configuration.drbd?.resources[n] ?? {};
-    const isSure = configuration.keepalived !== undefined || areNodes(configuration, hosts);
+    const isSure = configuration.keepalived !== undefined || areClusterNodes(configuration, hosts);
     return finding('async-replication', seriousIf(isSure), protocol.at, {
       message: `DRBD uses protocol ${protocol.value}, so it does not wait for the disk of its peer.`,
       consequence: `${isSure ? 'The' : 'Unless the peer is only a backup, the'} last acknowledged writes can be lost if ${/A/i.test(protocol.value) ? 'the active server crashes' : 'both servers lose power'}.`,
@@ -88,7 +88,7 @@ function oneReplica(configuration: Configuration): AuditFinding[] {
     const cloneMax = metaOf(configuration, disk, 'clone-max');
     const { hosts = [] } = drbdResourceOf(configuration, disk) ?? {};
     // clone-max=1 is correct if the DRBD peer is at another site.
-    if (cloneMax?.value !== '1' || hosts.length < 2 || !areNodes(configuration, hosts)) return [];
+    if (cloneMax?.value !== '1' || hosts.length < 2 || !areClusterNodes(configuration, hosts)) return [];
     return finding('not-replicated', 'serious', cloneMax.at, {
       message: `${disk.id} has clone-max=1, so DRBD runs on only one server.`,
       consequence: 'The other server gets no write. It cannot take over, or does so with old data.',

@@ -183,14 +183,16 @@ export const fenceRace: Rule = (configuration) => {
 export const fenceDelayEatsTimeout: Rule = (configuration) => {
   const properties = configuration.cib?.properties ?? [];
   if (!usesFencing(configuration)) return [];
-  const isKnown = valueOf(versionsOf(configuration), 'Pacemaker') !== undefined;
-  const isFixed = (release: string): boolean => isKnown && !isOlderThan(configuration, 'Pacemaker', release);
+  const isVersionKnown = valueOf(versionsOf(configuration), 'Pacemaker') !== undefined;
+  const isFixed = (release: string): boolean =>
+    isVersionKnown && !isOlderThan(configuration, 'Pacemaker', release);
   const nodes = membersNamed(configuration).map(({ name }) => name);
   return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
     const deviceTimeout = optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout');
     const timeout = deviceTimeout ?? propertyOf(properties, 'fencing-timeout');
     const seconds = secondsOf(timeout?.value ?? '60');
-    // Pacemaker's timeout for the whole fencing operation is 20 % longer than the timeout for the agent.
+    // A delay of `most` seconds uses up the timeout. For priority-fencing-delay that is the timeout of the whole fencing operation,
+    // which is 20 % longer than that of the agent. `before` is the part of the message that names the affected releases.
     const delays = [
       { option: optionOf(params, 'delay'), most: seconds, before: '' },
       { option: type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined, most: seconds, before: '' },
@@ -237,8 +239,8 @@ export const watchdogWithoutSbd: Rule = (configuration) => {
 
 export const sbdWithoutMajority: Rule = (configuration) => {
   const sbd = sbdOf(configuration);
-  const nodes = Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
-  if (sbd?.disks.length !== 0 || nodes !== 2) return [];
+  const nodeCount = Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
+  if (sbd?.disks.length !== 0 || nodeCount !== 2) return [];
   if (configuration.corosync === undefined || quorumDeviceOf(configuration) !== undefined) return [];
   return finding('sbd-without-majority', 'serious', sbd.at, {
     message: 'SBD has neither a disk nor a third vote.',

@@ -19,7 +19,7 @@ export interface Need {
   isSure: boolean;
 }
 
-/** Where services keep their data, unless a parameter says otherwise. */
+/** Where a service is assumed to keep its data if its resource has no parameters at all. */
 const usualFolders: Partial<Record<ResourceKind, string[]>> = {
   nfs: ['/var/lib/nfs'],
   mariadb: ['/var/lib/mysql'],

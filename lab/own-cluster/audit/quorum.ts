@@ -6,7 +6,10 @@ import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
-/** Counts the votes of Corosync 2 or 3; undefined without a quorum section. `heavy` is a node with at least half the votes. */
+/**
+ * Counts the votes of Corosync 2 or 3; undefined without a quorum section. `total` is NaN if the number of nodes is unknown. It includes
+ * `ofDevice`, the votes of the quorum device. `heavy` is a node with at least half of the votes, if there are more than two.
+ */
 export function votesOf(configuration: Configuration) {
   const { corosync } = configuration;
   const [quorum] = sectionsOf(corosync, 'quorum');

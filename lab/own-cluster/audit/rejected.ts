@@ -10,13 +10,14 @@ import { neverPromoted, runsTwice } from './storage.ts';
 export const rejectedByPacemaker: Rule = (configuration) => {
   const { cib } = configuration;
   const userVersion = valueOf(versionsOf(configuration), 'Pacemaker');
-  const hasPolicy =
+  // no-quorum-policy=fence is valid since Pacemaker 2.1.9, so the error that lab's older crm_verify reports about it is dropped.
+  const hasNewerQuorumPolicy =
     valueOf(cib?.properties, 'no-quorum-policy') === 'fence' &&
     !isOlderThan(configuration, 'Pacemaker', '2.1.9');
   const hasOldClass = cib?.resources.some(({ agent }) => agent.startsWith('heartbeat:')) === true;
   const isSure = cib?.isPartial === false && (userVersion?.startsWith('2.') ?? !hasOldClass);
   return (cib?.errors ?? [])
-    .filter(({ text }) => !(hasPolicy && text.includes('no-quorum-policy')))
+    .filter(({ text }) => !(hasNewerQuorumPolicy && text.includes('no-quorum-policy')))
     .map(({ text, at }) =>
       finding(isSure ? 'rejected' : 'not-checked', seriousIf(isSure), at, {
         message: `crm_verify reports: ${text.replace(/\.$/, '')}.`,

@@ -51,7 +51,7 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
   const disks = resourcesOf(configuration, 'drbd');
   const needs = needsOf(configuration);
   const versions = drbdVersionsOf(configuration);
-  const has84 = !versions.includes('9') || managerOf(configuration) === 'heartbeat';
+  const isSurely84 = !versions.includes('9') || managerOf(configuration) === 'heartbeat';
   const unpromoted = resourcesOf(configuration).filter(
     (each) =>
       isDrbdDevice(deviceOf(each)) &&
@@ -70,7 +70,7 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
         }),
       ),
     ...(versions.includes('8.4') ? unpromoted : []).map((each) =>
-      finding('never-promoted', seriousIf(has84 && isCibComplete), each.at, {
+      finding('never-promoted', seriousIf(isSurely84 && isCibComplete), each.at, {
         message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
         consequence: 'Unless DRBD has version 9, which promotes itself, the start fails.',
         remedy:

@@ -27,7 +27,7 @@ const optional = { agent: 'ocf:heartbeat:exportfs', values: { fsid: '1' }, since
 
 export async function askAgents(
   all: readonly Resource[],
-  nodes: number,
+  nodeCount: number,
   tools: Tools,
 ): Promise<AgentAnswers> {
   const resources = all.filter(({ agent }) => agent.startsWith('ocf:'));
@@ -35,7 +35,7 @@ export async function askAgents(
     [...(each.agent === optional.agent ? [optional.values] : []), {}].map((added) => ({
       id: each.id,
       agent: each.agent,
-      values: { ...added, ...valuesOf(each, nodes) },
+      values: { ...added, ...valuesOf(each, nodeCount) },
       needsNoServer: needsNoServer.test(each.agent),
     })),
   );
@@ -46,15 +46,16 @@ export async function askAgents(
       questions.some((each, n) => each.id === id && refusals[n] === false),
     ),
     refusals: resources.flatMap(({ id }) => {
-      const [errorWithDefaults, errorAsWritten] = refusals.filter((_, n) => questions[n]?.id === id);
-      if (typeof errorWithDefaults === 'string') return { id, said: errorWithDefaults };
-      return typeof errorAsWritten === 'string' ? { id, said: errorAsWritten, since: optional.since } : [];
+      // Only `optional.agent` has a second answer. If that alone is an error, a newer agent would accept the resource.
+      const [error, secondError] = refusals.filter((_, n) => questions[n]?.id === id);
+      if (typeof error === 'string') return { id, said: error };
+      return typeof secondError === 'string' ? { id, said: secondError, since: optional.since } : [];
     }),
   };
 }
 
 /** Returns what Pacemaker passes to the agent. */
-function valuesOf({ type, params, parents }: Resource, nodes: number): Record<string, string> {
+function valuesOf({ type, params, parents }: Resource, nodeCount: number): Record<string, string> {
   const clone = parents.find(({ kind }) => kind !== 'group');
   const meta = (usual: number, ...names: string[]): string => valueOf(clone?.meta, ...names) ?? String(usual);
   return {
@@ -65,7 +66,7 @@ function valuesOf({ type, params, parents }: Resource, nodes: number): Record<st
     ),
     ...(clone && {
       CRM_meta_clone: '0',
-      CRM_meta_clone_max: meta(nodes || 2, 'clone-max'),
+      CRM_meta_clone_max: meta(nodeCount || 2, 'clone-max'),
       CRM_meta_clone_node_max: meta(1, 'clone-node-max'),
       CRM_meta_globally_unique: valueOf(clone.meta, 'globally-unique') ?? 'false',
     }),

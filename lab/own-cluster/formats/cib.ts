@@ -30,12 +30,14 @@ export interface Cib extends AgentAnswers {
   configuration: Element;
   nodes: { name: string; addresses: string[]; at: Place }[];
   properties: Option[];
+  /** The meta attributes in rsc_defaults. */
   defaults: Option[];
   operationDefaults: Option[];
   resources: Resource[];
   constraints: Constraint[];
   /** The errors that crm_verify reports. */
   errors: Line[];
+  /** The names of the cluster properties that the Pacemaker in the sandbox knows. */
   knownProperties: string[];
 }
 
@@ -52,7 +54,7 @@ export interface Constraint {
   kind: 'colocation' | 'order';
   leader: string;
   follower: string;
-  /** True if the constraint applies to only one role of the follower. */
+  /** True if the constraint may apply to only one role of the follower: it has rsc-role, or resource sets, whose roles are not read. */
   hasRole?: boolean;
   at: Place;
 }

@@ -36,6 +36,7 @@ export type Host = DrbdResource['hosts'][number];
 export interface Volume {
   number: number;
   minor: number;
+  /** The backing device; `none` on a diskless host. */
   disk: string;
   /** A device with an optional [index], or `internal`. */
   metaDisk: string;

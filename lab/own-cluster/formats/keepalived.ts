@@ -26,7 +26,7 @@ export interface Keepalived {
   scripts: (Line & { source: Source | undefined })[];
 }
 
-/** A vrrp_instance. Its resources are its addresses, and what its scripts promote, mount and start. */
+/** A vrrp_instance. Its resources are its addresses, and what its scripts promote, mount and start. Its `node` is always empty. */
 export interface Instance extends ResourceLine {
   /** The instance's options, including the entries of nested blocks such as unicast_peer. */
   options: Option[];
@@ -78,7 +78,7 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
   return { source, lines, instances, checks, scripts: scripts.flatMap(scriptOf) };
 }
 
-/** Returns an instance's checks that have a weight, and so only change its priority. `text` is the command plus the script's content. */
+/** Returns an instance's weighted checks, which only change its priority. `text` is the command plus its script, unless `isMissing`. */
 export function weightedChecks(
   keepalived: Keepalived | undefined,
   instanceOptions: readonly Option[] = [],
@@ -167,11 +167,9 @@ function resourcesIn(commands: readonly Line[], fstab: Source | undefined): Reso
       const units =
         /\bsystemctl (?:-\S+ +)*(?:re)?start ([\w@. -]+)/.exec(command)?.[1] ??
         /(?:\bservice |\/etc\/init\.d\/)([\w.-]+) (?:re)?start\b/.exec(command)?.[1];
-      const isForced = /--force|--overwrite-data-of-peer/.test(command) ? 'true' : undefined;
+      const force = /--force|--overwrite-data-of-peer/.test(command) ? 'true' : undefined;
       return [
-        ...(promoted === undefined
-          ? []
-          : [resource('drbddisk', { drbd_resource: promoted, force: isForced }, at)]),
+        ...(promoted === undefined ? [] : [resource('drbddisk', { drbd_resource: promoted, force }, at)]),
         ...(mount === undefined ? [] : [resource('Filesystem', mount, at)]),
         ...(units?.match(/(?<!\S)[a-z][\w@.-]*/gi) ?? []).map((unit) =>
           resource(unit.replace(/\.service$/, ''), {}, at),

@@ -21,7 +21,7 @@ const changesCib =
 const changesNothing =
   /^(?:cluster (?:auth|cib|cib-push|start|enable|status|verify|sync|destroy|stop)|host auth|status|config|\w+ (?:show|list|config|status|cleanup|refresh|describe|restart|agents|providers|standards))\b|^\w+$/;
 
-const unset = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+)/g;
+const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+)/g;
 
 export function readPcsScript(source: Source): PcsScript {
   const script: PcsScript = { commands: [], nodes: [], skipped: [], foreign: [], placeholders: [] };
@@ -41,11 +41,13 @@ export function readPcsScript(source: Source): PcsScript {
         (word, n) => word !== '-f' && all[n - 1] !== '-f' && !/^--(?:wait|force)/.test(word),
       );
       const words = given.map((word) =>
-        word.replace(unset, (found, offset: number) => madeUpValue(found, word.slice(0, offset))),
+        word.replace(unexpandedVariable, (found, offset: number) =>
+          madeUpValue(found, word.slice(0, offset)),
+        ),
       );
       const command = words.join(' ');
       const isForPcs = /(?:^|\/)pcs$/.test(program);
-      const [unknown] = given.join(' ').match(unset) ?? [];
+      const [unknown] = given.join(' ').match(unexpandedVariable) ?? [];
       if (isForPcs && unknown !== undefined && !changesNothing.test(command))
         script.placeholders.push({ text: unknown, at });
       if (name !== undefined) variables.set(name, value);

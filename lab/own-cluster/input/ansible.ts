@@ -34,6 +34,7 @@ function plainValues(value: unknown, name: string): [string, string][] {
 export function filledIn(text: string, variables: Variables): string {
   const once = (each: string): string =>
     each.replace(/\{\{\s*([\w.]+)\s*\}\}/g, (whole, name: string) => variables.get(name) ?? whole);
+  // The second pass fills in variables that occur in the values of other variables.
   return once(once(text));
 }
 

@@ -62,6 +62,7 @@ export async function collect(path: string): Promise<Collected> {
     [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
   );
   for (const [file, own] of texts) {
+    // The target of a link with a known name, such as corosync.conf, is read under the name of that link instead of its own.
     if (linked.has(file) && kindByPath(file) === undefined) continue;
     const link = links.get(file);
     const text = link === undefined ? own : texts.get(targetOf(file, link));
@@ -152,7 +153,7 @@ async function readTexts(
 ): Promise<{ texts: Map<string, string | undefined>; links: Map<string, string> }> {
   const texts = new Map<string, string | undefined>();
   const links = new Map<string, string>();
-  let total = 0;
+  let totalBytes = 0;
   for await (const { file, bytes, link, read } of entriesOf(path)) {
     const isLarge = bytes > limits.fileMib * mib;
     if (isLarge && kindByPath(file) !== undefined)
@@ -161,8 +162,8 @@ async function readTexts(
         collectHint,
       );
     const content = isCandidate(file) && !isLarge ? await read?.() : undefined;
-    total += content?.length ?? 0;
-    if (texts.size >= limits.files || total > limits.totalMib * mib)
+    totalBytes += content?.length ?? 0;
+    if (texts.size >= limits.files || totalBytes > limits.totalMib * mib)
       throw new UsageError(
         `${path} has more than ${count(limits.files)} files or ${limits.totalMib} MiB of text`,
         collectHint,

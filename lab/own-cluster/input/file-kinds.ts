@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix';
 
-/** The kind of a file. `copied` files are copied to the twin unchanged. `versions` files list the installed packages. */
+/** `copied` files are copied to the twin. `versions` files list installed packages. `nfs-state` is the target of the link /var/lib/nfs. */
 export type Kind = (typeof byPath)[number][1] | 'pcs' | 'pcs-config' | 'copied' | 'nfs-state';
 
 /** The kinds of files that hold Pacemaker's configuration, the most reliable first. */
@@ -50,29 +50,30 @@ const byContent: readonly (readonly [RegExp, Kind])[] = [
   [/^(?:[\w.-]+|\{\{.*?\}\})[ \t].*\b(?:drbddisk|IPaddr2?|Filesystem)::/m, 'haresources'],
 ];
 
-/** Keys, notes, logs, backups, and the scripts of heartbeat's own package. */
-const neverOpened =
+/** Matches files that are never used as configuration: keys, notes, logs, backups, hidden files, and heartbeat's own scripts. */
+const neverConfiguration =
   /\/(?:authkeys?|debian\.cnf|readme[^/]*|shellfuncs|harc|messages|syslog|ha-log|ha-debug)$|\/rc\.d\/|\.(?:md|html|log|key|pem|deb|ts|raw|sig|bak|old|orig|example|dpkg-\w+|rpm\w*)$|~$|\/\.[^/]*$/;
 
 /** Matches a path that identifies a sosreport or crm report. Such a report has thousands of files, so only known file names are used. */
 export const reportPath = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
 
-export const isNeverRead = (file: string): boolean => neverOpened.test(`/${file.toLowerCase()}`);
+export const isNeverRead = (file: string): boolean => neverConfiguration.test(`/${file.toLowerCase()}`);
 
 export function kindByPath(file: string): Kind | undefined {
   const path = `/${file.toLowerCase().replace(/\.(?:j2|erb|tm?pl|template)$/, '')}`;
-  return neverOpened.test(path) ? undefined : byPath.find(([pattern]) => pattern.test(path))?.[1];
+  return neverConfiguration.test(path) ? undefined : byPath.find(([pattern]) => pattern.test(path))?.[1];
 }
 
-/** Returns true if a file may be useful, judging only by its path. */
+/** Returns true if a file is worth opening, judging only by its path. */
 export function isCandidate(file: string): boolean {
   const path = `/${file.toLowerCase()}`;
   return (
     kindByPath(file) !== undefined ||
     // The package list of a sosreport is a link to a file in one of these folders.
     /\/sos_commands\/(?:rpm|dpkg)\//.test(path) ||
+    // Notes are opened only so that `otherContent` can tell the user that they contain commands, which are not checked.
     /\.md$|\/readme[^/]*$/.test(path) ||
-    !(neverOpened.test(path) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
+    !(neverConfiguration.test(path) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
   );
 }
 

@@ -6,7 +6,7 @@ const templateMarker =
 const inBrackets = /<[A-Za-z][\w .-]{0,60}>/;
 /** Matches a shell variable, but not a crmsh keyword such as $id=. */
 const variable = /\$\{[^}]*\}|\$[A-Za-z_][\w-]*(?![\w=-])/;
-const mostInLine = 50;
+const mostReplacementsPerLine = 50;
 
 /** Returns true if a name contains a value from `madeUpValue`, which has replaced a placeholder. */
 export function isMadeUp(name: string): boolean {
@@ -17,7 +17,10 @@ export function withoutMadeUp(text: string): string {
   return text.replace(/unknown-\d+|198\.18\.255\.\d+/g, '?');
 }
 
-/** Returns a valid value to replace a placeholder, so that the rest of the file can be parsed. Equal placeholders get equal values. */
+/**
+ * Returns a valid value to replace a placeholder, so that the rest of the file can be parsed. Equal placeholders get equal values.
+ * @param before the text to the left of the placeholder, which shows whether a port, a number, an address or a name is expected
+ */
 export function madeUpValue(placeholder: string, before: string): string {
   const letters = Array.from(placeholder.replace(/\s/g, ''));
   const n = 1 + (letters.reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 65_521, 0) % 250);
@@ -41,7 +44,7 @@ export function madeUpValue(placeholder: string, before: string): string {
   return /\b(?:disk|directory)\W+$/.test(before) ? `/dev/unknown-${n}` : `unknown-${n}`;
 }
 
-/** Replaces the placeholders that a template or a guide left for its user to fill in, and lists them. */
+/** Replaces the placeholders that a template or a guide left for its user to fill in, and lists the first one of each line. */
 export function withoutPlaceholders(source: Source): { source: Source; placeholders: Line[] } {
   const { kind } = source;
   const placeholders: Line[] = [];
@@ -61,7 +64,11 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
     // Skip XML tags, which look like placeholders. crmsh prints XML for anything that its own syntax cannot express.
     if (kind === 'crmsh' && /^\s*(?:xml\s+)?<\/?[a-z][\w-]*(?:>|\s+[\w-]+=")/.test(written)) return written;
     let text = written;
-    for (let found = find(text), n = 0; found !== undefined && n < mostInLine; found = find(text), n++) {
+    for (
+      let found = find(text), n = 0;
+      found !== undefined && n < mostReplacementsPerLine;
+      found = find(text), n++
+    ) {
       const before = text.slice(0, text.indexOf(found));
       if (n === 0) placeholders.push({ text: found, at });
       text = before + madeUpValue(found, before) + text.slice(before.length + found.length);

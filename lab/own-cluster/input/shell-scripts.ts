@@ -23,8 +23,8 @@ export interface Part {
   text: string;
 }
 
-const opens = /<<-?\s*(['"\\]?)(\w+)/;
-const writes = /(?:\bcat\b[^|]*?>>?|\btee(?: +-a)? )\s*["']?([\w./${}-]+)/;
+const hereDocumentStart = /<<-?\s*(['"\\]?)(\w+)/;
+const outputFile = /(?:\bcat\b[^|]*?>>?|\btee(?: +-a)? )\s*["']?([\w./${}-]+)/;
 
 /** Takes a script apart into the files that it writes with here-documents, and the rest. */
 export function partsOf(script: string): Part[] {
@@ -40,8 +40,8 @@ export function partsOf(script: string): Part[] {
     }
     const [, name, , value = ''] = /^\s*(?:export )?(\w+)=(["']?)([^$`"'\s]*)\2\s*$/.exec(line) ?? [];
     if (name !== undefined) variables.set(name, value);
-    const [whole = '', quote, delimiter] = opens.exec(line) ?? [];
-    const target = writes.exec(line.replace(whole, ' '))?.[1];
+    const [whole = '', quote, delimiter] = hereDocumentStart.exec(line) ?? [];
+    const target = outputFile.exec(line.replace(whole, ' '))?.[1];
     if (delimiter === undefined || target === undefined || /^\s*#/.test(line)) return line;
     const path = expandInText(target, variables);
     const own = files.get(path) ?? lines.map(() => '');

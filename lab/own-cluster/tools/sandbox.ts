@@ -8,13 +8,13 @@ export type Tools = (
   request: unknown,
 ) => Promise<unknown>;
 
-const text = (name: string): string => guestProgram(new URL(name, import.meta.url));
+const programText = (name: string): string => guestProgram(new URL(name, import.meta.url));
 const env = (): Record<string, string> => ({ PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` });
 
 /** @param run runs a command in a sandbox, and returns its output */
 export function toolsThrough(run: (command: string[], input: string) => Promise<string>): Tools {
   return async (program, request) => {
-    const command = ['python3', '-c', text('common.py') + text(program)];
+    const command = ['python3', '-c', programText('common.py') + programText(program)];
     return JSON.parse(await run(command, JSON.stringify(request))) as unknown;
   };
 }
@@ -28,7 +28,7 @@ export function toolsIn(root: string, signal: AbortSignal): Tools {
 export function inNamespaces(root: string, command: string[]): string[] {
   return [
     ...['--mount', '--net', '--ipc', '--uts', '--pid', '--kill-child'],
-    ...['sh', '-c', text('sandbox.sh'), 'sandbox', root, ...command],
+    ...['sh', '-c', programText('sandbox.sh'), 'sandbox', root, ...command],
   ];
 }
 

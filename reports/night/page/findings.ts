@@ -106,20 +106,20 @@ function phaseComparison(cell: CellView): Html {
   const heads = ['Before', 'Tonight', 'Change'].map(
     (name) => h`<th scope="col" role="columnheader" class="num">${name}</th>`,
   );
-  const grown = cell.judged.phase?.name;
+  const mostChanged = cell.judged.phase?.name;
   return h`<h4>Phases</h4>
 ${longest > 0 && [bar('Before', changes, 'beforeSeconds', longest), bar('Tonight', changes, 'nowSeconds', longest)]}
 <div class="scroll" role="region" tabindex="0" aria-label="${`Phases of ${cell.cell.scenario} on ${cell.row}`}"><table class="phase-table" role="table">
 <thead role="rowgroup"><tr role="row"><th scope="col" role="columnheader">Phase</th>${heads}<th scope="col" role="columnheader" class="governed">Governed by</th></tr></thead>
-<tbody role="rowgroup">${changes.map((change, i) => phaseRow(change, i, change.name === grown))}</tbody></table></div>
+<tbody role="rowgroup">${changes.map((change, i) => phaseRow(change, i, change.name === mostChanged))}</tbody></table></div>
 <p class="note">Medians of each phase over the runs in which its end was observed; they need not add up to the median stall. – is not observed.</p>`;
 }
 
-function phaseRow(change: PhaseChange, i: number, isGrown: boolean): Html {
+function phaseRow(change: PhaseChange, i: number, hasChangedMost: boolean): Html {
   const seconds = (value: number | null): string => (value === null ? '–' : exactSeconds(value));
   const { beforeSeconds, nowSeconds, differenceSeconds, governedBy } = change;
   return h`<tr role="row"><th scope="row" role="rowheader"><span class="key p${phaseColour(change.name)}" aria-hidden="true">${i + 1}</span>${phaseLabel(change.name)}${
-    isGrown && h` <em class="tag grown">changed most</em>`
+    hasChangedMost && h` <em class="tag grown">changed most</em>`
   }</th><td role="cell" class="num">${seconds(beforeSeconds)}</td><td role="cell" class="num">${seconds(nowSeconds)}</td><td role="cell" class="num">${
     differenceSeconds === null ? '–' : signedSeconds(differenceSeconds)
   }</td><td role="cell" class="governed">${governedBy !== null && h`<code>${governedBy}</code>`}</td></tr>
@@ -147,7 +147,7 @@ function sumOf(changes: readonly PhaseChange[], side: Side): number {
   return sum(changes.map((change) => change[side] ?? 0));
 }
 
-/** Dots that would be closer than this are stacked vertically. */
+/** Dots that would be closer than this, in units of `chartWidth`, are stacked vertically in up to `lanes` rows. */
 const leastDistance = 16;
 const lanes = 5;
 

@@ -75,9 +75,7 @@ function noteOf({ name, governedBy }: PhasePart): string {
   return name === 'detect' ? `${governedBy}, counted from the last heartbeat` : governedBy;
 }
 
-/**
- * True for a stall without phases, because the service was not expected to move. Its only phase is `write` (formerly `reconnect`).
- */
+/** True if the service was not expected to move. The whole stall is then a single phase: `write`, or `reconnect` in older records. */
 export function isUndivided({ phases }: Pick<Window, 'phases'>): boolean {
   return phases.length === 1 && ['write', 'reconnect'].includes(phases[0]?.name ?? '');
 }

@@ -77,10 +77,10 @@ function budget(window: Window, seconds: number): Html {
   const terms = window.budget.terms.map(
     (term) => h`<li><b>${roundSeconds(term.seconds)}</b><span>${term.from}</span></li>`,
   );
-  const sum = h`<details open><summary>How the budget is calculated</summary><ul class="terms">${terms}</ul></details>`;
+  const calculation = h`<details open><summary>How the budget is calculated</summary><ul class="terms">${terms}</ul></details>`;
   return h`<div class="budget"><div class="meter" aria-hidden="true"><span class="${over ? 'over' : 'within'}" style="${`width:${((share / scale) * 100).toFixed(2)}%`}"></span><i style="${`left:${(100 / scale).toFixed(2)}%`}"></i></div>
 <p>${over ? h`<strong>Over budget:</strong> ` : null}${text}</p>
-${terms.length > 0 && sum}</div>`;
+${terms.length > 0 && calculation}</div>`;
 }
 
 /** The prediction, marked where the stall differs from it. */

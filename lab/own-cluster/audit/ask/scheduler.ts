@@ -29,7 +29,7 @@ export interface Rehearsals {
   each: Rehearsal[];
   /** Additional simulated starts, in which different DRBD resources have their current data on different nodes. */
   mixed: Activation[][];
-  /** One resource of each service, with its node before and after it fails. `to` is undefined if it is not restarted. */
+  /** One resource of each monitored service, with its node before and after it fails. `to` is undefined if it is not restarted. */
   failures: { resource: Resource; from: string; to: string | undefined }[];
   /** Why the simulation may not match the real servers; undefined if no such reason is known. */
   doubt: string | undefined;
@@ -61,10 +61,12 @@ export async function rehearse(configuration: Configuration, cib: Cib, tools: To
   );
   const isHolder = (node: string): boolean =>
     disks.length === 0 || holders.some((each) => each.includes(node));
-  const first = nodes.findIndex(isHolder);
+  const firstHolder = nodes.findIndex(isHolder);
+  /** `node` fails after the start; if it is empty, only the start is simulated. Resources fail in the simulation of `firstHolder` only. */
   const question = (node: string, currentOn: (disk: number) => string | undefined) => {
     const current = new Map(disks.map((disk, n) => [disk, currentOn(n)]));
-    const failures = node === nodes[first] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
+    const failures =
+      node === nodes[firstHolder] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
     return { node, configuration: stagedCib(configuration, cib, nodes, node, current), failures };
   };
   const questions = [
@@ -84,11 +86,11 @@ export async function rehearse(configuration: Configuration, cib: Cib, tools: To
     isFenced: loss.some(({ operation }) => operation === 'stonith'),
     comeback: comeback.flatMap(active),
   }));
-  const restarts = active(answers[first]?.failure ?? []);
+  const restarts = active(answers[firstHolder]?.failure ?? []);
   const failures = monitored.flatMap(({ resource }) => {
     const nodeIn = (among: readonly Activation[] = []): string | undefined =>
       among.find((one) => one.resource === resource)?.node;
-    const from = nodeIn(each[first]?.start);
+    const from = nodeIn(each[firstHolder]?.start);
     return from === undefined ? [] : { resource, from, to: nodeIn(restarts) };
   });
   return {

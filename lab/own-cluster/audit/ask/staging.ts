@@ -98,6 +98,7 @@ function isStacked(configuration: Configuration, cib: Cib, disk: Resource): bool
 /**
  * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with the attributes that the agents would set. At the start,
  * resources that are not tied to the data are made to prefer other nodes, so that a missing constraint cannot go unnoticed by chance.
+ * @param node the node on which the service should start; if it is empty, no preferences are added
  * @param currentOn for each DRBD resource, the only node with current data; undefined if all nodes have current data
  */
 export function stagedCib(
@@ -109,6 +110,7 @@ export function stagedCib(
 ): string {
   const staged = structuredClone(cib.configuration);
   const section = (tag: string): Element => childrenOf(staged, tag)[0] ?? element(tag, {});
+  // ask-scheduler.py removes the elements whose id begins with lab-first after the simulated start, so they do not affect the failures.
   let ids = 0;
   const pairs = (prefix: string, score: string, values: Record<string, string>): Element =>
     element(
@@ -157,6 +159,7 @@ export function stagedCib(
     for (const [top, each] of new Map(single.map((one) => [topOf(one), one])))
       if (top === topOf(anchor)) locate('lab-first', each, node, '100000');
       else locate('lab-first', each, nodes.find((other) => other !== node) ?? node, '1');
+  // Translate newer property names and values for this scheduler. If both names are set, the prefix lab- disables the older one.
   for (const pair of descendantsOf(section('crm_config'), 'nvpair')) {
     const { name = '', value } = pair.attributes;
     const isReplaced = cib.properties.some((each) => olderNames.get(each.name) === name);
