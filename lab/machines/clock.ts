@@ -18,10 +18,10 @@ interface Offset {
 }
 
 /**
- * Maps a clock of a node to the host's monotonic clock, both in milliseconds. Each reading bounds the offset to half its round trip
- * (Cristian 1989); the mapping interpolates between the most precise readings, so drift over a run is followed. Before the first and after
- * the last reading, the drift is unknown, so the uncertainty grows by 0.5 ms per second. Assumes that the node's clock is never stepped,
- * which is true of a monotonic clock. WallClock handles clocks that can be stepped.
+ * Maps a clock of a node to "host time", which is the lab's clock (see labClock). Each reading bounds the offset to half its round
+ * trip (Cristian 1989); the mapping interpolates between the most precise readings, so drift over a run is followed. Before the first and
+ * after the last reading, the drift is unknown, so the uncertainty grows by 0.5 ms per second. Assumes that the node's clock is never
+ * stepped, which is true of a monotonic clock. WallClock handles clocks that can be stepped.
  */
 export class ClockTrack {
   private readings: Offset[] = [];

@@ -38,7 +38,7 @@ export interface Machine {
   readonly name: string;
   /** @throws CommandError when the status is not 0 and allowFailure is not set; TimeoutError; InfrastructureError when the connection is lost. */
   exec(command: string, options?: ExecOptions): Promise<ExecResult>;
-  /** `onLine` gets each line of standard output and the host's monotonic time at which it arrived, in milliseconds. */
+  /** `onLine` gets each line of standard output and the time of its arrival on the lab's clock (see labClock). */
   stream(command: string, onLine: (line: string, hostMs: number) => void): Promise<RunningCommand>;
   /** Writes a file with these permission bits; replaces it in one step. */
   upload(path: string, content: string | Buffer, mode: number): Promise<void>;

@@ -20,7 +20,7 @@ export async function untilTakesCommands(
   );
 }
 
-/** Waits until a machine that was just booted or restored runs a first command, and then sets its clock. */
+/** Waits until a machine that was just booted or restored runs a first command. In real time, it then sets its clock. */
 export async function wake(
   machine: Machine,
   awaited: string,
@@ -41,7 +41,7 @@ export async function wake(
   );
 }
 
-/** Returns the command that sets the wall clock to the host's time. The clock ends up behind by the command's latency. */
+/** Returns the command that sets the wall clock to the host's time, late by the command's latency. A no-op in virtual time. */
 export function setClockCommand(): string {
   if (hasVirtualTime()) return ':';
   return `date -u -s @${(Date.now() / 1000).toFixed(3)} >/dev/null`;
@@ -64,7 +64,7 @@ async function alignClock(machine: Machine): Promise<void> {
 }
 
 /**
- * Returns the command that adds fresh randomness, so that two machines restored from the same state differ. With the provider `qemu`, the
+ * Returns the command that adds fresh randomness, so that two machines restored from the same state differ. Under `qemu` in real time, the
  * kernel also reseeds its generator itself (device vmgenid; "crng reseeded due to virtual machine fork").
  */
 export function seedCommand(node: string): string {

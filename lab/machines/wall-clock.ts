@@ -11,7 +11,7 @@ interface Stretch {
 }
 
 /**
- * Maps a node's wall clock, which logs use, to the host's monotonic clock, both in milliseconds. NTP, an operator or a boot can set a
+ * Maps a node's wall clock, which logs use, to "host time", which is the lab's clock. NTP, an operator or a boot can set a
  * wall clock at any time. So a reading that contradicts the earlier ones begins a new stretch, which is mapped separately.
  */
 export class WallClock {

@@ -107,7 +107,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
     resumesUp: true,
     up: async (request, progress, signal) => {
       const directory = join(home, request.name);
-      // Existing machines may already have been provisioned, so they are replaced.
+      // Machines with a state file may already have been provisioned, so they are replaced. Unfinished machines are reused.
       if ((await readState(directory, hypervisor.name, request.topology)) !== undefined)
         await progress.step('remove the old machines', (inner) =>
           destroyMachines(directory, { progress: inner, signal }),

@@ -9,6 +9,7 @@ export type Kind = 'S' | 'I' | 'E' | 'H' | 'A' | 'Q' | 'W' | 'L' | 'O' | 'R' | '
 export interface Message {
   /** A Kind, unless the stream is garbage. */
   kind: string;
+  /** Identifies the command. In `L` and `W` between the guest and the relay, it identifies the guest's current boot. */
   number: number;
   data: Buffer;
 }

@@ -24,7 +24,7 @@ export function createCommandRelay(
 ): CommandRelay {
   let guest: Duplex | undefined;
   /** The number in the greeting of the guest's command server; undefined while that server is not running. */
-  let welcomed: number | undefined;
+  let bootNumber: number | undefined;
   let last = 0;
   const routes = new Map<number, Route>();
   const clients = new Set<Duplex>();
@@ -33,7 +33,7 @@ export function createCommandRelay(
     guest?.write(encodeMessage(kind, number, data));
   };
   const dropClients = (): void => {
-    welcomed = undefined;
+    bootNumber = undefined;
     routes.clear();
     if (clients.size > 0) beforeNotify();
     for (const client of clients) client.destroy();
@@ -41,8 +41,8 @@ export function createCommandRelay(
   const fromGuest = ({ kind, number, data }: Message): void => {
     if (kind === 'L') {
       // A new number means that the guest has rebooted, so all earlier commands are gone.
-      if (number !== welcomed) dropClients();
-      welcomed = number;
+      if (number !== bootNumber) dropClients();
+      bootNumber = number;
       send('W', number);
       return;
     }
@@ -76,7 +76,7 @@ export function createCommandRelay(
     },
     attachClient: (client) => {
       const own = new Map<number, number>();
-      if (welcomed === undefined) {
+      if (bootNumber === undefined) {
         client.destroy();
         return;
       }

@@ -13,13 +13,13 @@ export interface Capture {
 
 /** How much may be queued for a slow disk. Further frames are dropped and counted. */
 const maxQueueBytes = 32 * 1024 * 1024;
-const snapshotBytes = 262_144;
+const snapLengthBytes = 262_144;
 /** The date at which the clock of a lab in virtual time begins. */
 const virtualStartMs = Date.UTC(2035, 0);
 
 /**
  * Captures every frame that the segment's nodes send, in the classic pcap format with nanoseconds, link type Ethernet
- * (draft-ietf-opsawg-pcap). Timestamps start at the host's wall-clock time and then advance with the lab's clock.
+ * (draft-ietf-opsawg-pcap). Timestamps follow the lab's clock. They show the host's date, or in virtual time count from `virtualStartMs`.
  * @throws HostError when the file cannot be opened
  */
 export async function startCapture(segment: Segment, file: string): Promise<Capture> {
@@ -78,7 +78,7 @@ function fileHeader(): Buffer {
   header.writeUInt32LE(0xa1b2_3c4d, 0);
   header.writeUInt16LE(2, 4);
   header.writeUInt16LE(4, 6);
-  header.writeUInt32LE(snapshotBytes, 16);
+  header.writeUInt32LE(snapLengthBytes, 16);
   header.writeUInt32LE(1, 20);
   return header;
 }

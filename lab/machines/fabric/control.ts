@@ -26,6 +26,7 @@ export interface ControlRoom {
   readonly fencing: FenceRoom;
   readonly config: FabricConfig;
   readonly captures: Map<string, Capture>;
+  /** The number in the id of the newest capture, e.g. 3 for `c3`. */
   lastCapture: number;
   /** Undefined if the lab runs in real time. */
   readonly time?: VirtualTime | undefined;

@@ -11,8 +11,8 @@ const count = z.number().int().nonnegative();
 export interface Fabric extends LabNetwork {
   ports(): Promise<FabricPort[]>;
   /**
-   * Writes every frame that a node sends to a network, even if a rule drops it, to a pcap file (nanosecond format, wall-clock stamps) until
-   * stopped or until this connection ends.
+   * Writes every frame that a node sends to a network, even if a rule drops it, to a pcap file until stopped or until this
+   * connection ends. Returns the id for `stopCapture`.
    */
   startCapture(network: string, file: string): Promise<string>;
   stopCapture(id: string): Promise<{ file: string; frames: number } | undefined>;

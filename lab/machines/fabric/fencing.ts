@@ -35,7 +35,7 @@ export type FenceAction = (typeof fenceActions)[number];
 const powerState = z.enum(['on', 'off']);
 export type PowerState = z.output<typeof powerState>;
 
-/** One server powered another off or on, and the host has confirmed it. `atMs` is on the host's monotonic clock. */
+/** One server powered another off or on, and the host has confirmed it. `atMs` is on the lab's clock. */
 export const fencingSchema = z.strictObject({
   atMs: z.number(),
   by: z.string().min(1),

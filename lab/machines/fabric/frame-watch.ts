@@ -86,7 +86,7 @@ export function frameWatch(
 }
 
 /**
- * Records that a node or MAC address uses an IP address. If another node or MAC address uses it now, returns the previous user (null if there was none);
+ * Records that `who`, a node or MAC address, uses an IP address. If that is a change, returns the previous user (null if there was none);
  * otherwise returns undefined. Frames that arrive out of order are ignored.
  */
 type ChangeWatch = (address: number, who: string, atMs: number) => string | null | undefined;

@@ -19,7 +19,7 @@ import { readOrEmpty } from '../../util/files.ts';
 
 /** How often the fabric checks that its folder still exists. */
 const lookEveryMs = 250;
-/** The process that starts the fabric may take this long to connect, on a busy host. */
+/** The shortest idle limit before the first connection, because on a busy host the process that started the fabric connects late. */
 const firstClientMs = 30_000;
 
 async function main(configPath: string | undefined): Promise<void> {
@@ -62,16 +62,16 @@ async function main(configPath: string | undefined): Promise<void> {
 
   let idle: NodeJS.Timeout | undefined;
   let idleMs = Math.max(config.idleMs, firstClientMs);
-  const count = (socket: Socket): void => {
+  const trackClient = (socket: Socket): void => {
     ({ idleMs } = config);
     clients.add(socket);
     clearTimeout(idle);
     socket.once('close', () => {
       clients.delete(socket);
-      if (clients.size === 0) waitForClients();
+      if (clients.size === 0) startIdleTimer();
     });
   };
-  const waitForClients = (): void => {
+  const startIdleTimer = (): void => {
     clearTimeout(idle);
     idle = setTimeout(() => {
       endBecause(`nobody was connected for ${idleMs} ms`);
@@ -80,7 +80,7 @@ async function main(configPath: string | undefined): Promise<void> {
 
   const listenForClients = async (name: string, serve: (socket: Socket) => void): Promise<void> => {
     const server = await listen(join(directory, name), (socket) => {
-      count(socket);
+      trackClient(socket);
       serve(socket);
     });
     servers.push(server);
@@ -90,7 +90,7 @@ async function main(configPath: string | undefined): Promise<void> {
     serve: (line: Duplex, socket: Socket) => void,
   ): Promise<void> => {
     const server = await listen(join(directory, name), (socket) => {
-      if (!config.endsWithoutClients) count(socket);
+      if (!config.endsWithoutClients) trackClient(socket);
       serve(time?.open(name, socket) ?? socket, socket);
     });
     servers.push(server);
@@ -125,7 +125,7 @@ async function main(configPath: string | undefined): Promise<void> {
   setInterval(() => {
     if (!owns(directory, pidText)) endBecause('the folder is gone or belongs to another fabric');
   }, lookEveryMs);
-  if (clients.size === 0) waitForClients();
+  if (clients.size === 0) startIdleTimer();
   log(`pid ${process.pid} listens on ${fabric.ports.length} ports`);
 }
 

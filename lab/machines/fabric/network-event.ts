@@ -37,6 +37,7 @@ const change = {
   address: z.string(),
   /** The node that sent the frame. */
   node: name,
+  /** The node that had the address before, or for `announcer` its MAC address; null in the first event for an address. */
   previous: z.string().nullable(),
 };
 
@@ -66,6 +67,7 @@ export const networkEventSchema = z.discriminatedUnion('kind', [
     to: z.string(),
     flags: z.array(z.enum(['SYN', 'ACK', 'FIN', 'RST'])),
     payloadBytes: count,
+    /** True for the first segment with payload in this direction of the connection. */
     first: z.boolean(),
     /** True for a retransmission: all of its payload was sent before. */
     again: z.exactOptional(z.boolean()),

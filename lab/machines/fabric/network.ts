@@ -5,7 +5,7 @@ import type { NetworkEvent, NetworkEventFilter } from './network-event.ts';
 /**
  * The networks between the nodes, which a scenario can disturb and observe. With the provider `qemu`, the fabric (a virtual switch)
  * implements this. Other providers use packet filters and captures in the guests; the record of a run names the method. Times are in
- * milliseconds on the host's monotonic clock (see labClock).
+ * milliseconds on the lab's clock (see labClock).
  */
 export interface LabNetwork {
   /** Where rules and captures run: in the fabric, or in the guests. */

@@ -47,7 +47,7 @@ export function pathBetween(from: Port, to: Port): Path {
 
 /**
  * Applies the path's rules to a frame and counts their hits.
- * @returns refused, or the host time at which the frame leaves, in milliseconds
+ * @returns `refused`, or the time on the lab's clock at which the frame leaves
  */
 export function admit(path: Path, frameBytes: number, nowMs: number, random: () => number): number {
   let leavesMs = nowMs;

@@ -47,6 +47,7 @@ export interface Port {
   runChunk: Buffer | undefined;
   runStart: number;
   runEnd: number;
+  /** The room that is left in the queue to the node. It is computed anew after each `flush`. */
   budgetBytes: number;
 }
 

@@ -29,7 +29,7 @@ const requestSchema = z.discriminatedUnion('op', [
   z.strictObject({ id, op: z.literal('stopCapture'), capture: z.string() }),
   /** Joins the lab in virtual time. The clock is paused while this client is busy. */
   z.strictObject({ id, op: z.literal('takePart') }),
-  /** Lets the clock run until `untilMs` (if null, until the client gets a message). The reply comes when the clock pauses again. */
+  /** Lets the clock run until `untilMs` (null: no limit) or the next message; if `paced`, at most at real speed. Replies when it pauses. */
   z.strictObject({ id, op: z.literal('sleep'), untilMs: z.number().nullable(), paced: z.boolean() }),
   z.strictObject({ id, op: z.literal('wake') }),
 ]);
@@ -52,6 +52,7 @@ export const messageSchema = z.union([
     /** 0 when the request could not be read. */
     reply: z.number().int().nonnegative(),
     error: z.strictObject({
+      /** The client throws a UsageError, a HostError or, for `rig`, an InfrastructureError. */
       kind: z.enum(['usage', 'host', 'rig']),
       message: z.string(),
       hint: z.exactOptional(z.string()),

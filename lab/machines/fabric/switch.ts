@@ -13,6 +13,7 @@ export interface Switch {
   readonly delayLine: DelayLine;
   readonly log: (line: string) => void;
   readonly random: () => number;
+  /** The number in the id of the newest rule, e.g. 3 for `r3`. */
   lastRule: number;
 }
 
@@ -126,6 +127,7 @@ function isGroup(chunk: Buffer, at: number): boolean {
   return ((chunk[at] ?? 0) & 1) === 1;
 }
 
+/** Notes the port of a source address, unless it has the group bit. Also drops the port's cached target lookup if that may be stale. */
 function learn(segment: Segment, port: Port, mac: number): void {
   if (port.lastSource === mac && port.lastVersion === segment.macsVersion) return;
   if (segment.macs.get(mac) !== port && Math.floor(mac / 0x100_0000_0000) % 2 === 0) {

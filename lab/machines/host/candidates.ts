@@ -24,9 +24,9 @@ export interface Warning {
 }
 
 /** Returns one error that lists all obstacles, so that the user can fix them at once. */
-export function errorOfAll(obstacles: readonly Warning[], before = ''): HostError {
+export function errorOfAll(obstacles: readonly Warning[], prefix = ''): HostError {
   const hints = new Set(obstacles.map(({ hint }) => hint));
-  return new HostError(before + obstacles.map(({ why }) => why).join('\n'), [...hints].join('\nhint: '));
+  return new HostError(prefix + obstacles.map(({ why }) => why).join('\n'), [...hints].join('\nhint: '));
 }
 
 export const kvmHint =

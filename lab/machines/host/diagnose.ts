@@ -41,15 +41,15 @@ export function diagnose(findings: Findings, arch: string = process.arch): Diagn
     virtualTimeRow(findings),
     ...findings.candidates.map(candidateRow),
   ];
-  const embeddedIsReady = rows.every((each) => each.verdict !== 'missing');
+  const qemuIsReady = rows.every((each) => each.verdict !== 'missing');
   const usable = findings.candidates.find((candidate) => candidate.usable);
   const best = bestProvider(findings.candidates, 'linux', arch);
-  const needsFlag = !embeddedIsReady && best.name === 'qemu' && usable !== undefined;
+  const needsFlag = !qemuIsReady && best.name === 'qemu' && usable !== undefined;
   return {
     rows: rows.map((each) =>
       each.verdict === 'missing' && usable !== undefined ? { ...each, verdict: 'note' } : each,
     ),
-    ready: embeddedIsReady || usable !== undefined,
+    ready: qemuIsReady || usable !== undefined,
     installable: findings.requirements.filter(isUnusable).map((each) => each.requirement),
     provider: needsFlag ? { name: usable.name, why: `give --provider ${usable.name} the first time` } : best,
     pace: paceOf(findings),

@@ -18,6 +18,7 @@ export interface InstallOptions {
   folder: string;
   progress: Progress;
   signal: AbortSignal;
+  /** What has to be installed. Default: the requirements of the provider `qemu`. */
   wanted?: readonly Requirement[];
   /** Folder of apt's package lists; only tests override it. */
   aptLists?: string;

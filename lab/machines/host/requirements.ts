@@ -8,11 +8,13 @@ export interface Requirement {
   name: string;
   /** The path of a program on systems that have it under another name. */
   elsewhere?: string;
+  /** What it is needed for, as the rest of a sentence that begins with "it", e.g. `runs the virtual machines`. */
   why: string;
   /** The oldest supported version, and the argument that makes the program print its version. */
   version?: { least: string; argument: string };
   /** Who needs it: everyone, or only users other than root. */
   who: 'everyone' | 'not root';
+  /** The name of its package on each system; null if that system has none. */
   packages: { debian: string; fedora: string | null; homebrew: string | null };
 }
 

@@ -12,7 +12,7 @@ const files = fencingFiles(process.argv[2] ?? '');
 const config = FenceConfig.parse(JSON.parse(readFileSync(files.config, 'utf8')));
 const lock = await holdLock(files.lock, 'fencing');
 const log = (line: string): void => void process.stderr.write(`${new Date().toISOString()} ${line}\n`);
-const withdrawn = new Promise<void>((resolve) => {
+const configRemoved = new Promise<void>((resolve) => {
   setInterval(() => {
     if (!existsSync(files.config)) resolve();
   }, 250);
@@ -20,7 +20,7 @@ const withdrawn = new Promise<void>((resolve) => {
 // Discard old events: their timestamps come from the monotonic clock, which restarts when the host reboots.
 writeFileSync(files.events, '');
 await Promise.race([
-  withdrawn,
+  configRemoved,
   serveFencing({
     config,
     hypervisor:

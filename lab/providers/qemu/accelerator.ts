@@ -18,7 +18,7 @@ export interface ProvenAccelerator extends Accelerator {
   why: string;
 }
 
-const Kept = z.strictObject({
+const CachedResult = z.strictObject({
   host: z.string(),
   name: z.enum(['kvm', 'tcg']),
   threads: z.enum(['multi', 'single']),
@@ -64,8 +64,8 @@ export function isFinal({ name, threads }: Accelerator, kvmShouldWork: boolean):
   return name === 'kvm' || (threads === 'multi' && !kvmShouldWork);
 }
 
-async function cachedResult(): Promise<z.infer<typeof Kept> | undefined> {
-  const kept = await readJson(answerFile(), Kept);
+async function cachedResult(): Promise<z.infer<typeof CachedResult> | undefined> {
+  const kept = await readJson(answerFile(), CachedResult);
   if (kept === undefined) return undefined;
   return isFinal(kept, (await kvmDevice()) === 'usable' && hasVirtualisation()) ? kept : undefined;
 }
@@ -105,6 +105,7 @@ export async function compareBoots(kvm: Boot | undefined, emulated: Boot): Promi
 
 /** A kernel that boots without a root file system. */
 export interface Boot {
+  /** `seconds` is the duration of the attempt, and `seen` is the last line of its output. */
   end: Promise<{ boots: boolean; seconds: string; seen: string }>;
   output(): string;
   kill(): void;

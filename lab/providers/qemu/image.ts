@@ -16,11 +16,11 @@ import { cacheDirectory, makePrivate } from './paths.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { ownPackageHooks } from './own-packages.ts';
 
-/** Raise it when images are built differentlyin a way that the definition in `imageId` does not capture. */
+/** Raise it when images are built differently in a way that the definition in `imageId` does not capture. */
 const builderVersion = 2;
 const diskMib = 3072;
 
-/** With --dpkgopt, mmdebstrap would start a filter in Python for each of the first packages, which takes a seventh of the build. */
+/** A hook writes `dpkgOptions` to this file. With --dpkgopt, mmdebstrap would run a slow filter in Python for each essential package. */
 const dpkgSettings = '/etc/dpkg/dpkg.cfg.d/lab-build';
 const dpkgOptions = [
   ...leftOut.map((path) => `path-exclude=${path}`),

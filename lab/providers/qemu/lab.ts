@@ -35,6 +35,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   const fabric: FabricConnection = await connectFabric(runtime);
   await fabric.takePart();
   const monitors = new Map<string, Qmp>();
+  /** Nodes that lab itself is stopping or has stopped, so that the end of their process does not count as a crash. */
   const mayBeDown = new Set<string>();
   /** NICs with an unplugged cable, as `<node> <nic>`. */
   const pulled = new Set<string>();

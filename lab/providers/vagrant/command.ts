@@ -174,7 +174,7 @@ export class VagrantFailure extends HostError {
 
 /**
  * Returns the error for a vagrant command that failed, with Vagrant's reason and a hint.
- * @param stray lines of its output that are not in the machine-readable format
+ * @param otherLines lines of its output that are not in the machine-readable format
  */
 export function vagrantFailure(
   command: string,

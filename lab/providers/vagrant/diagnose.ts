@@ -45,7 +45,10 @@ const noPlugin: Warning = {
   hint: 'sudo apt-get install vagrant-libvirt, or run vagrant plugin install vagrant-libvirt',
 };
 
-/** Checks the plugin vagrant-libvirt and the libvirt daemon. Starts no program unless Vagrant is usable. */
+/**
+ * Checks the plugin vagrant-libvirt and the libvirt daemon. Starts no program unless Vagrant is usable.
+ * @param thorough if false, the plugin is not checked once another obstacle is known
+ */
 export async function diagnoseLibvirt(
   path: string,
   vagrant: VagrantDiagnosis,

@@ -34,6 +34,7 @@ const bootTimeoutMs = 600_000;
 export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEveryMs?: number } = {}): Lab {
   const { topology, hypervisor, state, directory } = place;
   const names = topology.nodes.map((node) => node.name);
+  /** Nodes whose power lab itself has cut, so that they are not reported as broken. */
   const mayBeDown = new Set<string>();
   let closing = false;
   let reportBroken: (error: Error) => void = () => undefined;

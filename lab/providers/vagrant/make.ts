@@ -47,6 +47,7 @@ export async function makeMachines(making: Making): Promise<void> {
       accelerator: making.emulated ? 'tcg' : 'kvm',
       bootTimeoutSeconds,
       consoleDirectory: join(directory, 'nodes'),
+      // A box that lab has packed or prepared already has all packages, so its machines need no Internet access.
       internet: box.url !== undefined || !box.name.startsWith('lab/'),
     },
   });

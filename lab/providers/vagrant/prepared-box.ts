@@ -25,7 +25,7 @@ export interface Preparation {
   packages?: PackageSource | undefined;
 }
 
-/** The first step may download 450 MB. */
+/** Time limit for each step of the preparation, and for the lock. It is long, because the first step may download 450 MB. */
 const timeoutMs = 240 * 60_000;
 
 /** eth1 has no address, so that no configuration for eth1 ends up in the box. */

@@ -1,7 +1,7 @@
 import type { Nic, Node } from '../../machines/topology.ts';
 import type { VagrantfileRequest } from './request.ts';
 
-/** Ruby expressions for what is only known when Vagrant runs. */
+/** Ruby expressions for the settings that users choose when Vagrant runs. Only a standalone Vagrantfile has them. */
 export interface ChosenHardware {
   memory: string;
   cpus: string;

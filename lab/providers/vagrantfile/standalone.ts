@@ -30,6 +30,7 @@ import { variablesOf, withPlaceholders, type Variable } from './standalone/varia
 export interface StandaloneCluster {
   plan: (secrets: Secrets) => Plan;
   secretNames: readonly string[];
+  /** Names the cluster's service, mounts and fencing. Undefined for an edition that cannot run, which gets no boot or suspend hooks. */
   targets: FaultTargets | undefined;
   /** Defaults of the variables, by name. */
   chosen?: Readonly<Record<string, string | undefined>>;

@@ -30,8 +30,8 @@ export async function knownInfo(tools: VirtualBoxTools, id: string): Promise<Mac
 }
 
 /**
- * Repeats a command while VirtualBox refuses it for a temporary reason. An exiting process keeps its lock slightly longer than any query
- * shows. Other errors are thrown at once, and a temporary one after the time limit.
+ * Repeats a command for up to `unlockTimeoutMs` while VirtualBox refuses it as `busy` or for `temporaryReason`. Waiting for the lock
+ * beforehand would not be enough, because an exiting process keeps it slightly longer than any query shows.
  */
 export async function whileRefused<T>(
   temporaryReason: 'busy' | 'locked',

@@ -13,11 +13,12 @@ import type { VirtualBoxTools } from './tools.ts';
 const momentMark = 'lab moment ';
 
 /**
- * The longest allowed time between pausing or resuming the first and the last machine. It is usually about 200 ms. But while others use
- * VirtualBox too, a command may take ten seconds to reach its service, and a cluster would notice that.
+ * Time limit for pausing or resuming all machines, because a running server takes a peer that stays paused for dead. About 200 ms is
+ * usual, but while other programs use VirtualBox, one command can take ten seconds.
  */
-const instantMs = 1000;
-const attempts = 4;
+const maxApartMs = 1000;
+/** How often pausing or restoring is tried before exceeding `maxApartMs` becomes an error. */
+const maxAttempts = 4;
 
 /** Time limit for writing or reading gigabytes of memory, or for merging a disk. */
 const stateTimeoutMs = 600_000;
@@ -32,12 +33,12 @@ export async function takeSnapshot(
   machines: readonly MachineId[],
   name: string,
 ): Promise<void> {
-  const ran: MachineId[] = [];
+  const wereRunning: MachineId[] = [];
   const states = await all(
     machines.map(async (machine) => [machine, await stateOf(tools, machine.id)] as const),
   );
   for (const [machine, state] of states) {
-    if (state === 'running') ran.push(machine);
+    if (state === 'running') wereRunning.push(machine);
     else if (state !== 'paused')
       throw new InfrastructureError(
         `${machine.node.name} is ${state}; a snapshot needs all nodes to be running`,
@@ -46,7 +47,7 @@ export async function takeSnapshot(
   }
   const moment = randomUUID();
   try {
-    await pauseTogether(tools, ran);
+    await pauseTogether(tools, wereRunning);
     try {
       await all(machines.map(({ id }) => take(tools, id, name, moment)));
     } catch (error) {
@@ -55,7 +56,7 @@ export async function takeSnapshot(
     }
     await all(machines.map(({ id }) => discard(tools, id, name, (each) => momentOf(each) !== moment)));
   } finally {
-    await all(ran.map(({ id }) => resume(tools, id)));
+    await all(wereRunning.map(({ id }) => resume(tools, id)));
   }
 }
 
@@ -65,7 +66,7 @@ export async function hasSnapshot(
   machines: readonly MachineId[],
   name: string,
 ): Promise<boolean> {
-  return (await commonMoment(tools, machines, name)) !== undefined;
+  return (await commonSnapshots(tools, machines, name)) !== undefined;
 }
 
 /**
@@ -77,8 +78,8 @@ export async function restoreSnapshot(
   machines: readonly MachineId[],
   name: string,
 ): Promise<void> {
-  const moment = await commonMoment(tools, machines, name);
-  if (moment === undefined)
+  const snapshotUuids = await commonSnapshots(tools, machines, name);
+  if (snapshotUuids === undefined)
     throw new InfrastructureError(
       `${machines.map(({ node }) => node.name).join(', ')} have no common snapshot ${name}`,
       'run lab up to create the cluster again',
@@ -86,22 +87,22 @@ export async function restoreSnapshot(
   // Check this first, because a restore begins by cutting the power.
   tools.ensureCanStartPaused();
   let apartMs = Infinity;
-  for (let attempt = 1; attempt <= attempts && apartMs > instantMs; attempt++)
-    apartMs = await bringBack(tools, machines, name, moment);
-  if (apartMs > instantMs) throw notTogether('resume', apartMs);
+  for (let attempt = 1; attempt <= maxAttempts && apartMs > maxApartMs; attempt++)
+    apartMs = await restoreOnce(tools, machines, name, snapshotUuids);
+  if (apartMs > maxApartMs) throw notTogether('resume', apartMs);
 }
 
-/** @returns how long it took to resume all machines, in milliseconds */
-async function bringBack(
+/** Makes one attempt of `restoreSnapshot`. @returns how long it took to resume all machines, in milliseconds */
+async function restoreOnce(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],
   name: string,
-  moment: ReadonlyMap<string, string>,
+  snapshotUuids: ReadonlyMap<string, string>,
 ): Promise<number> {
   await all(machines.map(({ id }) => powerOff(tools, id)));
   await all(
     machines.map(async ({ id, node }) => {
-      const uuid = moment.get(id) ?? '';
+      const uuid = snapshotUuids.get(id) ?? '';
       await whileRefused('locked', () => tools.manage(['snapshot', id, 'restore', uuid], stateTimeoutMs));
       const state = await stateOf(tools, id);
       if (state !== 'saved')
@@ -112,9 +113,9 @@ async function bringBack(
   );
   try {
     const infos = await all(machines.map(({ id }) => knownInfo(tools, id)));
-    for (const calls of [false, true]) {
-      const now = machines.filter((_, i) => infos[i]?.callsSerialPeer === calls);
-      await all(now.map(({ id }) => startPaused(tools, id)));
+    for (const isSerialClient of [false, true]) {
+      const group = machines.filter((_, i) => infos[i]?.callsSerialPeer === isSerialClient);
+      await all(group.map(({ id }) => startPaused(tools, id)));
     }
     const fromMs = tools.nowMs();
     await all(machines.map(({ id }) => tools.manage(['controlvm', id, 'resume'])));
@@ -134,15 +135,15 @@ async function pauseTogether(tools: VirtualBoxTools, machines: readonly MachineI
     await all(machines.map(({ id }) => tools.manage(['controlvm', id, 'pause'])));
     const apartMs = tools.nowMs() - fromMs;
     await all(machines.map(({ id }) => until(tools, id, 'paused')));
-    if (apartMs <= instantMs) return;
-    if (attempt === attempts) throw notTogether('pause', apartMs);
+    if (apartMs <= maxApartMs) return;
+    if (attempt === maxAttempts) throw notTogether('pause', apartMs);
     await all(machines.map(({ id }) => resume(tools, id)));
   }
 }
 
 function notTogether(what: 'pause' | 'resume', apartMs: number): InfrastructureError {
   return new InfrastructureError(
-    `VirtualBox took ${(apartMs / 1000).toFixed(1)} s to ${what} all machines; at most ${instantMs / 1000} s is allowed (${attempts} attempts)`,
+    `VirtualBox took ${(apartMs / 1000).toFixed(1)} s to ${what} all machines; at most ${maxApartMs / 1000} s is allowed (${maxAttempts} attempts)`,
     'stop other programs on this host, then try again',
   );
 }
@@ -202,7 +203,7 @@ async function discard(
 }
 
 /** Finds the newest moment for which all machines have a snapshot, and returns the UUID of each machine's snapshot. */
-async function commonMoment(
+async function commonSnapshots(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],
   name: string,

@@ -44,13 +44,15 @@ export function installedTools(env: NodeJS.ProcessEnv): VirtualBoxTools {
       throw new HostError('VirtualBox is not installed (VBoxManage was not found)', 'run lab doctor');
     return found;
   };
-  let before: Promise<unknown> = Promise.resolve();
+  let previousCommand: Promise<unknown> = Promise.resolve();
   return {
     nowMs: () => performance.now(),
     manage: async (args, timeoutMs = commandTimeoutMs) => {
       // Commands run one at a time. If several start at once, one of them sometimes takes ten seconds to reach VBoxSVC.
-      const running = before.then(() => reconnecting(() => runVBoxManage(program(), args, timeoutMs)));
-      before = running.catch(() => undefined);
+      const running = previousCommand.then(() =>
+        reconnecting(() => runVBoxManage(program(), args, timeoutMs)),
+      );
+      previousCommand = running.catch(() => undefined);
       return await running;
     },
     startPaused: async (id) => await spawnHeadless(headlessOf(program()), id),

@@ -51,9 +51,9 @@ const serveAfterMs = 5;
 const pacedServeMs = 2;
 /** While the clock is paced, the maximum virtual time that passes before the main loops run again. */
 const maxGrantNs = 20e6;
-/** A machine that works alone reports after this many rounds, so that a new command need not wait. */
+/** The only busy machine may run extra ("solo") rounds without reporting. They are limited, so that a new command need not wait long. */
 const maxSoloRounds = 80;
-/** Machines answer within milliseconds, even on a busy host. */
+/** A machine that has not answered an instruction for this long is ended. An answer normally takes milliseconds, even on a busy host. */
 const stuckAfterMs = 120_000;
 const checkEveryMs = 10_000;
 
@@ -90,7 +90,7 @@ export function startClockScheduler({
   log: (line: string) => void;
 }): ClockScheduler {
   const guests = new Map<string, GuestClock>();
-  // A machine connects its NICs and serial ports before its gate.
+  // The queues are kept apart from `guests`, because data for a machine can arrive before its gate has connected.
   const queues = new Map<string, GuestClock['queue']>();
   const queueFor = (node: string): GuestClock['queue'] => {
     const queue = queues.get(node) ?? createQueue();
@@ -145,6 +145,7 @@ export function startClockScheduler({
 
   /**
    * Runs one round: every machine that has work before `endNs` runs until one quantum after the earliest such work.
+   * @param seen the value of `changes` at the time when `endNs` was determined
    * @param paceNs the latest time at which a round may begin. This limit depends on the host's speed, so it must not shorten a round.
    */
   const step = async (endNs: number, seen: number, paceNs = Infinity): Promise<void> => {

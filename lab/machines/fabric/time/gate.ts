@@ -24,7 +24,7 @@ export interface Report {
   wakeNs: number;
   /** `at gate`: waiting for an instruction. `coming`: resumed after a pause, and about to send a report without being asked. */
   state: 'paused' | 'at gate' | 'coming';
-  /** One bit for each wrapper function in main-loop.c that has taken effect. */
+  /** One bit for each libc function whose calls from QEMU the plugin has intercepted (main-loop.c). Only `proveGate` reads it. */
   wrappers?: number | undefined;
 }
 
@@ -134,6 +134,7 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
   };
 }
 
+/** `answers` is the number of the instruction that the report answers; 0 if the machine sent the report by itself. */
 function readReport(bytes: Buffer): Report & { answers: number; soloRounds: number } {
   const nowNs = Number(bytes.readBigInt64LE(0));
   const untilTimerNs = Number(bytes.readBigInt64LE(8));

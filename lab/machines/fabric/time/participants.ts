@@ -38,7 +38,7 @@ export function createParticipants({
   const participants = new Map<Participant, Sleep | undefined>();
   /** Participants that may have unread messages. A busy one may already have sent its request to sleep. */
   const notified = new Set<Participant>();
-  let works = 0;
+  let pauseCount = 0;
   const wake = (participant: Participant): void => {
     const sleep = participants.get(participant);
     if (sleep === undefined) return;
@@ -54,7 +54,7 @@ export function createParticipants({
   };
   return {
     untilNs: () => {
-      if (works > 0 || participants.size === 0) return undefined;
+      if (pauseCount > 0 || participants.size === 0) return undefined;
       let untilNs = Infinity;
       // Messages also come between rounds, e.g. after fencing. The host's timing must not decide in which round the answer arrives.
       for (const participant of notified) wake(participant);
@@ -94,11 +94,11 @@ export function createParticipants({
       for (const participant of participants.keys()) notified.add(participant);
     },
     whilePaused: async (work) => {
-      works++;
+      pauseCount++;
       try {
         return await work();
       } finally {
-        works--;
+        pauseCount--;
         changed();
       }
     },

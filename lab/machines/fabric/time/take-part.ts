@@ -40,7 +40,7 @@ const busy = new Set([
   'Zlib',
 ]);
 
-/** The fabric counts in nanoseconds. */
+/** The smallest step of the fabric's clock: one nanosecond. */
 const resolutionMs = 1e-6;
 
 /** The clock file of each current connection; a process may have several connections to one lab. */
@@ -100,6 +100,7 @@ export function takePart(clockFile: string, fabric: Sleeper): Part {
         next.act?.();
       } else {
         sleepsUntilMs = next?.atMs ?? Infinity;
+        // While a Node.js timer is pending, which runs on the host's clock, virtual time is limited to real speed.
         await fabric.sleep(
           sleepsUntilMs,
           isAtHostPace() || process.getActiveResourcesInfo().includes('Timeout'),

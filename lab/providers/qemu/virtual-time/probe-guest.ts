@@ -29,7 +29,7 @@ function store(address: number, value: number): number[] {
 }
 
 /** Finds the available ring. It follows the descriptor table, whose size QEMU chooses: mov dx, port; in ax, dx; imul bx, ax, 16 */
-const findList = [0xba, ...le(ports + 12, 2), 0xed, 0x6b, 0xd8, 16];
+const findRing = [0xba, ...le(ports + 12, 2), 0xed, 0x6b, 0xd8, 16];
 
 /** mov dword [bx + address], value */
 function storeInRing(offset: number, value: number): number[] {
@@ -59,7 +59,7 @@ export function probeFirmware(): Buffer {
     descriptor(3, headerAt.flush, 16, flags.next),
     descriptor(4, statusAt.flush, 1, flags.deviceWrites),
     // QEMU may start its thread for disks only at the first request, so the write is submitted twice.
-    ...[findList, storeInRing(0, 1 << 16), out(ports + 16, 0, 2)],
+    ...[findRing, storeInRing(0, 1 << 16), out(ports + 16, 0, 2)],
     [0x80, 0x3e, ...le(statusAt.write, 2), 0x00, 0x75, 0xf9], // cmp byte [status], 0; jne back
     ...[store(statusAt.write, 0xff), storeInRing(8, 3)], // the third request begins at descriptor 3
     ...[storeInRing(0, 3 << 16), out(ports + 16, 0, 2)],

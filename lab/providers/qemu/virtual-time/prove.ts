@@ -13,10 +13,11 @@ import { diskSlot, probeFirmware, statusAt } from './probe-guest.ts';
 
 /** The highest version of QEMU's plugin API to try. Each QEMU release accepts a different range: 7.2 needs version 1, and 10.0 needs 4. */
 const newestVersion = 9;
+/** The plugin is told to delay the test guest's flush by `flushMs`. The flush must be pending 1 ms earlier, and done at `lateMs`. */
 const flushMs = 10;
 const lateMs = flushMs + 2;
 const timeoutMs = 60_000;
-/** In the order of their bits in main-loop.h. */
+/** The libc functions that the plugin must intercept, in the order of their bits in main-loop.h. */
 const wrappers = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
 
 /**

@@ -21,7 +21,7 @@ import { readJson } from '../../../machines/json.ts';
 /** Raise it when boxes are packed differently, but `boxChanges` and `boxFormat` stay the same. */
 const packerVersion = 1;
 
-/** Two copies of the image's file system and two of the compressed disk, not all at once. */
+/** The disk space for packing a box. It makes two copies of the image's file system and two of the compressed disk, not all at once. */
 const boxSpaceMib = 2560;
 
 const BoxJson = z.strictObject({

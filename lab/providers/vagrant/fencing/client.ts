@@ -79,7 +79,7 @@ export async function lastFencings(directory: string): Promise<Fencing[]> {
   return [...new Map(results.map((each) => [each.node, each])).values()];
 }
 
-/** Returns whether fencing is switching a server off now, or has left it off. */
+/** Returns whether fencing may be why a server is off: the last request for it is still running, has failed, or has left it off. */
 export async function isFencedOff(directory: string, node: string): Promise<boolean> {
   const events = await readFenceEvents(directory);
   const last = events.findLast(({ sighting }) => sighting.kind === 'fencing' && sighting.target === node);

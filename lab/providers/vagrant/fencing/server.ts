@@ -24,7 +24,7 @@ export const offerTerminal = [
   'sleep infinity',
 ].join('; ');
 
-const silenceMs = 120_000;
+const maxHypervisorSilenceMs = 120_000;
 
 const hasPower = (state: string): boolean => state === 'running' || state === 'paused';
 
@@ -35,6 +35,7 @@ export interface FenceServer {
   login: (server: Server) => Promise<Duplex>;
   record: (event: FenceEvent) => void;
   log: (line: string) => void;
+  /** The pause before the next login to a server that is disconnected. Default: 1000. */
   retryMs?: number;
 }
 
@@ -91,9 +92,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     terminals.delete(each.node);
     log(`${each.node} is disconnected`);
   };
-  /**
-   * When the hypervisor stopped answering. It may only be restarting while its machines keep running, so this is tolerated for `silenceMs`.
-   */
+  /** When the hypervisor stopped answering. That is tolerated for a while, because it may be restarting while its machines keep running. */
   let silentSinceMs: number | undefined;
   const haveEnded = async (): Promise<boolean> => {
     try {
@@ -102,7 +101,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
       return !states.some(hasPower);
     } catch (error) {
       log(messageOf(error));
-      return hostClock.nowMs() - (silentSinceMs ??= hostClock.nowMs()) > silenceMs;
+      return hostClock.nowMs() - (silentSinceMs ??= hostClock.nowMs()) > maxHypervisorSilenceMs;
     }
   };
   await Promise.all(

@@ -10,7 +10,7 @@ export interface CaptureRequest {
   expression: string;
   /** Addresses that the node pings once a second while it listens. */
   peers: readonly string[];
-  /** `hex` holds the frame's first bytes. */
+  /** `hex` holds the frame's first bytes. The node saw the frame at `atMs`, and its report reached the host at `arrivedMs`. */
   onFrame: (hex: string, atMs: number, arrivedMs: number) => void;
   /** Called if frames may have been missed. `count` is their number if it is known, and otherwise 1. */
   onMissed: (count: number, why: string) => void;

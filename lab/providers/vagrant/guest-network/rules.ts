@@ -16,7 +16,7 @@ import type { Node } from '../../../machines/topology.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
 import { groupBy } from '../../../util/group-by.ts';
 
-/** Emulated guests are slow, and frames that wait get up to 5 s to leave when a rule ends. */
+/** Time limit for adding or removing a rule. Emulated guests are slow, and a removal waits up to 5 s for delayed frames to leave. */
 const changeTimeoutMs = 60_000;
 /** Time limit for listing the rules, and for each retry of a removal. */
 const lookTimeoutMs = 10_000;

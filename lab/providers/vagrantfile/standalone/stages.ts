@@ -33,6 +33,7 @@ function beginsStage(step: PlanStep, before: readonly PlanStep[]): boolean {
   if (step.kind !== 'run') return false;
   const last = before.findLast(({ kind }) => kind === 'run' || kind === 'wait');
   if (last === undefined) return false;
+  // A command also begins a stage if it may depend on other machines: it runs where the last step did not, or on fewer machines.
   const tookPart = step.nodes.every((node) => last.nodes.includes(node));
   return !tookPart || (last.kind === 'run' && last.nodes.length > step.nodes.length);
 }
