@@ -56,7 +56,8 @@ function cluster(values: Settings): ClusterModel {
     extraResourceCount: ha ? 1 : 0,
   });
   return {
-    // Without iscsi.ha, no timer ends the stall: the clients wait until the failed server returns.
+    // Without iscsi.ha, the clients wait until the failed server returns. heartbeat's timers do not predict that stall, so `termsOf` turns
+    // them into plain budget terms.
     manager: ha
       ? manager
       : { ...manager, delays: (...args) => termsOf(manager.delays(...args)), timerSettings: [] },

@@ -113,6 +113,7 @@ function starts(on: string, values: Settings): PhaseMarker[] {
   return [
     phase('promote', { on }),
     ...names.map((name) => {
+      // With portblock, clients reach the service only once `unblock` has opened the port, so the last phase lasts until then.
       if (hasPortblock(values) && name === names.at(-1))
         return phase(name, { on, ends: [['resource-started', 'unblock']] });
       return name === 'serve'

@@ -62,7 +62,7 @@ function cluster(values: Settings): ClusterModel {
           phase('mount', { on }),
           phase('address', { on }),
           phase('serve', { on, ends: [['resource-started', 'nfsserver']] }),
-          // The port opens last.
+          // Clients reach the export only once `unblock` has opened the NFS port, so the phase lasts until then.
           phase('export', { on, ends: [['resource-started', 'unblock']] }),
         ],
       },

@@ -25,8 +25,8 @@ const machines = Topology.parse({
 
 export const article: Article = {
   title: 'Serveur Linux haute disponibilité (Highly available Linux server)',
-  author: 'not named; the machines are of morot.local',
-  date: 'undated; its listings are of 18 and 19 September 2007',
+  author: 'not named; its machines are in the domain morot.local',
+  date: 'undated; its listings are from 18 and 19 September 2007',
   language: 'fr',
   platform: debianEtch,
   topology: () => machines,

@@ -16,14 +16,14 @@ export function periodPlan(settings: Settings): PlanContent {
     title: 'Serveur Linux haute disponibilité, on Debian Etch (4.0)',
     introduction: [
       notRun,
-      'Network cards are eth0, which the clients see, and eth1, which a crossed cable joins to that of the other server. The article names no client.',
+      'Clients reach the servers on eth0. A crossover cable connects the eth1 cards of the two servers. The article names no client.',
       cardsOfVagrant,
     ],
     sections: [
       {
         title: 'How it works',
         articleSection: section.principle,
-        text: 'DRBD and heartbeat, a master and a slave: the second server balances no load.',
+        text: 'DRBD and heartbeat run on a master and a slave. The slave only stands by; there is no load balancing.',
         steps: [],
       },
       {
@@ -64,7 +64,7 @@ function drbdSetup(settings: Settings): PlanSection {
     steps: [
       drbdConfStep(servers, settings, drbdConf),
       run(servers, 'Start DRBD', ['/etc/init.d/drbd start'], {
-        why: 'On both servers at once: each waits for the other one.',
+        why: 'Run this on both servers at the same time, because each waits for the other.',
       }),
     ],
   };
@@ -106,12 +106,12 @@ const drbdInit: PlanSection = {
   title: 'Initialising the replicas',
   articleSection: section.drbdInit,
   steps: [
-    run(['debian1'], 'See that both are Secondary and Inconsistent', ['dmesg', 'cat /proc/drbd']),
+    run(['debian1'], 'Check that both are Secondary and Inconsistent', ['dmesg', 'cat /proc/drbd']),
     run(['debian1'], 'Make debian1 the master', ['drbdadm -- --do-what-I-say primary all']),
-    run(['debian1'], 'See that the sync has begun', ['cat /proc/drbd']),
-    run(['debian2'], 'See the same on debian2', ['dmesg']),
-    initialSyncStep(servers, 1, 'Nine minutes by the article’s listing: 2832888 KB at 5,140 K/sec.'),
-    run(['debian1'], 'See that the replica is consistent', ['cat /proc/drbd']),
+    run(['debian1'], 'Check that the sync has begun', ['cat /proc/drbd']),
+    run(['debian2'], 'Check the same on debian2', ['dmesg']),
+    initialSyncStep(servers, 1, 'In the article it takes nine minutes: 2832888 KB at 5,140 K/sec.'),
+    run(['debian1'], 'Check that the replica is consistent', ['cat /proc/drbd']),
   ],
 };
 
@@ -120,7 +120,7 @@ const drbdTest: PlanSection = {
   articleSection: section.drbdTest,
   steps: [
     run(servers, 'Create the mount point', ['mkdir -p /mnt/repl'], {
-      why: 'Mended: the article mounts there and never creates it.',
+      why: 'Corrected: the article uses this mount point without creating it.',
     }),
     run(['debian1'], 'Make the file system and a file on debian1', [
       'mkfs.ext3 /dev/drbd0',
@@ -129,7 +129,7 @@ const drbdTest: PlanSection = {
       'ls /mnt/repl/',
     ]),
     run(['debian1'], 'Make debian1 the slave', ['umount /mnt/repl', 'drbdadm secondary repl'], {
-      why: 'Mended: without umount DRBD refuses, for the device is in use.',
+      why: 'Corrected: the article omits umount, but DRBD cannot demote a mounted device.',
     }),
     run(['debian2'], 'Find the file on debian2', [
       'drbdadm primary repl',
@@ -137,7 +137,7 @@ const drbdTest: PlanSection = {
       'ls /mnt/repl/',
     ]),
     run(['debian2'], 'Leave the device to heartbeat', ['umount /mnt/repl', 'drbdadm secondary repl'], {
-      why: 'Mended: as long as debian2 is Primary, heartbeat cannot promote debian1.',
+      why: 'Corrected: the article leaves debian2 Primary, so heartbeat could not promote debian1.',
     }),
   ],
 };
@@ -151,10 +151,10 @@ function heartbeat(settings: Settings): PlanSection {
     steps: [
       packages(servers, ['heartbeat']),
       packages(servers, ['apache'], {
-        why: 'Mended: haresources starts it, and the article never installs it.',
+        why: 'Corrected: the article lists Apache in haresources, but never installs it.',
       }),
       file(servers, '/etc/ha.d/authkeys', 'auth 1\n1 md5 "Icimonsupermotdepasse"\n', { mode: 0o600 }),
-      run(servers, 'Let nobody else read the key', ['chmod 0600 /etc/ha.d/authkeys']),
+      run(servers, 'Make the key readable only by root', ['chmod 0600 /etc/ha.d/authkeys']),
       file(servers, '/etc/ha.d/haresources', haresources),
       file(servers, '/etc/ha.d/ha.cf', haCf(settings)),
     ],
@@ -183,7 +183,7 @@ const tests: PlanSection = {
   title: 'Testing',
   articleSection: section.tests,
   steps: [
-    run(servers, 'Take Apache out of the boot', ['update-rc.d -f apache remove'], {
+    run(servers, 'Do not start Apache at boot', ['update-rc.d -f apache remove'], {
       why: 'heartbeat starts it.',
     }),
     run(
@@ -191,7 +191,7 @@ const tests: PlanSection = {
       'Serve from the replicated device',
       ["sed -i 's#^DocumentRoot .*#DocumentRoot /mnt/repl#' /etc/apache/httpd.conf"],
       {
-        why: 'The article says it at the end of this section, without a listing.',
+        why: 'The article describes this at the end of the section, but gives no command.',
       },
     ),
     run(['debian1'], 'Start heartbeat on the first server', ['/etc/init.d/heartbeat start']),

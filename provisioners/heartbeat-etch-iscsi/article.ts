@@ -31,7 +31,7 @@ function periodServer(name: string, address: string, replication: string): Node 
 export const article: Article = {
   title: 'Building up a High-Available Server-environment hosting Windows- and Linux-Server',
   author: 'Thomas Halinka',
-  date: '2008-04-22, as copied; its kernel is that of 2007',
+  date: 'copy dated 2008-04-22; the kernel that it uses is from 2007',
   language: 'en',
   platform: debianEtch,
   topology: () => machines,

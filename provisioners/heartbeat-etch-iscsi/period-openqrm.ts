@@ -17,16 +17,16 @@ export function mysql(settings: Settings): PlanSection {
     title: 'MySQL',
     articleSection: section.mysql,
     steps: [
-      run(servers, 'Take the password of root away', [
+      run(servers, 'Remove the root password of MySQL', [
         `mysql -u root mysql -e "UPDATE user SET Password=PASSWORD('') WHERE user='root'; FLUSH PRIVILEGES;"`,
       ]),
       run(servers, 'Change the isolation level', [
         `mysql -u root -e "SET GLOBAL TRANSACTION ISOLATION LEVEL ${isolation};"`,
       ]),
       run(servers, 'Link the socket', ['ln -s /var/run/mysqld/mysqld.sock /var/lib/mysql/mysql.sock'], {
-        why: 'Mended: /var/run/mysql, as printed, does not exist.',
+        why: 'Corrected: the article has /var/run/mysql, which does not exist.',
       }),
-      run(servers, 'See that the network is disabled', ['cat /etc/mysql/my.cnf']),
+      run(servers, 'Check that MySQL does not listen on the network', ['cat /etc/mysql/my.cnf']),
     ],
   };
 }
@@ -46,7 +46,7 @@ export function bondingSection(settings: Settings): PlanSection {
       file(servers, '/etc/modprobe.d/arch/i386', arch),
       file(['master'], '/etc/network/interfaces', master),
       file(['slave'], '/etc/network/interfaces', slave),
-      run(servers, 'Reboot', ['reboot'], { why: 'Mended: -n, as printed, leaves out the sync.' }),
+      run(servers, 'Reboot', ['reboot'], { why: 'Corrected: the article’s -n skips syncing the disks.' }),
     ],
   };
 }
@@ -94,7 +94,7 @@ export function targetSection(settings: Settings): PlanSection {
     articleSection: section.target,
     text: ha
       ? 'With iscsi.ha=on the files are on the replicated device, and heartbeat starts the target.'
-      : 'The target is no part of the cluster.',
+      : 'The target runs on MASTER only; heartbeat does not manage it.',
     steps: [
       run(
         ha ? servers : ['master'],
@@ -107,17 +107,17 @@ export function targetSection(settings: Settings): PlanSection {
           'make KERNELSRC=/usr/src/linux',
           'make KERNELSRC=/usr/src/linux install',
         ],
-        { why: 'Mended: the headers are those of the kernel that runs.' },
+        { why: 'Corrected: the article links the headers of its author’s kernel, not the running one.' },
       ),
       run(['master'], 'Create the files', creation, {
-        why: 'Mended: the article makes no folder, and only the first of three files.',
+        why: 'Corrected: the article creates neither the folder nor the second and third file.',
       }),
       // The article has a space after the name of the target.
       file(ha ? servers : ['master'], '/etc/ietd.conf', `Target ${layout.iqn} \n${luns.join('')}`),
       ha
-        ? run(servers, 'Remove its start links', ['update-rc.d -f iscsi-target remove'])
+        ? run(servers, 'Do not start the target at boot', ['update-rc.d -f iscsi-target remove'])
         : run(['master'], 'Start the target', ['/etc/init.d/iscsi-target start'], {
-            why: 'Mended: the article never starts it.',
+            why: 'Corrected: the article never starts it.',
           }),
     ],
   };
@@ -128,9 +128,9 @@ export function initiatorSection(settings: Settings): PlanSection {
   return {
     title: 'The iSCSI initiator',
     articleSection: section.initiator,
-    text: 'The article tries it on the server of openQRM. Here that is SLAVE: a server that is its own initiator can block itself when memory is short.',
+    text: 'The article tests the initiator on the openQRM server. This plan uses SLAVE, because a server that logs in to its own target can deadlock when memory is short.',
     steps: [
-      packages(['slave'], ['open-iscsi'], { why: 'Mended: the package has a hyphen.' }),
+      packages(['slave'], ['open-iscsi'], { why: 'Corrected: the article has openiscsi.' }),
       run(['slave'], 'Find the target and log in', [
         `iscsiadm -m discovery -tst -p ${portal} -d3`,
         `iscsiadm -m node -T ${layout.iqn} -p ${portal} -l`,

@@ -25,7 +25,7 @@ export function periodPlan(settings: Settings): PlanContent {
       'Building up a High-Available Server-environment hosting Windows- and Linux-Server, on Debian Etch (4.0)',
     introduction: [
       notRun,
-      'The servers are called MASTER and SLAVE. Their cards eth0, eth1 and eth2 make bond0; eth3 carries DRBD. The article describes no client, and ends before it comes to openQRM.',
+      'The servers are called MASTER and SLAVE. Their network cards eth0, eth1 and eth2 are bonded as bond0; DRBD uses eth3. The article describes no client, and ends before the installation of openQRM.',
       cardsOfVagrant,
     ],
     sections: [
@@ -33,13 +33,13 @@ export function periodPlan(settings: Settings): PlanContent {
       {
         title: 'Goal',
         articleSection: section.goal,
-        text: 'A dynamic, scalable, flexible and highly available environment that hosts virtual machines with Windows (VMware Server) and Linux (Xen).',
+        text: 'The article aims at a highly available environment for virtual machines with Windows (VMware Server) and Linux (Xen).',
         steps: [],
       },
       {
         title: 'Requirements',
         articleSection: section.requirements,
-        text: 'Two servers for the cluster (iSCSI and openQRM), two for Windows guests, two for Linux guests. The article sets up the first two.',
+        text: 'The article asks for six servers: two for the cluster (iSCSI and openQRM), two for Windows guests and two for Linux guests. It sets up only the cluster.',
         steps: [],
       },
       base,
@@ -93,7 +93,7 @@ const base: PlanSection = {
     ...servers.map((name) =>
       run(
         [name],
-        `Call it ${name.toUpperCase()}`,
+        `Set the host name to ${name.toUpperCase()}`,
         [`echo ${name.toUpperCase()} > /etc/hostname`, `hostname ${name.toUpperCase()}`],
         { why: 'In the article the installer does it.' },
       ),
@@ -123,7 +123,7 @@ function drbdInstall(settings: Settings): PlanSection {
         servers,
         'Install the sources',
         ['apt-get install linux-headers-`uname -r` drbd0.7-module-source drbd0.7-utils'],
-        { why: 'Mended: the packages of kernel headers are called linux-headers since Etch.' },
+        { why: 'Corrected: the article installs kernel-headers, which Etch calls linux-headers.' },
       ),
       buildModuleStep(servers),
       drbdConfStep(servers, settings, drbdConf),
@@ -146,10 +146,10 @@ const drbdSetup: PlanSection = {
   steps: [
     run(servers, 'Load the module', ['modprobe drbd']),
     run(servers, 'Bring the resource up', ['drbdadm up all', 'cat /proc/drbd']),
-    run(['master'], 'Make MASTER primary', ['drbdadm -- --do-what-I-say primary all']),
-    run(['master'], 'Start the initial sync', ['drbdadm -- connect all']),
-    run(servers, 'Look how far it is', ['cat /proc/drbd']),
-    initialSyncStep(servers, 24, 'It takes hours, by the size of the volume.'),
+    run(['master'], 'Make MASTER primary and start the sync', ['drbdadm -- --do-what-I-say primary all']),
+    run(['master'], 'Connect the servers (they already are)', ['drbdadm -- connect all']),
+    run(servers, 'Check the progress of the sync', ['cat /proc/drbd']),
+    initialSyncStep(servers, 24, 'This takes hours, depending on the size of the volume.'),
     ...nfsStateSteps(['master', 'slave']),
   ],
 };
@@ -157,5 +157,5 @@ const drbdSetup: PlanSection = {
 const tests: PlanSection = {
   title: 'First tests',
   articleSection: section.tests,
-  steps: [run(servers, 'Look for 192.168.178.174: on MASTER only', ['ifconfig'])],
+  steps: [run(servers, 'Check that only MASTER has 192.168.178.174', ['ifconfig'])],
 };

@@ -22,7 +22,7 @@ const machines = Topology.parse({
 export const article: Article = {
   title: 'Redundante Servervirtualisierung (Redundant server virtualisation)',
   author: 'not named; a project at the company Sylphen',
-  date: 'undated; its listing is of 19 June 2009',
+  date: 'undated; its listing is from 19 June 2009',
   language: 'de',
   platform: debianLenny,
   topology: () => machines,

@@ -18,7 +18,7 @@ export function periodPlan(settings: Settings): PlanContent {
     title: 'Redundante Servervirtualisierung, on Debian Lenny (5.0)',
     introduction: [
       notRun,
-      'Network cards are eth0, which the office sees, and eth1, which a cable joins to that of the other server. The article names no client, and no virtual machine.',
+      'The office reaches the servers on eth0. A cable connects the eth1 cards of the two servers. The article names no client, and no virtual machine.',
       cardsOfVagrant,
     ],
     sections: [
@@ -31,7 +31,7 @@ export function periodPlan(settings: Settings): PlanContent {
       {
         title: 'rsync or DRBD',
         articleSection: section.approaches,
-        text: 'DRBD, for the disks of virtual machines are large.',
+        text: 'The article chooses DRBD, because the disks of virtual machines are large.',
         steps: [],
       },
       system,
@@ -39,9 +39,9 @@ export function periodPlan(settings: Settings): PlanContent {
       heartbeat(settings),
       vmware,
       {
-        title: 'Avoiding and mending trouble',
+        title: 'Avoiding and fixing problems',
         articleSection: section.trouble,
-        text: 'Check the disks of the virtual machines after a takeover. When the cable breaks, both servers run them. Shut the backup server down first and start it last.',
+        text: 'Check the disks of the virtual machines after a takeover. If the cable breaks, both servers run the virtual machines. Shut the backup server down first and start it last.',
         steps: [],
       },
     ],
@@ -54,7 +54,7 @@ const system: PlanSection = {
   text: 'hauptserver: eth0 192.168.0.11, 255.255.255.0, gateway 192.168.0.254.\nausfallserver: the same with 192.168.0.12.',
   steps: [
     run(servers, 'Add the user vmware', ['adduser --disabled-password --gecos "" vmware'], {
-      why: 'The article says so without a command.',
+      why: 'The article describes this, but gives no command.',
     }),
     run(servers, 'Update Debian', ['apt-get update']),
   ],
@@ -66,10 +66,10 @@ function drbd(settings: Settings): PlanSection {
     articleSection: section.drbd,
     steps: [
       packages(servers, ['make', 'gcc', 'flex', 'drbd8-utils', 'drbd8-modules-2.6-amd64'], {
-        why: 'Mended: drbd8-modules-2.6-686 is of the 32-bit system.',
+        why: 'Corrected: the article installs the 32-bit package drbd8-modules-2.6-686 on a 64-bit system.',
       }),
       packages(servers, ['linux-headers-2.6-amd64', 'psmisc', 'build-essential'], {
-        why: 'Mended: linux-headers-2.6.26-686 lacks a part of its name, and is of the 32-bit system.',
+        why: 'Corrected: the article has linux-headers-2.6.26-686, an incomplete name of a 32-bit package.',
       }),
       run(
         servers,
@@ -90,12 +90,12 @@ function drbd(settings: Settings): PlanSection {
       ]),
       drbdConfStep(servers, settings, drbdConf),
       run(servers, 'Initialise DRBD', ['drbdadm create-md r0', 'drbdadm up r0'], {
-        why: 'Mended: drbdadm up does not write meta-data.',
+        why: 'Corrected: the article omits create-md, but drbdadm up does not write meta-data.',
       }),
-      run(servers, 'See that both are Secondary and Inconsistent', ['cat /proc/drbd']),
+      run(servers, 'Check that both are Secondary and Inconsistent', ['cat /proc/drbd']),
       run([main], `Make ${main} the primary`, ['drbdadm -- --overwrite-data-of-peer primary r0']),
       wait(servers, 'the initial sync to end', "cat /proc/drbd; grep -q 'ds:UpToDate/UpToDate' /proc/drbd", {
-        why: '"A few minutes", the article says: at DRBD’s own 250 KiB/s it is more than an hour for each GiB.',
+        why: 'The article says "a few minutes", but at DRBD’s default of 250 KiB/s each GiB takes more than an hour.',
         timeoutMs: 86_400_000,
       }),
       run([main], 'Make the file system', ['mkfs.ext3 /dev/drbd0']),
@@ -150,7 +150,7 @@ function heartbeat(settings: Settings): PlanSection {
     articleSection: section.heartbeat,
     steps: [
       packages(servers, ['heartbeat-2']),
-      run([main], 'Begin with the samples', [
+      run([main], 'Copy the sample files', [
         'cd /etc/ha.d',
         'cp -a /usr/share/doc/heartbeat-2/authkeys .',
         'chmod 0600 authkeys',
@@ -161,7 +161,7 @@ function heartbeat(settings: Settings): PlanSection {
       ]),
       file([main], '/etc/ha.d/ha.cf', haCf('192.168.1.12')),
       file([main], '/etc/ha.d/haresources', haresources, {
-        why: 'Mended: the article’s line has a backslash in its middle, which heartbeat takes for a resource, and one at its end.',
+        why: 'Corrected: the article’s line has two stray backslashes, and heartbeat would take the first for a resource.',
       }),
       file([main], '/etc/ha.d/authkeys', 'auth 1\n1 crc\n', { mode: 0o600 }),
       run(
@@ -176,10 +176,10 @@ function heartbeat(settings: Settings): PlanSection {
         title: 'Change the address in /etc/ha.d/ha.cf',
       }),
       run(servers, 'Create the mount point', ['mkdir -p /data'], {
-        why: 'Mended: heartbeat mounts there, and nothing creates it.',
+        why: 'Corrected: the article uses this mount point without creating it.',
       }),
       run(servers, 'Start heartbeat', ['/etc/init.d/heartbeat start'], {
-        why: 'Mended: without start the script only tells how it is called.',
+        why: 'Corrected: the article omits "start", so the script would only print its usage.',
       }),
     ],
   };
@@ -188,13 +188,13 @@ function heartbeat(settings: Settings): PlanSection {
 const vmware: PlanSection = {
   title: 'VMware',
   articleSection: section.vmware,
-  text: 'All questions of the installer are answered with their defaults, that of the licence with yes, that of the place of the virtual machines with /data/VMs. Then they are made in a browser: https://192.168.0.11:8333.',
+  text: 'Accept the licence, enter /data/VMs as the folder of the virtual machines, and keep the installer’s other defaults. Then create the virtual machines in a browser: https://192.168.0.11:8333.',
   steps: [
     packages(servers, ['psmisc', 'build-essential']),
     run([main], 'Create the folder of the virtual machines', ['mkdir -p /data/VMs']),
     run(servers, 'Unpack VMware Server', ['cd /tmp', 'tar xvfz VMware-server-2.0.1-156745.x86_64.tar.gz']),
     run(servers, 'Install it', ['cd /tmp/vmware-server-distrib', './vmware-install.pl'], {
-      why: 'Mended: the article changes into VMware-server-2.0.1-156725.x86_64, which the archive does not make.',
+      why: 'Corrected: the article changes to the folder VMware-server-2.0.1-156725.x86_64, which is not in the archive.',
     }),
   ],
 };

@@ -24,7 +24,7 @@ export function periodPlan(settings: Settings): PlanContent {
     title: 'Setting Up A Highly Available NFS Server, on Debian Sarge (3.1)',
     introduction: [
       notRun,
-      'The commands call for machines of 2005; the network card is eth0, as in the article.',
+      'The commands assume Debian as it was in 2005; the network card is eth0, as in the article.',
       cardsOfVagrant,
     ],
     sections: [
@@ -97,14 +97,14 @@ const drbdSetup: PlanSection = {
   steps: [
     run(servers, 'Load the module', ['modprobe drbd']),
     run(servers, 'Bring the resource up', ['drbdadm up all', 'cat /proc/drbd']),
-    run(['server1'], 'Make server1 primary', ['drbdadm -- --do-what-I-say primary all'], {
-      why: 'Printed with typographic dashes; mended.',
+    run(['server1'], 'Make server1 primary and start the sync', ['drbdadm -- --do-what-I-say primary all'], {
+      why: 'Corrected: the article has typographic dashes instead of --.',
     }),
-    run(['server1'], 'Start the initial sync', ['drbdadm -- connect all'], {
-      why: 'Printed with a typographic dash; mended.',
+    run(['server1'], 'Connect the servers (they already are)', ['drbdadm -- connect all'], {
+      why: 'Corrected: the article has a typographic dash instead of --.',
     }),
-    run(servers, 'Look how far it is', ['cat /proc/drbd']),
-    initialSyncStep(servers, 12, 'It takes hours, by the size of /dev/sda8.'),
+    run(servers, 'Check the progress of the sync', ['cat /proc/drbd']),
+    initialSyncStep(servers, 12, 'This takes hours, depending on the size of /dev/sda8.'),
   ],
 };
 
@@ -113,7 +113,7 @@ const tests: PlanSection = {
   articleSection: section.tests,
   steps: [
     run(['server1'], 'Find 192.168.0.174 and /data on server1', ['ifconfig', 'df -h']),
-    run(['server2'], 'and not on server2', ['ifconfig', 'df -h']),
+    run(['server2'], 'Check that server2 has neither', ['ifconfig', 'df -h']),
     run(['server1'], 'Write a file and hand the service over', [
       'touch /data/export/test1',
       '/etc/init.d/heartbeat stop',

@@ -41,7 +41,7 @@ export interface Manager {
   parse: Monitor['parse'];
   /** The manager's logs and configuration files that are saved with the record of a run. */
   files: readonly string[];
-  /** Checks whether a server sees the other servers, and any other status that the manager reports on that server. */
+  /** Checks the manager's status on a server. The first condition must be the one about membership, because `allMembers` reads only it. */
   status(server: string, others: readonly string[]): Reading<Health>;
   networks: Pick<FaultTargets['networks'], 'heartbeat' | 'serialLine' | 'quorum'>;
   targets: Pick<
@@ -57,6 +57,7 @@ export interface Manager {
     | 'bootAlone'
     | 'moves'
   >;
+  /** The time until a silent server is declared dead. */
   detectionMs: number;
   heartbeatIntervalMs: number;
   failsBack: boolean;
@@ -123,6 +124,7 @@ export interface ServiceModel {
   addresses: readonly [string, ...string[]];
   network: string;
   tcpPort: number;
+  /** What clients ask for at the address: an NFS export, a URL path or an iSCSI target name. */
   path: string;
   /** The servers that may run the service (default: all). */
   servers?: readonly string[];
@@ -132,6 +134,7 @@ export interface ServiceModel {
   needsPreferred?: boolean;
   /** The DRBD minor numbers of the service's volumes. */
   minors: readonly number[];
+  /** Where the active server mounts the service's data; empty if the service has no file system. */
   mountPoint: string;
   /** A server counts as active if it has all these parts and is DRBD Primary. The parts must not depend on settings. */
   parts: readonly Part[];
@@ -164,7 +167,7 @@ export interface Clients {
   workload: Workload;
   /** The phases from the start of the service on a server to the next write. */
   phases(server: string): PhaseMarker[];
-  /** Returns the longest time that the clients add to a stall. */
+  /** Returns the longest time that the clients add to a stall after the service was unavailable for `awaySeconds`. */
   terms(awaySeconds: number, takeover: Takeover): Budget['terms'];
   /** Returns what the prediction of a stall needs in addition to `terms`. */
   timing(takeover: Takeover): Omit<Timing['clients'], 'mostSeconds'>;
@@ -188,7 +191,10 @@ export interface Reading<T> {
   read(output: (name: string) => string): T;
 }
 
-/** Something that the active server has, e.g. an address. `read` returns undefined if the part does not belong to the service. */
+/**
+ * Something that the active server has, e.g. an address. `read` returns whether this server has it (`here`) and a description for messages
+ * (`found`), or undefined if the part does not belong to the service.
+ */
 export interface Part extends Reading<{ here: boolean; found: string } | undefined> {
   /** Set if a standby may have this part too. */
   shared?: boolean;

@@ -29,6 +29,7 @@ export async function readBack(
   }
   const unread = all.flatMap((each) => each.unread ?? []);
   const compared = all.map(({ replicas }) => replicas);
+  // Report replicas that differ, or else replicas that were not compared, or else the result of the first service.
   const [worst = compared[0] ?? null] = [
     ...compared.filter((each) => each !== null && 'identical' in each && !each.identical),
     ...compared.filter((each) => each === null || !('identical' in each)),

@@ -32,10 +32,10 @@ export interface StackDescription extends Pick<
 
 /** Builds a stack from a description. Its health, state, phases, budgets, read-back and fault targets are derived from `cluster`. */
 export function stackOf({ topology, platform, plan, cluster, ...described }: StackDescription): Stack {
-  const usual = cluster(
+  const withDefaults = cluster(
     Object.fromEntries(described.settings.map(({ name, defaults }) => [name, defaults.current])),
   );
-  const { manager, volumes, services, packages = [], files = [] } = usual;
+  const { manager, volumes, services, packages = [], files = [] } = withDefaults;
   const [{ addresses, network, tcpPort, path, preferred }] = services;
   const furtherAddresses = services.flatMap((each) => each.addresses).slice(1);
   const drbdFiles = new Set(volumes.map(({ resource }) => `/etc/drbd.d/${resource}.res`));

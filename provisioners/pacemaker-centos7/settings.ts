@@ -60,8 +60,8 @@ export const settings: readonly Setting[] = [
   {
     name: 'order',
     description:
-      'When the service address is started. article: before the export, so that early clients are refused. export- ' +
-      'before-address: last.',
+      'When the service address is started. article: before the export, so that early clients are refused. ' +
+      'export-before-address: after the export.',
     defaults: both('article'),
     schema: oneOf('article', 'export-before-address'),
   },
@@ -77,8 +77,8 @@ export const settings: readonly Setting[] = [
     name: 'drbd.fencing',
     description:
       'What DRBD does when it loses its peer. dont-care: nothing, as in the article. resource-only: Pacemaker must not ' +
-      'promote the peer until it has been resynchronised. resource-and-stonith: also confirm no write until the peer is ' +
-      'fenced; this needs fencing=host, and without it fencing can lose confirmed writes.',
+      'promote the peer until it has been resynchronised. resource-and-stonith: DRBD also blocks writes until the peer is ' +
+      'fenced; this needs fencing=host. With the other two values, fencing can lose confirmed writes.',
     defaults: both('dont-care'),
     schema: oneOf(...fencingPolicies),
   },

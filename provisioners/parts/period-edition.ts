@@ -59,7 +59,7 @@ export function drbdConfStep(
 export const notRun =
   'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.';
 export const cardsOfVagrant =
-  'On machines of lab vagrantfile, Vagrant uses eth0 itself, so the numbers of all network cards are one higher than in these files.';
+  'If you create the machines with lab vagrantfile, Vagrant takes eth0, so the number of each network card is one higher than in these files.';
 
 /** Waits for the initial sync of DRBD 0.7. */
 export function initialSyncStep(servers: readonly string[], hours: number, why: string): PlanStep {

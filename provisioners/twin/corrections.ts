@@ -10,7 +10,7 @@ import type { Layout } from './layout.ts';
 export const agentsSetting: Setting = {
   name: 'agents',
   description:
-    "corrected: without the known faults of Debian's agents and units, which other systems do not have. packaged: with them.",
+    "Which agents and units the twin runs. corrected: Debian's, with fixes for known bugs that other systems do not have. packaged: Debian's, unchanged.",
   defaults: both('corrected'),
   schema: oneOf('corrected', 'packaged'),
 };

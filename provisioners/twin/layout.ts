@@ -77,8 +77,8 @@ function hasData(group: readonly Resource[]): boolean {
 
 function serviceAddress({ configuration, options, start }: Input): Resource {
   // Prefer IPaddr and IPaddr2, because a cloud agent often only routes an address that IPaddr2 configures.
-  const isSet = ({ type }: Resource): number => Number(type.startsWith('IPaddr'));
-  const all = resourcesOf(configuration, 'address').toSorted((a, b) => isSet(b) - isSet(a));
+  const ipaddrRank = ({ type }: Resource): number => Number(type.startsWith('IPaddr'));
+  const all = resourcesOf(configuration, 'address').toSorted((a, b) => ipaddrRank(b) - ipaddrRank(a));
   const chosen =
     options.address === undefined
       ? (all.find((each) => ipOf(each) !== '' && hasData(movingWith(configuration, each))) ?? all[0])

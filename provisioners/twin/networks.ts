@@ -199,7 +199,8 @@ function grouped(
   const known = groups
     .filter((group) => addressesIn(group).length > 0)
     .sort((a, b) => Number(has(b, 'service')) - Number(has(a, 'service')));
-  // A heartbeat link with only a card or host names joins a network that has no heartbeats yet. Clients mostly use the first card.
+  // A heartbeat link with only a card or host names joins a network that has no heartbeats yet. If it names no card, or one like eth0, it
+  // joins the first such network, because that is usually the clients' network. Otherwise it joins the last one.
   for (const withoutAddresses of groups.filter((group) => addressesIn(group).length === 0)) {
     const free = known.filter(
       (group) => !has(group, 'heartbeat') && !(isNamed(group) && isNamed(withoutAddresses)),

@@ -42,7 +42,7 @@ export function staysAsItIs(input: Input, resource: Resource): boolean {
   );
 }
 
-/** Returns whether the twin replaces a resource with a stand-in that does nothing. */
+/** Returns whether a resource gets a stand-in that does nothing and is not cloned. lab's record server may replace such a resource. */
 export function doesNothing(input: Input, resource: Resource): boolean {
   return (
     kindOf(resource) === 'other' &&

@@ -33,7 +33,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
     return folder === undefined ? [] : [{ resource, folder: shellQuote(folder) }];
   });
   const time = timeSection(topology, clusterLog);
-  const listed = tickleFolders
+  const connectionListWaits = tickleFolders
     .filter(
       ({ resource: { params, operations } }) =>
         valueOf(params, 'ip') === networks.service &&
@@ -74,7 +74,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       title: 'Clients',
       steps: [
         ...used.flatMap((each) => each.usage.steps(settings)),
-        ...(usage.model(settings).attach === undefined ? [] : listed),
+        ...(usage.model(settings).attach === undefined ? [] : connectionListWaits),
       ],
     },
   ].filter(({ steps }) => steps.length > 0);

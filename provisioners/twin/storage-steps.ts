@@ -20,7 +20,7 @@ import { tunedText } from './tuned-files.ts';
 export function storageSection(layout: Layout, settings: Settings, fill: readonly string[]): PlanSection {
   const { servers, nodes, storage } = layout;
   const isShared = storage.resources.length === 0;
-  const real = storage.mounts
+  const diskMounts = storage.mounts
     .filter(({ type }) => type !== 'none')
     .sort((a, b) => a.directory.length - b.directory.length);
   const groups = [...new Set(storage.devices.flatMap(({ logical }) => logical?.group ?? []))];
@@ -67,14 +67,14 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
           ...onDrbd('drbdadm primary all'),
           'udevadm settle',
           ...groups.flatMap((group) => volumeCommands(group, layout, deviceOf)),
-          ...real.flatMap(({ device, directory, type }) => [
+          ...diskMounts.flatMap(({ device, directory, type }) => [
             `${makeFileSystem(type)} ${device}`,
             `mkdir -p ${directory}`,
             `mount ${device} ${directory}`,
           ]),
           ...storage.mounts.filter(({ type }) => type === 'none').map(({ device }) => `mkdir -p ${device}`),
           ...fill,
-          ...real.toReversed().map(({ directory }) => `umount ${directory}`),
+          ...diskMounts.toReversed().map(({ directory }) => `umount ${directory}`),
           ...groups.map((group) => `vgchange -an ${group}`),
           'udevadm settle',
           ...onDrbd('drbdadm secondary all'),
@@ -164,6 +164,7 @@ function drbdFileSteps(
   added: readonly DrbdResource[],
   settings: Settings,
 ): PlanStep[] {
+  /** Removes the include statements of files that the user did not provide. */
   const given = (text: string): string =>
     text.replace(/\binclude\s*"?([^";\s]+)"?\s*;/g, (statement, name) =>
       configuration.drbd?.missing.some((each) => each.text === name) === true ? '' : statement,

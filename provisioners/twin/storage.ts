@@ -17,6 +17,7 @@ export interface Storage {
   added: DrbdResource[];
   /** Each device that a file system or a LUN is on. */
   devices: Device[];
+  /** The Filesystem resources. The type `none` marks a bind mount, whose `device` is a folder. */
   mounts: { resource: Resource; device: string; directory: string; type: string }[];
 }
 
@@ -173,6 +174,7 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
     const direct = minorOf(configuration, path);
     if (direct !== undefined) return { path, user, minor: direct };
     const [, resource, number = '0'] = /^\/dev\/drbd\/by-res\/([^/]+)(?:\/(\d+))?$/.exec(path) ?? [];
+    // No file gives the minor of this device, so it gets a high number, which the other devices are unlikely to have.
     if (resource !== undefined)
       return { path, user, minor: 200 + n, volume: { resource, number: Number(number) } };
     const logical = logicalVolume(configuration, path);

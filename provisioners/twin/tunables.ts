@@ -73,6 +73,7 @@ function corosyncOptions({ corosync }: Configuration, names: RegExp): Option[] {
     .map((each) => ({ ...each, name: each.name.replace(/.*\./, '') }));
 }
 
+/** Returns a tunable whose default is the last value in `written`, or none if the option is absent or cannot be tuned. */
 function plain(name: string, description: string, ...written: Option[]): Tunable[] {
   const { data: value } = word.safeParse(written.at(-1)?.value);
   if (written[0] === undefined || structural.test(written[0].name)) return [];
@@ -154,7 +155,7 @@ function fencingTunables(configuration: Configuration): Tunable[] {
   const switches = resourcesOf(configuration, 'fence').filter((each) => !isSbdDevice(each));
   const powerSwitchTunables = [
     seconds('fence.actSeconds', 'How long a fence device takes to cut the power.', 0),
-    seconds('fence.answerSeconds', 'How much later it answers.', 0),
+    seconds('fence.answerSeconds', 'How long a fence device takes to answer after it has cut the power.', 0),
     tunable({
       name: 'fence.failing',
       description: 'A fence device that always fails.',

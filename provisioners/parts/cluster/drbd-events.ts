@@ -25,11 +25,11 @@ export function parseDrbdEvent(line: string): MonitorEvent<EventKind> | undefine
   const text = stamped?.rest ?? line;
   const [, action, object, rest] = /^(exists|change|destroy) ([a-z-]+) (.*)$/.exec(text) ?? [];
   if (action === undefined || object === undefined || rest === undefined || object === '-') return undefined;
-  const isChange = action === 'change' || (action === 'exists' && object === 'resource');
+  const mayHaveKind = action === 'change' || (action === 'exists' && object === 'resource');
   const fields = new Map(
     [...rest.matchAll(/([^ :]*):([^ ]*)/g)].map(([, name = '', value = '']) => [name, value]),
   );
-  const kind = isChange ? kindOf(object, fields) : undefined;
+  const kind = mayHaveKind ? kindOf(object, fields) : undefined;
   return {
     source: 'drbd',
     kind: kind ?? 'log',

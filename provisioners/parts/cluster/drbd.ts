@@ -32,6 +32,7 @@ export interface DrbdState {
   peerRole: string;
   disk: string;
   peerDisk: string;
+  /** NaN if the text has no `oos:` counter. */
   outOfSyncKib: number;
 }
 

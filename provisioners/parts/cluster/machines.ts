@@ -58,10 +58,10 @@ export function fourMachines(
   purpose: string,
   crossover?: { cidr: string; addresses: readonly [string, string] },
 ): Topology {
-  const machine = (name: string, role: Node['role'], address: string, second?: string): Node =>
+  const machine = (name: string, role: Node['role'], address: string, cableAddress?: string): Node =>
     node(name, role, [
       nic(common.nic, 'cluster', `${address}/24`),
-      ...(second === undefined ? [] : [nic('eth2', 'crossover', second)]),
+      ...(cableAddress === undefined ? [] : [nic('eth2', 'crossover', cableAddress)]),
     ]);
   const cable = 'a cable between the servers: heartbeat and replication';
   return Topology.parse({

@@ -7,6 +7,7 @@ import { defaultBaud, serialLineTimers } from './heartbeat-media.ts';
 
 /** What a takeover by heartbeat depends on, in addition to the settings. */
 export interface TakeoverOptions {
+  /** The speed of the serial line, if there is one. */
   baud?: number;
   fences?: boolean;
   /** How many resources haresources has beyond address, DRBD, file system and server. */

@@ -19,7 +19,7 @@ export function nfsSteps(servers: readonly string[], exports: string): PlanStep[
     packages(servers, ['nfs-kernel-server']),
     run(
       servers,
-      'Remove the start links of NFS',
+      'Do not start NFS at boot',
       ['update-rc.d -f nfs-kernel-server remove', 'update-rc.d -f nfs-common remove'],
       { why: 'heartbeat starts and controls NFS.' },
     ),
@@ -125,7 +125,7 @@ export function heartbeatSection(
       file(servers, '/etc/heartbeat/ha.cf', haCf(settings, files.haCfEnd)),
       file(servers, '/etc/heartbeat/haresources', files.haresources),
       file(servers, '/etc/heartbeat/authkeys', 'auth 3\n3 md5 somerandomstring\n', { mode: 0o600 }),
-      run(servers, 'Let nobody else read the key', ['chmod 600 /etc/heartbeat/authkeys']),
+      run(servers, 'Make the key readable only by root', ['chmod 600 /etc/heartbeat/authkeys']),
       run(servers, 'Start DRBD and heartbeat', ['/etc/init.d/drbd start', '/etc/init.d/heartbeat start']),
     ],
   };

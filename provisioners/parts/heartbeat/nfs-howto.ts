@@ -74,7 +74,7 @@ force=1
     steps: [
       packages(servers, ['nfs-kernel-server', 'nfs-common']),
       run(servers, 'Stop NFS, and do not start it at boot', stop, {
-        why: 'nfs-client.target would tell clients about a restart at boot, before the locks are there. rpcbind keeps running.',
+        why: 'At boot, nfs-client.target would notify clients of a restart before the replicated lock state is mounted. rpcbind keeps running.',
       }),
       // A fixed fsid keeps file handles valid whatever device number the file system has on the other server.
       file(
@@ -142,7 +142,7 @@ export function nfsStateSteps(
         `mkdir -p ${exported}/${recordsFolder}`,
         ...commands,
       ]),
-      { why: 'mv keeps the owner of the files, as which statd runs.', onReplacement: link, ...limit },
+      { why: 'statd runs as the owner of these files, and mv preserves it.', onReplacement: link, ...limit },
     ),
     run([second], 'Link /var/lib/nfs to the same place', link, { onReplacement: link }),
   ];

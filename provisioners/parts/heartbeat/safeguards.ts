@@ -78,7 +78,7 @@ export function dopdFencing(settings: Settings): Pick<DrbdOptions, 'fencing' | '
 
 /**
  * Returns the command that halts a Primary without valid data. Without -n, halt syncs the disks, which hangs, because DRBD holds writes
- * until the command returns.
+ * until the command returns. Only recommended=on adds -n; the default follows the article.
  */
 export function haltWithoutData(settings: Settings): string {
   return settings['recommended'] === true ? 'halt -f -f -n' : 'halt -f -f';

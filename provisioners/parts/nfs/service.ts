@@ -34,7 +34,9 @@ export function exportPart(paths: readonly string[]): Part {
 
 export interface NfsUse extends NfsMount {
   version: string;
+  /** The time between two writes of a client. */
   intervalMs: number;
+  /** Returns the command that mounts the export on a client after its reboot. */
   attach: () => string;
 }
 

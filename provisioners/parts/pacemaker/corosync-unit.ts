@@ -24,7 +24,7 @@ export const corosyncUnitSettings = (isOn: boolean): Setting[] => [
   },
 ];
 
-/** Returns the uptime before which Corosync does not start. */
+/** Returns the uptime before which Corosync does not start; 0 if corosync.bootDelay is off. */
 export function bootDelaySeconds(values: Settings): number {
   return values['corosync.bootDelay'] === true ? Math.ceil(detectionMs(values) / 1000) + 1 : 0;
 }

@@ -73,7 +73,7 @@ export function fencingDelaySetting(seconds: number): Setting {
     name: 'fencing.delay',
     description:
       'How long the standby waits before it fences the active server. If the servers lose each other, the active one is ' +
-      'then faster and survives. Each crash of the active server takes this much longer.',
+      'then faster and survives. The failover after a crash of the active server takes this much longer.',
     unit: 's',
     defaults: both(seconds),
     schema: wholeSecondsBetween(0, 60),

@@ -14,6 +14,7 @@ import { takeoverDelays, detectionMs, takeoverBegins, type TakeoverOptions } fro
 export interface PacemakerOptions extends TakeoverOptions {
   networks: readonly string[];
   log: string;
+  /** Additional files to save with the record of a run. */
   files: readonly string[];
   /** The id of the promotable clone of DRBD. */
   promotable: string;
@@ -22,6 +23,7 @@ export interface PacemakerOptions extends TakeoverOptions {
   failsBack?: boolean;
   /** The longest interval and the longest timeout of any monitor operation. */
   monitors: { intervalSeconds: number; timeoutSeconds: number };
+  /** The failure-timeout values of the resources, in seconds. After each of them, Pacemaker may retry a failed resource. */
   failureTimeouts: readonly number[];
   /** The names of the servers. Needed only if their fencing delays differ. */
   servers?: readonly string[];

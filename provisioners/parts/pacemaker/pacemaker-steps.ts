@@ -32,7 +32,7 @@ export function fencePeerStep(servers: readonly string[]): RunStep {
       `sed -i '/# if it is not enabled, no point in waiting for it/i ${words}' /usr/lib/drbd/crm-fence-peer.sh`,
     ],
     {
-      why: 'Since 2.1.7, Pacemaker notes times where drbd-utils 9.22 expects words. The handler would wait 90 s for a fenced peer.',
+      why: 'Since 2.1.7, Pacemaker records node states as timestamps, but drbd-utils 9.22 expects words such as "online". The handler would wait 90 s for a fenced peer.',
     },
   );
 }

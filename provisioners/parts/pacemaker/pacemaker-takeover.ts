@@ -12,7 +12,10 @@ export interface FenceDelay {
   seconds: number;
   /** The delay is random, and `seconds` is its maximum. */
   isRandom?: boolean;
-  /** Set if the device or a watchdog causes the delay. Fencing then only counts as done when Pacemaker has confirmed it. */
+  /**
+   * Set if the device or a watchdog causes the delay. Fencing then only counts as done when Pacemaker has confirmed it. `why` explains the
+   * delay in reports. `risk` is the risk of shortening it; without one, lab does not advise a shorter delay.
+   */
   ofDevice?: { why: string; risk?: string };
 }
 

@@ -17,6 +17,7 @@ export interface VmHost {
   /** NIC of the node towards the clients, and the interface that leads to the virtual machine. */
   nic: string;
   tap: string;
+  /** The time limits for the shutdown, after which the virtual machine is killed, and for the start, after which the resource fails. */
   stopSeconds: number;
   startSeconds: number;
 }

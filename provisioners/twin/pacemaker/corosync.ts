@@ -59,8 +59,8 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
     );
   const text = source && withQuorumDevice(layout, tunedText(source, configuration, settings), settings);
   if (text !== undefined && obstacle === undefined) {
-    const adds = !hasToken && settings['token'] !== defaultTokenMs;
-    return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${adds ? lines(['token']) : ''}`).trimEnd()}\n`;
+    const addsToken = !hasToken && settings['token'] !== defaultTokenMs;
+    return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${addsToken ? lines(['token']) : ''}`).trimEnd()}\n`;
   }
   const own = optionOf(configuration.corosync?.options, 'quorum.provider') && quorumSection(text ?? '');
   const usual = layout.servers.length > 2 ? 'quorum {\n    provider: corosync_votequorum\n}' : undefined;

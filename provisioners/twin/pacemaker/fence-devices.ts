@@ -95,7 +95,7 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
   if (wait === undefined)
     return levels.length > 0 ? levels : [{ devices: [], delays: switchDelays(settings), works: true }];
   const setting = `property.${wait.name}`;
-  // A negative value stands for twice the timeout of the watchdog.
+  // `secondsOf` returns NaN for a negative value, which Pacemaker takes as twice the timeout of the watchdog.
   const seconds =
     secondsOf(String(settings[setting] ?? wait.value)) || 2 * numberSetting(settings, 'sbd.watchdogTimeout');
   return [
@@ -133,8 +133,8 @@ function delaysOf(device: Resource, server: Server, settings: Settings): FenceDe
     const own = parts.find((each) => !each.includes(':') || each.startsWith(`${server.member}:`));
     return { setting, seconds: secondsOf(own?.replace(/.*:/, '') ?? '0') };
   };
-  const most = delayOf('pcmk_delay_max');
-  const pacemakerDelay = most.seconds > 0 ? { ...most, isRandom: true } : delayOf('pcmk_delay_base');
+  const delayMax = delayOf('pcmk_delay_max');
+  const pacemakerDelay = delayMax.seconds > 0 ? { ...delayMax, isRandom: true } : delayOf('pcmk_delay_base');
   const kdump = kdumpSeconds(device);
   if (isSbdDevice(device))
     return [
@@ -168,7 +168,7 @@ export function fenceDelays(layout: Layout, victim: string, settings: Settings):
   ].sort((a, b) => b.seconds - a.seconds);
 }
 
-/** Returns the levels that work. */
+/** Returns the levels that work. If the files have neither a device nor SBD, `*` stands for the lab's power switch. */
 export function fenceLevels(layout: Layout, victim: string, settings: Settings): FenceLevel[] {
   const hasSbd = sbdOf(layout.configuration) !== undefined;
   return levelsOf(layout, victim, settings)
