@@ -129,9 +129,12 @@ export interface ServiceStays extends AnyWindow {
   cause: 'none';
   /** The cluster is allowed to move the service. If it does, the window is judged as a planned move. */
   mayMove?: true;
-  /** How long the fault blocks the clients (default: not noticeably). */
+  /** How long the fault may block the clients (default: not noticeably). It is added to the budget of the stall. */
   outageMs?: number;
-  /** How long one outage lasts, if the fault repeats or may block the clients for less than `outageMs`. 0 if it need not block them. */
+  /**
+   * The shortest time for which the fault blocks the clients (default: `outageMs`), e.g. one cut of a flapping link; 0 if it may not block
+   * them at all. The predicted stall is based on it. In virtual time, a lower value also widens the budget (see `tightBudget`).
+   */
   eachOutageMs?: number;
   /**
    * The event that ends the outage (default: `fault-lifted`, the fault is healed). `replication-lost`: the server stops waiting for

@@ -122,8 +122,11 @@ export type Patience = Timeouts;
 
 /** How long `lab` waits for the cluster. These limits do not decide whether a stall passes. */
 export interface Timeouts {
+  /** Until the other server has taken over and the clients write again. */
   takeoverMs: number;
+  /** Until the replicas are connected and up to date, including the boot of a server. */
   redundancyMs: number;
+  /** Until a server has booted and taken the service back. Also the default limit of `serviceOn`, `settled` and `until`. */
   failbackMs: number;
 }
 
@@ -140,7 +143,7 @@ export interface Waits {
   startMs: number;
   /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
-  /** The settings that determine the length of two phases, by their names: `wait-for-peer`, and `form` (forming the membership). */
+  /** Maps a phase after a boot (`wait-for-peer` or `form`) to the settings that determine its length. Reports show this text as it is. */
   governedBy: Readonly<Record<string, string>>;
 }
 
@@ -208,7 +211,10 @@ export interface Stack {
   /** The mistakes in the article, and how the stack handles them. */
   readonly errata: readonly Erratum[];
   readonly secretNames: readonly string[];
-  /** Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an edition that cannot run. */
+  /**
+   * Returns the fault targets: the networks, daemons and disks that faults can act on. Undefined for an edition that cannot run.
+   * The method keeps its old name, because users' own stacks implement it.
+   */
   anatomy(edition: Edition, settings: Settings): FaultTargets | undefined;
   /** Returns the address, port and path at which clients reach the service. */
   service(edition: Edition): Service;
@@ -236,7 +242,7 @@ export interface Stack {
   budget(takeover: Takeover, settings: Settings): Budget;
   /** Returns the timers of a takeover. `lab` predicts the shortest and the expected stall from them. */
   timing(takeover: Takeover, settings: Settings): Timing;
-  /** Returns the timeouts: how long `lab` waits for a takeover, a resync and a failback. */
+  /** Returns how long `lab` waits for the cluster. The method keeps its old name, because users' own stacks implement it. */
   patience(settings: Settings): Timeouts;
   /**
    * Returns the cluster's timers, so that a wait can end early once the cluster has stopped changing. If this method is absent, an

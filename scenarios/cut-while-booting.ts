@@ -18,6 +18,7 @@ export const cutWhileBooting: Scenario = {
     const { networks, replication, bootAlone, clusterService } = stage.faultTargets();
     const server = await stage.active();
     const standby = stage.peerOf(server);
+    // The cut isolates `side` from all other servers. With more than two, it is the standby, so that the active server keeps its quorum.
     const side = stage.servers.length > 2 ? standby : server;
     const cut = partition({
       networks: [...new Set([...networks.heartbeat, networks.replication])],

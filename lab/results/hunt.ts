@@ -76,7 +76,10 @@ const HuntFinding = z.object({
   /** The number of the first such try, from 1. */
   firstTry: z.number(),
   timeline: Outcome.shape.timeline,
-  /** For each timed step: the extra delay in seconds at which the harm still occurred (`holds`) and no longer occurred (`fails`). */
+  /**
+   * How exact the timing of each step after the first must be; `step` counts from 1. `holds` is the longest extra delay in seconds at which
+   * the harm still occurred (0 if none). `fails` is the next longer delay that was tried, which avoided the harm (null if none).
+   */
   windows: z.array(z.object({ step: z.number(), holds: z.number(), fails: z.number().nullable() })),
   /** A repeat run of these steps. Absent if the hunt was interrupted first. */
   replay: z.object({ run: z.string(), isIdentical: z.boolean() }).optional(),
@@ -96,6 +99,7 @@ export const Hunt = z.object({
   set: z.array(z.string()),
   /** A hash of the stack's files and settings. The tries are only valid for a cluster with the same hash. */
   cluster: z.string().optional(),
+  /** The value of `--max-stall`, as the user gave it. */
   maxStall: z.string().optional(),
   seed: z.number(),
   /** The actions that the hunt may use. */

@@ -6,7 +6,7 @@ export const Rules = z.strictObject({
   shiftShare: z.number().positive().default(0.1),
   /** The smallest change that matters, in seconds. A change must reach both thresholds. */
   shiftSeconds: z.number().positive().default(0.5),
-  /** Normal variation between nights, which does not count as evidence. */
+  /** Normal variation between nights, as a share of the stall. Only a change beyond it counts as evidence. */
   nightShare: z.number().nonnegative().default(0.02),
   /** The accepted probability of a false alarm in a night. */
   falseAlarmsPerNight: z.number().positive().max(1).default(0.01),
@@ -53,7 +53,10 @@ export const CellJudgement = z.strictObject({
   /** Stalls in seconds, tonight and in the accepted history (oldest first). */
   now: z.array(z.number()),
   before: z.array(z.number()),
-  /** null if `now` or `before` is empty. In virtual time, where nothing differs by chance, `pValue` is null. */
+  /**
+   * How much the stalls grew tonight (negative if they shrank), in seconds and as a share of the earlier median. null if `now` or `before`
+   * is empty. In virtual time, where nothing differs by chance, `pValue` is null.
+   */
   shift: z.strictObject({ seconds: z.number(), share: z.number(), pValue: z.number().nullable() }).nullable(),
   /** The phase whose median grew (or shrank) most; null without a shift that matters. */
   phase: z

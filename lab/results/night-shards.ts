@@ -2,7 +2,7 @@ import { UsageError } from '../util/errors.ts';
 import { inOrderOfPlan, type Night } from './night.ts';
 import { groupBy } from '../util/group-by.ts';
 
-/** The id that the shards of a night have in common: `night-20261122T010000Z` for `night-20261122T010000Z-1of3`. */
+/** Returns a night's id without its shard suffix: `night-20261122T010000Z` for `night-20261122T010000Z-1of3`. */
 export function wholeNightId({ id, shard }: Pick<Night, 'id' | 'shard'>): string {
   const suffix = shard === null ? '' : `-${shard.index}of${shard.of}`;
   return id.endsWith(suffix) ? id.slice(0, id.length - suffix.length) : id;

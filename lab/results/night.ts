@@ -22,7 +22,7 @@ export const NightCell = z.strictObject({
   /** Settings that were asked for; the rest are defaults. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   repeats: z.int().positive(),
-  /** Estimated seconds of one run, and of provisioning its lab; based on earlier runs if there are any. */
+  /** Estimated seconds of one run, and of provisioning its lab. `from` says in words what they are based on, e.g. earlier runs. */
   estimate: z.strictObject({ runSeconds: z.number(), provisionSeconds: z.number(), from: z.string() }),
 });
 export type NightCell = z.infer<typeof NightCell>;

@@ -15,7 +15,10 @@ export interface PhaseFacts {
   because?: string;
   /** Number of its colour, 1 to 8. Phases that follow each other have different ones. */
   colour: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
-  /** The first of these events ends the phase. Absent if the phase lasts until the client writes again. */
+  /**
+   * The first of these events ends the phase. Empty if its end is instead derived from the state or the story of the run.
+   * Absent if the phase lasts until the client writes again, or is part of a wait for a lock.
+   */
   ends?: readonly Ending[];
   /** The setting that governs the phase: the first of these that the stack has. */
   settings?: readonly string[];

@@ -151,7 +151,7 @@ export const ClientResult = z.strictObject({
   service: z.string().optional(),
   /** The kind of its writer, e.g. `nfs-append` or `sql-insert`. Absent in older records. */
   workload: z.string().optional(),
-  /** The longest stall after the first fault; null if no write was acknowledged. */
+  /** The client's longest stall in the first window, e.g. the failover; null if none was measured. */
   stallSeconds: z.number().nonnegative().nullable(),
   /** Writes that were started. */
   operations: z.int().nonnegative(),
@@ -344,7 +344,7 @@ export const RunRecord = z.strictObject({
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   /** The random wait before the first fault; null if there was none. */
   blow: FaultDelay.nullable(),
-  /** The longest stall after the first fault. */
+  /** The longest stall in the first window, e.g. the failover; null if none was measured. A later window may have a longer one. */
   stallSeconds: z.number().nonnegative().nullable(),
   clients: z.array(ClientResult),
   /** The user's own client and the load, if there was one. */

@@ -13,11 +13,12 @@ export interface Tuning extends Pick<Advice, 'risk' | 'source'> {
   set: readonly string[];
 }
 
-/** A shorter time until a silent server is declared dead. It depends on when the last heartbeat was sent. */
+/** A change that makes the cluster declare a silent server dead sooner. */
 export interface Detection extends Tuning {
+  /** The shortest and longest detection time with the new value. The time varies with how recent the last heartbeat was. */
   leastSeconds: number;
   mostSeconds: number;
-  /** The longest time that the present value explains. */
+  /** The longest detection time with the present value. */
   presentSeconds: number;
 }
 

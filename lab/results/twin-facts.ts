@@ -6,7 +6,7 @@ const place = { file: z.string(), line: z.int().positive() };
 const StandIn = z.strictObject({ ...place, text: z.string() });
 export type StandIn = z.infer<typeof StandIn>;
 
-/** The line of a setting in the user's files, without its value. */
+/** The line of a setting in the user's files. `before` and `after` are the text of the line on either side of the value. */
 const SettingLine = z.strictObject({ ...place, before: z.string(), after: z.string() });
 export type SettingLine = z.infer<typeof SettingLine>;
 

@@ -52,7 +52,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
     (a, b) => a.atMs - b.atMs,
   );
   const empty = { ...emptyRecord(spec, scenario, material.broken), accelerator: lab.accelerator };
-  const kind = {
+  const predictedRun = {
     stack: spec.stack,
     settings: spec.settings,
     record: { ...empty, host: material.hostFacts, faults: stage.faults },
@@ -62,7 +62,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
     explainByRetries(
       {
         ...withDecidingTimer(measureWindow(window, material, seen, history), seen, timeoOf(spec.settings)),
-        prediction: predictWindow(window, kind, material.earlier),
+        prediction: predictWindow(window, predictedRun, material.earlier),
       },
       seen,
     ),

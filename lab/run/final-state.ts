@@ -28,7 +28,7 @@ const healthyWithinMs = 120_000;
 
 type FinalParts = Pick<FinalState, 'expectedActive' | 'replicas'> & { journal: Journal; waiting: Waiting };
 
-/** Reads the state of the cluster after the scenario. Waits a while for it to be healthy, if at least the replicas are connected. */
+/** Reads the state of the cluster after the scenario. If the replicas could be compared, or a twin has none, waits a while for health. */
 export async function gatherFinalState(
   { stack, settings }: Pick<LabSpec, 'stack' | 'settings'>,
   lab: Lab,
@@ -37,7 +37,7 @@ export async function gatherFinalState(
   const check = (): Promise<FinalState['health']> =>
     stack.health(lab, settings, { thorough: true, signal: waiting.signal });
   const first = await check();
-  const lacking = problemsOf(first);
+  const firstProblems = problemsOf(first);
   let [health, polls] = [first, 0];
   const look = async (): Promise<Seen<undefined>> => {
     if (polls++ > 0) health = await check();
@@ -56,11 +56,11 @@ export async function gatherFinalState(
     await waitForCluster(awaited, waiting).catch((error: unknown) => {
       if (!(error instanceof NotRecoveredError)) throw error;
     });
-  if (lacking.length > 0 && health.every(({ ok }) => ok))
+  if (firstProblems.length > 0 && health.every(({ ok }) => ok))
     journal.note({
       source: 'lab',
       kind: 'whole-again',
-      text: `healthy after a delay; until then: ${lacking.join('; ')}`,
+      text: `healthy after a delay; until then: ${firstProblems.join('; ')}`,
     });
   return { active: await stack.active(lab), expectedActive, health, replicas };
 }

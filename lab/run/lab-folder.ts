@@ -22,7 +22,7 @@ export const LabDescription = z.strictObject({
   provider: z.enum(['qemu', 'virtualbox', 'libvirt']),
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   createdAt: z.string(),
-  /** Name of the snapshot of its healthy state. */
+  /** Name of the snapshot of its healthy state; null if the provider has no snapshots. */
   snapshot: folderName.nullable(),
 });
 export type LabDescription = z.infer<typeof LabDescription>;
@@ -30,6 +30,7 @@ export type LabDescription = z.infer<typeof LabDescription>;
 export interface KnownLab {
   description: LabDescription;
   directory: string;
+  /** `damaged`: the lab is not running, and its snapshot is missing. */
   state: 'running' | 'stopped' | 'damaged';
   /** What another process is doing with the lab, if one holds its lock. */
   busyWith: string | null;

@@ -79,13 +79,19 @@ export function newSession(parts: SessionParts): Session {
     },
 
     close: async ({ hurry }) => {
-      const called = await applications.stop();
+      const applicationResults = await applications.stop();
       data ??= await salvage(writers);
       const locks = (await lock?.stop()) ?? null;
       const load = (await watchdogs?.stop()) ?? null;
       await observers?.stop({ hurry });
       const pcaps = (await stopCaptures?.().catch(() => [])) ?? [];
-      return { data, locks, load, pcaps, ...(called.length > 0 && { applications: called }) };
+      return {
+        data,
+        locks,
+        load,
+        pcaps,
+        ...(applicationResults.length > 0 && { applications: applicationResults }),
+      };
     },
   };
 }

@@ -14,7 +14,7 @@ export interface StageLog {
   note(text: string, kind?: EventKind, node?: string, subject?: string, details?: Details): void;
   /** Shows something on the terminal that does not belong in the record. */
   warn(text: string): void;
-  /** Records something that a node did between `askedMs`, on the host's monotonic clock, and now. */
+  /** Records an event that happened between `askedMs` (on `labClock`) and now. It is dated in the middle of that time. */
   noteSince(
     askedMs: number,
     text: string,

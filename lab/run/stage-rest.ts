@@ -16,7 +16,7 @@ function isHealthy(state: ClusterState): boolean {
 /** Returns true if the service is stopping, starting, or down but may still return. A standby starting its replica does not count. */
 export function isMoving({ watch }: Waiting): boolean {
   const active = serversThat(watch.state, isActive);
-  // heartbeat does not report the end of every takeover. Until its server is active, the service counts as down.
+  // `takeover` is ignored, because heartbeat does not always log its end. An unfinished takeover shows as no active server.
   const busy = serversThat(
     watch.state,
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),

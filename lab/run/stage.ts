@@ -128,8 +128,8 @@ export function openStage(parts: StageParts): OpenStage {
     } finally {
       const holders = serversThat(watch.state, isActive);
       // A server that was fenced or has halted did not hand anything over.
-      const ranOn = serversThat(watch.state).includes(from) && watch.bootsOf(from) === boots;
-      const hasMoved = ranOn && holders.length > 0 && !holders.includes(from);
+      const hasKeptRunning = serversThat(watch.state).includes(from) && watch.bootsOf(from) === boots;
+      const hasMoved = hasKeptRunning && holders.length > 0 && !holders.includes(from);
       if (request.cause === 'none' && request.mayMove && hasMoved)
         Object.assign(opened, { cause: 'planned' });
       opened.endMs = round(journal.nowMs());

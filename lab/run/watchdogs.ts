@@ -47,12 +47,12 @@ export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchd
       (each) => each.of === of && atMs >= each.fromMs && atMs - worstLateMs <= each.toMs,
     );
     if (wasAway || atMs >= (awaySince.get(of) ?? Infinity)) return;
-    const held = watched.get(of) ?? { wakes: 0, worstLateMs: 0 };
+    const soFar = watched.get(of) ?? { wakes: 0, worstLateMs: 0 };
     watched.set(of, {
       of,
       everyMs,
-      wakes: held.wakes + wakes,
-      worstLateMs: round(Math.max(held.worstLateMs, worstLateMs)),
+      wakes: soFar.wakes + wakes,
+      worstLateMs: round(Math.max(soFar.worstLateMs, worstLateMs)),
     });
     if (worstLateMs > lateMs && late.length < mostLate) late.push({ of, atMs, lateMs: round(worstLateMs) });
   };

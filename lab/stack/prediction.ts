@@ -70,14 +70,14 @@ export function predict(
   const client = Math.min(clients.mostSeconds(away), clientSecondsOf(timing, earlier, away));
   const fromSeconds = least + Math.min(...work) - widening - intervalMs / 1000;
   // If an earlier stall was shorter than the floor, the timers did not block its clients, and the floor does not limit the band.
-  const held = earlier.every(
+  const doesFloorApply = earlier.every(
     (each) => each.awaySeconds + each.clientSeconds >= leastOf(each.timing) - intervalMs / 1000,
   );
   return {
     floorSeconds,
     expectedSeconds: thousandths(away + client),
     band: {
-      fromSeconds: thousandths(Math.max(held ? floorSeconds : 0, fromSeconds)),
+      fromSeconds: thousandths(Math.max(doesFloorApply ? floorSeconds : 0, fromSeconds)),
       toSeconds: thousandths(longestAway + clients.mostSeconds(longestAway)),
     },
     terms: [

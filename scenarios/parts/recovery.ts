@@ -73,7 +73,7 @@ export async function serverResumes(
   });
 }
 
-/** Heals a cut between the servers, and measures the stall until one of them keeps the service. */
+/** Heals a cut that was injected on the node `on`, and measures the stall until one server keeps the service. `server` was active. */
 export async function networkReturns(stage: Stage, cut: Fault, server: string, on = server): Promise<void> {
   await stage.window(
     { name: 'return', title: 'the network works again', from: server, cause: 'none' },

@@ -65,7 +65,7 @@ interface SilenceOptions {
 
 /**
  * Waits until a node has sent no frame for a while.
- * @returns the time of its last frame on the host's monotonic clock, and a sentence that names the observer
+ * @returns the time of its last frame on `labClock`, and a sentence that names the observer
  * @throws TimeoutError if it keeps sending, or never sent anything, so that its silence proves nothing
  */
 export async function untilSilent(

@@ -50,12 +50,12 @@ export function stretchesOf(
       failures.some((ms) => ms <= period.fromMs) &&
       failures.some((ms) => ms >= toMs) &&
       serversThat(state, isPrimary).length === 0;
-    const lacking = obstacleIn(state, startMs, isRecovering, period.fromMs >= fencedMs);
+    const stateObstacle = obstacleIn(state, startMs, isRecovering, period.fromMs >= fencedMs);
     const obstacle: PhaseName | undefined = isRetrying
       ? 'fence-failed'
-      : lacking && blind.includes(period)
+      : stateObstacle && blind.includes(period)
         ? 'unexplained'
-        : lacking;
+        : stateObstacle;
     // Once quorum is back, a normal takeover continues, so `no-quorum` does not start a recovery.
     isRecovering = obstacle !== undefined && obstacle !== 'no-quorum';
     const last = stretches.at(-1);
@@ -96,7 +96,7 @@ function rollsBackTakeover({ until }: Period, promoted: Set<string>): boolean {
  */
 function obstacleIn(
   { servers }: ClusterState,
-  stallMs: number,
+  stallStartMs: number,
   isRecovering: boolean,
   isFenced: boolean,
 ): PhaseName | undefined {
@@ -113,7 +113,7 @@ function obstacleIn(
       : 'no-data';
   if (up.every(({ lostQuorum }) => lostQuorum)) return 'no-quorum';
   if (all.some(({ fencing }) => fencing === 'failed')) return 'fence-failed';
-  const current = up.filter((server) => couldServe(server, stallMs));
+  const current = up.filter((server) => couldServe(server, stallStartMs));
   const isFormed = up.some(({ joining }) => joining === null);
   if (isFormed && current.length === 0) {
     const isNoticed = isFenced && all.every(({ power, declaredDead }) => power === 'up' || declaredDead);

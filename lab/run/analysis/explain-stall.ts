@@ -12,6 +12,7 @@ import { stretchesOf, type Stretch } from '../../results/state/obstacles.ts';
 /** A part of a stall in which no obstacle, such as a lost quorum, blocks the cluster. It is `open` if no write ends it. */
 export interface Episode extends Stall {
   client: string;
+  /** True if the stall begins with this episode. A later one follows an obstacle or a takeover that was rolled back. */
   isFirst: boolean;
   /** The state of the cluster at the end of the episode; undefined if unknown. */
   state: ClusterState | undefined;

@@ -15,6 +15,7 @@ export function tightBudget(
   const isAway = ({ name, includes }: Phase): boolean =>
     !isClientPhase(name) || name === 'write' || !includes.every(isClientPhase);
   const measured = sum(phases.filter(isAway).map(({ seconds }) => seconds ?? 0));
+  // The measured stall may have had the timers at their shortest, so allow for the rest of their range.
   const slack = sum(
     timings[0]?.timers.map(({ leastSeconds, mostSeconds }) => mostSeconds - leastSeconds) ?? [],
   );

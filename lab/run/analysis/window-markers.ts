@@ -75,16 +75,16 @@ function stayingMarkers(
 ): readonly PhaseMarker[] {
   const during = eventsDuring(events, episode);
   const isLifted = during.some(({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000);
-  const announced = window.cause === 'none' ? outagePhases(window) : [];
-  const isSeen = during.some((event) => announced[0]?.matches(event));
+  const declaredOutage = window.cause === 'none' ? outagePhases(window) : [];
+  const isSeen = during.some((event) => declaredOutage[0]?.matches(event));
   const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
   // A slow disk causes no outage, only slow writes.
   const isOnlySlow = faults.length > 0 && faults.every((name) => name === 'slow-disk');
   // Use the first explanation that applies. A fault only explains the stall if it ended during the stall.
   const [markers = []] = [
-    isSeen ? announced : [],
+    isSeen ? declaredOutage : [],
     replicationOutage(events, episode),
-    isOnlySlow ? [] : announced,
+    isOnlySlow ? [] : declaredOutage,
     isLifted ? outagePhases({ outageMs: 0 }) : [],
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);

@@ -25,6 +25,7 @@ export async function startCaller(lab: Lab, wanted: Wanted, zeroMs: number) {
   const seen = { calls: 0, lastCallMs: 0 };
   let open: FailedCall | undefined;
   const onLine = (line: string, hostMs: number): void => {
+    // application.pl prints `B` when a call begins, and `T <hex>` with the end of the output of a call that failed.
     if (line === 'B') open = { call: seen.calls, atMs: Math.round(hostMs - zeroMs), error: null, output: '' };
     if (line.startsWith('T ') && open)
       open.output = printableLines(Buffer.from(line.slice(2), 'hex').toString()).trim();

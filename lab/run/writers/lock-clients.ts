@@ -116,7 +116,7 @@ function programOf(command: RunningCommand, zeroMs: number): LockProgram {
   };
 }
 
-/** A line of either program, in milliseconds of the client's monotonic clock. */
+/** Parses a line of either program: `H` (lock taken), `R` (released) or `T` (a try). Times are on the client's monotonic clock. */
 export function parseLockLine(
   line: string,
 ): { what: 'H' | 'R' | 'T'; startMs: number; endMs: number; result: string } | undefined {

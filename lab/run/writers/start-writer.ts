@@ -6,7 +6,7 @@ import type { HttpPut, Workload } from '../../stack.ts';
 import { clientProgram } from './client-program.ts';
 import { startWriterProgram, type WriterProgram } from './writer.ts';
 
-/** Enough for most runs; later records extend the file. */
+/** A writer on a block device allocates this much of its file in advance. That is enough for most runs; later records extend the file. */
 const allocatedSectors = 4096;
 
 /** Starts the writer that a workload asks for. */

@@ -16,9 +16,11 @@ interface ProgramRun {
   samples: GuestSample[];
   clock: Pick<ClockTrack, 'toHost'>;
   startedMs: number;
+  /** The sequence number of its first operation. */
   first: number;
 }
 
+/** `usualLatencyMs` is the median of this many of the latest acknowledged operations. */
 const latestSamples = 9;
 /** The program exits after this many seconds, in case lab was killed. */
 const lifetimeSeconds = 3600;
@@ -125,6 +127,7 @@ export async function startWriterProgram(
     leave: () => {
       mayEnd = true;
       const run = runs.at(-1);
+      // The fault may reset the client's clock, so keep the present readings for the samples of this run.
       if (run !== undefined) run.clock = machine.monotonicClock.copy();
     },
     restart: async () => {

@@ -9,6 +9,7 @@ export function managerOf({ settings }: RunSettings): 'pacemaker' | 'heartbeat' 
 
 /** Returns how long the timers of a cluster can take to detect a dead server, plus a margin; undefined if that is not known. */
 export function detectionMs(settings: RunSettings['settings']): number | undefined {
+  // The factors convert each timer to milliseconds. keepalived's is 4000, because it waits for up to four times `advert_int` seconds.
   const factors = { deadtime: 1000, advert_int: 4000, token: 3, consensus: 1, 'qdevice.sync_timeout': 1 };
   const ms = Object.entries(factors).reduce(
     (all, [name, factor]) => all + factor * Number(settings[name] ?? 0),
