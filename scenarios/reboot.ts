@@ -5,7 +5,7 @@ import { usualChecks } from './parts/usual-checks.ts';
 
 export const rebootScenario: Scenario = {
   name: 'reboot',
-  title: 'The active server is rebooted in order, as after an update',
+  title: 'The active server is rebooted cleanly, as after an update',
   question: 'How long do clients wait when the active server is rebooted, and when it comes back?',
   needs: ['power'],
 

@@ -19,7 +19,7 @@ export const noFailedOperation: Check = {
     const harmful = ({ errors, workload }: ClientResult): ClientResult['errors'] =>
       harmfulErrors(errors, { ...facts, workload });
     const failed = clients.filter((client) => Object.keys(harmful(client)).length > 0);
-    if (failed.length === 0) return { verdict: 'pass', message: 'no write failed that could have waited' };
+    if (failed.length === 0) return { verdict: 'pass', message: 'no write failed with an unexpected error' };
     const errors = sumByName(failed.map(harmful));
     const counts = Object.entries(errors).map(([name, count]) => `${name} for ${count}`);
     const message = `${failed.map(({ name }) => name).join(' and ')} got ${counts.join(' and ')} of ${failed.length === 1 ? 'its' : 'their'} writes`;

@@ -59,7 +59,7 @@ export const knownCommands: KnownCommand[] = commandGroups.flatMap((group) =>
   })),
 );
 
-const optionsWithValue = new Set(['--name', '--provider']);
+const optionsWithValue = new Set(['--name', '--provider', '--time']);
 
 /** Returns the command to load: the first operand, or the one after `help`. Undefined if there is none, as in `lab --help`. */
 export function commandNameOf(argv: readonly string[]): string | undefined {

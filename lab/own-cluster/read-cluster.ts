@@ -143,7 +143,10 @@ async function readConfiguration(
       if (bad === undefined) throw error;
       unused.add(bad);
       if (named !== undefined && hasOddName(bad))
-        skipped.push({ text: 'This file quotes DRBD, but is none of its files', at: startOf(bad.file) });
+        skipped.push({
+          text: 'This file looks like configuration of DRBD, but drbdadm cannot read it',
+          at: startOf(bad.file),
+        });
       else unread.push(error);
       return await readReplication();
     }

@@ -59,7 +59,7 @@ const table = {
   'failed-start': { label: 'failed start', endsWhen: 'the start has failed', colour: 6, ends: [] },
   trouble: {
     label: 'other trouble',
-    endsWhen: 'the trouble that the story tells of ends',
+    endsWhen: 'the problem that the story reports is over',
     colour: 5,
     ends: [],
   },

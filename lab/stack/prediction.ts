@@ -85,7 +85,7 @@ export function predict(
       {
         name: 'beside the timers',
         seconds: thousandths(usual),
-        from: `median of what earlier runs took until the service was there again, their timers taken off (${range(work)})`,
+        from: `the median outage of earlier runs, minus their timers (${range(work)})`,
       },
       { name: 'clients', seconds: thousandths(client), from: clients.from },
     ].filter((term) => term.seconds !== 0),

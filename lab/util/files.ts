@@ -67,6 +67,6 @@ export async function replaceOwnFile(
   const isLink = (await lstat(file).catch(() => undefined))?.isSymbolicLink() === true;
   const present = isLink ? '' : ((await readIfExists(file)) ?? '');
   if (present !== '' && !isOwn(present))
-    throw new Error(`${file} is another file; move it, or name another folder`);
+    throw new Error(`${file} was not written by lab; move it, or name another folder`);
   await replaceFile(file, text, options);
 }

@@ -108,7 +108,7 @@ const base: PlanSection = {
         'mkfs.ext3 /dev/vol/data',
       ],
       {
-        why: 'Mended: the partition has a name, the article’s second one is optional, and it prints no lvcreate. The installer’s ext3 is what is mounted later.',
+        why: 'Corrected: a real partition replaces the article’s placeholders, and lvcreate and mkfs are added.',
       },
     ),
   ],

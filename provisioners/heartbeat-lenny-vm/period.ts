@@ -169,7 +169,7 @@ function heartbeat(settings: Settings): PlanSection {
         `Copy them to ${backup}`,
         ['cd /etc/ha.d', `scp ha.cf haresources authkeys ${backup}:$PWD`],
         {
-          why: 'Mended: the article copies authkey, to a file whose name is that of the server and the folder. Files were written since the last cd.',
+          why: 'Corrected: the article misspells authkeys and misplaces the colon. The cd is repeated, because files were written in between.',
         },
       ),
       file([backup], '/etc/ha.d/ha.cf', haCf('192.168.1.11'), {

@@ -45,7 +45,7 @@ export function huntHtml(hunt: Hunt): string {
 </header>
 <main>
 ${hunt.findings.map(findingSection)}
-<section><h2>What it leaves open</h2>${gapsOf(hunt).map((each) => h`<p>${each}</p>`)}</section>
+<section><h2>What the hunt did not cover</h2>${gapsOf(hunt).map((each) => h`<p>${each}</p>`)}</section>
 <section><h2>All tries</h2>${table('Tries', ['Try', 'Steps', 'Result'], rows)}</section>
 </main>`;
   return renderPage(`Hunt on ${hunt.name}`, body, { ownStyle: ' td { white-space: normal }' });

@@ -48,7 +48,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
   return {
     name,
     title: title ?? steps.map(stepInWords).join('; '),
-    question: 'Is data lost, or the service away although a server could provide it?',
+    question: 'Is data lost, or is the service down although a server could provide it?',
     needs: ['power', 'pause', 'network-rules'],
     unsuited: ({ stack, edition, settings }) => {
       const targets = stack.anatomy(edition, settings);

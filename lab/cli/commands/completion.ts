@@ -86,8 +86,8 @@ const valuesByName: Readonly<Record<string, Values>> = {
   product: words(products),
   platform: words(platformNames),
   edition: words(['current', 'period']),
-  // The formats of both `plan` and `nightly`, because a flag has the same completions in every command.
-  format: words(['md', 'sh', 'json', ...listFormats]),
+  // The formats of `plan`, `audit` and `nightly`, because a flag has the same completions in every command.
+  format: words(['md', 'sh', 'json', 'sarif', ...listFormats]),
   set: words(stacks.flatMap((stack) => stack.settings.map((setting) => `${setting.name}=`))),
   node: words(
     stacks.flatMap((stack) =>

@@ -131,7 +131,19 @@ function shardsOf(options: NightOptions, labs: number, cells: number): number {
 /** Options that every job gets, so that all parts have the same seed and provider. */
 function optionsForJobs(options: NightOptions, { seed }: PreparedNight['night']): string[] {
   const flags = (
-    ['config', 'stacks', 'scenarios', 'repeat', 'jobs', 'budget', 'out', 'provider', 'time'] as const
+    [
+      'config',
+      'stacks',
+      'scenarios',
+      'repeat',
+      'jobs',
+      'budget',
+      'out',
+      'provider',
+      'time',
+      'client',
+      'load',
+    ] as const
   ).flatMap((name) => {
     const value = options[name];
     return value === undefined ? [] : [`--${name}`, String(value)];

@@ -10,6 +10,7 @@ import { LabError, UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { labRequest, type RequestedLab } from '../labs/request.ts';
+import { isPath } from '../load/own-file.ts';
 import { defaultOut } from '../options.ts';
 import { tell } from '../output.ts';
 import { stackFrom } from '../load/own-stack.ts';
@@ -153,7 +154,7 @@ export function repeatCommand(
   names: readonly string[],
   { out, name, maxStall }: Pick<GlobalOptions, 'name'> & { out: string; maxStall?: string | undefined },
 ): string {
-  const files = names.filter((name) => /[/\\]|\.[cm]?[jt]s$/.test(name));
+  const files = names.filter(isPath);
   const folder = out === defaultOut ? [] : ['--out', out];
   const lab = name === undefined ? [] : ['--name', name];
   const maxStallFlag = maxStall === undefined ? [] : ['--max-stall', maxStall];

@@ -95,7 +95,11 @@ export async function readRuns(
 
 /** Returns true for entries of a results folder that are not runs. The shell pattern `lab-results/*` matches these too. */
 export function isNoRun(path: string): boolean {
-  return ['index.jsonl', 'baseline.json', 'nights', latestLink, 'runs.html'].includes(basename(path));
+  const name = basename(path);
+  return (
+    ['index.jsonl', 'baseline.json', 'nights', latestLink, 'runs.html'].includes(name) ||
+    /^(?:hunt|sweep)-\d/.test(name)
+  );
 }
 
 /** Judges a record with the checks of this release. If its scenario is not built in, only the general checks are repeated. */

@@ -65,7 +65,7 @@ export const namedFaults: readonly NamedFault[] = [
     () => halt,
   ),
   faultOf('power-off', 'cut the power', 'power state; no frame for 1.5 s', {}, () => powerOff()),
-  faultOf('reboot', 'reboot in order: services stop first', 'console output', {}, () => reboot()),
+  faultOf('reboot', 'reboot cleanly: services stop first', 'console output', {}, () => reboot()),
   faultOf('reset', 'press the reset button', 'power state', {}, () => reset()),
   faultOf(
     'freeze',
@@ -238,7 +238,7 @@ export const namedFaults: readonly NamedFault[] = [
   ),
   faultOf(
     'fence-device',
-    'make the fence device fail when this node uses it, or only take its time',
+    'make the fence device fail or respond slowly when this node uses it',
     'the fence agent reports it',
     {
       act: amount(0.1, 3600).optional().describe('seconds until it cuts the power'),

@@ -94,7 +94,10 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
     if (/^placement-strategy\W+(?!default)\w/.test(each.text))
       skip('The output of pcs does not show the capacities of the nodes', each);
   if (!top.some(({ text }) => /^(?:Cluster Name|Stonith Devices|Cluster Properties):/.test(text)))
-    skipped.push({ text: "A part of 'pcs config' does not show the fencing", at: startOf(source.file) });
+    skipped.push({
+      text: "This is only a part of the output of 'pcs config', without the fencing",
+      at: startOf(source.file),
+    });
   return { xml: xmlOf(configuration), skipped };
 }
 

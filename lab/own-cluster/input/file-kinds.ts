@@ -57,16 +57,20 @@ const neverConfiguration =
 /** Matches a path that identifies a sosreport or crm report. Such a report has thousands of files, so only known file names are used. */
 export const reportPath = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
 
-export const isNeverRead = (file: string): boolean => neverConfiguration.test(`/${file.toLowerCase()}`);
+/** Returns the path that the patterns are matched against. A template counts as the file that it generates. */
+const pathToMatch = (file: string): string =>
+  `/${file.toLowerCase().replace(/\.(?:j2|erb|tm?pl|template)$/, '')}`;
+
+export const isNeverRead = (file: string): boolean => neverConfiguration.test(pathToMatch(file));
 
 export function kindByPath(file: string): Kind | undefined {
-  const path = `/${file.toLowerCase().replace(/\.(?:j2|erb|tm?pl|template)$/, '')}`;
+  const path = pathToMatch(file);
   return neverConfiguration.test(path) ? undefined : byPath.find(([pattern]) => pattern.test(path))?.[1];
 }
 
 /** Returns true if a file is worth opening, judging only by its path. */
 export function isCandidate(file: string): boolean {
-  const path = `/${file.toLowerCase()}`;
+  const path = pathToMatch(file);
   return (
     kindByPath(file) !== undefined ||
     // The package list of a sosreport is a link to a file in one of these folders.

@@ -68,7 +68,7 @@ export async function makeMachines(making: Making): Promise<void> {
       timeoutMs: upTimeoutMs,
     }),
   );
-  await progress.step('let root in on every node', () => allowRootLogin(making));
+  await progress.step('allow root to log in on every node', () => allowRootLogin(making));
 }
 
 async function allowRootLogin(making: Making): Promise<void> {

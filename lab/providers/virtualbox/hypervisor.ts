@@ -51,12 +51,11 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
   };
 }
 
-/** NIC 1 is Vagrant's NAT; those of the topology follow in their order. */
+/** VirtualBox counts adapters from 1, so eth0 (Vagrant's NAT) is adapter 1, and eth1 is adapter 2. */
 function nicNumber({ node }: MachineId, nic: string): number {
   const names = node.nics.map(({ name }) => name);
-  const index = names.indexOf(nic);
-  if (index < 0) throw new UsageError(`${node.name} has no ${nic}`, didYouMean(nic, names));
-  return index + 2;
+  if (!names.includes(nic)) throw new UsageError(`${node.name} has no ${nic}`, didYouMean(nic, names));
+  return Number(nic.slice('eth'.length)) + 1;
 }
 
 /**

@@ -112,7 +112,7 @@ ${longest > 0 && [bar('Before', changes, 'beforeSeconds', longest), bar('Tonight
 <div class="scroll" role="region" tabindex="0" aria-label="${`Phases of ${cell.cell.scenario} on ${cell.row}`}"><table class="phase-table" role="table">
 <thead role="rowgroup"><tr role="row"><th scope="col" role="columnheader">Phase</th>${heads}<th scope="col" role="columnheader" class="governed">Governed by</th></tr></thead>
 <tbody role="rowgroup">${changes.map((change, i) => phaseRow(change, i, change.name === mostChanged))}</tbody></table></div>
-<p class="note">Medians of each phase over the runs in which its end was observed; they need not add up to the median stall. – is not observed.</p>`;
+<p class="note">Medians of each phase over the runs in which its end was observed; they need not add up to the median stall. A dash means that the phase was not observed.</p>`;
 }
 
 function phaseRow(change: PhaseChange, i: number, hasChangedMost: boolean): Html {

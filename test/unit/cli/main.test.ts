@@ -31,6 +31,7 @@ describe('the command line', () => {
 
   it('finds the verb behind options that take a value', () => {
     expect(commandNameOf(['--name', 'up', 'status'])).to.equal('status');
+    expect(commandNameOf(['--time', 'real', 'status'])).to.equal('status');
     expect(commandNameOf(['--json', 'list', 'labs'])).to.equal('list');
     expect(commandNameOf(['help', 'plan'])).to.equal('plan');
     expect(commandNameOf(['--version'])).to.equal(undefined);

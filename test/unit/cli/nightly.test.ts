@@ -117,6 +117,8 @@ describe('lab nightly --list', () => {
         '2h',
         '--set',
         'deadtime=12',
+        '--client',
+        'true',
       ];
       const { stdout, code } = await runLab(folder, asked);
       expect(code).to.equal(0);
@@ -125,6 +127,7 @@ describe('lab nightly --list', () => {
       expect(include.map(({ shard }) => shard)).to.deep.equal(['1of3', '2of3', '3of3']);
       const seeds = new Set(include.map(({ args }) => /--seed (\d+)/.exec(args)?.[1]));
       expect(seeds.size).to.equal(1);
+      expect(include[0]?.args).to.contain('--client true');
       const part = await runLab(folder, [
         'nightly',
         '--list',

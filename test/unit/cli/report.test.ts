@@ -69,7 +69,9 @@ describe('lab report', () => {
       expect((await read('ci/runs.csv')).split('\r\n')).to.have.length(4);
       expect((await runLab(folder, ['report', 'a', '--reports', 'ci'])).stderr).to.equal('');
       await writeFile(join(folder, 'ci/junit.xml'), 'mine');
-      expect((await runLab(folder, ['report', 'a', '--reports', 'ci'])).stderr).to.contain('is another file');
+      expect((await runLab(folder, ['report', 'a', '--reports', 'ci'])).stderr).to.contain(
+        'was not written by lab',
+      );
       expect(await read('ci/junit.xml')).to.equal('mine');
     }));
 
@@ -92,7 +94,7 @@ describe('lab report', () => {
       await writeFile(page, '<!doctype html>my tests');
       const { code, stderr } = await runLab(folder, ['report']);
       expect(code).to.equal(0);
-      expect(stderr).to.match(/^note: .*report\.html is another file; move it/);
+      expect(stderr).to.match(/^note: .*report\.html was not written by lab; move it/);
       expect(await readFile(page, 'utf8')).to.equal('<!doctype html>my tests');
     }));
 

@@ -117,7 +117,8 @@ describe('lab report on all of a results folder', () => {
   it('reads the runs, and passes over what else lies there', () =>
     withRuns(async (folder) => {
       const results = join(folder, 'lab-results');
-      await mkdir(join(results, 'nights'));
+      for (const name of ['nights', 'hunt-20260101T000000Z-a', 'sweep-20260101T000000Z-a-b'])
+        await mkdir(join(results, name));
       await writeFile(join(results, 'baseline.json'), '{}');
       const all = (await readdir(results)).sort().map((name) => `lab-results/${name}`);
       expect(all).to.include.members(['lab-results/index.jsonl', 'lab-results/nights']);

@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { isCandidate } from '../../../lab/own-cluster/input/file-kinds.ts';
 import { secretStandIn, withoutSecrets } from '../../../lab/util/secrets.ts';
 
 /** From the metadata of resource-agents, fence-agents and cluster-glue in Debian 12 and 13. */
@@ -75,5 +76,12 @@ describe('secrets in the files of a cluster', () => {
   it('do not include the token of Corosync, or the path of its key', () => {
     const text = 'token: 1000\nkeyfile: /etc/key\npcs cluster setup a b totem token=1000';
     expect(withoutSecrets(text)).to.equal(text);
+  });
+});
+
+describe('a file with a key', () => {
+  it('is not opened, even if it is a template', () => {
+    const files = ['tls.key', 'tls.key.j2', 'authkeys.erb', 'notify.sh.j2'];
+    expect(files.filter((name) => isCandidate(`etc/keepalived/${name}`))).to.deep.equal(['notify.sh.j2']);
   });
 });

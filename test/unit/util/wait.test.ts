@@ -88,7 +88,7 @@ describe('waitFor', () => {
     const startMs = performance.now();
     const error = await errorOf(waitFor('nfs01', never, { timeoutMs: 20 }));
     expect(error).to.be.instanceOf(TimeoutError);
-    expect(String(error)).to.include('a look that did not answer');
+    expect(String(error)).to.include('a check that did not answer');
     expect(elapsedSince(startMs)).to.be.lessThan(1000);
   });
 

@@ -32,7 +32,9 @@ describe('lab report merge and lab report --night', () => {
       writeFileSync(join(folder, 'night', 'night.md'), '# My notes\n');
       const redrawn = await runLab(folder, ['report', '--night', '--out', 'all', '--reports', 'night']);
       expect(redrawn.code).to.equal(0);
-      expect(redrawn.stderr).to.match(/^note: night\.md of .*night\/night\.md is another file; move it.*\n$/);
+      expect(redrawn.stderr).to.match(
+        /^note: night\.md of .*night\/night\.md was not written by lab; move it.*\n$/,
+      );
       expect(readFileSync(join(folder, 'night', 'night.md'), 'utf8')).to.equal('# My notes\n');
       const again = await runLab(folder, ['report', '--night', '--out', 'all']);
       expect([again.code, again.stderr]).to.deep.equal([0, '']);

@@ -153,6 +153,9 @@ describe('lab scenario --failed', () => {
     expect(repeatCommand(['hard-halt'], { out: 'lab-results' })).to.equal(
       'lab scenario --failed --keep-failed',
     );
+    expect(repeatCommand(['steps.yaml'], { out: 'lab-results' })).to.equal(
+      'lab scenario steps.yaml --failed --keep-failed',
+    );
     expect(repeatCommand(['hard-halt', './my own.ts'], { out: 'here', name: 'one' })).to.equal(
       "lab scenario './my own.ts' --name one --out here --failed --keep-failed",
     );

@@ -129,6 +129,16 @@ describe('the hypervisor VirtualBox', () => {
     expect(await hypervisor.linkState(first, 'eth1')).to.equal('up');
   });
 
+  it('pulls the right cable, in whichever order the topology lists the cards', async () => {
+    const fake = fakeVirtualBox();
+    const [machine] = fake.ids;
+    const [card] = machine?.node.nics ?? [];
+    if (machine === undefined || card === undefined) throw new Error('no machine');
+    const node = { ...machine.node, nics: [{ ...card, name: 'eth2' }, card] };
+    await virtualboxHypervisor(fake.tools).link({ ...machine, node }, 'eth1', 'down');
+    expect(fake.done).to.deep.equal(['controlvm nfs01 setlinkstate2 off']);
+  });
+
   it('notices a cable that stays as it was', async () => {
     const fake = fakeVirtualBox();
     const [machine] = fake.ids;
