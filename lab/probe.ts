@@ -28,8 +28,9 @@ export interface WriterData {
 /** A program on a client that writes records at a fixed rate and reports each operation. */
 export interface RunningWriter {
   readonly client: string;
-  /** The number of acknowledged operations, and when the last acknowledgement arrived on the run's clock. */
+  /** The number of acknowledged operations. */
   readonly acknowledged: number;
+  /** When the last acknowledgement arrived, on the run's clock. */
   readonly lastAcknowledgedMs: number | undefined;
   /** Median latency of the latest operations, from their scheduled start to their acknowledgement. Undefined until one is acknowledged. */
   readonly usualLatencyMs: number | undefined;

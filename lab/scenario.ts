@@ -133,7 +133,7 @@ export interface ServiceStays extends AnyWindow {
   outageMs?: number;
   /**
    * The shortest time for which the fault blocks the clients (default: `outageMs`), e.g. one cut of a flapping link; 0 if it may not block
-   * them at all. The predicted stall is based on it. In virtual time, a lower value also widens the budget (see `tightBudget`).
+   * them at all. The predicted stall is based on it.
    */
   eachOutageMs?: number;
   /**

@@ -17,9 +17,9 @@ export interface Setting {
   name: string;
   description: string;
   unit?: string;
-  /** The default in each edition. If the stack is based on an article that gives a value, that value is the default. */
+  /** The default in each edition. The period edition has the value of the stack's article, and the current one usually too. */
   defaults: Readonly<Record<Edition, SettingValue>>;
-  /** If true and the default is empty, the setting is left out unless the user gives it. */
+  /** If true and the default is empty, the name is absent from `Settings` unless the user gives a value. */
   isOptional?: boolean;
   /** Accepts the text of `--set` or a YAML value. */
   schema: z.ZodType<SettingValue>;
@@ -91,14 +91,14 @@ export interface HttpPut {
   intervalMs: number;
   /** An operation that is not answered by then has failed. */
   timeoutMs: number;
-  /** After every this many operations, the writer reads the record back, as a visitor would. 0 turns that off. */
+  /** After every this many operations, the writer reads the record back with GET. 0 turns that off. */
   readEvery: number;
 }
 
 interface Requests {
   address: string;
   port: number;
-  /** Prefix of the name under which a writer stores its records. */
+  /** Prefix of the key under which an SQL writer stores its rows. It may be empty, and `Connect` does not use it. */
   directory: string;
   intervalMs: number;
   /** An operation that is not answered by then has failed. */
@@ -143,7 +143,10 @@ export interface Waits {
   startMs: number;
   /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
-  /** Maps a phase after a boot (`wait-for-peer` or `form`) to the settings that determine its length. Reports show this text as it is. */
+  /**
+   * The settings that determine the length of two phases after a boot, as reports show them. The keys are `wait-for-peer`, and `form` for
+   * the phase in which the servers form a cluster.
+   */
   governedBy: Readonly<Record<string, string>>;
 }
 

@@ -8,7 +8,7 @@ const powerLoss = powerOff();
 export const powerCut: Scenario = {
   name: 'power-cut',
   title: 'The active server loses power, then gets it back',
-  question: 'Are acknowledged writes lost that the active server held in memory when its power failed?',
+  question: 'Does a power cut lose acknowledged writes that were still in the memory of the active server?',
   needs: powerLoss.needs,
 
   async run(stage) {

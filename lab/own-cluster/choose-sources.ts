@@ -83,7 +83,7 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
 
 const oneClusterHint = 'give the files of one cluster: in one folder, or in one folder for each server';
 
-/** @throws UsageError if the files describe several clusters, or only one server although they have no placeholders (`isTemplate`) */
+/** @throws UsageError if the files describe several clusters, or name only one server, which is allowed only in a template */
 export function ensureOneCluster(configurations: readonly Configuration[], isTemplate: boolean): void {
   const lists = configurations.flatMap(nodeLists);
   for (const { name, at } of lists.flat())

@@ -11,11 +11,11 @@ const Version7 = z.looseObject({
   locks: z.looseObject({ outcome: z.string() }).nullable(),
 });
 
-/** The NFS writer of these versions wrote through the client's cache, which sent a page of 32 records again with each new one. */
+/** Before version 8, each NFS write resent its whole page of 32 records, which could hide the loss of up to 31. */
 const hiddenByCache = 31;
 
 /**
- * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are set to null, which means "not
+ * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are null or absent, which means "not
  * observed". Any other input is returned unchanged.
  *
  * 1 to 2: `blow`, `load` and the `prediction` of each window are new; `shorten` of phases and `phases` of budget terms are

@@ -10,7 +10,7 @@ import { fileSystemOptions } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
-import { autoFailbackSetting, brokenHeartbeat, timeSettings } from '../parts/heartbeat/settings.ts';
+import { autoFailbackSetting, heartbeatProblems, timeSettings } from '../parts/heartbeat/settings.ts';
 import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 import { layout } from './layout.ts';
 
@@ -45,5 +45,5 @@ export const settings: readonly Setting[] = [
 
 /** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
-  return [...brokenHeartbeat(values, layout.baud), ...brokenHttpTimeout(values)];
+  return [...heartbeatProblems(values, layout.baud), ...brokenHttpTimeout(values)];
 }

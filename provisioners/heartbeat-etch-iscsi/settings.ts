@@ -15,7 +15,7 @@ import { systemSetting } from '../parts/guest/system.ts';
 import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
 import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
-import { brokenHeartbeat } from '../parts/heartbeat/settings.ts';
+import { heartbeatProblems } from '../parts/heartbeat/settings.ts';
 import { initiatorSettings } from '../parts/iscsi/iscsi-initiator.ts';
 import type { FileTarget } from '../parts/iscsi/iscsi-target.ts';
 import { layout, lunFiles } from './layout.ts';
@@ -98,7 +98,7 @@ function milliseconds(name: string, description: string, value: number, min: num
 /** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   const value = (name: string): number => numberSetting(values, name);
-  const broken = brokenHeartbeat(values);
+  const broken = heartbeatProblems(values);
   const miimon = value('bond.miimon');
   for (const delay of ['bond.updelay', 'bond.downdelay'])
     if (value(delay) % miimon !== 0)

@@ -11,7 +11,7 @@ import { both, flag, mebibytesBetween, wholeSecondsBetween } from '../parts/gues
 import { systemSetting } from '../parts/guest/system.ts';
 import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
-import { autoFailbackSetting, brokenHeartbeat, timeSettings } from '../parts/heartbeat/settings.ts';
+import { autoFailbackSetting, heartbeatProblems, timeSettings } from '../parts/heartbeat/settings.ts';
 import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 
 /** The space for the disk image of the virtual machine, plus the overhead of the file system that holds the image. */
@@ -74,7 +74,7 @@ export const settings: readonly Setting[] = [
 export function validate(values: Settings): string[] {
   const size = numberSetting(values, 'drbd.size');
   return [
-    ...brokenHeartbeat(values),
+    ...heartbeatProblems(values),
     ...brokenHttpTimeout(values),
     ...(size < smallestDeviceMib
       ? [`drbd.size=${size} is too small: the disk of the virtual machine needs ${smallestDeviceMib} MiB`]

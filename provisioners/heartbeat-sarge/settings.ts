@@ -12,10 +12,10 @@ import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
 import { safeguarded, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
-import { brokenHeartbeat } from '../parts/heartbeat/settings.ts';
-import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
+import { heartbeatProblems } from '../parts/heartbeat/settings.ts';
+import { mountOptionProblems } from '../parts/nfs/nfs-options.ts';
 import {
-  brokenNfsTimes,
+  nfsTimerProblems,
   nfsTimeSettings,
   mountOptionsSetting,
   nfsVersionSetting,
@@ -69,8 +69,8 @@ export function writeIntervalMs(values: Settings): number {
 /** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   return [
-    ...brokenHeartbeat(values),
-    ...brokenMountOptions(textSetting(values, 'nfs.mountOptions'), textSetting(values, 'nfs.version')),
-    ...brokenNfsTimes(values),
+    ...heartbeatProblems(values),
+    ...mountOptionProblems(textSetting(values, 'nfs.mountOptions'), textSetting(values, 'nfs.version')),
+    ...nfsTimerProblems(values),
   ];
 }

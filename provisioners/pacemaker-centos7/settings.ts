@@ -18,7 +18,7 @@ import {
   wholeSecondsBetween,
 } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
-import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
+import { mountOptionProblems } from '../parts/nfs/nfs-options.ts';
 import { mountOptionsSetting, nfsVersionSetting } from '../parts/nfs/nfs-settings.ts';
 import { corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
 import { drbdFencing, fences, fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
@@ -248,7 +248,7 @@ export function validate(values: Settings): string[] {
     broken.push(
       'drbd.fencing=resource-and-stonith needs fencing=host: otherwise writes would wait for ever after a failure',
     );
-  broken.push(...brokenMountOptions(textSetting(values, 'nfs.mountOptions'), version));
+  broken.push(...mountOptionProblems(textSetting(values, 'nfs.mountOptions'), version));
   if (fencingDelaySeconds(values) > 0 && values['fencing'] !== 'host')
     broken.push(`fencing.delay=${fencingDelaySeconds(values)} needs fencing=host`);
   if (hasNfsdcld(values) && version === '3')

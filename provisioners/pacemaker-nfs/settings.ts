@@ -9,8 +9,8 @@ import {
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
 import { both, oneOf } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
-import { brokenMountOptions } from '../parts/nfs/nfs-options.ts';
-import { brokenNfsTimes, nfsTimeSettings, mountOptionsSetting } from '../parts/nfs/nfs-settings.ts';
+import { mountOptionProblems } from '../parts/nfs/nfs-options.ts';
+import { nfsTimerProblems, nfsTimeSettings, mountOptionsSetting } from '../parts/nfs/nfs-settings.ts';
 import { bootDelaySeconds, corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
 import { drbdFencing, fences, fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
@@ -60,7 +60,7 @@ export function validate(values: Settings): string[] {
             'add drbd.fencing=resource-only or dont-care',
         ]
       : []),
-    ...brokenMountOptions(textSetting(values, 'nfs.mountOptions'), '4.2'),
-    ...brokenNfsTimes(values),
+    ...mountOptionProblems(textSetting(values, 'nfs.mountOptions'), '4.2'),
+    ...nfsTimerProblems(values),
   ];
 }

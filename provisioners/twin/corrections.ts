@@ -28,7 +28,10 @@ export function correctionSteps(
       .filter((each) => each.type === type)
       .slice(0, 1);
   for (const { at } of withType('nfsnotify'))
-    standIn(at, "Debian's nfsnotify tells no client, so NFSv3 locks may be lost only in the twin.");
+    standIn(
+      at,
+      "Debian's nfsnotify does not notify clients, so the twin may lose NFSv3 locks that your cluster would keep.",
+    );
   if (!correctsAgents(settings)) return [];
   const undo = `If you run Debian ${system.release}, use --set agents=packaged.`;
   if (managerOf(configuration) === 'heartbeat')

@@ -105,7 +105,7 @@ export function waitsForStandby(
   return { cause: 'none', outageMs: withoutStandbyMs(stage, standby), outageEnds: 'replication-lost' };
 }
 
-/** Breaks the standby or its replication, and measures the stall until replication continues without it. */
+/** Breaks the standby or its replication, and measures the stall until the active server gives up on the standby. */
 export async function loseReplica(
   stage: Stage,
   fault: Fault,

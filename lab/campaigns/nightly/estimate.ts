@@ -7,7 +7,7 @@ import { median } from '../../util/statistics.ts';
 
 /** Times that were measured on this host. */
 export interface TimesKnown {
-  /** Runs on this kind of host, in the order of the history. */
+  /** Runs on this kind of host, oldest first. */
   runs: readonly RunSummary[];
   /** How long it took to provision a lab of this stack the last time. */
   provisionSeconds(stack: string): number | undefined;

@@ -53,7 +53,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         places.length === 0 ? 'lab found no secret to replace.' : 'Secrets were replaced in these lines:',
         ...places,
         'Read the files before you share them. lab cannot recognise a secret in a comment, under an unusual name,',
-        'or among the arguments of your own scripts.',
+        'in the path of a URL with an IP address, or among the arguments of your own scripts.',
         `Next: lab audit ${shellQuote(/^[./]/.test(out) ? out : `./${out}`)}\n`,
       ];
       printResult(context, options, { folder, servers: written }, lines.join('\n'));

@@ -27,13 +27,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     )
     .option(
       '--older-than <days>',
-      'delete runs older than this, e.g. 90d; clusters and images only if older, too',
+      'delete runs older than this, e.g. 90d; also limits --frozen and --images to that age',
     )
-    .option('--keep <n>', 'always keep the n newest runs')
+    .option('--keep <n>', 'keep the n newest runs; without --older-than, delete the rest')
     .option('--keep-nights <n>', 'always keep the runs of the n newest nights', '30')
     .option('--frozen', 'delete stopped clusters with their snapshots, in all folders')
     .option('--images', 'delete images that no cluster needs; they are built again when needed')
-    .option('--yes', 'delete it')
+    .option('--yes', 'really delete; without it, only list')
     .addOption(outOption)
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();

@@ -93,7 +93,7 @@ async function* inArchive(path: string, prefix: string): AsyncGenerator<Entry> {
 }
 
 function damaged(path: string, error: unknown): UsageError {
-  return new UsageError(`${path} is damaged or no tar archive: ${messageOf(error)}`, 'copy it again');
+  return new UsageError(`${path} is damaged or is not a tar archive: ${messageOf(error)}`, 'copy it again');
 }
 
 async function unpackerOf(path: string): Promise<string | undefined> {

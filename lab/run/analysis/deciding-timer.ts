@@ -50,6 +50,7 @@ function timerOf(
     if (before?.kind === 'connection-attempt') return clientTimers.connecting;
     return before === undefined || timeo === undefined ? undefined : clientTimers.gaveUp(timeo);
   }
-  // A reset with no visible cause is the reply to a TCP keep-alive. The client sends that after timeo, and lab does not record it.
+  // Otherwise the client had waited silently for timeo. It then repeated its request, or sent a TCP keep-alive. lab does not record
+  // keep-alives, only the server's RST in reply (`connection-refused`).
   return timeo === undefined ? undefined : clientTimers.silence(timeo);
 }

@@ -41,7 +41,7 @@ export function autoFailbackSetting(value: boolean, note = ''): Setting {
 }
 
 /** Returns a message for each conflict between the times, media and safeguards of heartbeat. */
-export function brokenHeartbeat(values: Settings, baud = defaultBaud): string[] {
+export function heartbeatProblems(values: Settings, baud = defaultBaud): string[] {
   return [...timerProblems(values), ...brokenMedia(values, baud), ...brokenSafeguards(values)];
 }
 

@@ -37,7 +37,7 @@ export function nfsTimeouts(mountOptions: string): NfsTimeouts {
 }
 
 /** Returns a message for each mount option that conflicts with another one, with the NFS version (3, 4.1 ...), or with the writers. */
-export function brokenMountOptions(mountOptions: string, version: string): string[] {
+export function mountOptionProblems(mountOptions: string, version: string): string[] {
   const options = words(mountOptions);
   const names = [...options.keys()];
   const broken = (rule: string): string =>

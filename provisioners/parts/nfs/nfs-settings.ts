@@ -24,7 +24,7 @@ export const nfsTimeSettings = (note = ''): Setting[] => [
 ];
 
 /** Returns a message if the grace time conflicts with the lease time. */
-export function brokenNfsTimes(values: Settings): string[] {
+export function nfsTimerProblems(values: Settings): string[] {
   return numberSetting(values, 'nfs.graceTime') < numberSetting(values, 'nfs.leaseTime')
     ? [
         contradiction(values, 'nfs.graceTime', 'nfs.leaseTime') +

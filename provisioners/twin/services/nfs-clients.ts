@@ -10,7 +10,7 @@ import { both, oneOf } from '../../parts/guest/setting-values.ts';
 import { run } from '../../parts/guest/steps.ts';
 import { clientStateOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
 import { graceWatch } from '../../parts/nfs/nfs-grace.ts';
-import { brokenMountOptions } from '../../parts/nfs/nfs-options.ts';
+import { mountOptionProblems } from '../../parts/nfs/nfs-options.ts';
 import { mountOptionsSetting } from '../../parts/nfs/nfs-settings.ts';
 import { nfsClients } from '../../parts/nfs/service.ts';
 import { NoTwinError } from '../input.ts';
@@ -65,7 +65,7 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Clien
       mountOptionsSetting('Options of the clients, without the version.', 'hard'),
     ],
     validate: (settings) =>
-      brokenMountOptions(textSetting(settings, 'nfs.mountOptions'), textSetting(settings, 'nfs.version')),
+      mountOptionProblems(textSetting(settings, 'nfs.mountOptions'), textSetting(settings, 'nfs.version')),
     steps: (settings) => [
       run(
         clients.map(({ name }) => name),

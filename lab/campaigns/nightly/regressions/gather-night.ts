@@ -14,7 +14,7 @@ const trendNights = 30;
 
 /** The nights of a results folder and what judging them needs. */
 export interface NightSources {
-  /** In the order of the store. */
+  /** Oldest first. */
   runs: readonly RunSummary[];
   nights: readonly Night[];
   baseline: Baseline;

@@ -12,7 +12,7 @@ import { eventually } from '../../../../fakes/failure.ts';
 import { nfsClientTerms } from '../../../../../provisioners/parts/nfs/nfs-client.ts';
 import { graceWatch, parseGraceLine } from '../../../../../provisioners/parts/nfs/nfs-grace.ts';
 import { mountedOptions } from '../../../../../provisioners/parts/nfs/service.ts';
-import { brokenMountOptions, nfsTimeouts } from '../../../../../provisioners/parts/nfs/nfs-options.ts';
+import { mountOptionProblems, nfsTimeouts } from '../../../../../provisioners/parts/nfs/nfs-options.ts';
 
 describe('options of an NFS mount', () => {
   it('have the defaults of nfs(5) over TCP', () => {
@@ -54,7 +54,7 @@ describe('options of an NFS mount', () => {
   ];
   for (const [options, version, rule] of refused)
     it(`that contradict themselves or NFS ${version} are refused: ${options}`, () => {
-      const broken = brokenMountOptions(options, version);
+      const broken = mountOptionProblems(options, version);
       expect(broken).to.have.length(1);
       expect(broken[0]).to.match(rule).and.include(options);
     });
@@ -62,9 +62,9 @@ describe('options of an NFS mount', () => {
   it('that go together are not refused', () => {
     for (const version of ['3', '4.1', '4.2'])
       for (const options of ['', 'hard,proto=tcp', 'soft,timeo=20,retrans=0', 'timeo=6000', 'rw,noac,sync'])
-        expect(brokenMountOptions(options, version)).to.deep.equal([]);
-    expect(brokenMountOptions('nolock,mountproto=tcp', '3')).to.deep.equal([]);
-    expect(brokenMountOptions('clientaddr=192.168.33.11', '4.2')).to.deep.equal([]);
+        expect(mountOptionProblems(options, version)).to.deep.equal([]);
+    expect(mountOptionProblems('nolock,mountproto=tcp', '3')).to.deep.equal([]);
+    expect(mountOptionProblems('clientaddr=192.168.33.11', '4.2')).to.deep.equal([]);
   });
 
   it('are read from what the kernel says of a mount', () => {
