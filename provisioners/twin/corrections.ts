@@ -58,7 +58,7 @@ export function correctionSteps(
       ]);
     }),
     ...withType('nfsserver').map(({ at }) => {
-      standIn(at, `nfsserver uses systemd instead of the init script, which leaves nfsdcld running. ${undo}`);
+      standIn(at, `nfsserver is made to use systemd, because the init script does not stop nfsdcld. ${undo}`);
       return run(nodes, 'Let the agent control NFS through systemd', [
         'chmod 644 /etc/init.d/nfs-kernel-server',
       ]);

@@ -28,7 +28,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
       ({ atMs }, i) => atMs - (segments[i - 1]?.atMs ?? -Infinity) > sameCauseMs,
     );
     const cause = segments[first];
-    // The client was connected before the service was back.
+    // If the client sent nothing during this phase, no retry ended it, so the phase stays as it is.
     if (cause === undefined || cause.atMs < (phase.startMs ?? Infinity)) return phase;
     const timeo = timer === 'timeo' ? String(mountTimeo) : undefined;
     const governedBy = timerOf(cause, segments[first - 1], timeo);
@@ -37,7 +37,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
   return { ...window, phases };
 }
 
-/** @param timeo undefined if the cluster has portblock */
+/** @param timeo undefined if the phase's timer is `reset`, which means that portblock resets the connections */
 function timerOf(
   cause: TimelineEvent,
   before: TimelineEvent | undefined,
