@@ -13,7 +13,7 @@ export function isDue(text = notMeasured): boolean {
   return text === notMeasured || text.endsWith(outdated);
 }
 
-/** Lists the cells whose verdict is not the one shown. A cell that was not measured counts as changed. */
+/** Lists the cells whose verdict is not the one shown. A cell that the night could not measure counts as changed; a new one does not. */
 export function changedVerdicts(
   shown: Results,
   measured: Results,
@@ -22,7 +22,7 @@ export function changedVerdicts(
   const verdict = (text: string): string | undefined => text.split(' ')[0];
   return keys
     .map((key) => ({ key, was: shown.get(key) ?? notMeasured, is: measured.get(key) ?? notMeasured }))
-    .filter(({ was, is }) => is === notMeasured || verdict(was) !== verdict(is));
+    .filter(({ was, is }) => is === notMeasured || (was !== notMeasured && verdict(was) !== verdict(is)));
 }
 
 /** Returns a Markdown table with a row for each scenario and a column for each stack. */

@@ -59,7 +59,7 @@ export async function benchResults(): Promise<BenchRow[]> {
 
 /**
  * Runs every scenario on the two main stacks, and fails if a verdict is not the one in docs/results.md. The page gets the new
- * cells, so `git diff` shows what changed.
+ * figures, except where the verdict changed: such a cell fails every night until it is fixed, or edited by hand.
  */
 export async function benchVerdicts(): Promise<BenchRow[]> {
   const night = NightDocument.parse(
@@ -72,7 +72,7 @@ export async function benchVerdicts(): Promise<BenchRow[]> {
     measured,
     night.cells.map(({ cell }) => cell.key),
   );
-  await writeSection(new Map([...shown, ...measured]));
+  await writeSection(new Map([...shown, ...measured, ...changed.map(({ key, was }) => [key, was] as const)]));
   if (changed.length > 0) process.exitCode = 1;
   return [
     ...changed.map(({ key, was, is }) => ({ what: key, measured: is, goal: was, ratio: '' })),

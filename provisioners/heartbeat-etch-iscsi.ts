@@ -14,6 +14,7 @@ import { addressPart, mountPart } from './model/parts.ts';
 import { stackOf } from './model/stack-of.ts';
 import { commonService, volumeOf } from './parts/cluster/machines.ts';
 import { storagePhases } from './parts/heartbeat/haresources-takeover.ts';
+import { withSerialPort } from './parts/heartbeat/heartbeat-media.ts';
 import { heartbeat } from './parts/heartbeat/manager.ts';
 import { safeguarded } from './parts/heartbeat/safeguards.ts';
 import { iscsiPort } from './parts/iscsi/iscsi-initiator.ts';
@@ -51,7 +52,7 @@ function cluster(values: Settings): ClusterModel {
   const ha = flagSetting(values, 'iscsi.ha');
   const manager = heartbeat(values, {
     networks: ['cluster'],
-    links: [layout.nic],
+    links: withSerialPort(layout.nic, values),
     log: layout.haLog,
     extraResourceCount: ha ? 1 : 0,
   });

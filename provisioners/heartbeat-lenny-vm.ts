@@ -8,6 +8,7 @@ import { settings, validate } from './heartbeat-lenny-vm/settings.ts';
 import type { ClusterModel } from './model/cluster-model.ts';
 import { stackOf } from './model/stack-of.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
+import { withSerialPort } from './parts/heartbeat/heartbeat-media.ts';
 import { heartbeat } from './parts/heartbeat/manager.ts';
 import { safeguarded } from './parts/heartbeat/safeguards.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
@@ -32,7 +33,7 @@ export const heartbeatLennyVm: Stack = withPeriodEdition(
 function cluster(values: Settings): ClusterModel {
   const manager = heartbeat(values, {
     networks: ['crossover'],
-    links: [layout.crossoverNic],
+    links: withSerialPort(layout.crossoverNic, values),
     log: layout.haLog,
   });
   return {

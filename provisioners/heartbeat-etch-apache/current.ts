@@ -18,7 +18,6 @@ import {
   haResourcesStep,
   seeEachOther,
   startClusterSteps,
-  patchMessageWritesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
 import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
 import { section } from './article.ts';
@@ -142,7 +141,6 @@ function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
     text: `Both servers have the same files. heartbeat uses ${serial ? `${nic} and the serial line` : `${layout.crossoverNic}, the crossover cable`}.`,
     steps: [
       packages(servers, ['heartbeat']),
-      patchMessageWritesStep(servers),
       ...dopdSteps(servers, settings),
       authKeysStep(servers, secrets),
       haResourcesStep(

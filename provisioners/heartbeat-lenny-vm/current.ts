@@ -14,7 +14,6 @@ import {
   haResourcesStep,
   seeEachOther,
   startClusterSteps,
-  patchMessageWritesStep,
 } from '../parts/heartbeat/heartbeat-steps.ts';
 import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
 import {
@@ -97,7 +96,6 @@ function heartbeat(settings: Settings): PlanSection {
     text: 'ha.cf contains the address of the other server, so it differs between the servers.',
     steps: [
       packages(servers, ['heartbeat']),
-      patchMessageWritesStep(servers),
       ...servers.map((name) =>
         file(
           [name],

@@ -43,7 +43,6 @@ describe('a table of docs/results.md', () => {
     expect(changedVerdicts(shown, measured, ['same', 'worse', 'broken', 'added'])).to.deep.equal([
       { key: 'worse', was: 'pass 1.0', is: '**fail** 1.0' },
       { key: 'broken', was: '**not measured**', is: '**not measured**' },
-      { key: 'added', was: '**not measured**', is: 'pass 3.0' },
     ]);
   });
 

@@ -95,7 +95,7 @@ export function startHeartbeatStep(servers: readonly string[]): PlanStep {
 }
 
 export function startClusterSteps(servers: readonly string[]): PlanStep[] {
-  return [restartSurvivesStep(servers), startHeartbeatStep(servers)];
+  return [patchMessageWritesStep(servers), restartSurvivesStep(servers), startHeartbeatStep(servers)];
 }
 
 /** Waits until the servers see each other. */

@@ -11,7 +11,6 @@ import { serialPort } from '../../parts/heartbeat/heartbeat-media.ts';
 import {
   authKeysStep,
   startClusterSteps,
-  patchMessageWritesStep,
   startHeartbeatStep,
 } from '../../parts/heartbeat/heartbeat-steps.ts';
 import { dopdSteps } from '../../parts/heartbeat/safeguards.ts';
@@ -64,9 +63,7 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
     }),
     ...(hasFenceDevice(layout) ? [...fenceAgentSteps(nodes), ...plugins] : []),
     ...scriptSteps(layout, settings),
-    ...(correctsAgents(settings)
-      ? [patchMessageWritesStep(nodes), ...startClusterSteps(nodes)]
-      : [startHeartbeatStep(nodes)]),
+    ...(correctsAgents(settings) ? startClusterSteps(nodes) : [startHeartbeatStep(nodes)]),
   ];
 }
 
