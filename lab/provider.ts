@@ -49,7 +49,7 @@ export interface Provider {
    * the lab is already running, this attaches to it.
    */
   up(request: LabRequest, progress: Progress, signal: AbortSignal): Promise<Lab>;
-  /** Connects to a running lab. Returns undefined if any machine is down or, with `evenBroken`, if all machines are down. */
+  /** Connects to a running lab. Returns undefined if any machine is down. With `evenBroken`, one running machine is enough. */
   attach(
     request: LabRequest,
     signal: AbortSignal,
@@ -90,7 +90,7 @@ export interface Lab {
   readonly network: LabNetwork;
   /** The same object as `network` if the network is the fabric (the virtual switch of `lab`); otherwise undefined. */
   readonly fabric: Fabric | undefined;
-  /** Switches the power off or on at once. `on` does not wait for the system to boot. */
+  /** Switches the power off or on at once. `on` resets a machine that is running, and does not wait for the system to boot. */
   power(node: string, state: 'on' | 'off'): Promise<void>;
   powerState(node: string): Promise<'running' | 'paused' | 'off'>;
   pause(node: string): Promise<void>;

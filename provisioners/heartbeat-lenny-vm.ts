@@ -14,7 +14,7 @@ import { safeguarded } from './parts/heartbeat/safeguards.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 import { consoleLog, parseConsoleLine } from './parts/vm/vm-host.ts';
 
-/** Virtual machines on DRBD, moved by heartbeat over a cable: "Redundante Servervirtualisierung" of 2009. */
+/** A virtual machine on DRBD, which heartbeat restarts on the other server. From the article "Redundante Servervirtualisierung" (2009). */
 export const heartbeatLennyVm: Stack = withPeriodEdition(
   stackOf({
     name: 'heartbeat-lenny-vm',

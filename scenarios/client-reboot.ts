@@ -1,7 +1,7 @@
 import { InfrastructureError } from '../lab/util/errors.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,7 +12,7 @@ export const clientReboot: Scenario = {
   title: 'A client loses power while it writes, then boots and continues',
   question: 'Does a dead client block the others, and are its acknowledged writes still there?',
   needs: powerLoss.needs,
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   async run(stage) {
     const { clientReturns } = stage.faultTargets();

@@ -1,6 +1,6 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover, outlastDetection } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -10,7 +10,7 @@ export const clusterLinkCut: Scenario = {
   title: 'The heartbeat network between the servers is cut, then restored',
   question: 'Does the service stay where it is when the servers lose the link between them?',
   needs: ['network-rules'],
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   async run(stage) {
     const { networks, replication, fences } = stage.faultTargets();

@@ -1,7 +1,7 @@
 import { partition } from '../lab/faults/partition.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, networkReturns, othersThan, waitsForStandby } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,19 +12,19 @@ export const cutWhileBooting: Scenario = {
   title: 'The standby boots, and loses the other server a second after it has seen it',
   question: 'Does a server that has only half joined start the service a second time?',
   needs: ['power', 'network-rules'],
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   async run(stage) {
     const { networks, replication, bootAlone, clusterService } = stage.faultTargets();
     const server = await stage.active();
     const standby = stage.peerOf(server);
-    // The cut isolates `side` from all other servers. With more than two, it is the standby, so that the active server keeps its quorum.
-    const side = stage.servers.length > 2 ? standby : server;
+    // With more than two servers, the standby is isolated, so that the active server keeps its quorum.
+    const isolated = stage.servers.length > 2 ? standby : server;
     const cut = partition({
       networks: [...new Set([...networks.heartbeat, networks.replication])],
-      peer: othersThan(stage, side),
+      peer: othersThan(stage, isolated),
     });
-    const joined = {
+    const membershipPoll = {
       heartbeat: {
         command: 'for node in $(cl_status listnodes -n); do cl_status nodestatus "$node"; done',
         prints: /^(?:up|active)\n(?:up|active)/,
@@ -43,22 +43,22 @@ export const cutWhileBooting: Scenario = {
         title: `${standby} boots and is cut off`,
         from: server,
         ...waitsForStandby(stage, standby),
-        // The cut may come before DRBD has connected, and then no write waits for the standby.
+        // The shortest outage to expect is 0: the cut may come before DRBD has connected, and then no write waits for the standby.
         eachOutageMs: 0,
       },
       async () => {
         await stage.heal(powerLoss, standby);
         await stage.see(
-          { node: standby, what: 'all servers as members', ...joined },
+          { node: standby, what: 'all servers as members', ...membershipPoll },
           { timeoutMs: stage.timeouts.redundancyMs },
         );
         await stage.observe(1000);
-        await stage.inject(cut, side);
+        await stage.inject(cut, isolated);
         await stage.observe(2 * stage.detectionMs + bootAlone.waitMs);
         await stage.clientsWrite();
       },
     );
-    await networkReturns(stage, cut, server, side);
+    await networkReturns(stage, cut, server, isolated);
   },
 
   checks: usualChecks,

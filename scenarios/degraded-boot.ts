@@ -1,7 +1,7 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { isActive, serversThat } from '../lab/results/state/cluster-state.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -13,7 +13,7 @@ export const degradedBoot: Scenario = {
   title: 'The standby is down when the active server loses power and boots alone; later the standby returns',
   question: 'Does a server that boots alone start the service, and how long does it wait for its peer?',
   needs: ['power'],
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   async run(stage) {
     const { bootAlone, fences } = stage.faultTargets();

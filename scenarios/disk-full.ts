@@ -11,11 +11,13 @@ export const diskFullScenario: Scenario = {
   title: 'The replicated file system is full for 15 s',
   question: 'What do clients see when the disk is full, and do they continue once there is space again?',
   needs: [],
-  unsuited: skippedWhere((_targets, { stack, settings }) =>
-    stack.twin === undefined || ['nfs-append', 'smb-append'].includes(stack.workload(settings).kind)
-      ? undefined
-      : 'its clients do not write files to the replicated disk',
-  ),
+  unsuited: skippedWhere((_targets, { stack, settings }) => {
+    const isTwin = stack.twin !== undefined;
+    // Other stacks are taken to keep their data on the replicated file system. In a twin, only NFS and Samba clients surely write to it.
+    return isTwin && !['nfs-append', 'smb-append'].includes(stack.workload(settings).kind)
+      ? 'its clients do not write files to the replicated disk'
+      : undefined;
+  }),
 
   async run(stage) {
     const server = await stage.active();
@@ -23,7 +25,7 @@ export const diskFullScenario: Scenario = {
     await whileBroken(stage, server, {
       fault: diskFull(mountPoint),
       forMs: outageMs,
-      // Clients that overwrite allocated blocks are not affected, so there may be no stall at all.
+      // The shortest outage to expect (`eachOutageMs`) is 0, because clients that overwrite allocated blocks are not affected.
       window: { name: 'full', title: `${mountPoint} of ${server} is full`, outageMs, eachOutageMs: 0 },
     });
   },

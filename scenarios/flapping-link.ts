@@ -1,6 +1,6 @@
 import { flap } from '../lab/faults/flap.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -10,7 +10,7 @@ export const flappingLink: Scenario = {
     'A loose cable disconnects the active server again and again, for a quarter of the detection time each',
   question: 'Does a loose cable move the service back and forth?',
   needs: ['link'],
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   async run(stage) {
     const eachOutageMs = stage.detectionMs / 4;

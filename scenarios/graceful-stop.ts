@@ -1,6 +1,6 @@
 import { stopService } from '../lab/faults/stop-service.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { serverReturns, writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,7 +12,7 @@ export const gracefulStop: Scenario = {
   title: 'The cluster service of the active server is stopped, then started again',
   question: 'How long do clients wait when a server leaves the cluster cleanly, and when it returns?',
   needs: [],
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   async run(stage) {
     const first = await stage.active();

@@ -1,6 +1,6 @@
 import { interfaceDown } from '../lab/faults/interface-down.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { loseClients } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -9,7 +9,7 @@ export const interfaceDownScenario: Scenario = {
   title: 'The interface to the clients is taken down inside the active server, then up again',
   question: 'Does the service move after an ifdown, and does only one server stay active?',
   needs: [],
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
   run: (stage) => loseClients(stage, interfaceDown, 'has its interface down'),
   checks: usualChecks,
 };

@@ -1,6 +1,6 @@
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { serverResumes, outlastDetection } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -9,7 +9,7 @@ export const oneWayCut: Scenario = {
   title: 'The standby cannot hear the active server, which still hears the standby',
   question: 'Does a one-way network failure make both servers active?',
   needs: ['network-rules'],
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   async run(stage) {
     const { networks } = stage.faultTargets();

@@ -32,15 +32,15 @@ export const quorumDeviceLoss: Scenario = {
         await writersRecover(stage);
       },
     );
-    // With SBD, the survivor resets itself and has to start again.
-    const heldUpMs = aloneMs + returnMs + bootAlone.waitMs;
+    // With SBD, the survivor resets itself, and after its boot it waits for its peer for up to `bootAlone.waitMs`.
+    const withoutQuorumMs = aloneMs + returnMs + bootAlone.waitMs;
     await stage.window(
       {
         name: 'failover',
         title: `${server} has no power either`,
         from: server,
         cause: 'node-lost',
-        heldUpMs,
+        heldUpMs: withoutQuorumMs, // No takeover is possible for this long, so it is added to the budget.
       },
       async () => {
         await stage.inject(powerLoss, server);
@@ -48,7 +48,7 @@ export const quorumDeviceLoss: Scenario = {
         // Healing the quorum device is not enough: without quorum the survivor stops DRBD, which then waits for its peer.
         await stage.heal(powerLoss, server);
         await stage.heal(devicePowerLoss, quorumDevice);
-        await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + heldUpMs });
+        await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + withoutQuorumMs });
         await stage.redundant();
         await stage.settled();
         await writersRecover(stage);

@@ -1,6 +1,6 @@
 import { stopService } from '../lab/faults/stop-service.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -12,7 +12,7 @@ export const rejoin: Scenario = {
   title: 'The standby leaves the cluster cleanly, then rejoins it',
   question: 'Do clients notice when the standby leaves and rejoins?',
   needs: [],
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   async run(stage) {
     const stopped = stopService(stage.faultTargets().clusterService);

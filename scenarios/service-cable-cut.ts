@@ -1,6 +1,6 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { loseClients } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -9,7 +9,7 @@ export const serviceCableCut: Scenario = {
   title: 'The active server loses every cable to its clients until the other server has taken over',
   question: 'Does a server give up the service when its clients cannot reach it?',
   needs: ['link'],
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   run: (stage) => loseClients(stage, linkCut, 'has no cable to its clients'),
   checks: usualChecks,

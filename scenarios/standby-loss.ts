@@ -1,6 +1,6 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutTargets } from './parts/skip-reasons.ts';
+import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
@@ -11,7 +11,7 @@ export const standbyLoss: Scenario = {
   title: 'The standby loses power, then gets it back',
   question: 'Do clients notice when the standby fails?',
   needs: powerCut.needs,
-  unsuited: withoutTargets,
+  unsuited: withoutFaultTargets,
 
   async run(stage) {
     const server = await stage.active();

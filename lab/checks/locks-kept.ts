@@ -11,8 +11,8 @@ export const locksKept: Check = {
         : { verdict: 'pass', message: 'the clients mount no NFS' };
     switch (locks.outcome) {
       case 'kept':
-      case 'local':
-      case 'none':
+      case 'local': // The mount keeps locks on the client.
+      case 'none': // The clients mount no NFS.
         return { verdict: 'pass', message: locks.reason };
       case 'lost':
         return { verdict: 'fail', message: `a file lock was lost: ${locks.reason}` };

@@ -22,19 +22,21 @@ export const serviceOnExpectedNode: Check = {
 
 /**
  * Returns `unknown` if a fenced server rebooted and served again, because the run then does not show that another server can take
- * over. This does not apply after a power-off or several kinds of fault, where waiting for the server may be correct.
+ * over. This applies only if all faults are of one kind and hit that server; a broken fence device does not count. After a power-off or
+ * a mix of faults, it may be correct that the cluster waits for that server.
  */
-function untestedTakeover({ faults, tenures, events }: RunRecord): Judgement | undefined {
+function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord): Judgement | undefined {
   const [first, ...more] = faults.filter(({ name }) => name !== 'fence-device');
   if (first === undefined || first.name === 'power-off') return undefined;
   const { name, node } = first;
   const isFenced = events.some(
     ({ kind, subject }) => (kind === 'fenced' || kind === 'reset-itself') && subject === node,
   );
-  if (!isFenced || more.some((each) => each.name !== name || each.node !== node)) return undefined;
-  const addresses = tenures.filter(({ of }) => of === 'address');
-  const neverMoved = addresses.some(({ subject }) =>
-    addresses.every((each) => each.subject !== subject || each.node === node),
+  const hasMixedFaults = more.some((each) => each.name !== name || each.node !== node);
+  if (!isFenced || hasMixedFaults) return undefined;
+  const addressPeriods = holdingPeriods.filter(({ of }) => of === 'address');
+  const neverMoved = addressPeriods.some(({ subject: address }) =>
+    addressPeriods.every((each) => each.subject !== address || each.node === node),
   );
   if (!neverMoved) return undefined;
   return {
@@ -45,8 +47,8 @@ function untestedTakeover({ faults, tenures, events }: RunRecord): Judgement | u
 
 /** Returns a sentence if the server never had the service address. That includes a server that was only briefly DRBD primary. */
 function missedTakeover(server: string, record: RunRecord): string | undefined {
-  const reachable = record.tenures.filter(({ of }) => of !== 'replica');
-  if (reachable.length === 0 || reachable.some(({ node }) => node === server)) return undefined;
-  const first = happeningsOf(record).happenings.find(isTrouble);
-  return `${server} did not take over${first === undefined ? '' : `: ${first.text}`}`;
+  const servingPeriods = record.tenures.filter(({ of }) => of !== 'replica');
+  if (servingPeriods.length === 0 || servingPeriods.some(({ node }) => node === server)) return undefined;
+  const firstTrouble = happeningsOf(record).happenings.find(isTrouble);
+  return `${server} did not take over${firstTrouble === undefined ? '' : `: ${firstTrouble.text}`}`;
 }

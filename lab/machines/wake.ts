@@ -27,7 +27,7 @@ export async function wake(
   firstCommand: () => string,
   options: WaitOptions,
 ): Promise<void> {
-  machine.setAway(undefined);
+  machine.setAway(undefined); // It no longer counts as unreachable.
   machine.wallClock.reset();
   machine.monotonicClock.reset();
   await waitFor(
@@ -53,13 +53,14 @@ export function setClockCommand(): string {
  */
 async function alignClock(machine: Machine): Promise<void> {
   if (hasVirtualTime()) return;
-  await machine.calibrate(8);
-  const wantedMs = labClock.nowMs();
-  const shown = machine.wallClock.toHost(Date.now());
-  if (shown === undefined) return;
+  await machine.calibrate(8); // Read its clocks eight times.
+  const hostNowMs = labClock.nowMs();
+  // The host time at which the guest's clock shows the current time. It lies in the future if that clock is behind.
+  const guestReachesNow = machine.wallClock.toHost(Date.now());
+  if (guestReachesNow === undefined) return;
   const program = guestProgram(new URL('shift-clock.pl', import.meta.url));
-  const shiftMs = (shown.hostMs - wantedMs).toFixed(3);
-  await machine.exec(`${perlCommand(program, shiftMs)} >/dev/null`, { timeoutMs: commandTimeoutMs });
+  const guestLagMs = (guestReachesNow.hostMs - hostNowMs).toFixed(3);
+  await machine.exec(`${perlCommand(program, guestLagMs)} >/dev/null`, { timeoutMs: commandTimeoutMs });
   machine.wallClock.reset();
 }
 

@@ -11,7 +11,7 @@ import type { Keepalived } from './formats/keepalived.ts';
 export interface OwnCluster {
   /** One for each server that has files of its own. */
   configurations: [Configuration, ...Configuration[]];
-  /** Values that were never filled in. In the sources, they are replaced by made-up values. */
+  /** Gaps of a template in the user's files, such as `{{ address }}` or CHANGEME. In `sources`, made-up values replace them. */
   placeholders: Line[];
   /** Files, lines and commands that were left out because they cannot be read. */
   unread: UnreadableError[];
@@ -19,6 +19,7 @@ export interface OwnCluster {
   skipped: Line[];
   /** What was left out and may change the result. */
   unchecked: Line[];
+  /** The given files that are not cluster configuration, e.g. logs. */
   others: Collected['others'];
 }
 

@@ -19,7 +19,7 @@ const StoredViolation = z.object({
   kind: z.enum(violationKinds),
   /** The first thing that went wrong, in words. */
   cause: z.string(),
-  /** Absent if the cause is not known. `cause` then lists the actions. */
+  /** Absent if the cause is not known. `cause` then lists what the steps of the try did, e.g. a power-off and a partition. */
   causeId: z.enum(causeIds).optional(),
   /** What the check says. */
   message: z.string(),
@@ -95,6 +95,7 @@ export const Hunt = z.object({
   schema: z.literal(1),
   /** The name of the stack, or the path of the user's own stack. */
   stack: z.string(),
+  /** The name of the lab, and the arguments of `--set`. */
   name: z.string(),
   set: z.array(z.string()),
   /** A hash of the stack's files and settings. The tries are only valid for a cluster with the same hash. */
@@ -102,7 +103,7 @@ export const Hunt = z.object({
   /** The value of `--max-stall`, as the user gave it. */
   maxStall: z.string().optional(),
   seed: z.number(),
-  /** The actions that the hunt may use. */
+  /** The values that the hunt may use for the `do` of a step, e.g. `power-off` or `move`. */
   actions: z.array(z.string()),
   /** Each try is chosen without the results of the previous `lag - 1` tries, because those may still be running. */
   lag: z.number(),

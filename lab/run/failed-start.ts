@@ -17,7 +17,7 @@ export interface StartWatch {
    */
   follow: () => void;
   /** Rejects when the servers keep being reset. */
-  readonly looping: Promise<never>;
+  readonly resetLoop: Promise<never>;
   readonly servers: ReadonlyMap<string, { resets: number; log: string }>;
   /** The start time of the last successful command. Earlier log lines are not related to the failure. */
   commandMs: number;
@@ -53,7 +53,7 @@ export function watchStart(lab: Lab): StartWatch {
   let following: Promise<unknown> | undefined;
   return {
     follow: () => void (following ??= Promise.allSettled([...servers].map(follow))),
-    looping: new Promise((_, reject) => (giveUp = reject)),
+    resetLoop: new Promise((_, reject) => (giveUp = reject)),
     servers,
     commandMs: -Infinity,
     async commandOnNodesMs() {

@@ -12,6 +12,8 @@ import { bringUp, requestOf } from './up.ts';
 import { makeFolder } from '../util/make-folder.ts';
 import { InfrastructureError, UsageError } from '../util/errors.ts';
 
+const directoryOf = ({ home: labsFolder, name }: LabSpec): string => labDirectory(labsFolder, name);
+
 /**
  * Returns a healthy lab. `fresh` provisions it again even if it exists. A lab that cannot be provisioned is removed, but its logs are
  * kept until it comes up or is purged.
@@ -22,12 +24,13 @@ export async function up(
   signal: AbortSignal,
   { fresh = false }: { fresh?: boolean } = {},
 ): Promise<UpOutcome> {
-  const logs = failedLogsDirectory(spec.home, spec.name);
-  return await withLock(labDirectory(spec.home, spec.name), 'bringing it up', async () => {
+  const { home: labsFolder, name } = spec;
+  const logs = failedLogsDirectory(labsFolder, name);
+  return await withLock(directoryOf(spec), 'bringing it up', async () => {
     const outcome = await bringUp(spec, progress, signal, {
       fresh,
       onFailedLogs: async (files) => {
-        await writeFiles(logs, files);
+        await replaceFolder(logs, files);
         progress.note(`the logs of its nodes are in ${logs}`);
       },
     });
@@ -42,8 +45,8 @@ export async function up(
  */
 export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab> {
   const hint = `start it with: lab up ${spec.stack.name}`;
-  const known = await readDescription(labDirectory(spec.home, spec.name));
-  if (known === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
+  const description = await readDescription(directoryOf(spec));
+  if (description === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
   const lab = await spec.provider.attach(requestOf(spec), signal, { evenBroken: true });
   if (lab === undefined) throw new InfrastructureError(`lab '${spec.name}' is not running`, hint);
   return lab;
@@ -58,7 +61,7 @@ export async function inject(
 ): Promise<string[]> {
   ensureSupported(spec.provider, fault);
   return await onRunningLab(spec, `injecting ${fault.name}`, options.signal, async (lab) => {
-    await markDirty(labDirectory(spec.home, spec.name), fault.name);
+    await markDirty(directoryOf(spec), fault.name);
     const proof = await injectManually(lab, fault, node, options);
     await letSettle(lab, spec, options);
     return proof;
@@ -72,7 +75,7 @@ export async function onRunningLab<T>(
   signal: AbortSignal,
   work: (lab: Lab) => Promise<T>,
 ): Promise<T> {
-  return await withLock(labDirectory(spec.home, spec.name), purpose, async () => {
+  return await withLock(directoryOf(spec), purpose, async () => {
     const lab = await attach(spec, signal);
     try {
       return await work(lab);
@@ -87,8 +90,8 @@ export async function down(
   lab: { provider: Provider; home: string; name: string },
   options: { purge: boolean },
 ): Promise<void> {
-  const { provider, home, name } = lab;
-  const directory = labDirectory(home, name);
+  const { provider, home: labsFolder, name } = lab;
+  const directory = labDirectory(labsFolder, name);
   if (!existsSync(directory)) await provider.destroy(name, options);
   else
     await withLock(directory, 'taking it down', async () => {
@@ -96,11 +99,10 @@ export async function down(
       const purge = options.purge || (await readDescription(directory)) === undefined;
       await provider.destroy(name, { purge });
     });
-  if (options.purge) await rm(failedLogsDirectory(home, name), { recursive: true, force: true });
+  if (options.purge) await rm(failedLogsDirectory(labsFolder, name), { recursive: true, force: true });
 }
 
-/** Replaces the contents of a folder. */
-async function writeFiles(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
+async function replaceFolder(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
   await rm(folder, { recursive: true, force: true });
   for (const [name, text] of files) {
     const path = join(folder, name);

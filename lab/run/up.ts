@@ -1,4 +1,4 @@
-import { ofCluster, platformOf } from '../stack/application-settings.ts';
+import { buildSettingsOf, platformOf } from '../stack/application-settings.ts';
 import { ensureAble } from '../stack/provider-support.ts';
 import { fenceAgentPath } from '../machines/fabric/fencing.ts';
 import type { Plan } from '../stack/plans/plan.ts';
@@ -38,7 +38,6 @@ interface UpOptions {
   onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void>;
 }
 
-/** What all steps of `bringUp` need. */
 interface Startup {
   spec: LabSpec;
   progress: Progress;
@@ -75,8 +74,8 @@ export async function bringUp(
     health,
     seconds: (hostClock.nowMs() - startedMs) / 1000,
   });
-  const known = fresh ? undefined : await readDescription(directory);
-  if (known !== undefined && sameLab(known, spec)) {
+  const stored = fresh ? undefined : await readDescription(directory);
+  if (stored !== undefined && sameLab(stored, spec)) {
     if (!pristine && !(await isDirty(directory))) {
       const lab = await spec.provider.attach(requestOf(spec), signal);
       if (lab !== undefined) {
@@ -92,12 +91,12 @@ export async function bringUp(
         signal.throwIfAborted();
       }
     }
-    if (known.snapshot !== null) {
-      const lab = await restored(startup, known.snapshot);
+    if (stored.snapshot !== null) {
+      const lab = await restored(startup, stored.snapshot);
       if (lab !== undefined) {
         await markClean(directory);
         try {
-          return outcome(lab, 'restored', await untilHealthy(startup, lab, false));
+          return outcome(lab, 'restored', await untilHealthy(startup, lab, { thorough: false }));
         } catch (error) {
           const failure = await withLogs(startup, lab, error);
           lab.close();
@@ -113,7 +112,7 @@ export async function bringUp(
   lab.close();
   const again = await restored(startup, healthySnapshot);
   if (again === undefined) throw new InfrastructureError('the new lab cannot be restored');
-  return outcome(again, 'provisioned', await untilHealthy(startup, again, false));
+  return outcome(again, 'provisioned', await untilHealthy(startup, again, { thorough: false }));
 }
 
 async function provision(startup: Startup, directory: string): Promise<{ lab: Lab; health: Health }> {
@@ -137,17 +136,17 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     const lab = (opened = await spec.provider.up({ ...requestOf(spec), fences }, progress, signal));
     // Only now is it known whether the lab has virtual time, in which its secrets are fixed.
     const plan = planOf();
-    const starting = (watch = watchStart(lab));
+    const startWatch = (watch = watchStart(lab));
     await progress.step(
       `provision ${spec.stack.name}`,
       (inner) =>
-        unlessBroken(Promise.race([lab.broken, starting.looping]), signal, (meanwhile) =>
-          applyPlan(lab, plan, inner, meanwhile, starting),
+        unlessBroken(Promise.race([lab.broken, startWatch.resetLoop]), signal, (workSignal) =>
+          applyPlan(lab, plan, inner, workSignal, startWatch),
         ),
       'provision',
     );
-    const health = await untilHealthy(startup, lab, true);
-    starting.stop();
+    const health = await untilHealthy(startup, lab, { thorough: true });
+    startWatch.stop();
     // The first fault may come within seconds. A node that loses power would lose what was just installed, so sync now.
     await Promise.all(
       lab.machines.map((machine) => machine.exec('sync', { timeoutMs: syncLimitMs, signal })),
@@ -161,7 +160,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
       ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
       edition: spec.edition,
       provider: spec.provider.name,
-      settings: ofCluster(spec.settings),
+      settings: buildSettingsOf(spec.settings),
       createdAt: new Date().toISOString(),
       snapshot: hasSnapshots ? healthySnapshot : null,
     });
@@ -201,7 +200,7 @@ async function withLogs(
 }
 
 /** Restores the lab from its snapshot. Returns undefined, with a note, if that fails twice: a machine may just have died. */
-async function restored(startup: Startup, snapshot: string, triesLeft = 1): Promise<Lab | undefined> {
+async function restored(startup: Startup, snapshot: string, retriesLeft = 1): Promise<Lab | undefined> {
   const { spec, progress, signal } = startup;
   try {
     const lab = await spec.provider.restore(requestOf(spec), snapshot, progress, signal);
@@ -210,14 +209,14 @@ async function restored(startup: Startup, snapshot: string, triesLeft = 1): Prom
   } catch (error) {
     if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
     progress.note(`cannot restore its snapshot: ${error.message}`);
-    return triesLeft > 0 ? await restored(startup, snapshot, triesLeft - 1) : undefined;
+    return retriesLeft > 0 ? await restored(startup, snapshot, retriesLeft - 1) : undefined;
   }
 }
 
 async function untilHealthy(
   { spec, progress, signal }: Startup,
   lab: Lab,
-  thorough: boolean,
+  { thorough }: { thorough: boolean },
 ): Promise<Health> {
   const wait = (inner: AbortSignal): Promise<Health> =>
     waitFor(
@@ -233,12 +232,13 @@ async function untilHealthy(
   return await progress.step('wait until it is healthy', () => unlessBroken(lab.broken, signal, wait));
 }
 
-function sameLab(known: LabDescription, spec: LabSpec): boolean {
+function sameLab(stored: LabDescription, spec: LabSpec): boolean {
+  const hasSamePlanHash = stored.ownStack?.plan === spec.ownStack?.plan;
   return (
-    known.stack === spec.stack.name &&
-    known.ownStack?.plan === spec.ownStack?.plan &&
-    known.edition === spec.edition &&
-    known.provider === spec.provider.name &&
-    sameSettings(known.settings, ofCluster(spec.settings))
+    stored.stack === spec.stack.name &&
+    hasSamePlanHash &&
+    stored.edition === spec.edition &&
+    stored.provider === spec.provider.name &&
+    sameSettings(stored.settings, buildSettingsOf(spec.settings))
   );
 }

@@ -70,39 +70,40 @@ export function allSettingsOf({ settings }: Pick<Stack, 'settings'>): Setting[] 
 }
 
 /** Returns true for a setting that can change without building the cluster again. */
-export function isOfRun(name: string): boolean {
+export function isPerRun(name: string): boolean {
   return name !== 'client.packages' && applicationSettings.some((each) => each.name === name);
 }
 
 /** Returns only the settings that affect how the cluster is built. */
-export function ofCluster(settings: Settings): Settings {
-  return Object.fromEntries(Object.entries(settings).filter(([name]) => !isOfRun(name)));
+export function buildSettingsOf(settings: Settings): Settings {
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => !isPerRun(name)));
 }
 
 /** Returns a message for each setting that would have no effect. */
-export function unusedOf(settings: Settings): string[] {
+export function unusedSettingMessages(settings: Settings): string[] {
   return applicationSettings.flatMap(({ name }) => {
     const needed = name.startsWith('load') ? 'load' : 'client.command';
-    return name in settings && isOfRun(name) && !(needed in settings) ? `${name} needs ${needed}` : [];
+    return name in settings && isPerRun(name) && !(needed in settings) ? `${name} needs ${needed}` : [];
   });
 }
 
 /** Returns the guest system of a cluster, with the packages of the user's client. */
 export function platformOf(stack: Stack, edition: Edition, settings: Settings): Platform {
   const platform = stack.platform(edition, settings);
-  const { image, addsTo = platform } = platform;
+  const { image, addsTo: basePlatform = platform } = platform;
   const asked = String(settings['client.packages'] ?? '').split(',');
   const added = asked.filter((name) => name !== '' && image?.packages.includes(name) !== true).sort();
   return image === undefined || added.length === 0
     ? platform
-    : { ...platform, addsTo, image: { ...image, packages: [...image.packages, ...added] } };
+    : { ...platform, addsTo: basePlatform, image: { ...image, packages: [...image.packages, ...added] } };
 }
 
-export const isMounted = ({ kind }: Workload): boolean => kind.endsWith('-append');
+/** True for `nfs-append`, `smb-append` and `block-append`, whose clients append to a file on a mounted file system. */
+export const writesToMount = ({ kind }: Workload): boolean => kind.endsWith('-append');
 
 /** Returns why the requested background load cannot run on a cluster; undefined if it can, or if no load was requested. */
 export function whyNoLoad(stack: Stack, settings: Settings): string | undefined {
   if (!('load' in settings)) return undefined;
   const workloads = stack.services?.(settings).map(({ workload }) => workload) ?? [stack.workload(settings)];
-  return workloads.some(isMounted) ? undefined : 'the load writes files, and its clients mount nothing';
+  return workloads.some(writesToMount) ? undefined : 'the load writes files, and its clients mount nothing';
 }

@@ -104,10 +104,10 @@ export function hasReplicas({ sharedDisk, replication }: FaultTargets): boolean 
 /** Returns what faults can act on in a cluster. @throws UsageError if its stack does not define that */
 export function faultTargetsOf(stack: Stack, edition: Edition, settings: Settings): FaultTargets {
   const targets = stack.anatomy(edition, settings);
-  if (targets === undefined) throw new UsageError(withoutFaultTargets(stack, edition), '--edition current');
+  if (targets === undefined) throw new UsageError(noFaultTargetsMessage(stack, edition), '--edition current');
   return targets;
 }
 
-export function withoutFaultTargets({ name }: Stack, edition: Edition): string {
+export function noFaultTargetsMessage({ name }: Stack, edition: Edition): string {
   return `the ${edition} edition of ${name} does not define what faults can act on`;
 }

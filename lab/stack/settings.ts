@@ -5,7 +5,7 @@ import type { Setting, Settings, Stack } from '../stack.ts';
 import { didYouMean } from '../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { LineOf, YamlPath } from '../util/yaml.ts';
-import { allSettingsOf, unusedOf } from './application-settings.ts';
+import { allSettingsOf, unusedSettingMessages } from './application-settings.ts';
 import { settingsCommand } from './settings-command.ts';
 
 /**
@@ -33,7 +33,7 @@ export function resolveSettings(
     }),
   );
   const settings = withoutImplied(all, usesRecommended ? stack.recommended : undefined);
-  const violations = [...stack.validate(settings), ...unusedOf(settings)];
+  const violations = [...stack.validate(settings), ...unusedSettingMessages(settings)];
   if (violations.length > 0) throw new UsageError(violations.join('\n'), seeSettings(stack));
   return settings;
 }

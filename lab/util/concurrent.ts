@@ -42,12 +42,12 @@ export async function unlessBroken<T>(
     return await Promise.race([working, broken]);
   } catch (error) {
     controller.abort();
-    const timeouts = new AbortController();
+    const settleTimer = new AbortController();
     await Promise.race([
       working.catch(() => undefined),
-      sleep(settleMs, undefined, { signal: timeouts.signal }).catch(() => undefined),
+      sleep(settleMs, undefined, { signal: settleTimer.signal }).catch(() => undefined),
     ]);
-    timeouts.abort();
+    settleTimer.abort();
     throw error;
   }
 }

@@ -51,9 +51,10 @@ export function vmService(settings: Settings): ServiceModel {
     ],
     packages: ['user-mode-linux', 'busybox-static'],
     daemons: [],
-    // The resource script announces the address before it boots the virtual machine.
+    // The phases of a start on the server `on`. The resource script announces the address before it boots the virtual machine.
     starts: (on) => [
       ...storagePhases(on, 'vm'),
+      // Either event ends the phase. Each is written as [kind, subject], here without a subject.
       phase('address', { on, ends: [['address-announced'], ['address-holder']] }),
       phase('boot', { on, governedBy: 'the kernel of the virtual machine' }),
       phase('fsck', { on, governedBy: 'e2fsck -f in the virtual machine', shorten: [skipCleanCheck] }),
@@ -72,7 +73,7 @@ export function vmService(settings: Settings): ServiceModel {
 
 /** The budget is the same with vm.autostart=off, so that a run fails if nothing starts the virtual machine. */
 function vmTerms({ cause, emulated }: Takeover, settings: Settings): Budget['terms'] {
-  const host = emulated ? 'emulated' : 'accelerated';
+  const machineKind = emulated ? 'emulated' : 'accelerated';
   const seconds = numberSetting(settings, 'vm.stopSeconds');
   const from = `vm.stopSeconds=${seconds}: after that it is killed`;
   return [
@@ -81,9 +82,9 @@ function vmTerms({ cause, emulated }: Takeover, settings: Settings): Budget['ter
       : []),
     {
       name: 'boot of the virtual machine',
-      seconds: bootSeconds[host],
+      seconds: bootSeconds[machineKind],
       from: flagSetting(settings, 'vm.autostart')
-        ? `allowance for its kernel, the check of its file system and its server, on ${host} machines`
+        ? `allowance for its kernel, the check of its file system and its server, on ${machineKind} machines`
         : 'usual allowance, although vm.autostart=off means that nothing boots it',
       phases: ['boot', 'fsck', 'serve'],
     },
@@ -95,23 +96,25 @@ export const vmHealth: HealthCheck = async (
   lab,
   { thorough, active, signal = new AbortController().signal },
 ) => {
-  const failure = `the check of the file system of ${vm} failed`;
-  const atBoot = await tried(`${vm} responds, and its file system was clean at boot`, failure, async () => {
+  const prefix = `the check of the file system of ${vm} failed`;
+  // `tried` returns a health condition with this title. It fails if the function throws or returns problems; those follow `prefix`.
+  const atBoot = await tried(`${vm} responds, and its file system was clean at boot`, prefix, async () => {
     const request = httpRequest({ address, port }, 'GET', bootReport);
     const { stdout } = await lab.machine('sv01').exec(request, { timeoutMs: 40_000, signal });
     const report = Buffer.from(stdout.trim(), 'base64').toString('utf8').trim().replaceAll('\n', ', ');
-    return report.startsWith('status 0,') ? [] : [`it was not clean at boot: ${report}`];
+    const fsckFoundNothing = report.startsWith('status 0,');
+    return fsckFoundNothing ? [] : [`it was not clean at boot: ${report}`];
   });
   if (!thorough) return [atBoot];
-  const check = async (node: string): Promise<string[]> => {
+  const problemsOn = async (node: string): Promise<string[]> => {
     const problem = diskProblem(await onReplica(lab, node, layout, checkDisk(disk), signal));
     return problem === undefined ? [] : [`on ${node} ${problem}`];
   };
-  const onReplicas = await tried(`the file system of ${vm} is clean on both replicas`, failure, async () => {
+  const onReplicas = await tried(`the file system of ${vm} is clean on both replicas`, prefix, async () => {
     const [server, ...more] = active;
     if (server === undefined || more.length > 0) return ['none or both of the servers are active'];
     return (
-      await whileFrozen(lab, server, layout, () => Promise.all(serverNames(lab).map(check)), signal)
+      await whileFrozen(lab, server, layout, () => Promise.all(serverNames(lab).map(problemsOn)), signal)
     ).flat();
   });
   return [atBoot, onReplicas];

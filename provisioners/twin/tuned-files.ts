@@ -21,6 +21,7 @@ export function changedTunables(
   return tunablesOf(configuration).flatMap((each) => {
     const value = settings[each.setting.name];
     if (value === undefined || value === each.setting.defaults.current) return [];
+    // The setting warntime=0 stands for heartbeat's default, which is half of deadtime.
     if (each.setting.name === 'warntime' && value === 0)
       return [{ ...each, text: String(Number(settings['deadtime']) / 2) }];
     return [{ ...each, text: typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value) }];
@@ -39,8 +40,10 @@ function around(line: string, { name, value }: Option): Pick<SettingLine, 'befor
 /** Returns a file with the values that settings have changed. Lines keep their numbers, unless an option is added. */
 export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
   const lines = source.text.split('\n');
+  // One script can hold several sources. Each has all line numbers of the script, with empty lines where the other sources are.
+  const isInSource = ({ at }: Option): boolean => at.file === source.file && lines[at.line - 1] !== '';
   for (const { written, text } of changedTunables(configuration, settings))
-    for (const option of written.filter(({ at }) => at.file === source.file && lines[at.line - 1] !== '')) {
+    for (const option of written.filter(isInSource)) {
       const parts = around(lines[option.at.line - 1] ?? '', option);
       if (parts === undefined)
         throw new TypeError(`${option.name} is not in line ${option.at.line} of ${source.file}`);
@@ -65,11 +68,11 @@ function addedToDrbd(
       drbd?.resources.flatMap(({ options }) => options),
       name,
     );
-  const [had, has] = [written('fencing'), settings['drbd.fencing']].map(
+  const [filesFence, settingsFence] = [written('fencing'), settings['drbd.fencing']].map(
     (each = 'dont-care') => each !== 'dont-care',
   );
   // If a setting turns fencing on, add the handlers too; without them, DRBD would block every takeover.
-  if (cib && !had && has && written('fence-peer') === undefined)
+  if (cib && !filesFence && settingsFence && written('fence-peer') === undefined)
     for (const name of drbdSections.handlers)
       added.set(`drbd.${name}`, added.get(`drbd.${name}`) ?? `/usr/lib/drbd/crm-${name}.sh`);
   const sections = [...added].flatMap(([setting, value]) => {
@@ -89,11 +92,12 @@ function addedToCorosync(text: string, [name, value]: [string, string]): string 
 }
 
 function addedToKeepalived(text: string, [name, value]: [string, string]): string {
-  if (name.includes('.') || (name === 'nopreempt' && !isOn(value))) return text;
+  const isForAnotherFile = name.includes('.');
+  if (isForAnotherFile || (name === 'nopreempt' && !isOn(value))) return text;
   const line = name === 'nopreempt' ? name : `${name} ${value}`;
   // keepalived ignores nopreempt and preempt_delay on a server that starts as MASTER.
-  const own = name.includes('preempt') ? text.replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP') : text;
-  return own.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/gm, `$&\n    ${line}\n`);
+  const asBackup = name.includes('preempt') ? text.replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP') : text;
+  return asBackup.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/gm, `$&\n    ${line}\n`);
 }
 
 /** Returns the line in the user's files that sets each setting. */

@@ -9,7 +9,7 @@ export type Locate = (at: Place) => Place;
 const textOf = ({ message, consequence, remedy }: AuditFinding): string =>
   `${message} ${consequence} ${remedy}`;
 
-/** Returns false for stand-ins, which are not problems in the user's files, and accepted findings (GitHub ignores SARIF suppressions). */
+/** False for stand-ins, which are not the user's problems, and for accepted findings, which GitHub would show even if marked so. */
 export const isOpen = ({ id, accepted }: AuditFinding): boolean =>
   id !== 'stand-in' && accepted === undefined;
 

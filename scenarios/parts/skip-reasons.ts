@@ -1,11 +1,11 @@
-import { hasReplicas, withoutFaultTargets, type FaultTargets } from '../../lab/stack/fault-targets.ts';
+import { hasReplicas, noFaultTargetsMessage, type FaultTargets } from '../../lab/stack/fault-targets.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 
 type Cluster = Parameters<NonNullable<Scenario['unsuited']>>[0];
 
 /** Rejects clusters whose stack does not define what faults can act on. */
-export function withoutTargets({ stack, edition, settings }: Cluster): string | undefined {
-  return stack.anatomy(edition, settings) === undefined ? withoutFaultTargets(stack, edition) : undefined;
+export function withoutFaultTargets({ stack, edition, settings }: Cluster): string | undefined {
+  return stack.anatomy(edition, settings) === undefined ? noFaultTargetsMessage(stack, edition) : undefined;
 }
 
 /** Rejects clusters without fault targets, and those for which `reason` returns a text. */
@@ -14,7 +14,7 @@ export function skippedWhere(
 ): NonNullable<Scenario['unsuited']> {
   return (cluster) => {
     const targets = cluster.stack.anatomy(cluster.edition, cluster.settings);
-    return targets === undefined ? withoutTargets(cluster) : reason(targets, cluster);
+    return targets === undefined ? withoutFaultTargets(cluster) : reason(targets, cluster);
   };
 }
 
@@ -22,7 +22,7 @@ export function skippedWhere(
 function withoutWrites(cluster: Cluster): string | undefined {
   return cluster.stack.workload(cluster.settings).kind === 'connect'
     ? 'its clients write nothing'
-    : withoutTargets(cluster);
+    : withoutFaultTargets(cluster);
 }
 
 /** Rejects clusters with a shared disk or no disk. For scenarios that test replication. */

@@ -11,7 +11,7 @@ import { reset } from '../../faults/reset.ts';
 import type { EventKind } from '../../results/event-kinds.ts';
 import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunt-steps.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
-import { withoutFaultTargets, type FaultTargets, type OperatorCommand } from '../../stack/fault-targets.ts';
+import { noFaultTargetsMessage, type FaultTargets, type OperatorCommand } from '../../stack/fault-targets.ts';
 import { lacksDisk, serversThat, type ClusterState } from '../../results/state/cluster-state.ts';
 import { named } from '../../util/did-you-mean.ts';
 import {
@@ -52,7 +52,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
     needs: ['power', 'pause', 'network-rules'],
     unsuited: ({ stack, edition, settings }) => {
       const targets = stack.anatomy(edition, settings);
-      if (targets === undefined) return withoutFaultTargets(stack, edition);
+      if (targets === undefined) return noFaultTargetsMessage(stack, edition);
       const topology = stack.topology(edition, settings);
       const [active = '', standby = ''] = topology.nodes.flatMap((node) =>
         node.role === 'server' ? node.name : [],

@@ -15,21 +15,20 @@ interface CiJob {
   cells: string[];
 }
 
-/** Splits a night into jobs. @param of the number of shards @param words additional arguments for each job */
-export function ciJobs(cells: readonly NightCell[], of: number, words: readonly string[]): CiJob[] {
-  return splitCells(cells, of).flatMap((part, i): CiJob[] => {
+export function ciJobs(cells: readonly NightCell[], shards: number, moreArgs: readonly string[]): CiJob[] {
+  return splitCells(cells, shards).flatMap((part, i): CiJob[] => {
     if (part.length === 0) return [];
-    const shard = { index: i + 1, of };
-    const text = `${shard.index}/${of}`;
-    const labs = new Map(part.map((cell) => [labNameOf(cell), cell.estimate.provisionSeconds]));
+    const shard = { index: i + 1, of: shards };
+    const shardText = `${shard.index}/${shards}`;
+    const secondsByLab = new Map(part.map((cell) => [labNameOf(cell), cell.estimate.provisionSeconds]));
     const seconds =
-      [...labs.values()].reduce((sum, each) => sum + each, 0) +
+      [...secondsByLab.values()].reduce((sum, each) => sum + each, 0) +
       part.reduce((sum, { repeats, estimate }) => sum + repeats * estimate.runSeconds, 0);
     return [
       {
         shard,
-        name: `${text} ${[...new Set(part.map(variantOf))].join(' ')}`,
-        args: ['--shard', text, ...words].map(shellQuote).join(' '),
+        name: `${shardText} ${[...new Set(part.map(variantOf))].join(' ')}`,
+        args: ['--shard', shardText, ...moreArgs].map(shellQuote).join(' '),
         minutes: Math.ceil(seconds / 60),
         cells: part.map(({ key }) => key),
       },
@@ -68,25 +67,25 @@ export function gitlabPipeline(
   jobs: readonly CiJob[],
   { command, out, budgetSeconds }: PipelineOptions,
 ): string {
-  const each = jobs.map(({ shard, name, args, minutes }) => {
+  const namedJobs = jobs.map(({ shard, name, args, minutes }) => {
     // Without a budget, allow twice the expected time, because the runner may be slower than this host.
-    const night = budgetSeconds === undefined ? 2 * minutes : Math.ceil(budgetSeconds / 60);
-    const script = night + afterBudgetMinutes;
+    const nightMinutes = budgetSeconds === undefined ? 2 * minutes : Math.ceil(budgetSeconds / 60);
+    const scriptMinutes = nightMinutes + afterBudgetMinutes;
     return [
       `nightly ${name}`,
       {
         stage: 'nightly',
         // Exit codes 1 and 2 are verdicts of this shard. Only the verdict of the merged night counts.
         script: [`${command} nightly ${args} || test $? -le 2`],
-        timeout: `${script + overheadMinutes} minutes`,
+        timeout: `${scriptMinutes + overheadMinutes} minutes`,
         variables: {
           LAB_SHARD: `${shard.index}of${shard.of}`,
           // A job that reaches its timeout uploads no artifacts. So the script gets a shorter timeout, after which the upload still runs.
-          RUNNER_SCRIPT_TIMEOUT: `${script}m`,
+          RUNNER_SCRIPT_TIMEOUT: `${scriptMinutes}m`,
         },
         artifacts: { when: 'always', paths: [`${out}/`], expire_in: '30 days' },
       },
     ];
   });
-  return stringify({ stages: ['nightly'], ...Object.fromEntries(each) }, { lineWidth: 0 });
+  return stringify({ stages: ['nightly'], ...Object.fromEntries(namedJobs) }, { lineWidth: 0 });
 }

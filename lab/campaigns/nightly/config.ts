@@ -117,11 +117,11 @@ export function checkedUrl(text: string, flag: string): string {
 export function parseNightConfig(text: string, file: string = nightlyFile): ReadNightConfig {
   const { value, lineOf } = readYaml(text, file);
   const parsed = NightConfig.safeParse(value);
-  if (!parsed.success) throw yamlComplaint(parsed.error.issues[0], lineOf, keysAt);
+  if (!parsed.success) throw yamlComplaint(parsed.error.issues[0], lineOf, allowedKeysAt);
   return { config: parsed.data, lineOf };
 }
 
-function keysAt(path: YamlPath): readonly string[] {
+function allowedKeysAt(path: YamlPath): readonly string[] {
   if (path.length === 0) return Object.keys(NightConfig.shape);
   if (path[0] === 'stacks') return Object.keys(StackEntry.shape);
   return path[0] === 'rules' ? Object.keys(Rules.shape) : [];

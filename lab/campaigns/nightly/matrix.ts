@@ -62,7 +62,7 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
   refuseUnusedSettings(read, choice, variants);
   const scenarioAt = (name: string, where: string): Scenario =>
     namedAt(where, 'scenario', name, known.scenarios);
-  const shared =
+  const forAllStacks =
     choice.scenarios?.map((name) => scenarioAt(name, '--scenarios')) ??
     (config.scenarios ?? known.scenarios.map(({ name }) => name)).map((name, i) =>
       scenarioAt(name, lineOf(['scenarios', i])),
@@ -72,32 +72,34 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
   for (const variant of variants) {
     const { entry, stack, edition, label, at } = variant;
     const variantFields = { stack: stack.name, edition, label };
-    const { asked, settings } = settingsOf(read, choice, variant);
-    ensureRuns(stack, edition, known.provider, lineOf([...at, 'edition']));
+    const { explicit, settings } = settingsOf(read, choice, variant);
+    ensureImage(stack, edition, known.provider, lineOf([...at, 'edition']));
     const refusal = refusalOf(known.provider, { stack, edition, settings });
     if (refusal !== undefined) {
-      if ((choice.stacks ?? config.stacks) !== undefined) throw refusal;
+      const isNamedByUser = (choice.stacks ?? config.stacks) !== undefined;
+      if (isNamedByUser) throw refusal;
       const cell = cellKey({ ...variantFields, scenario: '*' });
       matrix.without.push({ cell, why: refusal.message, isUnsupported: true });
       continue;
     }
-    const own = entry.scenarios?.map((name, i) => scenarioAt(name, lineOf([...at, 'scenarios', i])));
+    const ofEntry = entry.scenarios?.map((name, i) => scenarioAt(name, lineOf([...at, 'scenarios', i])));
     // If the entry has its own scenarios, the command line chooses among those.
-    const wanted = own?.filter(({ name }) => choice.scenarios?.includes(name) ?? true) ?? shared;
+    const wanted = ofEntry?.filter(({ name }) => choice.scenarios?.includes(name) ?? true) ?? forAllStacks;
     const repeats = choice.repeats ?? entry.repeats ?? config.repeats;
     for (const scenario of new Set(wanted)) {
       const { name } = scenario;
       const key = cellKey({ ...variantFields, scenario: name });
-      const lack = unsupported(known.provider, scenario.needs);
-      const why = lack ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
-      if (why !== undefined && own !== undefined)
+      const providerLacks = unsupported(known.provider, scenario.needs);
+      const why =
+        providerLacks ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
+      if (why !== undefined && ofEntry !== undefined)
         throw new UsageError(
-          `${lineOf([...at, 'scenarios', own.indexOf(scenario)])}: ${name} does not apply to ${variantOf(variantFields)}: ${why}`,
+          `${lineOf([...at, 'scenarios', ofEntry.indexOf(scenario)])}: ${name} does not apply to ${variantOf(variantFields)}: ${why}`,
           'remove it here, or list it under the top-level `scenarios:`, where combinations that do not apply are skipped',
         );
-      const cell = { key, ...variantFields, scenario: name, settings: asked, repeats };
+      const cell = { key, ...variantFields, scenario: name, settings: explicit, repeats };
       if (why === undefined) matrix.cells.push({ cell, stack, scenario, settings });
-      else matrix.without.push({ cell: key, why, ...(lack && { isUnsupported: true }) });
+      else matrix.without.push({ cell: key, why, ...(providerLacks && { isUnsupported: true }) });
     }
   }
   return matrix;
@@ -186,46 +188,45 @@ function settingsOf(
   { config, lineOf }: ReadNightConfig,
   choice: NightChoice,
   { entry, stack, edition, at }: Variant,
-): { asked: NightCell['settings']; settings: Settings } {
-  const has = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
-  const typed = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => has(name)));
+): { explicit: NightCell['settings']; settings: Settings } {
+  const stackHas = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
+  const fromCli = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => stackHas(name)));
   const overrides = {
-    ...checkedSettings(stack, filterSettings(config.settings ?? {}, has), lineOf, ['settings']),
+    ...checkedSettings(stack, filterByName(config.settings ?? {}, stackHas), lineOf, ['settings']),
     ...checkedSettings(stack, entry.settings ?? {}, lineOf, [...at, 'settings']),
-    ...typed,
+    ...fromCli,
   };
   try {
     const settings = resolveSettings(stack, edition, overrides);
-    const asked = Object.keys(overrides).flatMap((name) => {
+    const explicit = Object.keys(overrides).flatMap((name) => {
       const value = settings[name];
       return value === undefined ? [] : [[name, value] as const];
     });
-    return { settings, asked: Object.fromEntries(asked) };
+    return { settings, explicit: Object.fromEntries(explicit) };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    const where = Object.keys(typed).length > 0 ? '--set' : lineOf([...at, 'settings']);
+    const where = Object.keys(fromCli).length > 0 ? '--set' : lineOf([...at, 'settings']);
     throw new UsageError(`${where}: ${error.message}`, error.hint);
   }
 }
 
-/** Filters nested settings by name. */
-function filterSettings(
+function filterByName(
   settings: Readonly<Record<string, unknown>>,
   wanted: (name: string) => boolean,
-  before = '',
+  prefix = '',
 ): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(settings).flatMap(([key, value]): [string, unknown][] => {
-      const name = `${before}${key}`;
+      const name = `${prefix}${key}`;
       if (typeof value !== 'object' || value === null || Array.isArray(value))
         return wanted(name) ? [[key, value]] : [];
-      return [[key, filterSettings(Object.fromEntries(Object.entries(value)), wanted, `${name}.`)]];
+      return [[key, filterByName(Object.fromEntries(Object.entries(value)), wanted, `${name}.`)]];
     }),
   );
 }
 
 /** @throws UsageError for an edition that the provider has no image for */
-function ensureRuns(stack: Stack, edition: Edition, provider: Pick<Provider, 'name'>, where: string): void {
+function ensureImage(stack: Stack, edition: Edition, provider: Pick<Provider, 'name'>, where: string): void {
   if (provider.name !== 'qemu' || stack.platform(edition).image !== undefined) return;
   throw new UsageError(
     `${where}: the ${edition} edition of ${stack.name} cannot run on qemu: there is no image for its operating system`,

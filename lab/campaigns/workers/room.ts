@@ -74,10 +74,10 @@ export function jobsFor(
   ];
   const tightest = limits.reduce((one, other) => (other.jobs < one.jobs ? other : one));
   const count = Math.max(1, Math.floor(Math.min(tightest.jobs, asked ?? host.freeCores / cores)));
-  return asked === undefined ? { count } : reduced(asked, count, tightest.why);
+  return asked === undefined ? { count } : reducedJobs(asked, count, tightest.why);
 }
 
-export function reduced(asked: number, count: number, why: string): Jobs {
+export function reducedJobs(asked: number, count: number, why: string): Jobs {
   return count < asked
     ? { count, note: `note: ${counted(count, 'job')} instead of ${asked}: ${why}` }
     : { count };

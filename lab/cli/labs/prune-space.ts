@@ -8,7 +8,7 @@ import { knownHomes, isRunning, providerOfLab } from './known-labs.ts';
 import { qemuProvider } from '../../providers/qemu.ts';
 import { failedLogsDirectory, labDirectory, withLock } from '../../run/lab-folder.ts';
 import { lockPurpose } from '../../util/file-lock.ts';
-import { filesBelow } from '../../providers/qemu/disk-chain.ts';
+import { backingFiles } from '../../providers/qemu/disk-chain.ts';
 import { stateOfBuild } from '../../util/cached-build.ts';
 import { explainSystemError } from '../../util/errors.ts';
 
@@ -123,7 +123,7 @@ const deletionPrefix = '.removing-';
 async function cachedImages(cache: string, clusters: readonly SavedCluster[]): Promise<CachedImage[]> {
   const open = await openFiles();
   const users: { files: ReadonlySet<string>; why: string }[] = [];
-  for (const { path } of clusters) users.push({ files: await filesBelow(path), why: `needed by ${path}` });
+  for (const { path } of clusters) users.push({ files: await backingFiles(path), why: `needed by ${path}` });
   users.push({ files: open, why: 'open in a running program' });
   const busy = clusters.find(({ inUse }) => inUse !== null && inUse !== 'running');
   let everythingInUse = busy === undefined ? null : `kept while ${busy.path} is busy`;

@@ -7,7 +7,7 @@ import { labsHome, type KnownLab, type LabDescription } from '../../run/lab-fold
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { LabSpec } from '../../run/spec.ts';
-import { allSettingsOf, isOfRun } from '../../stack/application-settings.ts';
+import { allSettingsOf, isPerRun } from '../../stack/application-settings.ts';
 import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import { configFile, providerSettings, readConfig, askedProvider, type LabConfig } from './config.ts';
@@ -81,7 +81,7 @@ export async function labRequest(
     existing.description.ownStack?.plan === chosen.ownStack?.plan &&
     requestsNoChange(asked, config, chosen);
   const { edition, settings: kept } = keepsSettings ? existing.description : resolved;
-  const perRunSettings = Object.entries(resolved.settings).filter(([setting]) => isOfRun(setting));
+  const perRunSettings = Object.entries(resolved.settings).filter(([setting]) => isPerRun(setting));
   const settings = { ...kept, ...Object.fromEntries(perRunSettings) };
   return { spec: { home, name, provider, maxStallSeconds, ...chosen, edition, settings }, provider: choice };
 }
@@ -168,7 +168,7 @@ async function stackOfLab({ description, directory }: KnownLab, context: CliCont
 function requestsNoChange(asked: Asked, config: LabConfig, chosen: ChosenStack): boolean {
   const configured = appliesTo(config, chosen) && (config.settings ?? config.edition) !== undefined;
   return (
-    asked.edition === undefined && Object.keys(assignments(asked.set ?? [])).every(isOfRun) && !configured
+    asked.edition === undefined && Object.keys(assignments(asked.set ?? [])).every(isPerRun) && !configured
   );
 }
 

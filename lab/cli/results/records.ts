@@ -21,8 +21,8 @@ export interface KeptRecord {
 
 /** Names of the runs in a results folder, oldest first. Unreadable runs come first, so that they are not taken for the latest one. */
 export async function runsIn(results: string): Promise<string[]> {
-  const { runs, setAside } = await openStore(results).read();
-  return [...setAside.map(({ run }) => run), ...runs.map(({ id }) => id)];
+  const { runs, setAside: unreadable } = await openStore(results).read();
+  return [...unreadable.map(({ run }) => run), ...runs.map(({ id }) => id)];
 }
 
 /**

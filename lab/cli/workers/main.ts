@@ -5,17 +5,19 @@ import { loadScenario, sourceOf } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
 
 // A worker of `--jobs`. It loads the user's own files again, and refuses them if they have changed since the command started.
-await work(async ({ spec, twin, scenario: { name, file } }, signal) => {
+await work(async ({ spec, twin: twinFacts, scenario: { name, file } }, signal) => {
   const { env, stdin, stdout, stderr } = process;
   const context = { cwd: process.cwd(), env, stdin, stdout, stderr, signal, exitWith: () => undefined };
   const { stack, ownStack } = await stackFrom(spec.ownStack?.file ?? spec.stack, context);
-  if (ownStack?.plan !== spec.ownStack?.plan) throw changed(ownStack?.file);
+  const [planHashNow, planHashAtStart] = [ownStack?.plan, spec.ownStack?.plan];
+  if (planHashNow !== planHashAtStart) throw changedFileError(ownStack?.file);
   const scenario = file === undefined ? scenarioNamed(name) : await loadScenario(file.path);
-  if (sourceOf(scenario).file?.changedMs !== file?.changedMs) throw changed(file?.path);
-  return { stack: { ...stack, ...(twin && { twin: () => twin }) }, scenario };
+  if (sourceOf(scenario).file?.changedMs !== file?.changedMs) throw changedFileError(file?.path);
+  // The command has already audited the files of a twin. Its facts include the findings, so use them rather than audit again.
+  return { stack: { ...stack, ...(twinFacts && { twin: () => twinFacts }) }, scenario };
 });
 process.exit();
 
-function changed(path = ''): HostError {
+function changedFileError(path = ''): HostError {
   return new HostError(`${path} has changed since the command began`, 'start the command again');
 }

@@ -1,7 +1,7 @@
 import { cacheFolder } from '../../machines/host/folders.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { Pool, PoolOptions } from '../../campaigns/workers/pool.ts';
-import { hostRoom, jobsFor, reduced, type Jobs } from '../../campaigns/workers/room.ts';
+import { hostRoom, jobsFor, reducedJobs, type Jobs } from '../../campaigns/workers/room.ts';
 import type { CliContext } from '../program.ts';
 import { tell } from '../output.ts';
 import { sourceOf } from '../load/own-scenario.ts';
@@ -29,14 +29,14 @@ interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
 /** Calls `work` with a runner. Afterwards, even after an error, the machines and files of the workers are removed. */
 export async function withRunner<T>(
   context: CliContext,
-  { inWorkers, view, ...place }: RunnerOptions,
+  { inWorkers, view, ...poolOptions }: RunnerOptions,
   work: (runner: Runner) => Promise<T>,
 ): Promise<T> {
   let pool: Pool | undefined;
   try {
     if (inWorkers) {
       const { openPool } = await import('../../campaigns/workers/pool.ts');
-      pool = await openPool({ ...place, program: new URL('main.ts', import.meta.url), sourceOf });
+      pool = await openPool({ ...poolOptions, program: new URL('main.ts', import.meta.url), sourceOf });
     }
     return await work({
       ready: (spec, progress) => readyHost(context, spec, progress),
@@ -76,14 +76,15 @@ async function jobsThatFit(
   { jobs, keep, keepFailed }: JobOptions,
   spec: LabSpec,
 ): Promise<Jobs> {
-  const { home, name, provider, stack, edition, settings } = spec;
+  const { home: labsFolder, name, provider, stack, edition, settings } = spec;
   if (keep === true || keepFailed === true)
-    return reduced(jobs ?? 1, 1, `--keep${keep === true ? '' : '-failed'} needs all runs on one cluster`);
+    return reducedJobs(jobs ?? 1, 1, `--keep${keep === true ? '' : '-failed'} needs all runs on one cluster`);
   if (provider.copyOptions === undefined)
-    return reduced(jobs ?? 1, 1, `provider ${provider.name} cannot copy a cluster`);
+    return reducedJobs(jobs ?? 1, 1, `provider ${provider.name} cannot copy a cluster`);
   const topology = stack.topology(edition, settings);
   const { expectedAccelerator } = await import('../../providers/qemu/choose-accelerator.ts');
-  const accelerator = await expectedAccelerator({ ...provider.copyOptions, home }, { name, topology });
-  const room = await hostRoom({ cache: cacheFolder(context.env), labs: home }, accelerator);
-  return jobsFor(jobs, room, [topology]);
+  const providerOptions = { ...provider.copyOptions, home: labsFolder };
+  const accelerator = await expectedAccelerator(providerOptions, { name, topology });
+  const freeResources = await hostRoom({ cache: cacheFolder(context.env), labs: labsFolder }, accelerator);
+  return jobsFor(jobs, freeResources, [topology]);
 }

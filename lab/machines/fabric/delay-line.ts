@@ -1,5 +1,5 @@
 import { labClock } from '../../util/lab-clock.ts';
-import { dropRuleOf, passesAtOnce, pathBetween, type Path } from './path.ts';
+import { dropRuleOf, passesAtOnce, refreshRules, type Path } from './path.ts';
 import { maxQueueBytes, writeFrame, type Port } from './port.ts';
 
 /** Delayed frames, and the timer that releases them. Node's timers are accurate to about 1 ms. */
@@ -33,9 +33,9 @@ export function release(line: DelayLine): void {
   const nowMs = labClock.nowMs();
   let nextMs = Infinity;
   for (const path of line.paths) {
-    pathBetween(path.from, path.to);
-    const all = passesAtOnce(path);
-    const firstKept = all ? -1 : path.waiting.findIndex(({ releaseMs }) => releaseMs > nowMs);
+    refreshRules(path);
+    const releasesAll = passesAtOnce(path);
+    const firstKept = releasesAll ? -1 : path.waiting.findIndex(({ releaseMs }) => releaseMs > nowMs);
     const due = path.waiting.splice(0, firstKept === -1 ? path.waiting.length : firstKept);
     send(path, due);
     const next = path.waiting[0];
@@ -61,9 +61,9 @@ export function stopDelayLine(line: DelayLine): void {
 }
 
 function send(path: Path, frames: Path['waiting']): void {
-  const cut = dropRuleOf(path);
+  const dropRule = dropRuleOf(path);
   dequeue(path, frames);
-  if (cut !== undefined) cut.hits += frames.length;
+  if (dropRule !== undefined) dropRule.hits += frames.length;
   else {
     path.to.socket?.cork();
     for (const { bytes } of frames) writeFrame(path.to, bytes);

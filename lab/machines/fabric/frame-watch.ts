@@ -16,6 +16,9 @@ const silenceMs = 1000;
 /** Maximum number of flows (two for each connection) to remember; the oldest are dropped. */
 const maxDirections = 65_536;
 
+const ethernetSourceOffset = 6;
+const arpSenderMacOffset = 8;
+
 /** Examines a frame that a node sent to a network, in bytes [start, end) of the chunk, and reports its content. */
 export type FrameWatch = (
   node: string,
@@ -35,22 +38,23 @@ export function frameWatch(
   report: (networkEvent: NetworkEvent) => void,
 ): FrameWatch {
   const { tcpPort } = filter;
-  const holders = changeWatch(filter.holderOf);
-  const announcers = changeWatch(filter.announcerOf);
-  const servers = changeWatch(filter.serverOf);
+  // A node holds an address if it sends any frame from it, announces it by ARP, and serves it if it sends data from `tcpPort`.
+  const holderChange = changeWatch(filter.holderOf);
+  const announcerChange = changeWatch(filter.announcerOf);
+  const serverChange = changeWatch(filter.serverOf);
   const reportTcp = tcpPort === undefined ? undefined : tcpWatch(tcpPort, report);
   return (node, network, chunk, start, end, atMs) => {
     const payload = payloadOf(chunk, start, end);
     if (payload === undefined) return;
-    const { type, at } = payload;
+    const { type, at: payloadAt } = payload;
     const noteHolder = (source: number, macAt: number): void => {
-      const previous = holders?.(source, node, atMs);
+      const previous = holderChange?.(source, node, atMs);
       if (previous === undefined) return;
       const mac = macText(chunk, macAt);
       report({ kind: 'holder', atMs, network, address: ipv4Text(source), node, mac, previous });
     };
     if (type === etherType.arp) {
-      const arp = readArp(chunk, at, end);
+      const arp = readArp(chunk, payloadAt, end);
       if (arp === undefined) return;
       const { operation, senderMac, senderIp, targetIp } = arp;
       if (filter.arp === true)
@@ -65,22 +69,22 @@ export function frameWatch(
           targetIp: ipv4Text(targetIp),
           gratuitous: senderIp === targetIp,
         });
-      const previous = announcers?.(senderIp, senderMac, atMs);
+      const previous = announcerChange?.(senderIp, senderMac, atMs);
       if (previous !== undefined) {
         const address = ipv4Text(senderIp);
         report({ kind: 'announcer', atMs, network, address, node, mac: senderMac, previous });
       }
-      noteHolder(senderIp, at + 8);
+      noteHolder(senderIp, payloadAt + arpSenderMacOffset);
     } else if (type === etherType.ipv4) {
-      const source = ipv4Source(chunk, at, end);
+      const source = ipv4Source(chunk, payloadAt, end);
       if (source === undefined) return;
-      noteHolder(source, start + 6);
-      if (servers !== undefined && sendsData(chunk, at, end, tcpPort)) {
-        const previous = servers(source, node, atMs);
+      noteHolder(source, start + ethernetSourceOffset);
+      if (serverChange !== undefined && sendsData(chunk, payloadAt, end, tcpPort)) {
+        const previous = serverChange(source, node, atMs);
         if (previous !== undefined)
           report({ kind: 'server', atMs, network, address: ipv4Text(source), node, previous });
       }
-      reportTcp?.(node, network, chunk, at, end, atMs);
+      reportTcp?.(node, network, chunk, payloadAt, end, atMs);
     }
   };
 }
@@ -108,35 +112,37 @@ function changeWatch(addresses: readonly string[] = []): ChangeWatch | undefined
 }
 
 /** True for a segment with payload that comes from this port. */
-function sendsData(chunk: Buffer, at: number, end: number, port: number | undefined): boolean {
+function sendsData(chunk: Buffer, ipHeaderAt: number, end: number, port: number | undefined): boolean {
   if (port === undefined) return false;
-  const segment = readTcp(chunk, at, end, port);
+  const segment = readTcp(chunk, ipHeaderAt, end, port);
   return segment !== undefined && segment.payloadBytes > 0 && segment.from.endsWith(`:${port}`);
 }
 
-function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void): FrameWatch {
+/** Like a `FrameWatch`, but its `start` is the offset of the IP header. */
+type PacketWatch = FrameWatch;
+
+function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void): PacketWatch {
   /** By direction: the sequence number after the last byte that was sent. */
-  const directions = new Map<string, number>();
-  /** By direction: when the last segment was sent. */
-  const heardMs = new Map<string, number>();
-  return (node, network, chunk, at, end, atMs) => {
-    const read = readTcp(chunk, at, end, tcpPort);
+  const sequenceEnds = new Map<string, number>();
+  const lastSentMsByDirection = new Map<string, number>();
+  return (node, network, chunk, ipHeaderAt, end, atMs) => {
+    const read = readTcp(chunk, ipHeaderAt, end, tcpPort);
     if (read === undefined) return;
     const { sequence, ...tcp } = read;
     const direction = `${tcp.from}>${tcp.to}`;
-    if (tcp.flags.includes('SYN')) directions.delete(direction);
-    const silentMs = atMs - (heardMs.get(`${tcp.to}>${tcp.from}`) ?? atMs);
-    remember(heardMs, direction, atMs);
+    if (tcp.flags.includes('SYN')) sequenceEnds.delete(direction);
+    const silentMs = atMs - (lastSentMsByDirection.get(`${tcp.to}>${tcp.from}`) ?? atMs);
+    remember(lastSentMsByDirection, direction, atMs);
     const hasPayload = tcp.payloadBytes > 0;
-    const sentUpTo = directions.get(direction);
+    const sentUpTo = sequenceEnds.get(direction);
     const upTo = (sequence + tcp.payloadBytes) >>> 0;
     const first = hasPayload && sentUpTo === undefined;
     // Sequence numbers wrap around at 2^32 (RFC 9293, 3.4).
-    const again = hasPayload && sentUpTo !== undefined && ((upTo - sentUpTo) | 0) <= 0;
-    if (hasPayload && !again) remember(directions, direction, upTo);
-    const control = tcp.flags.some((flag) => flag !== 'ACK');
-    const intoSilence = hasPayload && !again && silentMs > silenceMs;
-    if (first || control || again || intoSilence)
+    const isRetransmission = hasPayload && sentUpTo !== undefined && ((upTo - sentUpTo) | 0) <= 0;
+    if (hasPayload && !isRetransmission) remember(sequenceEnds, direction, upTo);
+    const hasControlFlag = tcp.flags.some((flag) => flag !== 'ACK');
+    const isPeerSilent = hasPayload && !isRetransmission && silentMs > silenceMs;
+    if (first || hasControlFlag || isRetransmission || isPeerSilent)
       report({
         kind: 'tcp',
         atMs,
@@ -144,8 +150,8 @@ function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void)
         node,
         ...tcp,
         first,
-        ...(again ? { again } : {}),
-        ...(intoSilence ? { silentMs } : {}),
+        ...(isRetransmission ? { again: true } : {}),
+        ...(isPeerSilent ? { silentMs } : {}),
       });
   };
 }

@@ -32,6 +32,12 @@ export function pathBetween(from: Port, to: Port): Path {
     path = { from, to, version: -1, steps: [], lastReleaseMs: 0, waiting: [] };
     from.paths.set(to, path);
   }
+  refreshRules(path);
+  return path;
+}
+
+export function refreshRules(path: Path): void {
+  const { from, to } = path;
   const { rules, rulesVersion } = from.segment;
   if (path.version !== rulesVersion) {
     const before = new Map(path.steps.map((step) => [step.rule, step]));
@@ -42,7 +48,6 @@ export function pathBetween(from: Port, to: Port): Path {
       .map((rule) => before.get(rule) ?? { rule, busyUntilMs: 0 });
     path.version = rulesVersion;
   }
-  return path;
 }
 
 /**

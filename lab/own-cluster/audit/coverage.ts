@@ -40,7 +40,7 @@ export function unreadParts({ unread, unchecked, placeholders }: OwnCluster): Au
 }
 
 /** Returns a finding for each part of the cluster that is missing from the user's files. */
-export function missingParts(configuration: Configuration, { rehearsals }: Answers): AuditFinding[] {
+export function missingParts(configuration: Configuration, { simulations }: Answers): AuditFinding[] {
   const { haCf, corosync, cib, drbd, keepalived, sources } = configuration;
   const manager = managerOf(configuration);
   const resources = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
@@ -97,8 +97,8 @@ export function missingParts(configuration: Configuration, { rehearsals }: Answe
       text: `Nothing says what ${nfs.id} exports: /etc/exports is missing or empty`,
       at: nfs.at,
     },
-    rehearsals?.doubt !== undefined && {
-      text: `The scheduler's answers are not certain: ${rehearsals.doubt}`,
+    simulations?.doubt !== undefined && {
+      text: `The scheduler's answers are not certain: ${simulations.doubt}`,
       at,
     },
     ...(keepalived?.scripts ?? []).map(

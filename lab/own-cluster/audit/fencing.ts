@@ -52,7 +52,7 @@ export function unfenceable(configuration: Configuration): string[] {
   );
 }
 
-export const noFencing: Rule = (configuration, { rehearsals }) => {
+export const noFencing: Rule = (configuration, { simulations }) => {
   const { cib, haCf } = configuration;
   const { severity, consequence } = splitBrainOf(configuration);
   const splitBrainFinding = (
@@ -101,7 +101,7 @@ export const noFencing: Rule = (configuration, { rehearsals }) => {
   const waits = 'When it fails, the others wait for its fencing, and nothing takes over.';
   if (about.length > 0)
     return blockedFinding({ message: unfenced, consequence: waits, remedy: realDevice, about });
-  const takeoverWithoutFencing = rehearsals?.each.find(
+  const takeoverWithoutFencing = simulations?.byNode.find(
     ({ isFenced, loss }) => !isFenced && loss.some(({ resource }) => !resource.agent.startsWith('stonith:')),
   );
   if (takeoverWithoutFencing === undefined) return [];

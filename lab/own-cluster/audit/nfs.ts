@@ -2,26 +2,27 @@ import type { Configuration, Resource } from '../cluster.ts';
 import { isBelow, isCloned, kindOf, movingWith, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
 import { finding, type Rule } from './finding.ts';
-import { certainly, startsOf } from './placement.ts';
+import { highestSeverity, startsOf } from './placement.ts';
 
 export const waitsForLease: Rule = (configuration) => {
   const args = resourcesOf(configuration, 'nfs').map(({ params }) => valueOf(params, 'nfsd_args') ?? '');
-  const lease = Number(
+  const leaseSeconds = Number(
     /(?:-L|--lease-time)[ =]*(\d+)/.exec(args.join(' '))?.[1] ??
       valueOf(configuration.nfsConf, 'nfsd.lease-time') ??
-      90,
+      90, // The default of nfsd.
   );
   const waiting = resourcesOf(configuration, 'export').flatMap(({ id, params }) => {
     const option = optionOf(params, 'wait_for_leasetime_on_stop');
     return option !== undefined && isOn(option.value) ? [{ id, at: option.at }] : [];
   });
-  const total = waiting.length > 1 ? `, up to ${waiting.length * lease} s for all ${waiting.length}` : '';
+  const total =
+    waiting.length > 1 ? `, up to ${waiting.length * leaseSeconds} s for all ${waiting.length}` : '';
   return waiting.map(({ id, at }) =>
     finding('waits-for-lease', 'warning', at, {
       message: `${id} waits for the NFSv4 lease when it stops.`,
-      consequence: `A planned move takes ${lease} s longer for each such export${total}. If the stop timeout is shorter than that, the stop fails.`,
+      consequence: `A planned move takes ${leaseSeconds} s longer for each such export${total}. If the stop timeout is shorter than that, the stop fails.`,
       remedy: 'Let the NFS server move with its state, and remove wait_for_leasetime_on_stop.',
-      about: [id],
+      about: [id], // A run on the twin confirms the finding only if it shows the harm for this resource.
       set: [`${id}.wait_for_leasetime_on_stop=false`],
     }),
   );
@@ -46,10 +47,10 @@ export const stateStaysBehind: Rule = (configuration) => {
             configuration.cib === undefined
               ? 'Link /var/lib/nfs to a folder on the replicated disk. If it already is such a link, include it in the files that you audit.'
               : 'Start ocf:heartbeat:nfsserver after the file system, with nfs_shared_infodir on it.',
-          set: sharedState(configuration, server),
+          set: settingsThatMoveState(configuration, server),
         }),
       ),
-    ...(movesState(configuration, undefined) ? [] : ganesha).map(({ id, at }) =>
+    ...(movesState(configuration) ? [] : ganesha).map(({ id, at }) =>
       finding('state-stays-behind', 'warning', at, {
         message: `These files do not share the recovery state of NFS-Ganesha (${id}); lab does not read ganesha.conf.`,
         consequence,
@@ -84,7 +85,7 @@ export const serverScope: Rule = (configuration) =>
     );
 
 /** Returns the settings that put an NFS server's state on the file system that moves with it; none if its agent cannot do that. */
-function sharedState(configuration: Configuration, server: Resource): string[] {
+function settingsThatMoveState(configuration: Configuration, server: Resource): string[] {
   const { id, agent, params } = server;
   const mount = movingWith(configuration, server).find((each) => kindOf(each) === 'filesystem');
   if (!mount || isCloned(server) || !agent.startsWith('ocf:') || optionOf(params, 'nfs_shared_infodir'))
@@ -95,10 +96,10 @@ function sharedState(configuration: Configuration, server: Resource): string[] {
   ];
 }
 
-function movesState(configuration: Configuration, infoFolder: string | undefined): boolean {
+function movesState(configuration: Configuration, sharedInfodir?: string): boolean {
   const mounts = resourcesOf(configuration, 'filesystem').map(({ params }) => valueOf(params, 'directory'));
-  const chosen = [
-    infoFolder,
+  const stateFolders = [
+    sharedInfodir,
     configuration.sources.find(({ kind }) => kind === 'nfs-state')?.text,
     ...resourcesOf(configuration).flatMap(({ type, params }) =>
       type === 'symlink' && isBelow(valueOf(params, 'link') ?? '/', '/var/lib/nfs')
@@ -108,8 +109,8 @@ function movesState(configuration: Configuration, infoFolder: string | undefined
     valueOf(configuration.nfsConf, 'nfsdcld.storagedir', 'statd.state-directory-path'),
   ].flatMap((folder) => folder ?? []);
   // If the files have no file system resource, assume that any folder outside /var/lib/nfs moves with the service.
-  if (mounts.length === 0) return chosen.some((folder) => !isBelow(folder, '/var/lib/nfs'));
-  return [...chosen, '/var/lib/nfs'].some((folder) => mounts.some((mount) => isBelow(folder, mount)));
+  if (mounts.length === 0) return stateFolders.some((folder) => !isBelow(folder, '/var/lib/nfs'));
+  return [...stateFolders, '/var/lib/nfs'].some((folder) => mounts.some((mount) => isBelow(folder, mount)));
 }
 
 /** Checks only the agent exportfs, which adds exports to a running server. /etc/exports is loaded before the server answers. */
@@ -118,7 +119,7 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
     startsOf(configuration, answers).find((each) =>
       each.some(({ resource }) => kindOf(resource) === 'export'),
     ) ?? [];
-  const waits = new Map(start.map(({ resource, waitsFor }) => [resource, waitsFor]));
+  const awaitedBy = new Map(start.map(({ resource, waitsFor }) => [resource, waitsFor]));
   const isNfsPortAction = (action: string, { params }: Resource): boolean =>
     valueOf(params, 'action') === action &&
     (valueOf(params, 'portno') ?? '').split(',').some((range) => {
@@ -130,26 +131,25 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
   );
   return [...services].flatMap((group) => {
     const [addresses = [], exports = [], portblocks = []] = (['address', 'export', 'portblock'] as const).map(
-      (kind) => group.filter((each) => kindOf(each) === kind && waits.has(each)),
+      (kind) => group.filter((each) => kindOf(each) === kind && awaitedBy.has(each)),
     );
     const exportNotAwaitedBy = (resource: Resource): Resource | undefined =>
-      exports.find((each) => waits.get(resource)?.has(each) !== true);
-    if (
+      exports.find((each) => awaitedBy.get(resource)?.has(each) !== true);
+    const isPortClosedUntilExported =
       portblocks.some((each) => isNfsPortAction('block', each)) &&
-      portblocks.some((each) => isNfsPortAction('unblock', each) && exportNotAwaitedBy(each) === undefined)
-    )
-      return [];
+      portblocks.some((each) => isNfsPortAction('unblock', each) && exportNotAwaitedBy(each) === undefined);
+    if (isPortClosedUntilExported) return [];
     // If one address waits for the exports, NFS clients probably do not use the other addresses.
-    const hasSafeOne = addresses.some((each) => exportNotAwaitedBy(each) === undefined);
+    const hasAddressThatWaits = addresses.some((each) => exportNotAwaitedBy(each) === undefined);
     return addresses.flatMap((address) => {
-      const late = exportNotAwaitedBy(address);
-      if (late === undefined) return [];
-      const severity = hasSafeOne ? 'note' : certainly(configuration, answers);
+      const lateExport = exportNotAwaitedBy(address);
+      if (lateExport === undefined) return [];
+      const severity = hasAddressThatWaits ? 'note' : highestSeverity(configuration, answers);
       return finding('address-before-export', severity, (address.parents[0] ?? address).at, {
-        message: `The address ${address.id} can start before the export ${late.id}, and stop after it.`,
-        consequence: `${hasSafeOne ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
+        message: `The address ${address.id} can start before the export ${lateExport.id}, and stop after it.`,
+        consequence: `${hasAddressThatWaits ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
         remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is there.',
-        about: exports.map(({ id }) => id),
+        about: exports.map(({ id }) => id), // A run on the twin confirms the finding only with one of these exports.
       });
     });
   });

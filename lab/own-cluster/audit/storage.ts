@@ -117,11 +117,11 @@ export const promotedTwice: Rule = (configuration) =>
 const timesIn = (start: readonly Activation[], one: Resource): number =>
   start.filter(({ resource }) => resource === one).length;
 
-export const runsTwice = (configuration: Configuration, { rehearsals }: Answers): AuditFinding[] =>
+export const runsTwice = (configuration: Configuration, { simulations }: Answers): AuditFinding[] =>
   resourcesOf(configuration, 'address', 'filesystem')
     .filter((each) => isCloned(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')
     // Skip a clone that starts only once in the simulation, because a constraint ties it to one node.
-    .filter((each) => rehearsals?.each.some(({ start }) => timesIn(start, each) > 1) ?? true)
+    .filter((each) => simulations?.byNode.some(({ start }) => timesIn(start, each) > 1) ?? true)
     .filter((each) =>
       kindOf(each) === 'filesystem'
         ? /^(?:ext\d|xfs|btrfs)$/.test(valueOf(each.params, 'fstype') ?? '') &&

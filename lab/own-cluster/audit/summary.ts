@@ -1,5 +1,5 @@
 import type { Answers } from './ask/answers.ts';
-import { activationsIn, startOfLines, type Activation } from './ask/transition.ts';
+import { activationsIn, startWithoutPacemaker, type Activation } from './ask/transition.ts';
 import { unfenceable } from './fencing.ts';
 import { keepsFromStarting, type AuditFinding } from './finding.ts';
 import { words } from './known-options.ts';
@@ -27,14 +27,14 @@ const idsOf = (resources: readonly Resource[]): string =>
   );
 
 /** Returns a summary of the cluster as lab has understood it, so that the user can check it. */
-export function understood(configuration: Configuration, { rehearsals }: Answers): Row[] {
+export function understood(configuration: Configuration, { simulations }: Answers): Row[] {
   const manager = managerOf(configuration);
   const nodes =
     [membersNamed(configuration), ...nodeLists(configuration)].find(({ length }) => length > 0) ?? [];
   const links = linksOf(configuration);
   const starts = [
-    activationsIn(configuration, startOfLines(configuration)),
-    ...(rehearsals?.each ?? []).map(({ start }) => start),
+    activationsIn(configuration, startWithoutPacemaker(configuration)),
+    ...(simulations?.byNode ?? []).map(({ start }) => start),
   ];
   const [start = []] = starts.toSorted((a, b) => b.length - a.length);
   const rows: Row[] = [
@@ -133,7 +133,7 @@ function atMost(texts: readonly string[]): string[] {
 /** Returns what Pacemaker's scheduler would do after each failure, assuming that quorum, fencing and the agents work. */
 export function consequences(
   configuration: Configuration,
-  { rehearsals }: Answers,
+  { simulations }: Answers,
   findings: readonly AuditFinding[],
 ): Row[] {
   // The simulation adds a dummy fence device. If the real cluster needs a device and has none, the results would mislead.
@@ -146,7 +146,7 @@ export function consequences(
   const serious = findings.flatMap(({ id, severity }) => (severity === 'serious' ? id : []));
   const uncertain = [...new Set(serious)].filter((id) => obstacles.includes(id));
   const rows = [
-    ...(rehearsals?.each ?? []).map((each): Row => {
+    ...(simulations?.byNode ?? []).map((each): Row => {
       const { moved, down, back } = outcomeOf(each);
       const targets = [...new Set(moved.map(({ node }) => node))];
       const parts = [
@@ -163,7 +163,7 @@ export function consequences(
       ];
       return [each.node, parts.join('; ')];
     }),
-    ...(rehearsals?.failures ?? []).slice(0, 8).map(({ resource, from, to }): Row => {
+    ...(simulations?.failures ?? []).slice(0, 8).map(({ resource, from, to }): Row => {
       if (to === undefined) return [resource.id, 'it stays down'];
       return [resource.id, to === from ? 'it is restarted on the same node' : 'it moves to another node'];
     }),

@@ -16,10 +16,10 @@ import {
 import { isOff, isOn, optionOf, valueOf, wordPattern, linesOf, type Line } from '../source.ts';
 import { attribute, descendantsOf } from '../tools/element.ts';
 import { listed } from '../../util/counted.ts';
-import { servicesOf, type Rehearsal } from './ask/scheduler.ts';
+import { servicesOf, type Simulation } from './ask/scheduler.ts';
 import type { Activation } from './ask/transition.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
-import { certainly } from './placement.ts';
+import { highestSeverity } from './placement.ts';
 import { neverPromoted } from './storage.ts';
 
 /** Clones, fence devices, and resources that are promoted on both servers do not move. */
@@ -31,7 +31,7 @@ const resourcesIn = (activations: readonly Activation[]): Resource[] =>
   [...new Set(activations.map(({ resource }) => resource))].filter(moves);
 
 /** Returns what happens to the failed node's resources: which ones are taken over, which stay down, and which later move back. */
-export function outcomeOf({ node, start, loss, comeback }: Rehearsal): {
+export function outcomeOf({ node, start, loss, comeback }: Simulation): {
   moved: Activation[];
   down: Resource[];
   back: Resource[];
@@ -51,28 +51,28 @@ export function outcomeOf({ node, start, loss, comeback }: Rehearsal): {
 }
 
 export const noTakeover: Rule = (configuration, answers) => {
-  const { each: rehearsals = [] } = answers.rehearsals ?? {};
-  if (rehearsals.length === 0) return [];
+  const { byNode: simulations = [] } = answers.simulations ?? {};
+  if (simulations.length === 0) return [];
   if (neverPromoted(configuration).some(({ severity }) => severity === 'serious')) return [];
   const all = resourcesOf(configuration).filter(moves);
-  const started = new Set(rehearsals.flatMap(({ start, loss }) => resourcesIn([...start, ...loss])));
-  const lacking = ({ start }: Rehearsal): Resource[] =>
+  const started = new Set(simulations.flatMap(({ start, loss }) => resourcesIn([...start, ...loss])));
+  const lacking = ({ start }: Simulation): Resource[] =>
     [...started].filter((one) => !start.some(({ resource }) => resource === one));
   // If a node starts the missing resources after another node has failed, it can run them. At first they were only placed elsewhere.
-  const copesAlone = (holder: Rehearsal): boolean =>
+  const copesAlone = (holder: Simulation): boolean =>
     lacking(holder).every((one) =>
-      rehearsals.some(({ loss }) =>
+      simulations.some(({ loss }) =>
         loss.some(({ resource, node }) => resource === one && node === holder.node),
       ),
     );
   const troubles: { down: Resource[]; when: string; isMild?: boolean; failed?: string }[] = [
     { down: all.filter((each) => !started.has(each)), when: 'Pacemaker never starts' },
-    ...rehearsals.map((each) => ({
+    ...simulations.map((each) => ({
       down: outcomeOf(each).down,
       when: `If ${each.node} fails, no other node starts`,
       failed: each.node,
     })),
-    ...rehearsals
+    ...simulations
       .filter(({ isHolder }) => isHolder)
       .map((each) => ({
         down: lacking(each),
@@ -86,7 +86,7 @@ export const noTakeover: Rule = (configuration, answers) => {
     const [first] = down;
     if (first === undefined) return [];
     for (const each of down) reported.add(each);
-    const reversed = reversedColocation(configuration, certainly(configuration, answers));
+    const reversed = reversedColocation(configuration, highestSeverity(configuration, answers));
     if (reversed.length > 0) return reversed;
     const cause = causeOf(configuration, down);
     const matters =
@@ -96,7 +96,7 @@ export const noTakeover: Rule = (configuration, answers) => {
     const names = down.map((each) => (isPromotable(each) ? `${each.id} as promoted` : each.id));
     return finding(
       'no-takeover',
-      matters ? certainly(configuration, answers) : 'warning',
+      matters ? highestSeverity(configuration, answers) : 'warning',
       cause?.at ?? first.at,
       {
         message: `${when} ${listed(names, 5)}.`,
@@ -176,7 +176,7 @@ function reversedColocation(
     );
 }
 
-export const failsBack: Rule = (configuration, { rehearsals }) => {
+export const failsBack: Rule = (configuration, { simulations }) => {
   const { haCf, haresources } = configuration;
   const consequence = 'Clients wait a second time, at a moment that nobody chose.';
   const option = optionOf(haCf, 'auto_failback', 'nice_failback');
@@ -189,7 +189,7 @@ export const failsBack: Rule = (configuration, { rehearsals }) => {
       remedy: 'Set auto_failback off.',
       set: ['autoFailback=off'],
     });
-  const outcomes = (rehearsals?.each ?? [])
+  const outcomes = (simulations?.byNode ?? [])
     .map((each) => ({ node: each.node, ...outcomeOf(each) }))
     .filter(({ down }) => down.length === 0);
   const [resource] = outcomes.flatMap(({ back }) => back);
@@ -216,8 +216,8 @@ function stickier(configuration: Configuration, resource: Resource): string[] {
   return [`${owner?.id ?? 'rsc_defaults'}.resource-stickiness=${score < 1e6 ? score : 'INFINITY'}`];
 }
 
-export const notRestarted: Rule = (_, { rehearsals }) =>
-  (rehearsals?.failures ?? [])
+export const notRestarted: Rule = (_, { simulations }) =>
+  (simulations?.failures ?? [])
     .filter(({ to }) => to === undefined)
     .map(({ resource: { id, at } }) =>
       finding('not-restarted', 'warning', at, {

@@ -15,7 +15,7 @@ import { isMadeUp } from '../input/placeholders.ts';
 /** Reports only names that are close to a known option, because other versions have other options, and users may add their own. */
 export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
   const resources = cib?.resources ?? [];
-  const keys = [
+  const corosyncNames = [
     ...(corosync?.options ?? []),
     ...(corosync?.sections ?? []).map(({ path, at }) => ({ name: path, at })),
   ].map(({ name, at }) => ({ name: name.replace(/.*\./, ''), at }));
@@ -25,7 +25,7 @@ export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
       severity: 'serious',
       consequence: 'heartbeat does not start.',
     })),
-    ...misspelt(keys, corosyncKeys, 'Corosync'),
+    ...misspelt(corosyncNames, corosyncKeys, 'Corosync'),
     ...(corosync?.stray ?? []).map(({ text, at }) =>
       finding('unknown-option', 'warning', at, {
         message: `'${text}' is no option, because it has no colon.`,
@@ -60,14 +60,15 @@ export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
 function misspelt(
   options: readonly Pick<Option, 'name' | 'at'>[],
   known: readonly string[],
-  reader: string,
+  program: string,
 ): AuditFinding[] {
   return options.flatMap(({ name, at }) => {
     if (known.length === 0 || known.includes(name) || isMadeUp(name)) return [];
     const meant = closest(name.toLowerCase(), known);
-    if (distance(name.toLowerCase(), meant) > (name.length < 5 ? 1 : 2)) return [];
+    const mostTypos = name.length < 5 ? 1 : 2;
+    if (distance(name.toLowerCase(), meant) > mostTypos) return [];
     return finding('unknown-option', 'warning', at, {
-      message: `${reader} has no option ${name}; did you mean ${meant}?`,
+      message: `${program} has no option ${name}; did you mean ${meant}?`,
       consequence: 'It is ignored without a message, and the default applies.',
       remedy: `Write ${meant}.`,
     });

@@ -28,7 +28,7 @@ const byPath = [
 ] as const;
 
 /** Matches the files that are copied to the twin: the user's own agents, handlers and units, and the configuration of tgt. */
-const copied =
+const copiedPath =
   /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt|keepalived))\/|\/etc\/systemd\/system\/(?:[^/]+\.service|nfs-server\.service\.d\/[^/]+\.conf)$/;
 
 const byContent: readonly (readonly [RegExp, Kind])[] = [
@@ -82,12 +82,12 @@ export function isCandidate(file: string): boolean {
 }
 
 export function kindOf(file: string, text: string): Kind | undefined {
-  const named = kindByPath(file);
+  const pathKind = kindByPath(file);
   // People save the output of crm configure show as cib.xml.
-  if (named === 'cib' && !text.trimStart().startsWith('<')) return 'crmsh';
-  if (named !== undefined) return named;
+  if (pathKind === 'cib' && !text.trimStart().startsWith('<')) return 'crmsh';
+  if (pathKind !== undefined) return pathKind;
   if (isNeverRead(file)) return undefined;
-  if (copied.test(`/${file}`)) return 'copied';
+  if (copiedPath.test(`/${file}`)) return 'copied';
   return byContent.find(([pattern]) => pattern.test(text))?.[1];
 }
 

@@ -10,7 +10,7 @@ import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
 import { processorId } from '../../machines/host/processor.ts';
 import { commandMachine } from '../../machines/commands/client.ts';
 import type { Progress } from '../../util/progress.ts';
-import { firstDate, gateOf, type Accelerator, type Hardware, type MachineSpec } from './arguments.ts';
+import { firstDate, gateOf, timeOf, type Accelerator, type Hardware, type MachineSpec } from './arguments.ts';
 import type { Image } from './image.ts';
 import { createOverlay, quitMachine, saveState, startMachine } from './machine.ts';
 import {
@@ -43,8 +43,8 @@ export async function ensureBase(
   signal: AbortSignal,
 ): Promise<Base> {
   const { build } = await qemuVersion();
-  // The flush time is left out of the id, so that clusters in virtual time share a base machine whatever their flush time is.
-  const time = accelerator.gateVersion === undefined ? {} : { firstDate, flushMs: 0 };
+  // In virtual time, `flushMs` is how long a disk flush takes. It counts as 0 here, so that all such clusters share a base machine.
+  const time = timeOf(accelerator) === 'real' ? {} : { firstDate, flushMs: 0 };
   // With KVM, the saved state depends on the host's CPU.
   const host = accelerator.name === 'kvm' ? [processorId()] : [];
   const id = createHash('sha256')
@@ -102,13 +102,13 @@ async function bootAndFreeze(
       },
       nicSockets: [],
       commandSocket: commandSockets(runtime, 'base').guest,
-      ...(accelerator.gateVersion !== undefined ? { gateSocket: gateSocket(runtime, 'base') } : {}),
+      ...(timeOf(accelerator) === 'virtual' ? { gateSocket: gateSocket(runtime, 'base') } : {}),
     };
     const endFabric = await startOwnFabric(runtime, spec);
     try {
       const qmp = await startMachine(spec, { outgoing: join(folder, 'memory') });
       try {
-        await booted(runtime, spec, signal);
+        await finishBoot(runtime, spec, signal);
         await qmp.command('stop');
         await saveState(qmp, 'base');
       } finally {
@@ -123,7 +123,7 @@ async function bootAndFreeze(
   }
 }
 
-/** Starts a fabric for the base machine alone, and joins its clock. @returns a function that ends the fabric */
+/** Starts a fabric for the base machine alone, and joins its virtual clock, if it has one. @returns a function that ends the fabric */
 async function startOwnFabric(runtime: string, spec: MachineSpec): Promise<() => Promise<void>> {
   const sockets = commandSockets('', 'base');
   await startFabric({
@@ -144,7 +144,7 @@ async function startOwnFabric(runtime: string, spec: MachineSpec): Promise<() =>
 }
 
 /** Waits until the boot is complete, and loads the programs that provisioning uses into the page cache, which the clones inherit. */
-async function booted(runtime: string, spec: MachineSpec, signal: AbortSignal): Promise<void> {
+async function finishBoot(runtime: string, spec: MachineSpec, signal: AbortSignal): Promise<void> {
   const machine = commandMachine('base', commandSockets(runtime, 'base').clients);
   try {
     await untilTakesCommands(machine, 'the base machine', { timeoutMs: 240_000, everyMs: 500, signal });

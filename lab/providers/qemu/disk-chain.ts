@@ -2,16 +2,16 @@ import { open, readdir, realpath } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 
 /** Returns all backing files of a lab's disks: the disks of its snapshots, of base machines and of system images. */
-export async function filesBelow(state: string): Promise<Set<string>> {
+export async function backingFiles(labFolder: string): Promise<Set<string>> {
   const found = new Set<string>();
-  const disks = (await readdir(state, { withFileTypes: true, recursive: true }).catch(() => []))
+  const disks = (await readdir(labFolder, { withFileTypes: true, recursive: true }).catch(() => []))
     .filter((entry) => entry.isFile() && entry.name.endsWith('.qcow2'))
     .map((entry) => join(entry.parentPath, entry.name));
   for (let disk = disks.pop(); disk !== undefined; disk = disks.pop()) {
-    const below = await backingFile(disk);
-    if (below === undefined || found.has(below)) continue;
-    found.add(below);
-    disks.push(below);
+    const backing = await backingFile(disk);
+    if (backing === undefined || found.has(backing)) continue;
+    found.add(backing);
+    disks.push(backing);
   }
   return found;
 }
@@ -24,12 +24,12 @@ async function backingFile(disk: string): Promise<string | undefined> {
     const header = Buffer.alloc(20);
     await file.read(header, 0, header.length, 0);
     if (header.toString('latin1', 0, 4) !== 'QFI\xfb') return undefined;
-    const offset = Number(header.readBigUInt64BE(8));
-    const name = Buffer.alloc(Math.min(header.readUInt32BE(16), 1023));
-    if (offset === 0 || name.length === 0) return undefined;
-    await file.read(name, 0, name.length, offset);
-    const below = resolve(dirname(disk), name.toString('utf8'));
-    return await realpath(below).catch(() => below);
+    const nameOffset = Number(header.readBigUInt64BE(8));
+    const name = Buffer.alloc(Math.min(header.readUInt32BE(16), 1023)); // The format allows no longer name.
+    if (nameOffset === 0 || name.length === 0) return undefined;
+    await file.read(name, 0, name.length, nameOffset);
+    const backing = resolve(dirname(disk), name.toString('utf8'));
+    return await realpath(backing).catch(() => backing);
   } finally {
     await file.close();
   }

@@ -13,7 +13,6 @@ import { guestNetwork } from './guest-network.ts';
 import type { Hypervisor, MachineId } from './hypervisor.ts';
 import type { VagrantState } from './state.ts';
 
-/** A lab with its folder and machines. */
 export interface VagrantPlace extends LabRequest {
   /** `.lab/<name>` */
   directory: string;
@@ -34,8 +33,7 @@ const bootTimeoutMs = 600_000;
 export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEveryMs?: number } = {}): Lab {
   const { topology, hypervisor, state, directory } = place;
   const names = topology.nodes.map((node) => node.name);
-  /** Nodes whose power lab itself has cut, so that they are not reported as broken. */
-  const mayBeDown = new Set<string>();
+  const switchedOffByLab = new Set<string>();
   let closing = false;
   let reportBroken: (error: Error) => void = () => undefined;
   const broken = new Promise<never>((_, reject) => {
@@ -64,17 +62,17 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
   const lastLines = (node: string, lines: number, fromByte?: number): Promise<string> =>
     lastConsoleLines(consoleFile(directory, node), lines, fromByte);
   let isChecking = false;
-  const isDown = async ({ node, id }: MachineId): Promise<string | undefined> => {
-    if (mayBeDown.has(node.name)) return undefined;
+  const unexpectedStateOf = async ({ node, id }: MachineId): Promise<string | undefined> => {
+    if (switchedOffByLab.has(node.name)) return undefined;
     const seen = await hypervisor.state(id);
-    return seen === 'running' || seen === 'paused' || mayBeDown.has(node.name) ? undefined : seen;
+    return seen === 'running' || seen === 'paused' || switchedOffByLab.has(node.name) ? undefined : seen;
   };
   const checkMachines = async (): Promise<void> => {
     for (const each of everyId) {
       const { name } = each.node;
-      if ((await isDown(each)) === undefined || (await isFencedOff(directory, name))) continue;
+      if ((await unexpectedStateOf(each)) === undefined || (await isFencedOff(directory, name))) continue;
       // Check again, because fencing may have switched the machine back on meanwhile.
-      const seen = await isDown(each);
+      const seen = await unexpectedStateOf(each);
       if (seen === undefined) continue;
       reportBroken(
         new InfrastructureError(
@@ -82,9 +80,9 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
         ),
       );
     }
-    if (mayBeDown.size < names.length && !(await isFencingServed(directory)))
+    if (switchedOffByLab.size < names.length && !(await isFencingServed(directory)))
       reportBroken(
-        new InfrastructureError('the fence server has ended', `see ${fencingFiles(directory).log}`),
+        new InfrastructureError('the process that fences has ended', `see ${fencingFiles(directory).log}`),
       );
   };
   const timer =
@@ -108,7 +106,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
       topology,
       machine,
       macOf: (node, nic) => state.nodes[node]?.macs[nic] ?? '',
-      isOff: (node) => mayBeDown.has(node),
+      isOff: (node) => switchedOffByLab.has(node),
     },
     directory,
   );
@@ -126,15 +124,15 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
     hostFacts: place.hostFacts,
     broken,
     power: async (node, wanted) => {
-      mayBeDown.add(node);
+      switchedOffByLab.add(node);
       const { id } = idOf(node);
       await hypervisor.powerOff(id);
       machine(node).setAway('its power is off');
       if (wanted === 'off') return;
       await hypervisor.powerOn(id);
-      // The fence server exits when all machines are off.
+      // The process that fences exits when all machines are off, so it may have to be started again.
       await startFencing(directory, fenceConfigOf(place));
-      mayBeDown.delete(node);
+      switchedOffByLab.delete(node);
     },
     powerState: async (node) => {
       const seen = await hypervisor.state(idOf(node).id);
@@ -154,7 +152,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
       await progress.step('keep a snapshot of all nodes', async () => {
         for (const each of machines) each.disconnect();
         await hypervisor.takeSnapshot(everyId, name);
-        await keepSnapshot(directory, name);
+        await markSnapshotComplete(directory, name);
       });
       await Promise.all(names.map((node) => reachable(node, bootTimeoutMs, signal)));
       for (const server of serversOf(topology))
@@ -185,13 +183,13 @@ function endpointOf(
   { state, platform }: VagrantPlace,
   node: string,
 ): ShellAccess & Pick<SshEndpoint, 'algorithms'> {
-  const known = state.nodes[node];
-  if (known === undefined) throw new InfrastructureError(`vagrant.json does not list ${node}`);
+  const stored = state.nodes[node];
+  if (stored === undefined) throw new InfrastructureError(`vagrant.json does not list ${node}`);
   return {
-    ...known.ssh,
+    ...stored.ssh,
     user: 'root',
     privateKey: state.privateKey,
-    hostKey: known.hostKey,
+    hostKey: stored.hostKey,
     ...(platform.ssh === undefined ? {} : { algorithms: platform.ssh }),
   };
 }
@@ -202,7 +200,7 @@ export function consoleFile(directory: string, node: string): string {
 }
 
 /** Notes in the lab's folder that the hypervisor has a snapshot of this name of every node. */
-async function keepSnapshot(directory: string, name: string): Promise<void> {
+async function markSnapshotComplete(directory: string, name: string): Promise<void> {
   const folder = join(directory, 'snapshots', name);
   await makeFolder(folder);
   await writeFile(join(folder, 'complete'), `${new Date().toISOString()}\n`);

@@ -37,6 +37,7 @@ export interface Making {
  */
 export async function makeMachines(making: Making): Promise<void> {
   const { request, directory, hypervisor, box, progress, signal } = making;
+  const isBoxMadeByLab = box.url === undefined && box.name.startsWith('lab/');
   const text = vagrantfile({
     lab: request.name,
     topology: request.topology,
@@ -48,12 +49,12 @@ export async function makeMachines(making: Making): Promise<void> {
       bootTimeoutSeconds,
       consoleDirectory: join(directory, 'nodes'),
       // A box that lab has packed or prepared already has all packages, so its machines need no Internet access.
-      internet: box.url !== undefined || !box.name.startsWith('lab/'),
+      internet: !isBoxMadeByLab,
     },
   });
   const file = join(directory, 'Vagrantfile');
-  const before = await readFile(file, 'utf8').catch(() => text);
-  if (before !== text && (await madeMachines(directory, hypervisor.name)).length > 0)
+  const earlierText = await readFile(file, 'utf8').catch(() => text);
+  if (earlierText !== text && (await madeMachines(directory, hypervisor.name)).length > 0)
     await progress.step('remove machines of another Vagrantfile', (inner) =>
       destroyMachines(directory, { progress: inner, signal }),
     );

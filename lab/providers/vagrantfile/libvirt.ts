@@ -11,20 +11,21 @@ export const libvirt: Dialect = {
   receiver: 'libvirt',
   devices,
 
-  shared: (request, chosen) => [
+  // Only a standalone Vagrantfile has `userChoices`: Ruby expressions for the hardware that its user chooses when Vagrant runs.
+  shared: (request, userChoices) => [
     ...xmlPreamble(request),
-    ...(chosen === undefined ? segment : []),
+    ...(userChoices === undefined ? isolatedNetworkOptions : []),
     ...reconnect(request),
     ...block('config.vm.provider "libvirt" do |libvirt|', [
       `libvirt.default_prefix = ${rubyString(machineName(request.lab, ''))}`,
       ...processor(request.options?.accelerator),
-      ...sharedSize(request.topology, 'libvirt', chosen),
+      ...sharedSize(request.topology, 'libvirt', userChoices),
       `libvirt.nic_model_type = ${rubyString(request.platform.nicModel ?? 'virtio')}`,
       `libvirt.disk_bus = ${rubyString(request.platform.diskBus ?? 'virtio')}`,
       "# Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.",
       'libvirt.disk_driver cache: "unsafe"',
-      `libvirt.graphics_type = ${chosen === undefined ? '' : `${chosen.hasScreen} ? "vnc" : `}"none"`,
-      ...(chosen === undefined ? ['libvirt.video_type = "none"'] : []),
+      `libvirt.graphics_type = ${userChoices === undefined ? '' : `${userChoices.hasScreen} ? "vnc" : `}"none"`,
+      ...(userChoices === undefined ? ['libvirt.video_type = "none"'] : []),
       'libvirt.usb_controller model: "none"',
       'libvirt.random model: "random"',
       ...management(request),
@@ -52,8 +53,8 @@ function devices(request: VagrantfileRequest, node: Node): string[] {
 }
 
 /** Each network is a separate bridge. Promiscuous NICs need no extra setting on a bridge. */
-const segment = [
-  '# Without the host in them, labs can use the same addresses. Spanning tree would block a new cable for seconds.',
+const isolatedNetworkOptions = [
+  '# The host is not on these networks, so labs can share addresses. Spanning tree would block a NIC for seconds after link-up.',
   'isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }',
 ];
 
@@ -109,11 +110,12 @@ function xmlPreamble({ options }: VagrantfileRequest): string[] {
 function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   const end = serialEnd(lab, topology, node);
   if (end === undefined) return [];
+  const listens = end.first;
   const socket = `socket,id=cable,host=127.0.0.1,port=${end.port},`;
   return [
     ...rubyComment(`ttyS1, a null-modem cable to ${end.peer}: port ${end.port} of the host`),
     'libvirt.qemuargs value: "-chardev"',
-    `libvirt.qemuargs value: ${end.first ? rubyString(`${socket}server=on,wait=off`) : `${rubyString(socket)} + reconnect`}`,
+    `libvirt.qemuargs value: ${listens ? rubyString(`${socket}server=on,wait=off`) : `${rubyString(socket)} + reconnect`}`,
     'libvirt.qemuargs value: "-device"',
     'libvirt.qemuargs value: "isa-serial,chardev=cable,index=1"',
   ];

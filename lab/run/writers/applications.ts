@@ -3,7 +3,7 @@ import type { RunningWriter } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';
 import { callInWords, type Application } from '../../results/applications.ts';
 import type { Settings, Stack } from '../../stack.ts';
-import { applicationDefaults, isMounted } from '../../stack/application-settings.ts';
+import { applicationDefaults, writesToMount } from '../../stack/application-settings.ts';
 import { InfrastructureError, TimeoutError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { pause, waitFor } from '../../util/wait.ts';
@@ -125,9 +125,9 @@ function wantedOn(lab: Lab, stack: Stack, settings: Settings): Wanted[] {
       LAB_CLIENT: client,
       LAB_ADDRESS: service?.address ?? address,
       LAB_PORT: 'port' in workload ? workload.port : tcpPort,
-      ...(isMounted(workload) && { LAB_DIRECTORY: workload.directory }),
+      ...(writesToMount(workload) && { LAB_DIRECTORY: workload.directory }),
     };
-    const [command, load] = [settings['client.command'], isMounted(workload) && loadOf(settings, lab)];
+    const [command, load] = [settings['client.command'], writesToMount(workload) && loadOf(settings, lab)];
     const intervalMs = Number(settings['client.intervalMs'] ?? applicationDefaults.intervalMs);
     return [
       ...(command === undefined ? [] : [{ kind: 'own' as const, command: String(command), intervalMs }]),

@@ -9,14 +9,12 @@ import type { ClientResult, ReadBack } from '../../results/record.ts';
  */
 export const recordBytes = 128;
 
-/** Sequence numbers are ten digits wide, zero-padded. */
 const sequenceDigits = 10;
 const examplesKept = 10;
 const headerPattern = 'lab1 (?<client>[a-z][a-z0-9-]{0,30}) (?<sequence>\\d{10}) ';
 const header = new RegExp(`^${headerPattern}`);
-const headerAhead = new RegExp(`(?=${headerPattern.replaceAll(/\?<\w+>/g, '?:')})`);
+const beforeEachHeader = new RegExp(`(?=${headerPattern.replaceAll(/\?<\w+>/g, '?:')})`);
 
-/** What a line of a records file turned out to be. */
 interface FoundRecord {
   client: string;
   sequence: number;
@@ -30,8 +28,8 @@ interface FoundRecord {
  */
 export function payloadOf(client: string, sequence: number): string {
   const unit = `${client}:${padded(sequence)};`;
-  const bytes = recordBytes - `lab1 ${client} ${padded(sequence)} 01234567 \n`.length;
-  return unit.repeat(Math.ceil(bytes / unit.length)).slice(0, bytes);
+  const payloadBytes = recordBytes - `lab1 ${client} ${padded(sequence)} 01234567 \n`.length;
+  return unit.repeat(Math.ceil(payloadBytes / unit.length)).slice(0, payloadBytes);
 }
 
 /** CRC-32 (ISO 3309, as zlib and gzip compute it), eight lower-case hex digits. */
@@ -54,7 +52,7 @@ export function formatRecord(client: string, sequence: number): string {
  * one, whether or not a newline stands between them; text that is not a record is skipped.
  */
 export function parseRecords(text: string): FoundRecord[] {
-  return text.split(headerAhead).flatMap((piece) => {
+  return text.split(beforeEachHeader).flatMap((piece) => {
     const groups = header.exec(piece)?.groups;
     const client = groups?.['client'];
     if (client === undefined) return [];
@@ -91,10 +89,10 @@ export function readBacksOf(
       ...(cutOff ? { cutOff } : {}),
     };
   });
-  const counting = found.filter(({ cutOff }) => !cutOff);
-  if (counting.length === 0) return { lost: null, damaged: null, readBacks };
-  const lost = new Set(counting.flatMap((each) => each.lost));
-  const damaged = new Set(counting.flatMap((each) => each.damaged).filter((each) => !lost.has(each)));
+  const currentReaders = found.filter(({ cutOff }) => !cutOff);
+  if (currentReaders.length === 0) return { lost: null, damaged: null, readBacks };
+  const lost = new Set(currentReaders.flatMap((each) => each.lost));
+  const damaged = new Set(currentReaders.flatMap((each) => each.damaged).filter((each) => !lost.has(each)));
   return { lost: lost.size, damaged: damaged.size, readBacks };
 }
 
@@ -103,7 +101,7 @@ export function readBacksOf(
  * and unacknowledged records are ignored.
  */
 function compare(
-  { client, ledger }: Written,
+  { client, ledger: acknowledged }: Written,
   text: string,
 ): { records: number; lost: number[]; damaged: number[] } {
   const intact = new Map<number, string>();
@@ -113,7 +111,7 @@ function compare(
     seen.add(record.sequence);
     if (record.crc !== null) intact.set(record.sequence, record.crc);
   }
-  const missing = ledger
+  const missing = acknowledged
     .filter(({ sequence, crc }) => intact.get(sequence) !== crc.toLowerCase())
     .map(({ sequence }) => sequence);
   return {

@@ -63,22 +63,24 @@ wait_for() {
 function renderSections(sections: readonly PlanSection[], node: string): string[] {
   const lines: string[] = [];
   /** The latest step of each other node since the last barrier. */
-  let elsewhere = new Map<string, string>();
+  let stepsOfOthers = new Map<string, string>();
   let hasSkippedStep = false;
   let previousNodes = '';
   for (const section of sections) {
     lines.push('', comment(section.articleSection ?? section.title));
     for (const step of section.steps) {
-      const here = step.nodes.includes(node);
+      const isForThisNode = step.nodes.includes(node);
       // Packages and files do not depend on other nodes.
-      const dependsOnOthers = here && (step.kind === 'run' || step.kind === 'wait');
-      if (dependsOnOthers && elsewhere.size > 0 && (hasSkippedStep || step.nodes.join() !== previousNodes)) {
-        lines.push('', renderBarrier(elsewhere));
-        elsewhere = new Map();
+      const dependsOnOthers = isForThisNode && (step.kind === 'run' || step.kind === 'wait');
+      // Consecutive steps of the same nodes run side by side, without a barrier between them.
+      const continuesWithSameNodes = !hasSkippedStep && step.nodes.join() === previousNodes;
+      if (dependsOnOthers && stepsOfOthers.size > 0 && !continuesWithSameNodes) {
+        lines.push('', renderBarrier(stepsOfOthers));
+        stepsOfOthers = new Map();
         hasSkippedStep = false;
       }
-      for (const other of step.nodes) if (other !== node) elsewhere.set(other, step.title);
-      if (!here) {
+      for (const other of step.nodes) if (other !== node) stepsOfOthers.set(other, step.title);
+      if (!isForThisNode) {
         hasSkippedStep = true;
         continue;
       }
@@ -91,8 +93,8 @@ function renderSections(sections: readonly PlanSection[], node: string): string[
   return lines;
 }
 
-function renderBarrier(elsewhere: ReadonlyMap<string, string>): string {
-  const text = [...elsewhere].map(([node, title]) => `"${title}" is done on ${node}`).join('; ');
+function renderBarrier(stepsOfOthers: ReadonlyMap<string, string>): string {
+  const text = [...stepsOfOthers].map(([node, title]) => `"${title}" is done on ${node}`).join('; ');
   return `barrier ${shellQuote(text)}`;
 }
 
@@ -113,12 +115,12 @@ function renderStep(step: PlanStep): string {
 function renderFile(step: FileStep): string {
   const folder = step.path.replace(/\/[^/]*$/, '') || '/';
   const path = shellQuote(step.path);
-  const fresh = shellQuote(`${step.path}.new`);
+  const temporaryPath = shellQuote(`${step.path}.new`);
   return [
     `mkdir -p ${shellQuote(folder)}`,
-    `(umask 077; ${writeCommand(step.content, fresh)}`,
-    `chmod ${step.mode.toString(8).padStart(4, '0')} ${fresh}`,
-    `mv ${fresh} ${path}`,
+    `(umask 077; ${writeCommand(step.content, temporaryPath)}`,
+    `chmod ${step.mode.toString(8).padStart(4, '0')} ${temporaryPath}`,
+    `mv ${temporaryPath} ${path}`,
   ].join('\n');
 }
 

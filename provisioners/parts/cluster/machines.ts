@@ -37,15 +37,15 @@ export const commonService = {
   minors: [common.minor],
 } as const satisfies Partial<ServiceModel>;
 
-/** Returns the only volume of a current edition. @param usualRateMib the resync rate if none is set */
+/** Returns the only volume of a current edition. @param defaultRateMib the resync rate in MiB/s if `drbd.resyncRate` is 0 */
 export function volumeOf(
   { resource, minor, drbdPort, dataDisk }: Pick<Volume, 'resource' | 'minor' | 'drbdPort' | 'dataDisk'>,
   network: string,
   settings: Settings,
-  usualRateMib = slowestResyncMib,
+  defaultRateMib = slowestResyncMib,
 ): Volume {
   const resyncSeconds =
-    numberSetting(settings, 'drbd.size') / (numberSetting(settings, 'drbd.resyncRate') || usualRateMib);
+    numberSetting(settings, 'drbd.size') / (numberSetting(settings, 'drbd.resyncRate') || defaultRateMib);
   return { resource, minor, drbdPort, dataDisk, network, resyncSeconds };
 }
 
@@ -63,12 +63,12 @@ export function fourMachines(
       nic(common.nic, 'cluster', `${address}/24`),
       ...(cableAddress === undefined ? [] : [nic('eth2', 'crossover', cableAddress)]),
     ]);
-  const cable = 'a cable between the servers: heartbeat and replication';
+  const cableUse = 'a cable between the servers: heartbeat and replication';
   return Topology.parse({
     domain: common.domain,
     networks: [
       { name: 'cluster', purpose, cidr: common.network },
-      ...(crossover === undefined ? [] : [{ name: 'crossover', purpose: cable, cidr: crossover.cidr }]),
+      ...(crossover === undefined ? [] : [{ name: 'crossover', purpose: cableUse, cidr: crossover.cidr }]),
     ],
     nodes: [
       machine('sv01', 'client', '192.168.33.11'),
@@ -94,7 +94,7 @@ export function hostsStep(
   services: readonly { name: string; address: string }[],
   remark: { why?: string } = {},
 ): PlanStep {
-  const own = nodes.flatMap((each) =>
+  const nodeEntries = nodes.flatMap((each) =>
     addressesOf(each).flatMap(({ network, address }) =>
       network === 'cluster' ? { name: each.name, address } : [],
     ),
@@ -102,7 +102,7 @@ export function hostsStep(
   const lines = [
     '127.0.0.1       localhost',
     '::1             localhost ip6-localhost ip6-loopback',
-    ...[...own, ...services].map(
+    ...[...nodeEntries, ...services].map(
       ({ name, address }) => `${addressOf(address).padEnd(15)} ${name}.${domain} ${name}`,
     ),
   ];

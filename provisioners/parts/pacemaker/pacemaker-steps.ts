@@ -23,13 +23,13 @@ export const noFailedStartCommand = `if ${statusCommand} | grep -q '<failure .* 
 
 /** Patches DRBD's crm-fence-peer.sh on Debian 13, so that it understands the node states of newer Pacemaker releases. */
 export function fencePeerStep(servers: readonly string[]): RunStep {
-  const words =
+  const timestampsToWords =
     'case $in_ccm in 0) in_ccm=false;; [1-9]*) in_ccm=true;; esac; case $crmd in 0) crmd=offline;; [1-9]*) crmd=online;; esac';
   return run(
     servers,
     'Let the handler read the states of Pacemaker 3',
     [
-      `sed -i '/# if it is not enabled, no point in waiting for it/i ${words}' /usr/lib/drbd/crm-fence-peer.sh`,
+      `sed -i '/# if it is not enabled, no point in waiting for it/i ${timestampsToWords}' /usr/lib/drbd/crm-fence-peer.sh`,
     ],
     {
       why: 'Since 2.1.7, Pacemaker records node states as timestamps, but drbd-utils 9.22 expects words such as "online". The handler would wait 90 s for a fenced peer.',

@@ -38,7 +38,7 @@ Vagrant.configure("2") do |config|
     "-o", "Ciphers=+aes128-ctr,aes128-cbc,3des-cbc",
   ]
 
-  # Without the host in them, labs can use the same addresses. Spanning tree would block a new cable for seconds.
+  # The host is not on these networks, so labs can share addresses. Spanning tree would block a NIC for seconds after link-up.
   isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }
   config.vm.provider "libvirt" do |libvirt|
     libvirt.default_prefix = "heartbeat-sarge-"

@@ -1,7 +1,7 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { ofCluster, platformOf } from '../../../lab/stack/application-settings.ts';
+import { buildSettingsOf, platformOf } from '../../../lab/stack/application-settings.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { inFolder, runLab } from './run-lab.ts';
@@ -34,7 +34,7 @@ describe("the settings of one's own client and of a load", () => {
   it('change the cluster only by the packages that its image lacks', () => {
     const given = { client: { command: 'sqlite3', packages: ['sqlite3', 'perl'] }, load: 'files' };
     const [usual, settings] = [{}, given].map((each) => resolveSettings(heartbeatSarge, 'current', each));
-    expect(ofCluster(settings ?? {})).to.deep.equal({ ...usual, 'client.packages': 'sqlite3,perl' });
+    expect(buildSettingsOf(settings ?? {})).to.deep.equal({ ...usual, 'client.packages': 'sqlite3,perl' });
     const packagesOf = (values = {}) => platformOf(heartbeatSarge, 'current', values).image?.packages ?? [];
     expect(packagesOf(settings)).to.deep.equal([...packagesOf(usual), 'sqlite3']);
   });

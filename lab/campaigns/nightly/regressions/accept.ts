@@ -13,7 +13,7 @@ import { nightsInOrder } from './read-nights.ts';
  * The anchor is the set of runs against which slow growth of a stall is measured. Accepting a night by hand replaces it with that night's
  * runs. Automatically accepted runs are added only until it has this many.
  */
-const anchorRuns = 10;
+const fullAnchorRuns = 10;
 
 export interface Acceptance {
   baseline: Baseline;
@@ -53,14 +53,14 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
       continue;
     }
     const afresh = by === 'hand' && !isAsBefore(judged);
-    const hosts = (acceptance.baseline.cells[judged.cell] ??= {});
+    const byHostClass = (acceptance.baseline.cells[judged.cell] ??= {});
     for (const hostClass of new Set(measured.map((run) => run.hostClass))) {
       const ids = measured.flatMap((run) => (run.hostClass === hostClass ? run.id : []));
-      const earlier = afresh ? undefined : hosts[hostClass];
+      const earlier = afresh ? undefined : byHostClass[hostClass];
       // Keep twice as many runs as a judgement uses, so that earlier nights can be judged again.
-      const most = 2 * judgement.rules.mostHistory;
-      hosts[hostClass] = {
-        runs: joined(earlier?.runs ?? [], ids).slice(-most),
+      const keptRuns = 2 * judgement.rules.mostHistory;
+      byHostClass[hostClass] = {
+        runs: appendedOnce(earlier?.runs ?? [], ids).slice(-keptRuns),
         anchor: by === 'hand' ? ids : extendedAnchor(earlier?.anchor ?? [], ids),
         last: { night: night.id, by },
       };
@@ -86,16 +86,17 @@ function whyNotAccepted(
 
 function isAsBefore({ verdict, findings }: CellJudgement): boolean {
   if (verdict !== 'unchanged' && verdict !== 'first-night') return false;
-  return !findings.some(({ kind }) => kind === 'slower');
+  const growsSlowly = findings.some(({ kind }) => kind === 'slower');
+  return !growsSlowly;
 }
 
 function extendedAnchor(anchor: readonly string[], ids: readonly string[]): string[] {
-  return anchor.length >= anchorRuns ? [...anchor] : joined(anchor, ids).slice(0, anchorRuns);
+  return anchor.length >= fullAnchorRuns ? [...anchor] : appendedOnce(anchor, ids).slice(0, fullAnchorRuns);
 }
 
-function joined(earlier: readonly string[], ids: readonly string[]): string[] {
-  const again = new Set(ids);
-  return [...earlier.filter((id) => !again.has(id)), ...ids];
+function appendedOnce(earlier: readonly string[], ids: readonly string[]): string[] {
+  const appended = new Set(ids);
+  return [...earlier.filter((id) => !appended.has(id)), ...ids];
 }
 
 /** Removes a cell, or all of them, from the accepted history. The records of the runs are not deleted. */
@@ -129,14 +130,16 @@ function runsOf(
   { baseline, runs, before }: HistoryQuery,
   choose: (accepted: AcceptedRuns) => readonly string[],
 ): Map<string, RunSummary[]> {
-  const first = before === undefined ? -1 : runs.findIndex(({ night }) => night === before);
-  const earlier = first === -1 ? runs : runs.slice(0, first);
+  const nightStart = before === undefined ? -1 : runs.findIndex(({ night }) => night === before);
+  const earlier = nightStart === -1 ? runs : runs.slice(0, nightStart);
   const found = new Map<string, RunSummary[]>();
-  for (const [cell, hosts] of Object.entries(baseline.cells)) {
-    const classOf = new Map(
-      Object.entries(hosts).flatMap(([each, accepted]) => choose(accepted).map((id) => [id, each] as const)),
+  for (const [cell, byHostClass] of Object.entries(baseline.cells)) {
+    const hostClassByRun = new Map(
+      Object.entries(byHostClass).flatMap(([hostClass, accepted]) =>
+        choose(accepted).map((id) => [id, hostClass] as const),
+      ),
     );
-    const wanted = earlier.filter((run) => classOf.get(run.id) === run.hostClass);
+    const wanted = earlier.filter((run) => hostClassByRun.get(run.id) === run.hostClass);
     if (wanted.length > 0) found.set(cell, wanted);
   }
   return found;
@@ -153,8 +156,8 @@ export async function acceptByHand(
   id: string | undefined,
   note: (text: string) => void,
 ): Promise<{ night: Night; acceptance: Acceptance }> {
-  const { runs, setAside } = await openStore(folder).read();
-  for (const { run, problem } of setAside) note(`note: ${run} is skipped: ${problem}`);
+  const { runs, setAside: unreadable } = await openStore(folder).read();
+  for (const { run, problem } of unreadable) note(`note: ${run} is skipped: ${problem}`);
   const nights = await nightsInOrder(folder, runs, note);
   const night = id === undefined ? nights.at(-1) : nightNamed(id, nights);
   if (night === undefined) throw new UsageError(`there are no nights in ${folder}`, "'lab nightly' runs one");

@@ -27,16 +27,16 @@ interface Sleep {
   wake: () => void;
 }
 
-/** @param publish a callback that writes the time to the clock file; it runs before any message is sent */
+/** `publishTime` writes the time to the clock file, before any message is sent. `reschedule` makes the scheduler ask `untilNs` again. */
 export function createParticipants({
-  publish,
-  changed,
+  publishTime,
+  reschedule,
 }: {
-  publish: () => void;
-  changed: () => void;
+  publishTime: () => void;
+  reschedule: () => void;
 }): Participants {
   const participants = new Map<Participant, Sleep | undefined>();
-  /** Participants that may have unread messages. A busy one may already have sent its request to sleep. */
+  /** Participants that may have unread messages. Busy ones count too: a request to sleep may be on its way, and must end at once. */
   const notified = new Set<Participant>();
   let pauseCount = 0;
   const wake = (participant: Participant): void => {
@@ -48,7 +48,7 @@ export function createParticipants({
   };
   const afterRound = (nowNs: number): void => {
     // Always publish the time, because an event on the host can wake a participant too.
-    publish();
+    publishTime();
     for (const [participant, sleep] of participants)
       if (sleep !== undefined && (notified.has(participant) || sleep.untilNs <= nowNs)) wake(participant);
   };
@@ -56,7 +56,8 @@ export function createParticipants({
     untilNs: () => {
       if (pauseCount > 0 || participants.size === 0) return undefined;
       let untilNs = Infinity;
-      // Messages also come between rounds, e.g. after fencing. The host's timing must not decide in which round the answer arrives.
+      // Messages also come between rounds (steps of the clock), e.g. after fencing. Wake their readers before the clock goes on. Otherwise
+      // the host's speed would decide at which virtual time they react, and a run could not be replayed.
       for (const participant of notified) wake(participant);
       for (const sleep of participants.values()) {
         if (sleep === undefined) return undefined;
@@ -71,26 +72,26 @@ export function createParticipants({
         sleep: (untilMs, isPaced) =>
           new Promise((resolve) => {
             participants.set(participant, { untilNs: Math.ceil(untilMs * 1e6), isPaced, wake: resolve });
-            changed();
+            reschedule();
           }),
         wake: () => {
           wake(participant);
-          changed();
+          reschedule();
         },
         leave: () => {
           wake(participant);
           participants.delete(participant);
           notified.delete(participant);
-          changed();
+          reschedule();
         },
       };
       participants.set(participant, undefined);
-      publish();
-      changed();
+      publishTime();
+      reschedule();
       return participant;
     },
     notify: () => {
-      publish();
+      publishTime();
       for (const participant of participants.keys()) notified.add(participant);
     },
     whilePaused: async (work) => {
@@ -99,7 +100,7 @@ export function createParticipants({
         return await work();
       } finally {
         pauseCount--;
-        changed();
+        reschedule();
       }
     },
   };

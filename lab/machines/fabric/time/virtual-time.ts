@@ -45,11 +45,11 @@ export function startVirtualTime(
     ),
   );
   const participants = createParticipants({
-    publish: () => {
+    publishTime: () => {
       bytes.writeBigInt64LE(BigInt(Math.round(scheduler.clock.nowMs() * 1e6)));
       writeSync(file, bytes, 0, 8, 0);
     },
-    changed: () => {
+    reschedule: () => {
       scheduler.noteChange();
     },
   });

@@ -15,7 +15,7 @@ import { doubtAbout, holdersOf, nodesToSimulate, stagedCib } from './staging.ts'
 import { Transition, activationsIn, type Activation } from './transition.ts';
 
 /** One simulation: the cluster starts while only `node` has current data, the other nodes catch up, then `node` fails and returns. */
-export interface Rehearsal {
+export interface Simulation {
   node: string;
   /** True if this node has a replica, or if the data is on a shared disk. */
   isHolder: boolean;
@@ -25,10 +25,10 @@ export interface Rehearsal {
   comeback: Activation[];
 }
 
-export interface Rehearsals {
-  each: Rehearsal[];
+export interface Simulations {
+  byNode: Simulation[];
   /** Additional simulated starts, in which different DRBD resources have their current data on different nodes. */
-  mixed: Activation[][];
+  splitDataStarts: Activation[][];
   /** One resource of each monitored service, with its node before and after it fails. `to` is undefined if it is not restarted. */
   failures: { resource: Resource; from: string; to: string | undefined }[];
   /** Why the simulation may not match the real servers; undefined if no such reason is known. */
@@ -50,7 +50,7 @@ const Answer = z.object({
 });
 
 /** Asks crm_simulate what Pacemaker would do. */
-export async function rehearse(configuration: Configuration, cib: Cib, tools: Tools): Promise<Rehearsals> {
+export async function simulate(configuration: Configuration, cib: Cib, tools: Tools): Promise<Simulations> {
   const nodes = nodesToSimulate(configuration);
   const disks = resourcesOf(configuration, 'drbd');
   const holders = disks.map((disk) => holdersOf(configuration, disk, nodes));
@@ -78,7 +78,7 @@ export async function rehearse(configuration: Configuration, cib: Cib, tools: To
   ];
   const { error, answers } = Answer.parse(await tools('ask-scheduler.py', { nodes, questions }));
   const active = (transition: Transition): Activation[] => activationsIn(configuration, transition);
-  const each = answers.slice(0, nodes.length).map(({ start, loss, comeback }, n) => ({
+  const byNode = answers.slice(0, nodes.length).map(({ start, loss, comeback }, n) => ({
     node: nodes[n] ?? '',
     isHolder: isHolder(nodes[n] ?? ''),
     start: active(start),
@@ -90,12 +90,12 @@ export async function rehearse(configuration: Configuration, cib: Cib, tools: To
   const failures = monitored.flatMap(({ resource }) => {
     const nodeIn = (among: readonly Activation[] = []): string | undefined =>
       among.find((one) => one.resource === resource)?.node;
-    const from = nodeIn(each[firstHolder]?.start);
+    const from = nodeIn(byNode[firstHolder]?.start);
     return from === undefined ? [] : { resource, from, to: nodeIn(restarts) };
   });
   return {
-    each,
-    mixed: answers.slice(nodes.length).map(({ start }) => active(start)),
+    byNode,
+    splitDataStarts: answers.slice(nodes.length).map(({ start }) => active(start)),
     failures,
     doubt: error === undefined ? doubtAbout(configuration, cib) : 'crm_simulate refuses the configuration',
   };

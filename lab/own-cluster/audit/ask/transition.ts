@@ -46,7 +46,7 @@ export function activationsIn(configuration: Configuration, transition: Transiti
 }
 
 /** Returns the start actions of heartbeat or keepalived, which start the resources of each node one after the other. */
-export function startOfLines(configuration: Configuration): Transition {
+export function startWithoutPacemaker(configuration: Configuration): Transition {
   const last = new Map<string, string>();
   return resourceLinesOf(configuration).flatMap(({ node, resources }, line) =>
     resources.map(({ id: resource }, n) => {

@@ -64,7 +64,7 @@ async function until(
   signal?: AbortSignal,
 ): Promise<void> {
   await waitFor(
-    `the fence server to ${verb}`,
+    `the process that fences to ${verb}`,
     async () => ((await isDone()) ? { done: true, value: true } : { done: false, state: 'it has not' }),
     { timeoutMs: 120_000, everyMs: 200, signal },
   ).catch((error: unknown) => {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { filesBelow } from '../../../../lab/providers/qemu/disk-chain.ts';
+import { backingFiles } from '../../../../lab/providers/qemu/disk-chain.ts';
 import { overlay } from '../../../fixtures/overlay.ts';
 import { inFolder } from '../../cli/run-lab.ts';
 
@@ -17,7 +17,7 @@ describe('the files below the disks of a lab', () => {
       await writeFile(base ?? '', overlay('disk.raw'));
       await writeFile(frozen ?? '', overlay(base ?? ''));
       await writeFile(join(lab, 'disk.qcow2'), overlay(frozen ?? ''));
-      expect([...(await filesBelow(lab))]).to.have.members([image, base, frozen]);
+      expect([...(await backingFiles(lab))]).to.have.members([image, base, frozen]);
     }));
 
   it('end at a missing or damaged one, and at one that is below itself', () =>
@@ -25,8 +25,8 @@ describe('the files below the disks of a lab', () => {
       await writeFile(join(folder, 'a.qcow2'), overlay('gone.qcow2'));
       await writeFile(join(folder, 'b.qcow2'), 'QFI');
       await writeFile(join(folder, 'c.qcow2'), overlay('c.qcow2'));
-      const found = [...(await filesBelow(folder))];
+      const found = [...(await backingFiles(folder))];
       expect(found).to.have.members(['gone.qcow2', 'c.qcow2'].map((name) => join(folder, name)));
-      expect(await filesBelow(join(folder, 'none'))).to.have.property('size', 0);
+      expect(await backingFiles(join(folder, 'none'))).to.have.property('size', 0);
     }));
 });

@@ -5,8 +5,8 @@ describe('the participants of virtual time', () => {
   const create = () => {
     const log: string[] = [];
     const participants = createParticipants({
-      publish: () => log.push('publish'),
-      changed: () => log.push('changed'),
+      publishTime: () => log.push('publish'),
+      reschedule: () => log.push('reschedule'),
     });
     return { participants, log };
   };
