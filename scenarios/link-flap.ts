@@ -3,19 +3,18 @@ import type { Scenario } from '../lab/scenario.ts';
 import { whileBroken } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
-const cable = linkCut('eth1');
-
 export const linkFlap: Scenario = {
   name: 'link-flap',
   title: 'The active server loses its link for half the detection time',
   question: 'Does a short loss of link pass without a failover, and how long do clients wait?',
-  needs: cable.needs,
+  needs: ['link'],
 
   async run(stage) {
     const victim = await stage.active();
+    const { nics = [] } = stage.topology.nodes.find(({ name }) => name === victim) ?? {};
     const outageMs = stage.detectionMs / 2;
     await whileBroken(stage, victim, {
-      fault: cable,
+      fault: linkCut(nics.find(({ name }) => name === 'eth1')?.guestName ?? 'eth1'),
       forMs: outageMs,
       window: { name: 'outage', title: `${victim} has no link`, outageMs },
     });

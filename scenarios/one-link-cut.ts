@@ -25,7 +25,7 @@ export const oneLinkCut: Scenario = {
       await stage.window(
         {
           name: `link-${n}`,
-          title: `link ${n} (${network}) is cut, then restored`,
+          title: `${server} loses link ${n} (${network})`,
           from: server,
           cause: 'none',
           ...(network === networks.replication && outage),

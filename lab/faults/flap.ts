@@ -3,10 +3,10 @@ import type { Fault, FaultContext } from '../fault.ts';
 import { messageOf, InfrastructureError } from '../util/errors.ts';
 import { pause, waitFor } from '../util/wait.ts';
 import { sysfs, untilCarrier } from './parts/node-polling.ts';
-import { guestNameOf } from '../machines/topology.ts';
+import { guestNameOf, providerNameOf } from '../machines/topology.ts';
 
 export interface FlapOptions {
-  /** How long the link is down, and then up, each time. */
+  /** How long the cable is pulled out, and then how long it is plugged in, each time. */
   outMs: number;
   inMs: number;
   provenWithinMs?: number;
@@ -19,8 +19,10 @@ const changesNeeded = 4;
 export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: FlapOptions): Fault {
   let changesBefore = 0;
   let running: { stop: AbortController; ended: Promise<void>; failure: () => unknown } | undefined;
-  const countChanges = async ({ lab, node, signal }: FaultContext): Promise<number> => {
-    const command = `cat ${sysfs(guestNameOf(lab.topology, node, nic), 'carrier_changes')}`;
+  const cable = ({ lab, node }: FaultContext): string => providerNameOf(lab.topology, node, nic);
+  const countChanges = async (context: FaultContext): Promise<number> => {
+    const { lab, node, signal } = context;
+    const command = `cat ${sysfs(guestNameOf(lab.topology, node, cable(context)), 'carrier_changes')}`;
     return Number((await lab.machine(node).exec(command, { timeoutMs: 10_000, signal })).stdout.trim());
   };
 
@@ -34,19 +36,19 @@ export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: Fla
       changesBefore = await countChanges(context);
       const stop = new AbortController();
       let failure: unknown;
-      const move = async (): Promise<void> => {
+      const pullAndPlug = async (): Promise<void> => {
         while (!stop.signal.aborted) {
           const askedDownMs = labClock.nowMs();
-          await lab.link(node, nic, 'down');
+          await lab.link(node, cable(context), 'down');
           tell('fault-struck', `${nic} has no link`, askedDownMs);
           await pause(outMs, stop.signal);
           const askedUpMs = labClock.nowMs();
-          await lab.link(node, nic, 'up');
+          await lab.link(node, cable(context), 'up');
           tell('fault-lifted', `${nic} has its link back`, askedUpMs);
           await pause(inMs, stop.signal);
         }
       };
-      const ended = move().catch((error: unknown) => {
+      const ended = pullAndPlug().catch((error: unknown) => {
         if (!stop.signal.aborted) failure = error;
       });
       running = { stop, ended, failure: () => failure };
@@ -61,23 +63,23 @@ export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: Fla
           const failure = running.failure();
           if (failure !== undefined)
             throw new InfrastructureError(`cannot change the link: ${messageOf(failure)}`);
-          const more = (await countChanges(context)) - changesBefore;
-          return more >= changesNeeded
-            ? { done: true, value: more }
-            : { done: false, state: `${more} changes of carrier` };
+          const sinceStart = (await countChanges(context)) - changesBefore;
+          return sinceStart >= changesNeeded
+            ? { done: true, value: sinceStart }
+            : { done: false, state: `${sinceStart} changes of carrier` };
         },
         { timeoutMs: provenWithinMs, everyMs: 200, signal },
       );
       return { proof: [`carrier of ${nic} of ${node} changed ${changes} times`] };
     },
 
-    heal: async ({ lab, node }) => {
+    heal: async (context) => {
       running?.stop.abort();
       await running?.ended;
       running = undefined;
-      await lab.link(node, nic, 'up');
+      await context.lab.link(context.node, cable(context), 'up');
     },
 
-    healed: (context) => untilCarrier(context, nic, true),
+    healed: (context) => untilCarrier(context, cable(context), true),
   };
 }

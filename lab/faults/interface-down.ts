@@ -1,5 +1,5 @@
 import type { Fault, FaultContext } from '../fault.ts';
-import { guestNameOf } from '../machines/topology.ts';
+import { guestNameOf, providerNameOf } from '../machines/topology.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import type { FaultBounds } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
@@ -16,7 +16,11 @@ export function interfaceDown(nic: string, bounds?: FaultBounds): Fault {
       .find(({ name }) => name === node)
       ?.bonds?.find(({ slaves }) => slaves.includes(nic));
     const fault =
-      byNode.get(node) ?? faultForInterface(bond?.name ?? guestNameOf(topology, node, nic), bounds);
+      byNode.get(node) ??
+      faultForInterface(
+        bond?.name ?? guestNameOf(topology, node, providerNameOf(topology, node, nic)),
+        bounds,
+      );
     byNode.set(node, fault);
     return fault;
   };

@@ -1,12 +1,13 @@
 import { UsageError } from '../util/errors.ts';
 import type { Fault, FaultContext } from '../fault.ts';
-import { linkOf } from '../machines/topology.ts';
+import { guestNameOf, linkOf, providerNameOf } from '../machines/topology.ts';
 import { untilCarrier, untilSilent } from './parts/node-polling.ts';
 import type { PowerBounds } from './parts/power-fault.ts';
 
 /**
  * A NIC loses its link: the guest loses carrier, and no frame passes. If the NIC is in a bond, every cable of the bond is cut;
  * otherwise the bond would fail over to another one.
+ * @param nic its name inside the node
  */
 export function linkCut(nic: string, { provenWithinMs = 30_000 }: PowerBounds = {}): Fault {
   const setLink = async (context: FaultContext, state: 'up' | 'down'): Promise<void> => {
@@ -22,7 +23,8 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: PowerBounds = 
     proven: async (context) => {
       const cables = cablesOf(context, nic);
       for (const each of cables) await untilCarrier(context, each, false, provenWithinMs);
-      const where = `${cables.join(', ')} of ${context.node}`;
+      const names = cables.map((each) => guestNameOf(context.lab.topology, context.node, each));
+      const where = `${names.join(', ')} of ${context.node}`;
       const carrier = `${where} ${cables.length === 1 ? 'has' : 'have'} no carrier`;
       const network = networkOf(context, nic);
       // If the node never sent a frame on this network, its silence proves nothing.
@@ -42,16 +44,16 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: PowerBounds = 
 
 function cablesOf({ lab, node }: FaultContext, nic: string): readonly string[] {
   const found = lab.topology.nodes.find(({ name }) => name === node);
-  return found === undefined ? [nic] : linkOf(found, nic);
+  return found === undefined ? [nic] : linkOf(found, providerNameOf(lab.topology, node, nic));
 }
 
 function networkOf({ lab, node }: FaultContext, nic: string): string {
   const nics = lab.topology.nodes.find(({ name }) => name === node)?.nics ?? [];
-  const found = nics.find(({ name }) => name === nic);
+  const found = nics.find(({ name }) => name === providerNameOf(lab.topology, node, nic));
   if (found === undefined)
     throw new UsageError(
       `${node} has no NIC ${nic}`,
-      `choose one of ${nics.map(({ name }) => name).join(', ')}`,
+      `choose one of ${nics.map(({ name, guestName = name }) => guestName).join(', ')}`,
     );
   return found.network;
 }

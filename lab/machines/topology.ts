@@ -199,6 +199,14 @@ export function guestNameOf({ nodes }: Topology, node: string, nic: string): str
   return nodes.find(({ name }) => name === node)?.nics.find(({ name }) => name === nic)?.guestName ?? nic;
 }
 
+/** The opposite of `guestNameOf`. A name that no NIC has inside the node is returned as it is. */
+export function providerNameOf({ nodes }: Topology, node: string, guestName: string): string {
+  return (
+    nodes.find(({ name }) => name === node)?.nics.find((nic) => nic.guestName === guestName)?.name ??
+    guestName
+  );
+}
+
 /** Returns the NICs that must be unplugged to cut a NIC's link: the NIC itself, or all NICs of its bond. */
 export function linkOf({ bonds = [] }: Node, nic: string): readonly string[] {
   return bonds.find(({ slaves }) => slaves.includes(nic))?.slaves ?? [nic];

@@ -42,7 +42,7 @@ export function parseLog(node: string, log: string): LogLine[] {
 /** Words that indicate a problem in any program's log. */
 const trouble = anyOf(
   /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|fail(?:s|ed|ure|ing)?|fault|abort\w*|kill(?:ed|ing))\b/,
-  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad)\b/,
+  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad|mismatch\w*|broken)\b/,
   /\b(?:missing|not (?:found|set|running|installed|configured)|no such|no space|is down|dead|corrupt\w*|read-only)\b/,
   /\b(?:timed[ _]out|timeout|expired|busy|in use|held|locked|blocked|waiting for|split-brain)\b/,
   /\b(?:higher|lower|effective) priority|\boutput \[/,
@@ -53,7 +53,7 @@ const noise = anyOf(
   /^(?:chronyd|rsyslogd|sshd|cron|dbus-daemon|systemd-\w+|\(udev-worker\)|lab-\w+)\b/,
   /^(?:Kernel )?command line:|^(?:acpi|pci|tsc|x86|audit|clocksource|Modules linked)|module verification/,
   // Messages that healthy clusters log too.
-  /no active links|Watchdog not enabled|missing a recovery key|Blind faith|empty value in mapping|No pkts missing/,
+  /no active links|Watchdog not enabled|missing a recovery key|Blind faith|empty value in mapping|No pkts missing|: 1 lost packet/,
   /Logging daemon is disabled|Core dumps could be lost|Consider setting|No STONITH device|disks are not protected/,
   /Failed to read \/var\/lib\/nfs\/state: Success|cld_pipe_read_msg|systemd-ssh-generator/,
   /is not a TTY|pam_unix|cldcb: |shutdown host module|loop_device_mapping|nfs-idmapd is not running|INFO: Running (?:start|stop) for/,
@@ -89,7 +89,7 @@ export interface Reason {
   text: string;
   /** True if the line reports a problem, false if it reports progress. */
   isTrouble: boolean;
-  /** How often the line was logged, ignoring differences in numbers. */
+  /** How often exactly this line was logged. */
   times: number;
 }
 
@@ -132,7 +132,7 @@ export function reasonsIn(lines: readonly LogLine[], most: number, resource?: st
     const known = found.get(shapeOf(text));
     if (known === undefined)
       found.set(shapeOf(text), { ...reason, rank: isTrouble ? troubleRank : isOwn ? 3 : 5 });
-    else if (known.node === node && known.program === program) known.times += 1;
+    else if (known.node === node && known.program === program && known.text === text) known.times += 1;
   }
   const all = [...found.values()].sort((a, b) => a.rank - b.rank);
   // Progress only counts if no agent or service has reported trouble.

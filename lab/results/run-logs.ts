@@ -15,15 +15,17 @@ export const isLog = (file: string): boolean =>
 /**
  * Returns the lines of a run that a report may need, apart from lines that are already events.
  * @param logs texts by their paths, `nodes/<node>/…`; the logs of one node may overlap
+ * @param timeBeforeRun the run time (negative) of a line that was logged before the run, by the readings of its node's clock
  */
 export function runLogsOf(
   { events, durationMs }: Pick<RunRecord, 'events' | 'durationMs'>,
   logs: readonly (readonly [file: string, log: string])[],
+  timeBeforeRun: (line: LogLine) => number | undefined = () => undefined,
 ): TimelineEvent[] {
   const lines = logs.flatMap(([file, log]) => parseLog(file.split('/')[1] ?? '', log));
   const distinct = [...new Map(lines.map((line) => [`${line.atMs} ${keyOf(line)}`, line])).values()];
   const known = new Set(events.map(keyOf));
-  const offsetOf = clockOffsets(distinct, events);
+  const offsetOf = clockOffsets(distinct, events, timeBeforeRun);
   const counts = new Map<string, number>();
   return distinct
     .filter((line) => !known.has(keyOf(line)))
@@ -52,12 +54,13 @@ const keyOf = ({ node = '', text }: Omit<LogLine, 'atMs'>): string =>
   `${node} ${text.replace(/^(?:[^\s:]+: +)+/, '')}`;
 
 /**
- * Returns a function that gives the offset from a line's timestamp to run time; NaN if unknown. Offsets come from lines that are also
- * events. A boot or a pause changes the offset, so the nearest such line of the same node is used.
+ * Returns a function that gives the offset from a line's timestamp to run time; NaN if unknown. Offsets come from the last line before
+ * the run, and from lines that are also events. A boot or a pause changes the offset, so the nearest such line of the same node is used.
  */
 function clockOffsets(
   lines: readonly LogLine[],
   events: readonly TimelineEvent[],
+  timeBeforeRun: (line: LogLine) => number | undefined,
 ): (line: LogLine) => number {
   const times = new Map<string, number[]>();
   for (const line of lines) times.set(keyOf(line), [...(times.get(keyOf(line)) ?? []).slice(-9), line.atMs]);
@@ -69,10 +72,17 @@ function clockOffsets(
   const bucketOf = ({ offsetMs }: { offsetMs: number }): number => Math.round(offsetMs / 100);
   for (const pair of pairs.flat()) votes.set(bucketOf(pair), (votes.get(bucketOf(pair)) ?? 0) + 1);
   const support = (pair: { offsetMs: number }): number => votes.get(bucketOf(pair)) ?? 0;
-  const anchors = pairs
-    .flatMap((each) => each.sort((a, b) => support(b) - support(a)).slice(0, 1))
+  const earlier = lines
+    .map((line) => ({ node: line.node, atMs: line.atMs, offsetMs: (timeBeforeRun(line) ?? NaN) - line.atMs }))
+    .filter(({ offsetMs }) => !Number.isNaN(offsetMs))
+    .sort((a, b) => a.atMs - b.atMs);
+  const atStart = [...new Map(earlier.map((each) => [each.node, each])).values()];
+  // A single match is only trusted if the clocks were not read. The run is at the end of the log, so the latest match is the likeliest.
+  const matched = pairs
+    .flatMap((each) => each.sort((a, b) => support(b) - support(a) || b.atMs - a.atMs).slice(0, 1))
     .sort((a, b) => support(b) - support(a))
-    .filter((pair, n) => n === 0 || support(pair) > 1);
+    .filter((pair, n) => support(pair) > 1 || (n === 0 && atStart.length === 0));
+  const anchors = [...matched, ...atStart];
   return ({ node, atMs }) => {
     const nodeAnchors = anchors.filter((each) => each.node === node);
     const nearest = highest(nodeAnchors, (each) => -Math.abs(each.atMs - atMs));

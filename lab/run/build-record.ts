@@ -98,7 +98,10 @@ export function buildRecord(material: RunMaterial): RunRecord {
     ),
     final: material.final,
     events,
-    logs: runLogsOf({ events, durationMs }, [...kept, ...journal.lines]),
+    logs: runLogsOf({ events, durationMs }, [...kept, ...journal.lines], ({ node, atMs }) => {
+      const shown = lab.machines.find(({ name }) => name === node)?.wallClock.toHost(atMs, journal.zeroMs);
+      return shown && shown.hostMs - journal.zeroMs;
+    }),
     clocks: lab.machines.map((machine) => ({
       node: machine.name,
       readings: machine.wallClock.count,

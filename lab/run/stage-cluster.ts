@@ -86,8 +86,8 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       const found = lab.topology.nodes.find((each) => each.name === node);
       const nics = (found?.nics ?? []).filter((nic) => nic.network === network);
       const names = nics
-        .map(({ name }) => name)
-        .filter((name) => found === undefined || linkOf(found, name)[0] === name);
+        .filter(({ name }) => found === undefined || linkOf(found, name)[0] === name)
+        .map(({ name, guestName = name }) => guestName);
       if (names.length === 0) {
         const networks = [...new Set(found?.nics.map((nic) => nic.network))];
         throw new UsageError(`${node} has no NIC on ${network}`, `choose one of ${networks.join(', ')}`);

@@ -70,8 +70,12 @@ function roleConditions(
   const { active, idle, found } = holding(service, output);
   const [role, holds] = server === expected ? ['active', active] : ['on standby', idle];
   const what = namesService ? `${role} for ${title}` : role;
+  const isOnOther = server !== expected && candidates.join() === server;
+  const problem = isOnOther
+    ? `${server} is active, although ${preferred} is preferred`
+    : `${server} is not ${what}: ${found}`;
   return [
-    condition(`${server} is ${what}`, found, !holds && `${server} is not ${what}: ${found}`),
+    condition(`${server} is ${what}`, found, !holds && problem),
     ...(active && whileActive ? whileActive(server).read(output) : []),
   ];
 }

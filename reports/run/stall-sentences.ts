@@ -41,6 +41,8 @@ export function stallSentences(record: RunRecord): string[] {
   if (outages.every(({ isClean }) => isClean) && !isTooLong(record))
     return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
   const others = outages.filter((each) => each !== main);
+  const services = [...new Set(others.flatMap(({ service }) => service ?? []))];
+  const toOthers = services.length === 0 ? '' : ` to ${listed(services)}`;
   const isAlike =
     main.causes.length > 0 && others.every(({ causes }) => causes.join() === main.causes.join());
   return [
@@ -48,7 +50,7 @@ export function stallSentences(record: RunRecord): string[] {
     ...(main.open ? ['They have not resumed when the run ends.'] : []),
     ...(others.length === 0
       ? []
-      : [`Writes also stall for ${clauses(others)}${isAlike ? ', for the same reason' : ''}.`]),
+      : [`Writes${toOthers} also stall for ${clauses(others)}${isAlike ? ', for the same reason' : ''}.`]),
   ];
 }
 
@@ -71,9 +73,14 @@ function occasionOf(
 function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
   const unknown =
     unexplainedSeconds > 0
-      ? `; lab cannot explain ${unexplainedSeconds > seconds - 1 ? '' : `${shortSeconds(unexplainedSeconds)} of `}it`
+      ? `; lab cannot explain ${unexplainedSeconds <= seconds - 1 ? `${shortSeconds(unexplainedSeconds)} of it` : causes.length > 0 ? 'its length' : 'it'}`
       : '';
-  if (causes.length > 0) return `, because ${causes.join(', and ')}${unknown}`;
+  const retrySeconds = windows.at(-1)?.phases.findLast(({ name }) => name === 'reconnect')?.seconds ?? 0;
+  const retries =
+    retrySeconds > Math.max(seconds / 4, unnoticedSeconds)
+      ? `; the last ${shortSeconds(retrySeconds)} are the clients' retries`
+      : '';
+  if (causes.length > 0) return `, because ${causes.join(', and ')}${retries}${unknown}`;
   const [longest] = (windows.at(-1)?.phases ?? []).toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
   if (longest === undefined || unknown !== '' || ['open', 'write'].includes(longest.name)) return unknown;
   const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';
@@ -97,11 +104,16 @@ export function limitSentence(record: RunRecord): string {
     budget.terms[0]?.name === 'no takeover'
       ? 'because the scenario expects no takeover'
       : 'calculated from the settings and the scenario';
-  return `The limit for this stall is ${shortSeconds(budget.seconds)}, ${source}.`;
+  const which =
+    main === undefined || outagesOf(record).length < 2
+      ? 'this stall'
+      : `the stall of ${shortSeconds(main.seconds)}`;
+  return `The limit for ${which} is ${shortSeconds(budget.seconds)}, ${source}.`;
 }
 
 /** Returns the stall of a client as a cell of a table. */
 export function stallIn(window: Window, client: string): string {
   const stall = window.stalls.find((each) => each.client === client);
+  if (stall === undefined && window.without === client) return 'not measured';
   return stall === undefined ? 'no writes' : `${stall.open ? '> ' : ''}${shortSeconds(stall.seconds)}`;
 }

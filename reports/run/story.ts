@@ -1,6 +1,6 @@
 import { shapeOf, type Reason } from '../../lab/results/log-lines.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { isTrouble, type Happening } from '../../lab/results/state/story/happening.ts';
+import { isSame, isTrouble, type Happening } from '../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import { printable } from '../../lab/util/printable.ts';
@@ -41,7 +41,11 @@ export function storiesOf(record: RunRecord): Story[] {
   }
   const worstOutage = mainOutage(record);
   const shown = outages.filter(
-    (each) => !each.isClean || (each === worstOutage && isTooLong(record) && each.causes.length > 0),
+    (each) =>
+      !each.isClean ||
+      (each === worstOutage &&
+        isTooLong(record) &&
+        (each.causes.length > 0 || each.windows[0]?.phases.length === 1)),
   );
   const main =
     shown.find(({ story }) => story.some(({ risksData }) => risksData)) ??
@@ -72,8 +76,9 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
       /^: /,
       '',
     );
-  return story.flatMap(({ atMs, text, setting = '', quotes = [], weight }, n) => {
-    const same = story.filter((each) => each.text === text);
+  return story.flatMap((happening, n) => {
+    const { atMs, text, setting = '', quotes = [], weight } = happening;
+    const same = story.filter((each) => isSame(each, happening));
     const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
     if (same.length > 2 && same[0] !== story[n]) return [];
     const count =

@@ -110,18 +110,21 @@ const longestBar = 20;
 
 /** The setting that shortens the longest stall most, and how long file locks were unavailable. */
 function adviceLines(record: RunRecord, width: number, withLocks: boolean): string[] {
-  const worst = worstOf(record.windows)?.name;
+  const { name, stallSeconds } = worstOf(record.windows) ?? {};
   // If data was lost, advice on a shorter stall would distract.
-  const isLost = record.clients.some(({ lost }) => (lost ?? 0) > 0);
-  const change = changesOf(record).find(
-    ({ window, option }) => !isLost && option !== null && window === worst,
-  );
-  const saves = aboutSeconds(change?.savesSeconds ?? 0);
+  const changes = record.clients.some(({ lost }) => (lost ?? 0) > 0) ? [] : changesOf(record);
+  // Advice in words comes first if it is about most of the stall.
+  const change =
+    changes.find(
+      ({ option, seconds }) =>
+        option === null && seconds > 0.6 * (stallSeconds ?? Infinity) && seconds <= (stallSeconds ?? 0),
+    ) ?? changes.find(({ window, option }) => option !== null && window === name);
+  const advice = change?.option
+    ? `${change.option} saves about ${aboutSeconds(change.savesSeconds ?? 0)}`
+    : change?.change;
   return [
     ...wrap(preventionSentence(record), width),
-    ...(change === undefined
-      ? []
-      : hanging('To shorten it: ', `${change.option ?? ''} saves about ${saves}`, width)),
+    ...(advice === undefined ? [] : hanging('To shorten it: ', advice, width)),
     ...(change?.lines ?? []).flatMap((line) => hanging('  ', line, width)),
     ...(withLocks ? wrap(lockWaitSentence(record), width) : []),
   ].filter((line) => line !== '');
@@ -144,7 +147,10 @@ function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
   const longest = Math.max(...rows.map(({ length }) => length));
   const labelWidth = Math.max(...rows.map(({ label }) => label.length));
   return [
-    paint('bold', `Where the ${shortSeconds(window.stallSeconds ?? 0)} went`),
+    paint(
+      'bold',
+      `Where the ${shortSeconds(window.stallSeconds ?? 0)}${window === record.windows[0] ? '' : ` of “${printable(window.name)}”`} went`,
+    ),
     ...rows.flatMap(({ part, length, label }) => {
       const bar = '█'.repeat(Math.max(1, Math.round((length / longest) * longestBar)));
       const seconds = `${(length / 10).toFixed(1)} s`.padStart(7);

@@ -17,6 +17,7 @@ import { sum } from '../../lab/results/figures.ts';
 import { capitalised, listed, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
+import { storiesOf } from './story.ts';
 import { confirmedFindings } from './findings.ts';
 import { isOverLimit, isTooLong, limitSentence, mainOutage, stallSentences } from './stall-sentences.ts';
 import { settingOf } from '../../lab/results/state/story/name-settings.ts';
@@ -113,16 +114,22 @@ export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean 
     .sort((a, b) => a.verdict.localeCompare(b.verdict));
 }
 
-/** Reports the serious events, and the first problem if no other sentence gives a cause. */
+/** Reports the serious events, the first problem if no other sentence gives a cause, and any fencing that the story does not show. */
 function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
   const needsFirst =
     (record.verdict !== 'pass' && summarySoFar === '') ||
     leadingCheck(record) !== undefined ||
     mainOutage(record) === undefined;
-  const texts = happeningsOf(record)
-    .happenings.filter(isTrouble)
-    .filter(({ weight }, n) => weight === 'serious' || (n === 0 && needsFirst))
-    .map(({ text }) => text);
+  const { happenings } = happeningsOf(record);
+  const first = needsFirst ? happenings.find(isTrouble) : undefined;
+  const shown = storiesOf(record).find(({ isMain }) => isMain)?.rows ?? [];
+  const texts = [
+    ...happenings.filter((each) => each.weight === 'serious' || each === first),
+    ...happenings.filter(
+      ({ endsRunningServer, text }) =>
+        endsRunningServer && !shown.some(({ event }) => event.startsWith(text)),
+    ),
+  ].map(({ text }) => text);
   return [...new Set(texts)]
     .filter((text) => !summarySoFar.includes(text))
     .slice(0, 2)

@@ -176,6 +176,13 @@ const bad: [Files, ...string[]][] = [
   ],
   [crm('fsid=1', 'fsid=1 \\\n wait_for_leasetime_on_stop=true', nfs), 'waits-for-lease crm.txt:8'],
   [crm('/srv/orders/nfs', '/srv/orders-nfs', nfs), 'state-stays-behind crm.txt:6'],
+  [
+    {
+      ...crm('nfs_shared_infodir=/srv/orders/nfs', 'nfs_no_notify=false', nfs),
+      'nfs.conf': '[nfsdcld]\nstoragedir=/srv/orders/cld\n',
+    },
+    'state-stays-behind crm.txt:6',
+  ],
   [edited(heartbeat, 'haresources', 'mysqld', 'nfs'), 'state-stays-behind haresources:1'],
   [crm('server share address', 'address server share', nfs), 'address-before-export crm.txt:9'],
   ...['<IP of left>', '10.1.x.x', '{{ left }}', '$LEFT'].map((text): [Files, string] => [

@@ -109,6 +109,7 @@ describe('the files of a cluster', () => {
     [{ program: Buffer.from('7f454c460200', 'hex') }, /a binary file/],
     [{ 'ha.cf': Buffer.alloc(9) }, /ha.cf is not a text file/],
     [{ 'ha.cf': Buffer.alloc(9 << 20, '#') }, /the limit is 8 MiB/],
+    [{ 'topology.txt': 'two racks', syslog: 'lost' }, /^(?![^]*topology.txt \(a log)[^]*syslog \(a log\)/],
     [{ 'ha-log': 'dead', 'corosync.log': 'lost' }, /corosync.log \(a log\)/],
     [
       { 'a/ha.cf': 'node a b', 'b/ha.cf': 'node c d', 'c/ha.cf': 'node e f' },

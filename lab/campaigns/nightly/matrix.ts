@@ -59,7 +59,7 @@ interface Variant {
 export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: KnownParts): Matrix {
   const { config, lineOf } = read;
   const variants = chosenVariants(read, choice, known);
-  refuseUnusedSettings(read, choice, variants);
+  refuseUnusedSettings(read, choice, variants, chosenVariants(read, {}, known));
   const scenarioAt = (name: string, where: string): Scenario =>
     namedAt(where, 'scenario', name, known.scenarios);
   const forAllStacks =
@@ -118,7 +118,7 @@ function namedAt<T extends { name: string }>(
   throw new UsageError(`${where}: unknown ${kind} ${inQuotes(name)}`, didYouMean(name, names));
 }
 
-/** Returns the chosen stacks. A stack that is not listed in the file gets its default settings. */
+/** Returns the chosen stacks. A stack that is not listed in the file has no entry, so only the top-level settings and --set apply to it. */
 function chosenVariants(
   { config, lineOf }: ReadNightConfig,
   choice: NightChoice,
@@ -161,21 +161,25 @@ function chosenVariants(
   });
 }
 
-/** @throws UsageError for a setting that no chosen stack has */
+/** @throws UsageError for a setting that no chosen stack has. A setting in the file may also be for a stack that --stacks leaves out. */
 function refuseUnusedSettings(
   { config, lineOf }: ReadNightConfig,
   choice: NightChoice,
-  variants: readonly Variant[],
+  chosen: readonly Variant[],
+  inFile: readonly Variant[],
 ): void {
-  const known = [...new Set(variants.flatMap(({ stack }) => allSettingsOf(stack).map(({ name }) => name)))];
+  const namesIn = (variants: readonly Variant[]): string[] => [
+    ...new Set(variants.flatMap(({ stack }) => allSettingsOf(stack).map(({ name }) => name))),
+  ];
   const given = [
     ...leavesOf(config.settings ?? {}).map(({ path }) => ({
       name: path.join('.'),
       where: lineOf(['settings', ...path]),
+      known: namesIn([...chosen, ...inFile]),
     })),
-    ...Object.keys(choice.set ?? {}).map((name) => ({ name, where: '--set' })),
+    ...Object.keys(choice.set ?? {}).map((name) => ({ name, where: '--set', known: namesIn(chosen) })),
   ].filter(({ name }) => name !== '');
-  for (const { name, where } of given)
+  for (const { name, where, known } of given)
     if (!known.includes(name))
       throw new UsageError(
         `${where}: no stack of this night has a setting ${inQuotes(name)}`,
@@ -205,7 +209,8 @@ function settingsOf(
     return { settings, explicit: Object.fromEntries(explicit) };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    const where = Object.keys(fromCli).length > 0 ? '--set' : lineOf([...at, 'settings']);
+    const inFile = lineOf(entry.settings === undefined ? ['settings'] : [...at, 'settings']);
+    const where = Object.keys(fromCli).some((name) => error.message.includes(name)) ? '--set' : inFile;
     throw new UsageError(`${where}: ${error.message}`, error.hint);
   }
 }

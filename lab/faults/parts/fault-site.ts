@@ -14,12 +14,12 @@ export interface FaultSite {
 
 export function nicOf({ nic }: { nic?: string | undefined }, { node, topology, targets }: FaultSite): string {
   const { nics } = named('node', node, topology.nodes);
-  const cards = nics.map(({ name, guestName = name }) => ({ name: guestName, id: name }));
-  if (nic !== undefined) return named(`NIC of ${node}`, nic, cards).id;
+  const cards = nics.map(({ name, guestName = name }) => ({ name: guestName }));
+  if (nic !== undefined) return named(`NIC of ${node}`, nic, cards).name;
   const found = nics.find(({ network }) => network === targets.networks.service);
   if (found === undefined)
     throw new UsageError(`${node} has no NIC on the clients' network`, 'choose one, e.g. nic=eth1');
-  return found.name;
+  return found.guestName ?? found.name;
 }
 
 export function betweenOf(

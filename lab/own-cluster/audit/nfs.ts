@@ -106,11 +106,15 @@ function movesState(configuration: Configuration, sharedInfodir?: string): boole
         ? valueOf(params, 'target')
         : [],
     ),
-    valueOf(configuration.nfsConf, 'nfsdcld.storagedir', 'statd.state-directory-path'),
   ].flatMap((folder) => folder ?? []);
   // If the files have no file system resource, assume that any folder outside /var/lib/nfs moves with the service.
-  if (mounts.length === 0) return stateFolders.some((folder) => !isBelow(folder, '/var/lib/nfs'));
-  return [...stateFolders, '/var/lib/nfs'].some((folder) => mounts.some((mount) => isBelow(folder, mount)));
+  const moves = (folder: string): boolean =>
+    mounts.length === 0 ? !isBelow(folder, '/var/lib/nfs') : mounts.some((mount) => isBelow(folder, mount));
+  // nfs.conf has one folder for each version of NFS, so every version that is on needs its own setting.
+  const byVersion = Object.entries({ vers3: 'statd.state-directory-path', vers4: 'nfsdcld.storagedir' })
+    .filter(([version]) => isOn(valueOf(configuration.nfsConf, `nfsd.${version}`) ?? 'y'))
+    .map(([, name]) => valueOf(configuration.nfsConf, name) ?? '/var/lib/nfs');
+  return [...stateFolders, '/var/lib/nfs'].some(moves) || byVersion.every(moves);
 }
 
 /** Checks only the agent exportfs, which adds exports to a running server. /etc/exports is loaded before the server answers. */

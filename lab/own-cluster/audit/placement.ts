@@ -136,7 +136,7 @@ export const addressElsewhere: Rule = (configuration, answers) => {
       }),
     );
   });
-  return found
-    .filter((each, n) => found.findIndex(({ line, file }) => line === each.line && file === each.file) === n)
-    .slice(0, 5);
+  return found.filter(
+    (each, n) => found.findIndex(({ line, file }) => line === each.line && file === each.file) === n,
+  );
 };

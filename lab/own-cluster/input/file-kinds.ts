@@ -93,12 +93,12 @@ export function kindOf(file: string, text: string): Kind | undefined {
 
 /** Describes a file that is not cluster configuration, e.g. 'a log'; empty if its type is unknown. */
 export function otherContent(file: string, text: string | undefined): string {
-  if (/log|messages|journal|ha-debug/i.test(basename(file))) return 'a log';
+  if (/^\s*\[\[promoter\]\]/m.test(text ?? '')) return reactorDescription;
+  if (/log(?:s|file)?(?![a-z])|^log|messages|journal|ha-debug/i.test(basename(file))) return 'a log';
   if (/authkey|\.(?:key|pem)$/.test(file)) return 'a secret';
   if (text === undefined) return '';
   if (text.includes('\0')) return 'a binary file';
   if (/^apiVersion:/m.test(text) && /^kind:/m.test(text)) return 'a Kubernetes manifest';
-  if (/^\s*\[\[promoter\]\]/m.test(text)) return reactorDescription;
   return /^[\s$#>]*(?:\[.*\][#$] )?(?:sudo )?(?:pcs (?:resource|stonith|constraint|property)|crm configure|drbdadm) /m.test(
     text,
   )

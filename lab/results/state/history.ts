@@ -90,3 +90,10 @@ export function promotesOldData({ event: { kind, node = '', atMs }, before }: St
   );
   return connected.every((name) => name === node);
 }
+
+/** Returns for how much of a time range an action of the cluster manager was running on some server. */
+export function busyMs(history: readonly StateChange[], startMs: number, endMs: number): number {
+  return periodsOf(history, startMs, endMs)
+    .filter(({ state }) => Object.values(state.servers).some(({ busy }) => busy.length > 0))
+    .reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0);
+}

@@ -3,6 +3,7 @@ import type { Stall } from '../stall.ts';
 import type { TimelineEvent } from '../timeline.ts';
 import {
   couldServe,
+  hasFault,
   isPrimary,
   reachesData,
   serversThat,
@@ -141,8 +142,8 @@ function withConfirmedObstacles(stretches: readonly Stretch[]): Stretch[] {
   const merged: Stretch[] = [];
   let wasDropped = false;
   for (const stretch of stretches) {
-    const obstacle = confirmedObstacle(stretch);
     const last = merged.at(-1);
+    const obstacle = bootedTogether(last, stretch) ? 'server-boot' : confirmedObstacle(stretch);
     const isDropped = obstacle === undefined && stretch.obstacle !== undefined;
     const joins =
       last !== undefined && last.obstacle === obstacle && (obstacle !== undefined || isDropped || wasDropped);
@@ -151,6 +152,14 @@ function withConfirmedObstacles(stretches: readonly Stretch[]): Stretch[] {
     wasDropped = isDropped;
   }
   return merged;
+}
+
+/** Servers that boot at the same time do not wait for each other: until they meet, each is still starting its cluster manager. */
+function bootedTogether(previous: Stretch | undefined, { obstacle, state, until }: Stretch): boolean {
+  if (previous?.obstacle !== 'server-boot' || obstacle !== 'wait-for-peer' || until?.kind !== 'peer-active')
+    return false;
+  const allBoot = Object.values(previous.state.servers).every(({ power }) => power === 'booting');
+  return allBoot && until.atMs - previous.endMs < 15_000 && serversThat(state, hasFault).length === 0;
 }
 
 /** Returns what the cluster was really waiting for, judging by the event that ended the stretch. */

@@ -20,10 +20,17 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
   const phases = window.phases.map((phase) => {
     const { endMs, timer } = phase;
     if (endMs === null || (timer !== 'timeo' && timer !== 'reset')) return phase;
-    const segments = events.filter(
-      ({ kind, subject, atMs }) =>
-        segmentKinds.has(kind) && subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
+    const own = events.filter(
+      ({ subject, atMs }) => subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
     );
+    // A FIN that the client sends again is a retransmission too.
+    const isRepeatedFin = (event: TimelineEvent): boolean =>
+      event.kind === 'connection-closed' &&
+      event.node === stall.client &&
+      own.find(({ text }) => text === event.text) !== event;
+    const segments = own
+      .map((event): TimelineEvent => (isRepeatedFin(event) ? { ...event, kind: 'retransmission' } : event))
+      .filter(({ kind }) => segmentKinds.has(kind));
     const first = segments.findLastIndex(
       ({ atMs }, i) => atMs - (segments[i - 1]?.atMs ?? -Infinity) > sameCauseMs,
     );
@@ -31,7 +38,12 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     // If the client sent nothing during this phase, no retry ended it, so the phase stays as it is.
     if (cause === undefined || cause.atMs < (phase.startMs ?? Infinity)) return phase;
     const timeo = timer === 'timeo' ? String(mountTimeo) : undefined;
-    const governedBy = timerOf(cause, segments[first - 1], timeo);
+    const before = own.findLast(
+      ({ kind, atMs }) => atMs < cause.atMs && (segmentKinds.has(kind) || kind === 'connection-accepted'),
+    );
+    // timeo is in tenths of a second. The client's timer may have started a little before the stall.
+    const hasTimeoPassed = cause.atMs - stall.startMs > 90 * mountTimeo;
+    const governedBy = timerOf(cause, before, timeo, hasTimeoPassed);
     return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
   });
   return { ...window, phases };
@@ -42,15 +54,18 @@ function timerOf(
   cause: TimelineEvent,
   before: TimelineEvent | undefined,
   timeo: string | undefined,
+  hasTimeoPassed: boolean,
 ): string | undefined {
   if (cause.kind === 'retransmission')
     return timeo === undefined ? clientTimers.notReset : clientTimers.retransmission;
   if (cause.kind === 'connection-attempt') {
     if (before?.kind === 'connection-refused') return clientTimers.refused;
     if (before?.kind === 'connection-attempt') return clientTimers.connecting;
-    return before === undefined || timeo === undefined ? undefined : clientTimers.gaveUp(timeo);
+    return before === undefined || timeo === undefined || !hasTimeoPassed
+      ? undefined
+      : clientTimers.gaveUp(timeo);
   }
   // Otherwise the client had waited silently for timeo. It then repeated its request, or sent a TCP keep-alive. lab does not record
   // keep-alives, only the server's RST in reply (`connection-refused`).
-  return timeo === undefined ? undefined : clientTimers.silence(timeo);
+  return timeo === undefined || !hasTimeoPassed ? undefined : clientTimers.silence(timeo);
 }

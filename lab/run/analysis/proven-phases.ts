@@ -2,11 +2,11 @@ import { isClientPhase } from '../../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
 import { isPrimary, serversThat } from '../../results/state/cluster-state.ts';
-import { periodsOf, type StateChange } from '../../results/state/history.ts';
+import { busyMs, periodsOf, type StateChange } from '../../results/state/history.ts';
 import { stretchesOf } from '../../results/state/obstacles.ts';
 import { longMs, type Wait } from '../../results/state/story/happening.ts';
 import { happeningsOf } from '../../results/state/story/happenings.ts';
-import { managerOf, settingOf, detectionMs } from '../../results/state/story/name-settings.ts';
+import { inFilesOf, managerOf, settingOf, detectionMs } from '../../results/state/story/name-settings.ts';
 import { retryKinds } from '../../results/client-timers.ts';
 import { isAnswer } from '../../results/state/story/silent-waits.ts';
 
@@ -39,7 +39,9 @@ export function withProvenPhases(record: RunRecord): RunRecord {
     const phases = [...obstacles, ...failures].reduce(withSpan, window.phases).map(inSequence);
     const named = phases
       .flatMap((phase) => proven(phase, window, record, history))
-      .flatMap((phase) => withinTimer(phase, record, failures));
+      .flatMap((phase) => withinTimer(phase, record, failures))
+      .flatMap((phase) => withClientEvidence(phase, window.worst, record))
+      .map((phase) => inFilesOfNewMaster(phase, window, record));
     return { ...window, phases: named.flatMap((phase) => withReasons(phase, failures)) };
   });
   return { ...record, windows, phases: windows[0]?.phases ?? record.phases };
@@ -62,6 +64,52 @@ function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: reado
   if (fromMs - startMs < longMs && endMs - toMs < longMs) return [phase];
   const rest = { ...bare(phase), name: 'unexplained' };
   return [...part(rest, startMs, fromMs), ...part(phase, fromMs, toMs), ...part(rest, toMs, endMs)];
+}
+
+/** With keepalived, the timer and the script that count are those of the server that becomes master. */
+function inFilesOfNewMaster(phase: Phase, { startMs }: Window, record: RunRecord): Phase {
+  const node = record.events.find(({ kind, atMs }) => kind === 'became-master' && atMs > startMs)?.node;
+  const { governedBy } = phase;
+  return node === undefined || governedBy === undefined
+    ? phase
+    : { ...phase, governedBy: inFilesOf(record, node, governedBy) };
+}
+
+/** Blames a client's retries and timers only if its TCP segments and its errors agree. */
+function withClientEvidence(phase: Phase, client: string | null, { events, clients }: RunRecord): Phase[] {
+  const { name, timer, startMs, endMs } = phase;
+  if (startMs === null || endMs === null || !['reconnect', 'resume'].includes(name)) return [phase];
+  const segments = events.filter(
+    ({ source, subject }) => subject === client && ['fabric', 'capture'].includes(source),
+  );
+  const during = segments.filter(
+    ({ atMs, uncertaintyMs }) => atMs + uncertaintyMs > startMs - 50 && atMs - uncertaintyMs < endMs + 50,
+  );
+  const acceptedMs = during.findLast(({ kind }) => kind === 'connection-accepted')?.atMs;
+  // A client that only connects in this phase cannot have been refused by the grace period.
+  if (name === 'resume')
+    return [(acceptedMs ?? 0) > startMs + 500 ? { ...bare(phase), name: 'reconnect' } : phase];
+  // On a connection that stays open, the retries end with the client's last segment.
+  const lastMs = Math.max(startMs, during.at(-1)?.atMs ?? 0);
+  if (
+    timer !== undefined &&
+    segments.length > 0 &&
+    acceptedMs === undefined &&
+    endMs - lastMs > (during.length > 0 ? 500 : 0)
+  ) {
+    const rest = { ...bare(phase), name: endMs - lastMs < longMs ? 'resume' : 'unexplained' };
+    return [...part(phase, startMs, lastMs), ...part(rest, lastMs, endMs)];
+  }
+  const { error = [], endMs: ends = [] } = clients.find((each) => each.name === client)?.samples ?? {};
+  const lastError = error.findLast(
+    (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
+  );
+  // `timeo` is only left as the timer if the segments did not show which timer ended the wait.
+  const isUnproven =
+    isAnswer(lastError) ||
+    (timer === undefined && endMs - startMs < 500) ||
+    (timer === 'timeo' && segments.length > 0);
+  return [isUnproven ? { ...bare(phase), includes: phase.includes, ...(timer && { timer }) } : phase];
 }
 
 /** Renames unexplained time to `trouble` where the story of the run has a reason for it. */
@@ -93,16 +141,19 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   const within = (fromMs: number, test: (event: TimelineEvent) => boolean): TimelineEvent | undefined =>
     record.events.findLast((event) => event.atMs >= fromMs && event.atMs <= endMs && test(event));
   const unexplained = { ...bare(phase), name: 'unexplained', includes };
-  const busyMs = periodsOf(history, startMs, endMs)
-    .filter(({ state }) => serversThat(state, ({ busy }) => busy.length > 0).length > 0)
-    .reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0);
   // keepalived reports no actions, and a virtual machine boots after the cluster has started it.
   const reportsActions =
     history.length > 0 && managerOf(record) !== undefined && !within(0, ({ kind }) => kind === 'vm-started');
-  if (actionPhases.includes(name) && reportsActions && endMs - startMs - busyMs > 2 * longMs)
+  if (
+    actionPhases.includes(name) &&
+    reportsActions &&
+    endMs - startMs - busyMs(history, startMs, endMs) > 2 * longMs
+  )
     return [unexplained];
   if (name === 'release') {
-    if (within(Math.min(window.startMs, startMs), ({ kind }) => kind === 'order'))
+    // The setting for a failback has no part in a release that an operator or a fault has caused.
+    const causes = phase.setting === 'autoFailback' ? ['order', 'fault-injected'] : ['order'];
+    if (within(Math.min(window.startMs, startMs), ({ kind }) => causes.includes(kind)))
       return [{ ...bare(phase), includes }];
     const releasing = /^(?:demoted|address-removed|release-begun|resource-stop|became-backup)/;
     if (endMs - startMs < 1000 || within(startMs - 1000, ({ kind }) => releasing.test(kind))) return [phase];
@@ -129,6 +180,8 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   // If a command or a repair ended the phase, neither a timer nor the cluster's work explains its length.
   const isEnded = within(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
   if (isEnded && (actionPhases.includes(name) || isClientPhase(name))) return [unexplained];
+  // keepalived does not say which line of its script took so long.
+  if (actionPhases.includes(name) && 'advert_int' in record.settings) return [{ ...bare(phase), includes }];
   if (name !== 'reconnect') return [phase];
   // While a client's retries get no answer or an error, its own timers are not the cause of the wait.
   const failedRetry = within(
@@ -138,7 +191,13 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   const { error = [], endMs: ends = [] } =
     record.clients.find((each) => each.name === window.worst)?.samples ?? {};
   const failedMs = ends.findLast((ms, n) => ms > startMs + longMs && ms < endMs && isAnswer(error[n]));
-  const untilMs = failedMs ?? failedRetry?.atMs;
+  // Nor are they while a fault of the server that answers in the end is still active.
+  const server = within(0, ({ kind }) => kind === 'service-holder')?.node;
+  const repair = within(
+    failedRetry?.atMs ?? startMs,
+    ({ kind, node }) => kind === 'fault-lifted' && node === server,
+  );
+  const untilMs = failedMs ?? (repair ?? failedRetry)?.atMs;
   return untilMs === undefined
     ? [phase]
     : [...part(unexplained, startMs, untilMs), ...part(phase, untilMs, endMs)];

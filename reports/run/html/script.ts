@@ -47,7 +47,8 @@ export const script = `
     const cursor = chart.querySelector('.cursor');
     const readout = document.getElementById('readout');
     const plots = [...chart.querySelectorAll('.plot')];
-    const moment = (ms) => Math.floor(ms / 60000) + ':' + ((ms % 60000) / 1000).toFixed(1).padStart(4, '0');
+    const inTenths = (tenths) => Math.floor(tenths / 600) + ':' + ((tenths % 600) / 10).toFixed(1).padStart(4, '0');
+    const moment = (ms) => inTenths(Math.round(ms / 100));
     const latency = (ms) => (ms >= 1000 ? (ms / 1000).toFixed(ms < 99950 ? 1 : 0) + ' s' : ms.toFixed(ms < 10 ? 1 : 0) + ' ms');
     const nearest = (sorted, value) => {
       let low = 0;

@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Baseline } from '../../../lab/results/baseline.ts';
 import { changeBaseline, readBaseline } from '../../../lab/results/store/baseline-file.ts';
-import { keepNight } from '../../../lab/results/store/night-files.ts';
+import { keepNight, nightDirectory } from '../../../lab/results/store/night-files.ts';
 import { openStore } from '../../../lab/results/store/open-store.ts';
 import { summaryOf } from '../../../lab/results/summarise.ts';
 import { smallRecord } from '../../fixtures/runs.ts';
@@ -45,6 +45,14 @@ describe('lab baseline', () => {
       expect(await acceptedRuns(results)).to.have.length(4);
       const data = JSON.parse((await runLab(folder, ['baseline', 'show', '--json'])).stdout) as Baseline;
       expect(Object.keys(data.cells)).to.deep.equal([key]);
+    }));
+
+  it('accepts a night by the rules with which it was judged', () =>
+    withNights(async (folder, results) => {
+      const judgement = { verdict: 'unchanged', rules: { mostHistory: 1 }, cells: [] };
+      await writeFile(join(nightDirectory(results, 'night-2'), 'judgement.json'), JSON.stringify(judgement));
+      for (const night of ['night-1', 'night-2']) await runLab(folder, ['baseline', 'accept', night]);
+      expect(await acceptedRuns(results)).to.deep.equal(['night-2-run-1', 'night-2-run-2']);
     }));
 
   it('resets only with --yes', () =>

@@ -72,6 +72,15 @@ describe('the fault link-cut', () => {
     expect(done).to.deep.equal(['link nfs01 eth1 down', 'link nfs01 eth1 up', 'link nfs01 eth1 up']);
   });
 
+  it('goes by the names that the NICs have inside the node', async () => {
+    const { lab, done } = rig();
+    const nics = ['eth0', 'eth1'].map((guestName, n) => ({ name: `eth${n + 1}`, guestName, network: 'lan' }));
+    const nodes = lab.topology.nodes.map((node) => ({ ...node, nics }));
+    for (const name of ['eth1', 'eth0'])
+      await linkCut(name).inject(contextOf({ ...lab, topology: { ...lab.topology, nodes } }));
+    expect(done).to.deep.equal(['link nfs01 eth2 down', 'link nfs01 eth1 down']);
+  });
+
   it('pulls every cable of a bond and plugs all of them again', async () => {
     const { lab, done } = rig({ carrier: '1' });
     const context = contextOf(bond(lab));

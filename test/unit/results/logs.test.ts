@@ -20,7 +20,7 @@ describe('the reasons in a log', () => {
     );
     expect(reasonsIn(parseLog('a', log), 9, 'fs').map(({ text, times }) => `${times} ${text}`)).to.deep.equal(
       [
-        '2 try 1 failed for mysql://root:replaced-by-lab@db',
+        '1 try 1 failed for mysql://root:replaced-by-lab@db',
         '1 drbd r0: State change failed: Device is held open by someone',
         '1 fs_stop_0 process (PID 12) timed out',
       ],
@@ -50,6 +50,25 @@ describe('the logs of a run', () => {
       '12000 x: an error',
       '62000 x: a failure',
     ]);
+  });
+
+  it('do not include what was logged before the run, although its only event was logged then too', () => {
+    const log = logOf(
+      [80, 'x: one'],
+      [81, 'x: an error before the run'],
+      [110, 'x: one'],
+      [112, 'x: an error'],
+      [140, 'x: one'],
+    );
+    const times = (...clock: [Parameters<typeof runLogsOf>[2]?]) =>
+      runLogsOf({ events: [known(10, 'one')], durationMs: 30_000 }, [['nodes/a/syslog', log]], ...clock)
+        .filter(({ text }) => text.includes('error'))
+        .map(({ atMs, text }) => `${atMs} ${text}`);
+    const zeroMs = 2e12 + 100_000;
+    expect(times(({ atMs }) => (atMs < zeroMs ? atMs - zeroMs : undefined))).to.deep.equal([
+      '12000 x: an error',
+    ]);
+    expect(times()).not.to.include('11000 x: an error before the run');
   });
 
   it('are left out if nothing shows their times', () => {

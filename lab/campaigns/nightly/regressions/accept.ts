@@ -7,7 +7,7 @@ import { nightNamed } from '../../../results/store/night-files.ts';
 import { openStore } from '../../../results/store/open-store.ts';
 import { UsageError } from '../../../util/errors.ts';
 import { judgeNight } from './judge-night.ts';
-import { nightsInOrder } from './read-nights.ts';
+import { nightsInOrder, readJudgement } from './read-nights.ts';
 
 /**
  * The anchor is the set of runs against which slow growth of a stall is measured. Accepting a night by hand replaces it with that night's
@@ -162,11 +162,12 @@ export async function acceptByHand(
   const night = id === undefined ? nights.at(-1) : nightNamed(id, nights);
   if (night === undefined) throw new UsageError(`there are no nights in ${folder}`, "'lab nightly' runs one");
 
+  const { rules = Rules.parse({}) } = (await readJudgement(folder, night.id)) ?? {};
   let acceptance: Acceptance = { baseline: emptyBaseline, accepted: [], left: [] };
   await changeBaseline(folder, (baseline) => {
     const asked = { baseline, runs, before: night.id };
     const known = { history: historyOf(asked), anchors: anchorsOf(asked), versionsOf: () => undefined };
-    const judgement = judgeNight({ night, runs, rules: Rules.parse({}), ...known });
+    const judgement = judgeNight({ night, runs, rules, ...known });
     acceptance = acceptNight({ baseline, night, runs, judgement, by: 'hand' });
     return acceptance.baseline;
   });

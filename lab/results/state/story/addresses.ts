@@ -13,6 +13,7 @@ import {
 } from './find-events.ts';
 import { longMs, type Teller, type Wait } from './happening.ts';
 import {
+  inFilesOf,
   managerOf,
   namesLike,
   settingOf,
@@ -30,8 +31,12 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const isPreempting = nextMs(run, atMs - 100, { shows: 'outranked' }) < atMs + 100;
   // Clients that only connect get no data from the server, so an accepted connection counts as service.
   const served = run.twin?.writes === false ? 'connection-accepted' : 'service-holder';
-  const toMs = nextMs(run, atMs, { kind: served }, { kind: 'became-backup', node });
-  const setting = isSilent && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
+  const toMs = Math.min(
+    nextMs(run, atMs, { kind: served }, { kind: 'became-backup', node }),
+    nextMs(run, atMs, { kind: 'first-reply', node }),
+  );
+  const timer = isSilent && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
+  const setting = timer && inFilesOf(run, node, timer);
   const later = stateAt(run, Math.min(toMs, atMs + longMs));
   const rival = serversThat(later, ({ addresses }) => addresses.length > 0).find((name) => name !== node);
   if (rival !== undefined && toMs - atMs > 1000) {

@@ -1,9 +1,20 @@
 import type { TimelineEvent } from '../../timeline.ts';
 import { reasonOf } from '../../log-lines.ts';
 import { listed } from '../../../util/counted.ts';
-import { before, lastMs, nextMs, triggers, work, isServed, hadService, after } from './find-events.ts';
+import {
+  quotesOf,
+  before,
+  clientsStillWrite,
+  lastMs,
+  nextMs,
+  triggers,
+  work,
+  isServed,
+  hadService,
+  after,
+} from './find-events.ts';
 import { longMs, type Happening, type Run, type Teller } from './happening.ts';
-import { settingOf, linesWith, together, timersAsLongAs } from './name-settings.ts';
+import { settingOf, settingsOf, namesLike, linesWith, together, timersAsLongAs } from './name-settings.ts';
 import { metaOf, restartedMs } from './resources.ts';
 
 /** The scheduler logs all actions of a decision within this time. */
@@ -28,12 +39,22 @@ function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
     before(run, first.atMs - sameMs, work, { text: first.text })?.text === first.text
   )
     return [];
+  const problems = quotesOf(run, first.node, [first.atMs - sameMs, first.atMs], {
+    program: /scheduler|pengine/,
+  });
   const isRecovery = all.some(({ action }) => action === 'recover');
   const text = `Pacemaker ${isRecovery ? 'also ' : ''}decides to restart ${listed(resourcesIn(restarts))}`;
   const setting =
     first.value && linesWith(run, new RegExp(`\\b(?:group|order)\\b.* ${first.value}(?![\\w-])`));
   return [
-    { atMs: first.atMs, text, weight: 'step', setting, quotes: [reasonOf(first)], stopsService: !isRecovery },
+    {
+      atMs: first.atMs,
+      text,
+      weight: 'step',
+      setting,
+      quotes: [...problems, reasonOf(first)],
+      stopsService: !isRecovery,
+    },
   ];
 }
 
@@ -58,7 +79,10 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
     others.length === 0 || (toMs < Infinity && nextMs(run, atMs, { kind: 'address-added' }) > toMs);
   if (!matters || toMs - fromMs < longMs || isServed(run, toMs)) return [];
   const text = 'Pacemaker stops the service, and plans no start on another server';
-  const setting = bansOf(run, resourcesIn(stops)) ?? timersAsLongAs(run, toMs - atMs);
+  const setting =
+    bansOf(run, resourcesIn(stops)) ??
+    settingsOf(run, ['property.placement-strategy', 'property.symmetric-cluster']) ??
+    timersAsLongAs(run, toMs - atMs);
   const waits = [{ fromMs, toMs, because: text, isRough: true }];
   return [
     {
@@ -87,10 +111,21 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
   const next = after(run, atMs, work, triggers, { shows: 'monitor-failed' });
   // Ignore a change just after an action of the cluster: resources clear their attributes when they stop.
   if (next?.action === undefined || next.kind === 'log' || lastMs(run, atMs, work) > atMs - 1000) return [];
-  const setting = together(linesWith(run, resource), settingOf(run, ['property.node-health-strategy']));
+  const isDelayed =
+    next.kind === 'resource-stopping' && next.atMs - atMs > longMs && !clientsStillWrite(run, next.atMs);
+  const delay = isDelayed
+    ? (settingsOf(run, namesLike(run, '', '.dampen')) ?? 'dampen of the attribute')
+    : undefined;
+  const setting = together(
+    linesWith(run, resource),
+    delay,
+    settingOf(run, ['property.node-health-strategy']),
+  );
   const text = `the attribute ${resource} of ${server} becomes ${value}`;
   const stopsService = next.kind === 'resource-stopping' && hadService(run, server, atMs);
-  return [{ text, weight: stopsService ? 'trouble' : 'step', setting, stopsService }];
+  const because = `Pacemaker does not react at once to the attribute ${resource}`;
+  const waits = isDelayed ? [{ fromMs: atMs, toMs: next.atMs, because, isRough: true }] : [];
+  return [{ text, weight: stopsService ? 'trouble' : 'step', setting, stopsService, waits }];
 };
 
 /** Reports an unmanaged resource once. Pacemaker repeats the message with each decision, and only logs it for promoted resources. */

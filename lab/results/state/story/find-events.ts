@@ -49,20 +49,29 @@ export const hadService = (run: Run, node: string, atMs: number): boolean =>
 export const isServed = (run: Run, atMs: number): boolean =>
   serversThat(stateAt(run, atMs), isActive).length > 0;
 
+/** Returns true if a client had a write acknowledged in the half second before `atMs`. */
+export const clientsStillWrite = ({ clients }: Run, atMs: number): boolean =>
+  clients.some(({ samples: { endMs, error } }) =>
+    endMs.some((ms, n) => error[n] === null && ms > atMs - 500 && ms < atMs),
+  );
+
 /** Returns when a server next stops running; Infinity if it does not. */
 export const downAfter = ({ history }: Run, node: string, atMs: number): number =>
   history.find(({ event, state }) => event.atMs > atMs && state.servers[node]?.power !== 'up')?.event.atMs ??
   Infinity;
+
+/** Matches what a cluster manager logs about its own links, which says nothing about a resource. */
+const linkLine = /\[(?:KNET|TOTEM) *\]|\bLink \S+ dead/;
 
 /** Returns the log lines in a time range that may explain a problem: from `node`, or from all servers if `node` is undefined. */
 export function quotesOf(
   run: Run,
   node: string | undefined,
   [fromMs, toMs]: readonly [number, number],
-  { resource, program = /^/ }: { resource?: string; program?: RegExp } = {},
+  { resource, program = /^/, source }: { resource?: string; program?: RegExp; source?: 'kernel' } = {},
 ): Reason[] {
   const quotable: Pattern = {
-    source: ['cluster', 'kernel'],
+    source: source ?? ['cluster', 'kernel'],
     node: node ?? Object.keys(stateAt(run, Infinity).servers),
     // Events of other kinds are not quoted, because they get their own lines in the story.
     kind: ['log', 'replication-silent', 'resource-failed', 'fence-failed', 'link-dead'],
@@ -73,7 +82,8 @@ export function quotesOf(
       event.atMs <= toMs &&
       matches(event, quotable) &&
       !matches(event, { shows: ['barred', 'fault-state', 'failure-expired'] }) &&
-      program.test(event.text),
+      program.test(event.text) &&
+      (resource === undefined || !linkLine.test(event.text)),
   );
   // In a long time range with no filter by resource or program, prefer the latest lines.
   const isLong = resource === undefined && program.test('') && toMs - fromMs > longMs;

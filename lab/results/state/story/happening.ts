@@ -20,6 +20,8 @@ export interface Happening {
   quotes?: Reason[];
   /** This happening makes the cluster stop the service. */
   stopsService?: boolean;
+  /** A server that was still running is fenced. A report mentions that even if the clients did not notice. */
+  endsRunningServer?: boolean;
   isFailback?: boolean;
   /** The service does not work, and the cluster takes no notice. */
   isUnnoticed?: boolean;
@@ -62,3 +64,7 @@ export const longMs = 5000;
 
 export const isTrouble = ({ weight }: Pick<Happening, 'weight'>): boolean =>
   weight === 'trouble' || weight === 'serious';
+
+/** Two commands with the same title are only the same if their command lines are. */
+export const isSame = (a: Happening, b: Happening): boolean =>
+  a.text === b.text && (a.weight !== 'trigger' || a.quotes?.[0]?.text === b.quotes?.[0]?.text);

@@ -1,7 +1,7 @@
 import type { RunRecord } from '../../record.ts';
 import { historyOf } from '../history.ts';
 import { ofAddresses } from './addresses.ts';
-import type { Happening, Run, Teller } from './happening.ts';
+import { isSame, type Happening, type Run, type Teller } from './happening.ts';
 import { ofDecisions } from './decisions.ts';
 import { drbdChange, ofReplicas } from './replicas.ts';
 import { ofResources } from './resources.ts';
@@ -42,7 +42,7 @@ function buildStory(record: RunRecord): RunWithStory {
     (each, n) =>
       !all
         .slice(Math.max(0, n - 10), n)
-        .some(({ text, atMs }) => text === each.text && each.atMs - atMs < 500),
+        .some((earlier) => isSame(earlier, each) && each.atMs - earlier.atMs < 500),
   );
   return { ...run, happenings };
 }

@@ -1,6 +1,8 @@
 import type { RunRecord } from '../../record.ts';
 
-type RunSettings = Pick<RunRecord, 'settings' | 'twin'>;
+type RunSettings = Pick<RunRecord, 'settings' | 'twin'> & {
+  events?: readonly { command?: string | undefined }[];
+};
 
 /** Infers the cluster manager from the settings: only Pacemaker (Corosync) has `token`, and only heartbeat has `deadtime`. */
 export function managerOf({ settings }: RunSettings): 'pacemaker' | 'heartbeat' | undefined {
@@ -23,7 +25,7 @@ export function detectionMs(settings: RunSettings['settings']): number | undefin
  * @param defaultValue shown if the setting is absent, but only for a twin: other stacks may set values that they do not list
  */
 export function settingOf(
-  { settings, twin }: RunSettings,
+  { settings, twin, events = [] }: RunSettings,
   names: readonly string[],
   defaultValue?: string,
 ): string | undefined {
@@ -35,7 +37,10 @@ export function settingOf(
   const unwritten = twin?.findings === undefined ? 'not in your files' : 'default';
   const place =
     twin && ` (${isSet ? '--set' : line === undefined ? unwritten : `${line.file}:${line.line}`})`;
-  return `${name}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value)}${place ?? ''}`;
+  const mayHaveChanged = events.some(({ command = '' }) =>
+    command.split(/[^\w-]+/).includes(name.replace(/.*\./, '')),
+  );
+  return `${name}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value)}${place ?? ''}${mayHaveChanged ? ' at the start' : ''}`;
 }
 
 /** Joins the defined notes with commas; undefined if there are none. */
@@ -100,4 +105,14 @@ export function timersAsLongAs(run: RunSettings, waitMs: number, server?: string
     settingsOf(run, names) ??
     (written.find(({ file }) => file.startsWith(`${server ?? ''}/`)) ?? written[0])?.cited;
   return timers && `about as long as ${timers}`;
+}
+
+/** Cites the files of `server` instead of those of its peer, as far as both have the same statement. A twin is built from one server's files. */
+export function inFilesOf({ twin }: RunSettings, server: string, note: string): string {
+  const statements = twin?.statements ?? [];
+  return note.replace(/\([^/()]+(\/[^:()]+):(\d+)\)/g, (place, path: string) => {
+    const { text } = statements.find(({ file, line }) => place === `(${file}:${line})`) ?? {};
+    const own = statements.find((each) => each.file === server + path && each.text === text);
+    return own === undefined ? place : `(${own.file}:${own.line})`;
+  });
 }

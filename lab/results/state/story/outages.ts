@@ -1,4 +1,4 @@
-import { phaseFacts } from '../../phases.ts';
+import { isClientPhase, phaseFacts } from '../../phases.ts';
 import type { Phase, RunRecord, Window } from '../../record.ts';
 import type { Stall } from '../../stall.ts';
 import { unnoticedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
@@ -139,13 +139,21 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const waits = waitsIn(gap, run, phases);
   const last = phases.at(-1);
   const holder = before(run, endMs + 1, { kind: 'service-holder' })?.node;
+  const where = holder === undefined || gap.service !== undefined ? '' : `, to ${holder}`;
+  const allGaps = record.clients.filter(({ name }) => name === gap.client).flatMap((each) => gapsOf(each, 0));
+  const relapse = allGaps.find((each) => each.startMs > startMs && each.startMs < endMs + 1000 && !each.open);
   const end: Happening = {
     atMs: endMs,
     text: open
       ? 'the run ends, and the clients still wait'
-      : `the clients write again${holder === undefined || gap.service !== undefined ? '' : `, to ${holder}`}`,
+      : relapse === undefined
+        ? `the clients write again${where}`
+        : `the clients write briefly${where}, and then wait for another ${relapse.seconds.toFixed(1)} s`,
     weight: 'step',
-    setting: !open && (last?.seconds ?? 0) > 1 ? last?.governedBy : undefined,
+    setting:
+      !open && last !== undefined && isClientPhase(last.name) && (last.seconds ?? 0) > 1
+        ? last.governedBy
+        : undefined,
   };
   const { story, unexplainedMs } = withLongWaits(
     withPhaseEnds([...relevant, end], phases),
@@ -158,13 +166,18 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const isInterrupted = actions.some(
     ({ weight, atMs }) => weight === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
   );
+  // An action belongs to the first stall after it. A repair just before the end of a stall has ended it, not caused it.
+  const isTrigger = ({ atMs, weight }: Happening): boolean =>
+    atMs <= startMs + shortestMs &&
+    (weight === 'trigger' || atMs < endMs - shortestMs) &&
+    !allGaps.some((each) => each.startMs > atMs - shortestMs && each.endMs > atMs && each.endMs <= startMs);
   // Nothing shows in which outage writes were lost, so the first one gets a story.
   const isLost = previous === undefined && record.clients.some(({ lost }) => (lost ?? 0) > 0);
   return {
     ...gap,
     windows,
     story,
-    trigger: actions.findLast(({ atMs }) => atMs <= startMs + shortestMs),
+    trigger: actions.findLast(isTrigger),
     causes: causesOf(gap, relevant, [
       ...waits,
       ...story.flatMap((each) => (each.isUnnoticed && each.waits) || []),
@@ -186,14 +199,13 @@ function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: reado
   });
   const happeningWaits = run.happenings
     .flatMap(({ waits = [] }) => waits)
-    .filter(({ client = gap.client }) => client === gap.client)
+    // A wait that outlasted the outage cannot have caused it, so drop such waits.
+    .filter(
+      ({ client = gap.client, toMs }) => client === gap.client && (gap.open || toMs <= gap.endMs + lateMs),
+    );
+  return [...happeningWaits, ...stateWaits, ...phaseWaits]
+    .filter(({ fromMs, toMs }) => overlapMs(gap, fromMs, toMs) > 0)
     .sort((a, b) => Number(a.isRough ?? false) - Number(b.isRough ?? false));
-  // A wait that outlasted the outage cannot have caused it, so drop such waits.
-  return [
-    ...happeningWaits.filter(({ toMs }) => gap.open || toMs <= gap.endMs + lateMs),
-    ...stateWaits,
-    ...phaseWaits,
-  ].filter(({ fromMs, toMs }) => overlapMs(gap, fromMs, toMs) > 0);
 }
 
 /** Returns why the cluster stopped the service (if it did), and the waits that each account for over a quarter of the outage. */
@@ -274,8 +286,9 @@ function withLongWaits(
             setting !== undefined && weight === 'step' && atMs < gap.endMs && atMs - line.atMs < lateMs,
         );
     if (restMs < longMs || line.atMs > gap.endMs || isTimed) return [line];
-    const silent = silentWait(run, gap.client, time, restMs);
+    const silent = silentWait(run, gap, time, restMs);
     if (silent.waits === undefined) unexplainedMs += restMs;
+    else explained.push(...silent.waits);
     return [silent, line];
   });
   return { story, unexplainedMs };

@@ -2,7 +2,17 @@ import type { TimelineEvent } from '../../timeline.ts';
 import { hasUsableDisk, isPrimary, serversThat, type ReplicaState } from '../cluster-state.ts';
 import { promotesOldData } from '../history.ts';
 import { stretchesOf } from '../obstacles.ts';
-import { after, downAfter, lastMs, nextMs, quotesOf, serverAt, stateAt, matches } from './find-events.ts';
+import {
+  after,
+  clientsStillWrite,
+  downAfter,
+  lastMs,
+  nextMs,
+  quotesOf,
+  serverAt,
+  stateAt,
+  matches,
+} from './find-events.ts';
 import { longMs, type Teller } from './happening.ts';
 import { settingOf, settingsOf, linesWith, namesLike } from './name-settings.ts';
 
@@ -57,13 +67,25 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
     ({ obstacle, startMs, endMs }) => {
       const replica = serverAt(run, node, startMs + 1)?.replicas[subject];
       if (obstacle !== 'no-data' || replica === undefined || hasUsableDisk(replica)) return [];
-      const then = replica.primary ? 'then its peer' : 'no other server has current data';
+      // If the peer carried on after this, the loss of the peer's disk is the cause.
+      if (lastMs(run, startMs + sameMs, (each) => each.drbd?.['disk'] === 'Failed') > atMs + sameMs)
+        return [];
+      const then =
+        replica.primary && nextMs(run, atMs, { kind: 'replication-lost' }) <= startMs
+          ? 'then its peer'
+          : 'no other server has current data';
       return { fromMs: startMs, toMs: endMs, because: `${text}, and ${then}` };
     },
   );
   const setting = settingsOf(run, ['drbd.on-io-error', 'drbd.disk-timeout']);
   return [
-    { text, weight: 'trouble', setting, quotes: quotesOf(run, node, [atMs - sameMs, atMs + 100]), waits },
+    {
+      text,
+      weight: 'trouble',
+      setting,
+      quotes: quotesOf(run, node, [atMs - sameMs, atMs + 100], { source: 'kernel' }),
+      waits,
+    },
   ];
 };
 
@@ -80,19 +102,22 @@ export const drbdChange: Teller = (event, run) => {
   );
   if (toMs - atMs < longMs) return [];
   const isFencing = reason.includes('fencing');
-  const text = `DRBD on ${node} suspends writes ${isFencing ? 'until its peer is fenced' : `(${reason})`}`;
-  const setting = settingOf(run, [isFencing ? 'drbd.fencing' : 'drbd.on-no-data-accessible']);
-  const quotes = quotesOf(run, node, [atMs + 100, toMs]);
+  const text = `DRBD on ${node} suspends writes ${isFencing ? 'while its peer is not fenced' : `(${reason})`}`;
+  const setting =
+    settingOf(run, [isFencing ? 'drbd.fencing' : 'drbd.on-no-data-accessible']) ??
+    (isFencing ? 'fencing resource-and-stonith' : undefined);
+  const quotes = quotesOf(run, node, [atMs + 1, toMs]);
   return [{ text, weight: 'step', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
-/** Reports a resync that is aborted, or that delays the takeover by its target. */
+/** Reports a resync that is aborted, that delays the takeover by its target, or with which a stall begins. */
 const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   const isNewState = ({ drbd: { replication = 'SyncTarget' } = {}, ...each }: TimelineEvent): boolean =>
     each.node === node && each.subject === subject && !replication.includes('Sync');
   const end = after(run, atMs, isNewState);
   if (drbd?.['replication'] !== 'SyncTarget' || end === undefined) return [];
-  const setting = settingsOf(run, ['drbd.resync-rate', 'drbd.c-max-rate', 'drbd.c-min-rate']);
+  const setting =
+    settingsOf(run, ['drbd.resync-rate', 'drbd.c-max-rate', 'drbd.c-min-rate']) ?? 'resync-rate of DRBD';
   const begins = { text: `a resync to ${node} begins`, weight: 'step', setting } as const;
   if (end.drbd?.['replication'] !== 'Established')
     return [
@@ -102,7 +127,8 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   const isAwaited =
     serversThat(stateAt(run, end.atMs), isPrimary).length === 0 &&
     nextMs(run, end.atMs, { kind: 'promoted', node }) < end.atMs + 2 * longMs;
-  if (!isAwaited || end.atMs - atMs < longMs) return [];
+  const stallBegins = clientsStillWrite(run, atMs) && !clientsStillWrite(run, atMs + 2000);
+  if (!isAwaited || end.atMs - atMs < longMs) return stallBegins ? [begins] : [];
   const waits = [
     { fromMs: atMs, toMs: end.atMs, because: `${node} only takes over when its resync has ended` },
   ];
@@ -200,5 +226,7 @@ export const ofReplicas: Record<string, Teller> = {
   ],
   'handler-called': handlerCalled,
   'constraint-placed': constraintPlaced,
-  'handler-hung': ({ node }) => [{ text: `a handler of DRBD hangs on ${node}`, weight: 'trouble' }],
+  'handler-hung': ({ node }) => [
+    { text: `the kernel of ${node} reports that a handler of DRBD hangs`, weight: 'trouble' },
+  ],
 };

@@ -4,6 +4,7 @@ import { isPrimary } from '../cluster-state.ts';
 import {
   after,
   before,
+  clientsStillWrite,
   downAfter,
   lastMs,
   matches,
@@ -74,12 +75,12 @@ export function metaOf(run: Run, resource: string, name: string): string | undef
   return settingOf(run, [`${resource}.${name}`, ...inherited]);
 }
 
-/** Returns the place of a resource in the user's files, as far as its settings show it. */
+/** Cites the line that defines a resource, if the record has it. */
 function placeOf({ twin }: Run, resource: string): string | undefined {
-  const [first] = Object.entries(twin?.lines ?? {})
-    .flatMap(([name, place]) => (name.startsWith(`${resource}.`) ? place : []))
-    .sort((a, b) => a.line - b.line);
-  return first && `${resource} (${first.file}:${first.line})`;
+  const found = twin?.statements?.find(
+    ({ text }) => /(?:^primitive|resource create) (\S+)/.exec(text)?.[1] === resource,
+  );
+  return found && `${resource} (${found.file}:${found.line})`;
 }
 
 /** Reports a start, stop, promotion or demotion that was slow, failed or never ended. */
@@ -141,17 +142,20 @@ const action: Teller = (begun, run) => {
 /** Reports when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
 const monitor: Teller = ({ resource = '', server = '', timedOut, ms = 0, atMs, text: line }, run) => {
   if (before(run, atMs, { text: line }) !== undefined) return [];
+  const sinceMs = Math.max(0, lastMs(run, atMs, triggers));
+  // The interval of the monitor only matters if the clients stopped writing between the last fault or command and now.
+  const isAwaited = !clientsStillWrite(run, atMs) && (sinceMs === 0 || clientsStillWrite(run, sinceMs));
   const text =
     timedOut === true
       ? `the monitor of ${resource} on ${server} times out`
-      : `the resource ${resource} has failed on ${server}, which only its next monitor finds`;
+      : `the resource ${resource} has failed on ${server}${isAwaited ? ', which only its next monitor finds' : ''}`;
   const intervals = namesLike(run, `${resource}.monitor`, '.interval');
-  const timer = timedOut === true ? limitOf(run, resource, 'monitor', ms) : settingsOf(run, intervals);
+  const timer =
+    timedOut === true ? limitOf(run, resource, 'monitor', ms) : settingsOf(run, isAwaited ? intervals : []);
   // The clients were waiting for the monitor only if the cluster has reacted to nothing else since the last fault or command.
   const reactedMs = lastMs(run, atMs, ({ kind }) =>
     /^(?:resource-|token-lost|peer-dead|fence|replication-lost)/.test(kind),
   );
-  const sinceMs = Math.max(0, lastMs(run, atMs, triggers));
   const quotes = quotesOf(run, server, [Math.max(sinceMs, atMs - 60_000 - ms), atMs], { resource });
   const longestMs = Math.max(...intervals.map((name) => msOf(name, run.settings[name])));
   const fromMs = Math.max(sinceMs, longestMs > 0 ? atMs - longestMs - ms - longMs : 0);
@@ -176,11 +180,18 @@ const monitor: Teller = ({ resource = '', server = '', timedOut, ms = 0, atMs, t
   ];
 };
 
-/** Reports only the first error of a file system, because the other server's replica would show the same errors. */
-const fileSystem: Teller = ({ node, resource = '', atMs, shows }, run) => {
-  if (before(run, atMs, { shows }) !== undefined) return [];
+/** Reports only the first error of a file system, and its first mount with errors, because both replicas show the same errors. */
+const fileSystem: Teller = (event, run) => {
+  const { node, resource = '', atMs, shows } = event;
+  const isMount = (each: TimelineEvent): boolean =>
+    nextMs(run, each.atMs - 1000, { kind: 'mounted', node: each.node }) < each.atMs + 1000;
+  if (before(run, atMs, (each) => each.shows === shows && (isMount(each) || !isMount(event))) !== undefined)
+    return [];
   if (shows === 'fs-errors' && nextMs(run, atMs - 1000, { shows: 'fs-stopped' }) < atMs + 1000) return [];
-  const quotes = quotesOf(run, node, [atMs - 1000, atMs + 1000], { program: /^(?:EXT4|XFS)/ });
+  // The kernel goes on repeating these lines, so a count of the first second would mislead.
+  const quotes = quotesOf(run, node, [atMs - 1000, atMs + 1000], { program: /^(?:EXT4|XFS)/ }).map(
+    (each) => ({ ...each, times: 1 }),
+  );
   if (shows === 'fs-errors')
     return [{ text: `the file system on ${resource} of ${node} has errors`, weight: 'serious', quotes }];
   const text = `the file system on ${resource} of ${node} refuses writes after an error`;

@@ -28,7 +28,10 @@ const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
   const known = Object.hasOwn(faultWords, subject) ? faultWords[subject] : undefined;
   const isInjected = kind === 'fault-injected';
   const words = known?.[isInjected ? 0 : 1];
-  if (shows === 'ended-by-cluster' || (known !== undefined && words === undefined)) return [];
+  // A flapping link comes back many times. Only the last of these events ends the fault.
+  const next = after(run, atMs, { node, subject, kind: ['fault-lifted', 'fault-injected'] });
+  const isPause = !isInjected && next?.kind === 'fault-lifted';
+  if (isPause || shows === 'ended-by-cluster' || (known !== undefined && words === undefined)) return [];
   const other = isInjected
     ? `“${text}” begins`
     : `“${before(run, atMs, { kind: 'fault-injected', node, subject })?.text ?? subject}” ends`;
@@ -64,12 +67,18 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   if (subject === node || peer === undefined || peer.declaredDead) return [];
   const fromMs = silentSince(run, atMs);
   const isTimeout = managerOf(run) === 'heartbeat' || lastMs(run, atMs, { kind: 'token-lost' }) > fromMs;
-  if (!isTimeout) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
+  // heartbeat also declares a peer dead that has shut down and handed the service over long before.
+  const hasLeft =
+    lastMs(run, atMs, { kind: 'shutdown-begun', node: subject }) >
+      lastMs(run, atMs, { kind: 'manager-started', node: subject }) && hadService(run, node, atMs);
+  if (!isTimeout || hasLeft) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
   // Different timers apply to a peer that has not been seen since startup, so no timer is cited in that case.
   const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
   const isNew =
     serverAt(run, node, atMs)?.joining === 'alone' || serverAt(run, subject, begunMs)?.power === 'down';
-  const setting = settingsOf(run, isNew ? [] : ['deadtime', 'token', 'consensus']);
+  const consensus =
+    managerOf(run) === 'pacemaker' ? (settingOf(run, ['consensus']) ?? 'consensus') : undefined;
+  const setting = isNew ? undefined : together(settingsOf(run, ['deadtime', 'token']), consensus);
   const isAlive = peer.power === 'up' && !before(run, atMs, { kind: 'shutdown-begun', node: subject });
   return [
     {
@@ -121,6 +130,7 @@ const fenced: Teller = ({ node, subject, atMs }, run) => {
       setting: delayOf(run, subject, atMs),
       quotes: victim?.power === 'up' ? quotesOf(run, decided?.node ?? node, [fromMs, fromMs]) : [],
       stopsService: victim?.power === 'up' && isActive(victim),
+      endsRunningServer: victim?.power === 'up',
       waits: [{ fromMs, toMs: atMs, because }],
     },
   ];

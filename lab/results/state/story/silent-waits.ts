@@ -1,8 +1,9 @@
 import type { Stall } from '../../stall.ts';
 import { isActive, isInSync, serversThat } from '../cluster-state.ts';
+import { busyMs } from '../history.ts';
 import { before, lastMs, nextMs, quotesOf, stateAt, triggers, work, after } from './find-events.ts';
 import { longMs, type Happening, type Run } from './happening.ts';
-import { timersAsLongAs, settingOf } from './name-settings.ts';
+import { managerOf, timersAsLongAs, settingOf } from './name-settings.ts';
 
 type TimeRange = Pick<Stall, 'startMs' | 'endMs'>;
 
@@ -46,55 +47,116 @@ function slowDiskIn(run: Run, { startMs, endMs }: TimeRange): string | undefined
     : undefined;
 }
 
+type Outage = TimeRange & { client: string };
+
+/** The settings that let a cluster notice that its clients are unreachable, by cluster manager. */
+const linkWatchers = {
+  heartbeat: 'ping and ipfail in ha.cf',
+  pacemaker: 'a ping resource',
+  keepalived: 'track_interface',
+};
+
+/** Reports a fault that began with the outage and kept the clients waiting until its end; undefined if there is none. */
+function lastingFault(
+  run: Run,
+  outage: Outage,
+  time: TimeRange,
+  server: string,
+): { harm: string; toMs: number; setting: string | undefined } | undefined {
+  const fault = [time, outage]
+    .map(({ startMs }) =>
+      after(run, startMs - 1500, (each) => each.kind === 'fault-injected' && each.atMs < startMs + 1000),
+    )
+    .find((each) => each !== undefined);
+  if (fault === undefined) return undefined;
+  const { node, subject, atMs } = fault;
+  const toMs = nextMs(run, atMs, { kind: 'fault-lifted', node, subject });
+  const cutsOffServer = node === server && ['link-cut', 'interface-down'].includes(subject ?? '');
+  // After a cut link, the back-off of TCP can keep the clients waiting for as long again.
+  const isCause = cutsOffServer
+    ? toMs > time.endMs - 1500 && outage.endMs > toMs && outage.endMs - toMs < toMs - atMs + longMs
+    : atMs > time.startMs - 1500 && Math.abs(toMs - time.endMs) < 1500;
+  const setting = cutsOffServer
+    ? `see ${linkWatchers[managerOf(run) ?? 'keepalived']}`
+    : subject === 'disk-stall' && node === server
+      ? (settingOf(run, ['drbd.disk-timeout']) ?? 'without disk-timeout, DRBD waits for its disk for ever')
+      : undefined;
+  return isCause
+    ? { harm: `the fault lasts for ${((toMs - atMs) / 1000).toFixed(1)} s`, toMs, setting }
+    : undefined;
+}
+
+/** Lists the actions that the cluster manager ran one after the other during a wait; undefined if it was idle for over a fifth of it. */
+function actionsIn(run: Run, { startMs, endMs }: TimeRange): string | undefined {
+  const actions = run.events
+    .filter(
+      ({ kind, atMs }) => /^resource-st(?:art|opp)ing$/.test(kind) && atMs > startMs - 1000 && atMs < endMs,
+    )
+    .map(
+      ({ kind, action = kind === 'resource-starting' ? 'start' : 'stop', subject = '' }) =>
+        `${action} ${subject}`,
+    );
+  const isBusy =
+    managerOf(run) === 'pacemaker' && busyMs(run.history, startMs, endMs) > 0.8 * (endMs - startMs);
+  return isBusy && actions.length > 0 ? [...new Set(actions)].join(', ') : undefined;
+}
+
 /**
- * Reports a long wait that no other story line explains, with what the servers logged meanwhile. The result has `waits` only if the cluster
- * is idle while the active server rejects the clients or a fault is active.
+ * Reports a long wait that no other story line explains, with what the servers logged meanwhile. The result has `waits` only if the
+ * manager is busy with short actions, or is idle while the active server rejects the clients or a fault is active.
  * @param unexplainedMs the unexplained part of `time`
  */
-export function silentWait(run: Run, client: string, time: TimeRange, unexplainedMs: number): Happening {
+export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplainedMs: number): Happening {
   const { startMs, endMs } = time;
+  const length = `${((endMs - startMs) / 1000).toFixed(1)} s`;
   // The command or fault that began the wait comes a moment before it, so start quoting earlier.
   const sinceMs = Math.max(startMs - longMs, lastMs(run, startMs, triggers) - 1000);
-  const line = {
-    atMs: startMs,
-    weight: 'trouble',
-    quotes: quotesOf(run, undefined, [Math.min(sinceMs, startMs), endMs]),
-  } as const;
+  const quotes = quotesOf(run, undefined, [Math.min(sinceMs, startMs), endMs]);
+  const line = { atMs: startMs, weight: 'trouble', quotes } as const;
+  const explained = (text: string, toMs = endMs): Happening => ({
+    ...line,
+    text,
+    waits: [{ fromMs: startMs, toMs, because: text }],
+  });
+  const actions = actionsIn(run, time);
+  if (actions !== undefined)
+    return { ...explained(`Pacemaker takes ${length} to ${actions}`), weight: 'step' };
+
   const [server, other] = serversThat(stateAt(run, endMs - 1000), isActive);
+  const isPartly = unexplainedMs < endMs - startMs;
   const isIdle =
     server !== undefined &&
     other === undefined &&
-    nextMs(run, endMs - unexplainedMs + (unexplainedMs < endMs - startMs ? 1000 : 0), work) > endMs - 1000;
-  const answers = isIdle ? answersOf(run, server, client, time) : undefined;
-  // A fault is the cause if the clients wait for as long as it lasts.
-  const fault = after(run, startMs - 1500, { kind: 'fault-injected' });
-  const isLasting =
-    fault !== undefined &&
-    fault.atMs < startMs + 1000 &&
-    Math.abs(
-      nextMs(run, startMs, { kind: 'fault-lifted', node: fault.node, subject: fault.subject }) - endMs,
-    ) < 1500;
-  const harm =
-    answers === undefined
-      ? isLasting && `the fault lasts for ${((endMs - startMs) / 1000).toFixed(1)} s`
-      : `${server ?? ''} has the service but ${answers}`;
-  if (isIdle && harm !== false) {
-    const text = `${harm}, and the cluster neither restarts nor moves the service`;
-    const setting =
-      isLasting && fault.subject === 'disk-stall' && fault.node === server
-        ? (settingOf(run, ['drbd.disk-timeout']) ?? 'without disk-timeout, DRBD waits for its disk for ever')
-        : undefined;
-    const waits = [{ fromMs: startMs, toMs: endMs, because: text }];
-    return { ...line, text, setting, isUnnoticed: true, isRefusing: answers === refuses, waits };
+    nextMs(run, endMs - unexplainedMs + (isPartly ? 1000 : 0), work) > endMs - 1000;
+  const part = isPartly ? `about ${Math.round(unexplainedMs / 1000)} s of ` : '';
+  const text = `nothing that lab saw explains ${part}the next ${length}${isIdle ? `, in which ${server} keeps the service` : ''}`;
+  const unknown = { ...line, text, setting: timersAsLongAs(run, endMs - startMs), isUnnoticed: isIdle };
+  if (!isIdle) return unknown;
+
+  const noReaction = 'the cluster neither restarts nor moves the service';
+  const [answers, fault] = [
+    answersOf(run, server, outage.client, time),
+    lastingFault(run, outage, time, server),
+  ];
+  if (answers !== undefined) {
+    const during = outage.endMs - endMs > longMs ? `for ${length} ` : '';
+    return {
+      ...explained(`${server} has the service but ${answers}, and ${during}${noReaction}`),
+      // The wait may begin while the server is still starting the service.
+      atMs: Math.max(startMs, lastMs(run, startMs + longMs, { kind: 'serving', node: server })),
+      setting: fault?.setting,
+      isUnnoticed: true,
+      isRefusing: answers === refuses,
+    };
   }
-  const lengthMs = endMs - startMs;
-  const slow = isIdle ? slowDiskIn(run, time) : undefined;
-  if (slow !== undefined) {
-    const text = `each write needs several requests to the slow disk of ${slow}`;
-    return { ...line, text, isUnnoticed: true, waits: [{ fromMs: startMs, toMs: endMs, because: text }] };
-  }
-  const part = unexplainedMs === lengthMs ? '' : `about ${Math.round(unexplainedMs / 1000)} s of `;
-  const state = isIdle ? `, in which ${server} keeps the service` : '';
-  const text = `nothing that lab saw explains ${part}the next ${(lengthMs / 1000).toFixed(1)} s${state}`;
-  return { ...line, text, setting: timersAsLongAs(run, lengthMs), isUnnoticed: isIdle };
+  if (fault !== undefined)
+    return {
+      ...explained(`${fault.harm}, and ${noReaction}`, fault.toMs),
+      setting: fault.setting,
+      isUnnoticed: true,
+    };
+  const slow = slowDiskIn(run, time);
+  return slow === undefined
+    ? unknown
+    : { ...explained(`each write needs several requests to the slow disk of ${slow}`), isUnnoticed: true };
 }

@@ -133,6 +133,18 @@ describe('the matrix of a night', () => {
     expectGolden('errors/night-matrix.txt', complaints.join('\n'));
   });
 
+  it('accepts a setting of the file for a stack that --stacks leaves out', () => {
+    expect(keysOf(`${two}settings: {deadtime: 15}\n`, { stacks: ['pacemaker-centos7'] })).to.have.length(2);
+  });
+
+  it('blames the file for its own conflict, although --set is given too', () => {
+    const text = 'stacks: [heartbeat-sarge]\nsettings: {deadtime: 1, keepalive: 2}\n';
+    expect(() => matrixOf(text, { set: { autoFailback: 'off' } })).to.throw(
+      UsageError,
+      /^nightly.yaml, line 2/,
+    );
+  });
+
   it('refuses wrong settings with their place', () => {
     for (const [text, place, choice] of [
       ['stacks:\n  - stack: heartbeat-sarge\n    settings:\n      deadtim: 30\n', 'line 4'],

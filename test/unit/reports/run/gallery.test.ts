@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect } from 'chai';
+import { inFilesOf } from '../../../../lab/results/state/story/name-settings.ts';
 import { outagesOf } from '../../../../lab/results/state/story/outages.ts';
 import { withProvenPhases } from '../../../../lab/run/analysis/proven-phases.ts';
 import { explain } from '../../../../reports/run/explain.ts';
@@ -87,6 +88,19 @@ describe('the gallery of real failures', () => {
     expect(outcomeOf({ ...galleryRun('leftover-ban'), checks }, []).harm?.message).to.equal(
       'sv01 waited 54 s, because Pacemaker stops the service, and plans no start on another server',
     );
+  });
+
+  it('cites the files of the server that becomes master', () => {
+    const statements = [18, 21].map((line, n) => ({
+      file: `web${n + 1}/keepalived.conf`,
+      line,
+      text: 'advert_int 1',
+    }));
+    const record = galleryRun('paused');
+    const run = { ...record, twin: { ...(record.twin ?? expect.fail('no twin')), statements } };
+    expect(
+      ['web2', 'web3'].map((server) => inFilesOf(run, server, 'advert_int=1 (web1/keepalived.conf:18)')),
+    ).to.deep.equal(['advert_int=1 (web2/keepalived.conf:21)', 'advert_int=1 (web1/keepalived.conf:18)']);
   });
 
   it('has the story on the page', () => {

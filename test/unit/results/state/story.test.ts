@@ -130,7 +130,7 @@ describe('what went wrong in a run', () => {
     ],
     ['VRRP_Script(web) failed (exited with status 1)', 'the vrrp_script web fails on nfs01'],
     ['(web) Entering FAULT STATE', 'keepalived on nfs01 enters the FAULT state'],
-    ['drbd_khelper+0x1b5/0x2a0 [drbd]', 'a handler of DRBD hangs on nfs01'],
+    ['drbd_khelper+0x1b5/0x2a0 [drbd]', 'the kernel of nfs01 reports that a handler of DRBD hangs'],
     ['EXT4-fs (drbd0): mounted filesystem with ordered data mode. Opts: errors=remount-ro', undefined],
   ] as const)
     it(`${told === undefined ? 'leaves out' : 'includes'} “${text}”`, () => {
@@ -210,7 +210,7 @@ describe('the cause of an outage', () => {
       drbd: { suspended: why },
     });
     expect(outage([suspended(11, 'fencing'), suspended(49, 'no')]).causes).to.deep.equal([
-      'DRBD on nfs01 suspends writes until its peer is fenced',
+      'DRBD on nfs01 suspends writes while its peer is not fenced',
     ]);
   });
 

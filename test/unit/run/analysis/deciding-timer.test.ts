@@ -8,6 +8,8 @@ const kinds = {
   syn: 'connection-attempt',
   reset: 'connection-refused',
   ask: 'request-unanswered',
+  fin: 'connection-closed',
+  accept: 'connection-accepted',
 } as const;
 const anyTimer = 'timeo=600 of the mount, and the back-off of TCP';
 
@@ -20,8 +22,9 @@ function timer(segments: string, governedBy = anyTimer, subject = 'sv01') {
       uncertaintyMs: 0,
       source: 'fabric',
       kind: kinds[kind],
+      node: subject,
       subject,
-      text: '',
+      text: kind,
     };
   });
   const stall = { client: 'sv01', seconds: 61, startMs: 0, endMs: 61_000, open: false };
@@ -43,9 +46,10 @@ function timer(segments: string, governedBy = anyTimer, subject = 'sv01') {
 describe('the timer that ended the wait of a client', () => {
   for (const [segments, expected] of [
     ['again 6.6, again 13.3, reset 13.301, syn 13.302', 'the back-off of TCP; portblock'],
+    ['fin 7, fin 30, fin 60, reset 60.001, syn 60.002', 'the back-off of TCP; portblock'],
     ['syn 10, reset 10.01, syn 13', 'a fixed pause of 3 s'],
     ['syn 8, syn 9, syn 15', 'the back-off of TCP for a new connection'],
-    ['again 6.6, syn 12', 'timeo=600 and retrans'],
+    ['again 6.6, syn 60', 'timeo=600 and retrans'],
     ['reset 60.08, syn 60.081', 'timeo=600: the lost server had the request'],
     ['ask 60, reset 60.001, syn 60.002', 'timeo=600: the lost server had the request'],
   ] as const)
@@ -58,6 +62,11 @@ describe('the timer that ended the wait of a client', () => {
     expect(timer('again 13.3, reset 13.301, syn 13.302', resetByServer)).to.equal(
       'the back-off of TCP; portblock did not reset this connection',
     );
+  });
+
+  it('is not timeo before that has passed, nor the back-off after a connection that was accepted', () => {
+    for (const segments of ['again 6.6, syn 12', 'reset 30, syn 30.001', 'syn 9, accept 9.001, syn 12.3'])
+      expect(timer(segments), segments).to.equal(anyTimer);
   });
 
   it('is not guessed from another client, from earlier segments, or for another protocol', () => {
